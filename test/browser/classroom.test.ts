@@ -253,8 +253,8 @@ browserTest("a class link starts again with the teacher's settings after a reloa
   await page.reload();
   await attempts.getByRole("radio", { name: "1", checked: true }).waitFor({ state: "attached" });
   await page.getByRole("button", { name: "Start again" }).click();
+  expect(await page.evaluate(() => location.hash)).toBe(`${OVERLOAD}?hide=lesson`);
   await attempts.getByRole("radio", { name: "3", checked: true }).waitFor({ state: "attached" });
-  expect(page.url()).toContain(`${OVERLOAD}?hide=lesson`);
 });
 
 const PASTED = `lightcone: 1

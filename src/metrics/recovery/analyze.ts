@@ -54,6 +54,7 @@ import {
   isBetweenFailures,
   requestRate,
 } from "./requests.ts";
+import { checkSlowMessages } from "./slow-series.ts";
 import { BLOCKS, formatSpan, maximum, nextBinUs } from "./trend.ts";
 
 /** The time for which a system must be observed before it is called down, or healthy under a lasting fault, µs. */
@@ -491,6 +492,7 @@ function checkSignalsAfterFault(evidence: RecoveryEvidence): Finding[] {
     checkPooledLatency(evidence),
     ...checkEach(systems, (system) => [
       ...checkSystem(system, requestsPerUs, evidence),
+      ...checkSlowMessages(system, evidence),
       ...(system.isAsync ? [checkLoss(system, evidence)] : []),
     ]),
   ];

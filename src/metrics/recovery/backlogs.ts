@@ -184,6 +184,11 @@ export function formatBacklog(
   return `the replication backlog${system.name === "" ? "" : ` of ${formatSystem(system)}`}`;
 }
 
+/** Names the lag of a system in a sentence. */
+export function formatLag({ name }: Pick<SystemEvidence, "name">): string {
+  return `the age of the pending work of ${formatSystem({ name })}`;
+}
+
 /** Describes a replication backlog that has settled above its normal level under a lasting fault. Clients that write do not notice it. */
 export function findReplicationLag(evidence: RecoveryEvidence): string | undefined {
   for (const system of evidence.systems.filter(({ isReplicated }) => isReplicated)) {
@@ -467,7 +472,7 @@ function checkLag(
   evidence: RecoveryEvidence,
 ): Finding {
   const { faultEndUs, isLasting } = evidence;
-  const signal = `the age of the pending work of ${formatSystem({ name: system.name })}`;
+  const signal = formatLag(system);
   if (isStalled(lag)) return { state: "growing", description: describeLag(system, lag) };
   if (isLasting && isLagRising(lag)) {
     const [first, last] = [lag.blocks[0]!, lag.blocks.at(-1)!].map(formatTime);

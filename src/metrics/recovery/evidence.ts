@@ -62,7 +62,7 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly controlSystems?: readonly SystemEvidence[];
   /** For each client group whose latency has a long tail: its requests in the run without the faults. */
   readonly longTails?: ReadonlyMap<string, LongTail> | undefined;
-  /** The latency of each client group in the run without the faults, if a series of slow requests may follow a fault. */
+  /** The latencies in the run without the faults (see `findNormalLatencies`), if a series of slow requests may follow a fault. */
   readonly normalLatencies?: ReadonlyMap<string, NormalLatency> | undefined;
   /** Describes cached data, a reserve or a delay that can still hide the effect of a fault. */
   readonly mask:

@@ -1,16 +1,18 @@
 /**
  * Finds a series of slow requests after a fault, such as those of a warm-up. At a low rate, the whole series can be shorter than one of
  * the batches that the mean latency needs, and the baseline can be too small to define "slow". This test therefore considers each
- * request, and compares it with the control run.
+ * request, and compares it with the control run. Behind a queue or a stream, it considers each message instead.
  */
-import { countLeading, formatTime, groupBy, ln, mean } from "../../base/index.ts";
+import { countLeading, formatInstant, formatTime, groupBy, ln, mean } from "../../base/index.ts";
 import { sumBins, type RequestBins } from "../request-log.ts";
+import { formatLag, indexAt, MIN_LAG_US } from "./backlogs.ts";
 import {
   allRequestsOf,
   formatOwner,
   type ClientGroupEvidence,
   type Finding,
   type RecoveryEvidence,
+  type SystemEvidence,
 } from "./evidence.ts";
 import { formatSpan, maximum } from "./trend.ts";
 
@@ -47,24 +49,29 @@ export interface NormalLatency {
 /** The successful requests of one operation that started in one time bin. They are not independent, so they count once. */
 interface Observation {
   readonly operation: string;
-  readonly startUs: number;
+  /** When the requests start, or when a message completes, µs. */
+  readonly timeUs: number;
   readonly latencyUs: number;
 }
 
 interface Series {
   readonly operations: readonly string[];
   readonly logLikelihood: number;
-  /** The bin in which its last slow request starts, µs. */
+  /** The time of its last slow observation, µs. */
   readonly lastUs: number;
   readonly hasEnded: boolean;
 }
 
-/** Returns the normal latency of each client group of a control run, by name. The first half of the baseline may be a cold start. */
+/**
+ * Returns the normal latency of each client group of a control run by name, and that of each system's messages by `formatLag`. The
+ * first half of the baseline may be a cold start.
+ */
 export function findNormalLatencies(control: RecoveryEvidence): Map<string, NormalLatency> {
   const fromUs = (control.baselineStartUs + control.faultStartUs) / 2;
-  return new Map(
-    control.groups.map(({ name, operations }) => [name, summarize(observe(operations, fromUs))]),
-  );
+  return new Map([
+    ...control.groups.map(({ name, operations }) => [name, summarize(observe(operations, fromUs))] as const),
+    ...control.systems.map((one) => [formatLag(one), summarizeLag(one, control, fromUs)] as const),
+  ]);
 }
 
 /**
@@ -73,33 +80,83 @@ export function findNormalLatencies(control: RecoveryEvidence): Map<string, Norm
  * @param normalUs - Returns the time from which the other signals are normal, if they are.
  */
 export function mayHaveSlowSeries(evidence: RecoveryEvidence, normalUs: () => number | undefined): boolean {
-  const lastUs = maximum(
-    evidence.groups.map((group) => {
-      if (sparseOperations(group, evidence).size === 0) return 0;
-      const baseline = baselineLatency(group, evidence);
-      const { byStart } = allRequestsOf(group);
-      if (baseline.observations < SMALL_BASELINE && isSparse(byStart, evidence))
-        return byStart.timesUs.at(-1)! >= evidence.faultEndUs ? Infinity : 0;
-      return maximum(findSeries(group, baseline, evidence).map((series) => series.lastUs));
-    }),
-  );
+  const ofRequests = evidence.groups.map((group) => {
+    if (sparseOperations(group, evidence).size === 0) return 0;
+    const baseline = baselineLatency(group, evidence);
+    const { byStart } = allRequestsOf(group);
+    if (baseline.observations < SMALL_BASELINE && isSparse(byStart, evidence))
+      return byStart.timesUs.at(-1)! >= evidence.faultEndUs ? Infinity : 0;
+    return maximum(findSeries(group, baseline, evidence).map((series) => series.lastUs));
+  });
+  const ofMessages = evidence.systems
+    .flatMap((system) => findMessageSeries(system, baselineLag(system, evidence), evidence))
+    .map((series) => (series.hasEnded ? series.lastUs : Infinity));
+  const lastUs = maximum([...ofRequests, ...ofMessages]);
   return lastUs === Infinity || (lastUs > 0 && lastUs > (normalUs() ?? 0) + MIN_EXTENSION_US);
 }
 
 /** Returns the end of the last significant series, µs; 0 if there is none. Without a control run, the baseline is the reference. */
 export function endOfSlowSeries(evidence: RecoveryEvidence): number {
-  return maximum(
-    evidence.groups
-      .filter((group) => sparseOperations(group, evidence).size > 0)
-      .flatMap((group) =>
-        findSeries(
-          group,
-          evidence.normalLatencies?.get(group.name) ?? baselineLatency(group, evidence),
-          evidence,
-        ),
-      )
-      .map(({ logLikelihood, lastUs }) => (logLikelihood < SIGNIFICANT ? 0 : lastUs)),
+  const { groups, systems, normalLatencies } = evidence;
+  const ofRequests = groups
+    .filter((group) => sparseOperations(group, evidence).size > 0)
+    .flatMap((group) =>
+      findSeries(group, normalLatencies?.get(group.name) ?? baselineLatency(group, evidence), evidence),
+    );
+  const ofMessages = systems.flatMap((system) =>
+    findMessageSeries(
+      system,
+      normalLatencies?.get(formatLag(system)) ?? baselineLag(system, evidence),
+      evidence,
+    ),
   );
+  return maximum(
+    [...ofRequests, ...ofMessages].map(({ logLikelihood, lastUs }) =>
+      logLikelihood < SIGNIFICANT ? 0 : lastUs,
+    ),
+  );
+}
+
+/** Returns the finding for a series of slow messages of a system, if it has one and the evidence has `normalLatencies`. */
+export function checkSlowMessages(system: SystemEvidence, evidence: RecoveryEvidence): Finding[] {
+  const signal = formatLag(system);
+  const normal = evidence.normalLatencies?.get(signal);
+  if (normal === undefined) return [];
+  return findMessageSeries(system, normal, evidence).flatMap(
+    ({ logLikelihood, lastUs, hasEnded }): Finding[] => {
+      if (hasEnded)
+        return logLikelihood < SIGNIFICANT ? [] : [{ state: "normal", normalFromUs: lastUs, signal }];
+      if (evidence.isLasting) return [];
+      const limit = formatTime(MAX_LATENCY_FACTOR * normal.longestUs);
+      const description = `${signal} repeatedly exceeded ${limit} until ${formatInstant(lastUs)}, which it never does without the faults, and too few messages have followed`;
+      return [{ state: "unclear", description }];
+    },
+  );
+}
+
+/** Returns the series of outliers among the messages that arrive after the fault, if it is plausible. `checkLag` times the earlier ones. */
+function findMessageSeries(
+  system: SystemEvidence,
+  normal: NormalLatency,
+  evidence: RecoveryEvidence,
+): Omit<Series, "operations">[] {
+  const { faultEndUs, isLoadRaised } = evidence;
+  if (isLoadRaised || !system.lag.some((lagUs) => lagUs > MAX_LATENCY_FACTOR * normal.longestUs)) return [];
+  const observed = observeMessages(system, evidence, faultEndUs);
+  const series = locateSeries(observed, referenceFor(observed, normal, evidence));
+  return series.logLikelihood >= PLAUSIBLE ? [series] : [];
+}
+
+/** A lasting fault may make many requests slow and still be tolerated, so only outliers against its settled state count. */
+function referenceFor(
+  observed: readonly Observation[],
+  normal: NormalLatency,
+  { faultEndUs, endUs, isLasting }: RecoveryEvidence,
+): NormalLatency {
+  if (!isLasting) return normal;
+  const settled = observed.filter(({ timeUs }) => timeUs >= endUs - (endUs - faultEndUs) / 4);
+  const longestUs = Math.max(normal.longestUs, maximum(settled.map(({ latencyUs }) => latencyUs)));
+  return { ...normal, slowFraction: 1, longestUs };
 }
 
 /** Returns a finding for each series of a client group; none if the evidence has no `normalLatencies`. */
@@ -130,17 +187,15 @@ export function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEv
 
 /** Returns the plausible series among all requests of a client group, and among those of each operation, if they are sparse. */
 function findSeries(group: ClientGroupEvidence, normal: NormalLatency, evidence: RecoveryEvidence): Series[] {
-  const { faultEndUs, endUs, isLasting } = evidence;
   const sparse = sparseOperations(group, evidence);
   const names = Array.from(sparse.keys()).filter((name) => normal.meansUs.has(name));
-  const observed = observe(sparse, faultEndUs).filter(({ operation }) => normal.meansUs.has(operation));
-  // A lasting fault may make many requests slow and still be tolerated, so only outliers against its settled state count.
-  const settled = observed.filter(({ startUs }) => startUs >= endUs - (endUs - faultEndUs) / 4);
-  const longestUs = Math.max(normal.longestUs, maximum(settled.map(({ latencyUs }) => latencyUs)));
-  const reference = isLasting ? { ...normal, slowFraction: 1, longestUs } : normal;
+  const observed = observe(sparse, evidence.faultEndUs).filter(({ operation }) =>
+    normal.meansUs.has(operation),
+  );
+  const reference = referenceFor(observed, normal, evidence);
   const all = withoutQueued(observed, reference);
   const seriesOf = (operations: readonly string[], afterUs = -Infinity): Series => {
-    const observations = all.filter((one) => one.startUs > afterUs && operations.includes(one.operation));
+    const observations = all.filter((one) => one.timeUs > afterUs && operations.includes(one.operation));
     return { operations, ...locateSeries(observations, reference) };
   };
   const joint = seriesOf(names.length > 1 && isSparse(allRequestsOf(group).byStart, evidence) ? names : []);
@@ -155,8 +210,8 @@ function withoutQueued(observations: readonly Observation[], normal: NormalLaten
   let busyUntilUs = 0;
   return observations.filter((one) => {
     if (!isSlow(one, normal.meansUs)) return true;
-    const isQueued = one.startUs < busyUntilUs;
-    busyUntilUs = Math.max(busyUntilUs, one.startUs + one.latencyUs);
+    const isQueued = one.timeUs < busyUntilUs;
+    busyUntilUs = Math.max(busyUntilUs, one.timeUs + one.latencyUs);
     return !isQueued || isOutlier(one, normal);
   });
 }
@@ -183,7 +238,7 @@ function locateSeries(
   const following = observations.length - 1 - Math.max(last, best.likeliestEnd);
   return {
     logLikelihood: best.logLikelihood,
-    lastUs: observations[last]?.startUs ?? 0,
+    lastUs: observations[last]?.timeUs ?? 0,
     hasEnded: -following * ln(1 - best.fraction) >= PLAUSIBLE,
   };
 }
@@ -244,11 +299,53 @@ function observe(
       if (succeeded[row]! > 0 && lastEndUs[row]! < toUs)
         observations.push({
           operation,
-          startUs: timesUs[row]!,
+          timeUs: timesUs[row]!,
           latencyUs: latencyUs[row]! / succeeded[row]!,
         });
   }
-  return observations.sort((a, b) => a.startUs - b.startUs);
+  return observations.sort((a, b) => a.timeUs - b.timeUs);
+}
+
+function baselineLag(system: SystemEvidence, evidence: RecoveryEvidence): NormalLatency {
+  return summarizeLag(system, evidence, evidence.baselineStartUs, evidence.faultStartUs);
+}
+
+/**
+ * Returns an observation for each sampling interval in which the oldest message of a system completes, if it arrived from `fromUs`
+ * on. Its latency is the lag in the previous sample, which is 0 for a message that no sample shows.
+ */
+function observeMessages(
+  { lag, completed }: SystemEvidence,
+  evidence: RecoveryEvidence,
+  fromUs: number,
+  toUs = Infinity,
+): Observation[] {
+  const { sampleTimesUs } = evidence;
+  const observations: Observation[] = [];
+  for (let row = indexAt(fromUs, evidence) + 1; row < lag.length && sampleTimesUs[row]! < toUs; row++) {
+    const [timeUs, latencyUs] = [sampleTimesUs[row]!, lag[row - 1]!];
+    const arrivalUs = sampleTimesUs[row - 1]! - latencyUs;
+    const hasCompleted =
+      latencyUs > 0 ? timeUs - lag[row]! > arrivalUs : completed[row]! > completed[row - 1]!;
+    if (hasCompleted && arrivalUs >= fromUs) observations.push({ operation: "", timeUs, latencyUs });
+  }
+  return observations;
+}
+
+/** Samples do not show the mean latency of short messages, so only outliers count, and only above `MIN_LAG_US`. */
+function summarizeLag(
+  system: SystemEvidence,
+  evidence: RecoveryEvidence,
+  fromUs: number,
+  toUs = Infinity,
+): NormalLatency {
+  const longestUs = maximum(system.lag.slice(indexAt(fromUs, evidence), indexAt(toUs, evidence)));
+  return {
+    meansUs: new Map(),
+    slowFraction: 1,
+    longestUs: Math.max(longestUs, MIN_LAG_US / MAX_LATENCY_FACTOR),
+    observations: observeMessages(system, evidence, fromUs, toUs).length,
+  };
 }
 
 /** The mean of an operation with few observations is at least that of all operations. */
