@@ -98,6 +98,6 @@ export {
   oldestStartUs,
   usualDurationUs,
 } from "./recovery/requests.ts";
-export { findNormalLatencies, mayHaveSlowSeries } from "./recovery/slow-series.ts";
+export { findNormalLatencies, mayHaveSlowSeries, withoutSeriesTested } from "./recovery/slow-series.ts";
 export { AFTERMATH_US, formatSpan, isClearlyFewer } from "./recovery/trend.ts";
 export { withWarmUp, type ClientLoadPlan } from "./warm-up.ts";

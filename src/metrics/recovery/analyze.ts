@@ -52,6 +52,7 @@ import {
   findDegradedMembers,
   findSlowdown,
   isBetweenFailures,
+  lacksNormalLatency,
   requestRate,
 } from "./requests.ts";
 import { checkSlowMessages } from "./slow-series.ts";
@@ -202,6 +203,12 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
     recovery.kind === "recovered"
       ? `until ${formatInstant(lastUs)}`
       : `intermittently until ${formatInstant(endUs)}`;
+  if (firstUs === 0 && evidence.intervals.length > 0 && lacksNormalLatency(evidence))
+    return inconclusive(
+      evidence,
+      `the system was degraded ${relapse}, and the baseline has too few requests to show since when`,
+      LATER_FAULT,
+    );
   return inconclusive(
     evidence,
     firstUs === 0

@@ -140,6 +140,12 @@ export function formatOwner({ name, pool }: ClientGroupEvidence): string {
   return ` of "${name}"${pool === undefined ? "" : ` and ${counted(pool.size - 1, "similar group")}`}`;
 }
 
+/** Names some operations of a client group, such as `read requests of "users"`. If it has no others, their names are left out. */
+export function formatRequests(group: ClientGroupEvidence, operations: readonly string[]): string {
+  const prefix = operations.length < group.operations.size ? `${operations.toSorted().join(" and ")} ` : "";
+  return `${prefix}requests${formatOwner(group)}`;
+}
+
 /** Returns until when the conditions after the fault stay the same: no client group stops and no further fault starts, µs. */
 export function unchangedUntilUs({ groups, startsUs, faultEndUs, endUs }: RecoveryEvidence): number {
   return [...groups.map(({ stoppedUs }) => stoppedUs), ...startsUs]

@@ -199,5 +199,5 @@ function describeStragglers({ atUs, requests, inFlight, untilUs, hasNoTimeout }:
   const subject = `${counted(requests, "request")} in flight at ${formatInstant(atUs)}`;
   return inFlight === 0
     ? `the ${subject} took until ${formatInstant(untilUs)} to succeed or fail`
-    : `new requests succeed, but ${inFlight === requests ? "" : `${inFlight} of `}the ${subject} had not completed by ${formatInstant(untilUs)}${hasNoTimeout ? ` and ${inFlight === 1 ? "has" : "have"} no timeout` : ""}`;
+    : `new requests succeed, but ${inFlight === requests ? "" : `${inFlight} of `}the ${subject} had not completed by ${formatInstant(untilUs)}${hasNoTimeout ? ` and ${inFlight === 1 ? "has" : "have"} no client timeout` : ""}`;
 }

@@ -7,6 +7,7 @@ import {
   mergeSeries,
   REQUEST_BIN_US,
   sumBins,
+  type LatencySample,
   type RequestBins,
   type RequestSeries,
   type RequestTotals,
@@ -16,6 +17,7 @@ import { checkTrend, formatInFlight, hasBusyQueue } from "./backlogs.ts";
 import {
   allRequestsOf,
   formatOwner,
+  formatRequests,
   unchangedUntilUs,
   type ClientGroupEvidence,
   type Finding,
@@ -32,6 +34,7 @@ import type { Stragglers } from "./recovery.ts";
 import {
   checkSlowSeries,
   endOfSlowSeries,
+  withoutSeriesTested,
   MAX_LATENCY_FACTOR,
   MIN_REQUESTS,
   SMALL_BASELINE,
@@ -231,7 +234,10 @@ export function checkPooledLatency(evidence: RecoveryEvidence): Finding {
   const pool = toStream(
     groups.length > 1
       ? `the infrequent requests of ${groups.reduce((sum, one) => sum + (one.pool?.size ?? 1), 0)} client groups`
-      : `${members.map(({ operation }) => operation).join(" and ")} requests${formatOwner(groups[0]!)}`,
+      : formatRequests(
+          groups[0]!,
+          members.map(({ operation }) => operation),
+        ),
     mergeSeries(members.map(({ series }) => series)),
     evidence,
   );
@@ -1440,33 +1446,72 @@ export function findHarm(
   endUs: number,
 ): string | undefined {
   const controlByName = new Map(control.map((group) => [group.name, group]));
-  for (const group of groups)
-    for (const [operation, series] of group.operations) {
-      const other = controlByName.get(group.name)?.operations.get(operation);
-      if (other === undefined) continue;
-      const [found, normal] = [sumBins(series.byStart, fromUs, endUs), sumBins(other.byStart, fromUs, endUs)];
-      const label = `${operation} requests${formatOwner(group)}`;
-      if (
-        normal.succeeded > 0 &&
-        meanLatency(found) > MAX_LATENCY_FACTOR * (meanLatency(normal) + 2 * latencyError(normal)) &&
-        found.succeeded >= MIN_SLOW_REQUESTS
-      )
-        return `the mean latency of ${label} ${formatSpan(fromUs, endUs)} is ${formatTime(meanLatency(found))}, against ${formatTime(meanLatency(normal))} without the faults`;
-      if (
-        group.closedLoopClients > 0 &&
-        found.succeeded + 2 * Math.sqrt(normal.succeeded) < MIN_CLOSED_LOOP_GOODPUT * normal.succeeded
-      )
-        return `${found.succeeded} of the ${label} ${formatSpan(fromUs, endUs)} succeed, against ${normal.succeeded} without the faults`;
-      const observed = { samples: latencySamples(series, fromUs, endUs), fromUs, toUs: endUs };
-      const { description } = checkTail(
-        label,
-        observed,
-        latencySamples(other, fromUs, endUs),
-        (usual) => `against ${usual} without the faults`,
-      );
-      if (description !== undefined) return description;
-    }
+  for (const group of groups) {
+    const other = controlByName.get(group.name);
+    const compare = (prefix: string, series: RequestSeries, usual: RequestSeries | undefined) =>
+      usual && describeHarm(`${prefix}requests${formatOwner(group)}`, group, series, usual, fromUs, endUs);
+    const harms = Array.from(group.operations).flatMap(
+      ([operation, series]) => compare(`${operation} `, series, other?.operations.get(operation)) ?? [],
+    );
+    // Naming an operation would suggest that the others are unharmed.
+    if (harms.length > 1 && harms.length === other!.operations.size)
+      return compare("", allRequestsOf(group), allRequestsOf(other!)) ?? harms[0];
+    if (harms.length > 0) return harms[0];
+  }
   return undefined;
+}
+
+function describeHarm(
+  label: string,
+  { closedLoopClients }: ClientGroupEvidence,
+  series: RequestSeries,
+  control: RequestSeries,
+  fromUs: number,
+  toUs: number,
+): string | undefined {
+  const [found, normal] = [sumBins(series.byStart, fromUs, toUs), sumBins(control.byStart, fromUs, toUs)];
+  const limitUs = MAX_LATENCY_FACTOR * (meanLatency(normal) + 2 * latencyError(normal));
+  if (
+    normal.succeeded > 0 &&
+    found.succeeded >= MIN_SLOW_REQUESTS &&
+    meanLatency(found) > limitUs &&
+    trimmedMeanUs(series.byStart, fromUs, toUs) > limitUs
+  )
+    return `the mean latency of ${label} ${formatSpan(fromUs, toUs)} is ${formatTime(meanLatency(found))}, against ${formatTime(meanLatency(normal))} without the faults`;
+  if (
+    closedLoopClients > 0 &&
+    found.succeeded + 2 * Math.sqrt(normal.succeeded) < MIN_CLOSED_LOOP_GOODPUT * normal.succeeded
+  )
+    return `${found.succeeded} of the ${label} ${formatSpan(fromUs, toUs)} succeed, against ${normal.succeeded} without the faults`;
+  // Earlier requests that complete in the span show an earlier state.
+  const samplesOf = (one: RequestSeries): LatencySample[] =>
+    latencySamples(one, fromUs, toUs).filter(({ endUs, latencyUs }) => endUs - latencyUs >= fromUs);
+  return checkTail(
+    label,
+    { samples: samplesOf(series), fromUs, toUs },
+    samplesOf(control),
+    (usual) => `against ${usual} without the faults`,
+  ).description;
+}
+
+/** Returns the mean latency in a time span without the few bins that add the most to it, which can be a coincidence, µs. */
+function trimmedMeanUs({ timesUs, succeeded, latencyUs }: RequestBins, fromUs: number, toUs: number): number {
+  const rows = timesUs
+    .flatMap((us, row) => (us >= fromUs && us < toUs && succeeded[row]! > 0 ? row : []))
+    .sort((a, b) => latencyUs[b]! - latencyUs[a]!);
+  const kept = rows.slice(Math.min(MIN_SLOW_REQUESTS, rows.length) - 1);
+  return mean(kept.map((row) => latencyUs[row]!)) / mean(kept.map((row) => succeeded[row]!));
+}
+
+/** Whether the latency of some requests after the fault has neither a baseline nor a control run to be compared with. */
+export function lacksNormalLatency(evidence: RecoveryEvidence): boolean {
+  return withoutSeriesTested(evidence)
+    .flatMap((group) => streamsOf(group, evidence))
+    .some(
+      ({ baseline, bins }) =>
+        baseline.succeeded < MIN_REQUESTS &&
+        sumBins(bins, evidence.faultEndUs, Infinity).succeeded >= MIN_SLOW_REQUESTS,
+    );
 }
 
 /** A closed-loop client that waits for a response sends nothing, so its missing goodput does not show as failures. */

@@ -8,7 +8,7 @@ import { sumBins, type RequestBins } from "../request-log.ts";
 import { formatLag, indexAt, MIN_LAG_US } from "./backlogs.ts";
 import {
   allRequestsOf,
-  formatOwner,
+  formatRequests,
   type ClientGroupEvidence,
   type Finding,
   type RecoveryEvidence,
@@ -88,9 +88,12 @@ export function mayHaveSlowSeries(evidence: RecoveryEvidence, normalUs: () => nu
       return byStart.timesUs.at(-1)! >= evidence.faultEndUs ? Infinity : 0;
     return maximum(findSeries(group, baseline, evidence).map((series) => series.lastUs));
   });
-  const ofMessages = evidence.systems
-    .flatMap((system) => findMessageSeries(system, baselineLag(system, evidence), evidence))
-    .map((series) => (series.hasEnded ? series.lastUs : Infinity));
+  const ofMessages = evidence.systems.flatMap((system) => {
+    const baseline = baselineLag(system, evidence);
+    // The control run will have more observations, against which the same outliers are significant.
+    const normal = { ...baseline, observations: Math.max(baseline.observations, SMALL_BASELINE) };
+    return findMessageSeries(system, normal, evidence).map((one) => (one.hasEnded ? one.lastUs : Infinity));
+  });
   const lastUs = maximum([...ofRequests, ...ofMessages]);
   return lastUs === Infinity || (lastUs > 0 && lastUs > (normalUs() ?? 0) + MIN_EXTENSION_US);
 }
@@ -117,6 +120,16 @@ export function endOfSlowSeries(evidence: RecoveryEvidence): number {
   );
 }
 
+/** Returns the client groups without the operations that `checkSlowSeries` compares with a control run. */
+export function withoutSeriesTested(evidence: RecoveryEvidence): readonly ClientGroupEvidence[] {
+  if (evidence.normalLatencies === undefined) return evidence.groups;
+  return evidence.groups.map((group) => {
+    const tested = sparseOperations(group, evidence);
+    const operations = new Map(Array.from(group.operations).filter(([name]) => !tested.has(name)));
+    return tested.size === 0 ? group : { ...group, operations };
+  });
+}
+
 /** Returns the finding for a series of slow messages of a system, if it has one and the evidence has `normalLatencies`. */
 export function checkSlowMessages(system: SystemEvidence, evidence: RecoveryEvidence): Finding[] {
   const signal = formatLag(system);
@@ -140,9 +153,8 @@ function findMessageSeries(
   normal: NormalLatency,
   evidence: RecoveryEvidence,
 ): Omit<Series, "operations">[] {
-  const { faultEndUs, isLoadRaised } = evidence;
-  if (isLoadRaised || !system.lag.some((lagUs) => lagUs > MAX_LATENCY_FACTOR * normal.longestUs)) return [];
-  const observed = observeMessages(system, evidence, faultEndUs);
+  if (!system.lag.some((lagUs) => lagUs > MAX_LATENCY_FACTOR * normal.longestUs)) return [];
+  const observed = observeMessages(system, evidence, evidence.faultEndUs);
   const series = locateSeries(observed, referenceFor(observed, normal, evidence));
   return series.logLikelihood >= PLAUSIBLE ? [series] : [];
 }
@@ -166,7 +178,7 @@ export function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEv
   if (normal === undefined) return [];
   return findSeries(group, normal, evidence).flatMap((series): Finding[] => {
     const { operations, logLikelihood, lastUs, hasEnded } = series;
-    const label = `${operations.length < group.operations.size ? `${operations.join(" and ")} ` : ""}requests${formatOwner(group)}`;
+    const label = formatRequests(group, operations);
     if (hasEnded)
       return logLikelihood < SIGNIFICANT
         ? []

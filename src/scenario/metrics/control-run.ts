@@ -33,6 +33,7 @@ import {
   sumBins,
   truncate,
   usualDurationUs,
+  withoutSeriesTested,
   type ClientGroupEvidence,
   type FaultInterval,
   type Recovery,
@@ -492,19 +493,19 @@ export function harmComparedWithControl(
 }
 
 /**
- * Describes how the clients fare worse after `normalUs` than with the load changes alone. A lasting rise of the load, however small,
- * exempts latency from its baseline, and so can hide the effect of another fault. Returns a `Stop` if the control run does not finish.
+ * Describes how the clients fare worse after `normalUs` than with the load changes alone; undefined if they do not. The baseline hides
+ * this if it has too few requests or a lower load, or if it is slow itself. Returns a `Stop` if the control run does not finish.
  */
-export function harmHiddenByLoad(
+export function harmAfterRecovery(
   run: CheckedRun,
   evidence: RecoveryEvidence,
   normalUs: number,
 ): string | Stop | undefined {
-  const { isLoadRaised, hasLastingFault, intervals, endUs } = evidence;
-  if (!isLoadRaised || hasLastingFault || intervals.every(({ isLoad }) => isLoad)) return undefined;
+  const { hasLastingFault, isWithoutEffect, intervals, endUs } = evidence;
+  if (hasLastingFault || isWithoutEffect || intervals.every(({ isLoad }) => isLoad)) return undefined;
   const spansUs: [number, number][] = [[normalUs, endUs]];
   for (let us = AFTERMATH_US; normalUs + us < endUs; us *= 2) spansUs.push([normalUs, normalUs + us]);
-  return harmComparedWithControl(run, evidence, spansUs);
+  return harmComparedWithControl(run, { ...evidence, groups: withoutSeriesTested(evidence) }, spansUs);
 }
 
 /** Returns the run of a spec with the seed of another run, and creates it on first use. */

@@ -33,7 +33,7 @@ import {
   compareWithControl,
   createControl,
   harmComparedWithControl,
-  harmHiddenByLoad,
+  harmAfterRecovery,
   MAX_FACTOR,
   withLaterLatencies,
   withRandomFailures,
@@ -418,10 +418,16 @@ function withUncertainty(run: Analysis, evidence: RecoveryEvidence, verdict: Rec
   const needsBaseline = verdict.recoveryTimeUs > 0 || verdict.slowdown !== undefined;
   const low = needsBaseline ? findLowBaseline(evidence, normalUsOf(verdict)) : undefined;
   if (low !== undefined) return inconclusive(evidence, low, LATER_FAULT);
-  const hidden = harmHiddenByLoad(run, evidence, verdict.lastRecoveryUs ?? normalUsOf(verdict));
+  const hidden = harmAfterRecovery(run, evidence, verdict.lastRecoveryUs ?? normalUsOf(verdict));
   if (typeof hidden === "object") return unchecked(evidence, verdict, hidden);
   if (hidden !== undefined)
-    return inconclusive(evidence, `${hidden}, but the baseline has a different load`, CONSTANT_LOAD);
+    return evidence.isLoadRaised
+      ? inconclusive(evidence, `${hidden}, but the baseline has a different load`, CONSTANT_LOAD)
+      : inconclusive(
+          evidence,
+          `${hidden}, but the baseline is too small or too slow to measure the recovery`,
+          LATER_FAULT,
+        );
   const bounded = withBusyPeriod(evidence, withSamplingBound(evidence, verdict));
   if (bounded.kind !== "recovered") return bounded;
   const checked = withRandomFailures(run, evidence, bounded);
@@ -944,7 +950,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       : recovery.kind === "not-recovered"
         ? recovery.reason
         : initial.isLasting
-          ? "all signals are normal or show no clear trend yet"
+          ? `all signals ${initial.isLoadRaised && !initial.hasLastingFault ? "except latency, which has no baseline at this load, " : ""}are normal or show no clear trend yet`
           : "all signals are normal";
   if (later.kind === "not-recovered") {
     const control = compareWithControl({ ...run, cluster }, latest);

@@ -48,6 +48,6 @@ it("marks a recovery as degraded if requests without a timeout never complete", 
   expect([status, title]).toEqual(["degraded", "Recovered immediately"]);
   // About 5 s × 50/s requests are lost.
   expect(detail).toMatch(
-    /^new requests succeed, but the 2\d\d requests in flight at 15 s had not completed by 40 s and have no timeout/,
+    /^new requests succeed, but the 2\d\d requests in flight at 15 s had not completed by 40 s and have no client timeout/,
   );
 });

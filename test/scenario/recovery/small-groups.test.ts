@@ -97,7 +97,7 @@ it("finds the one group of a pool whose server stays slow", () => {
 it("pools the infrequent operations of one group", () => {
   const clients = "p: { calls: s, rate: 1.5/s, arrivals: constant, mix: { read: 1, write: 1 } }";
   expect(verdictOf(warmingUp(3000), clients, CRASH, 40)).toMatch(
-    /mean latency of \w+ and \w+ requests of "p"/,
+    /mean latency of requests of "p" .* for those completed from 0 s to 10 s/,
   );
 });
 

@@ -1,0 +1,76 @@
+import { describe, expect, it } from "vitest";
+import { verdictOf } from "./verdict.ts";
+
+const CLIENT = "p: { calls: s, rate: 5/s, mix: { read: 1 } }";
+const CRASH = "{ at: 60s, crash: s1, for: 2s }";
+const RISE = "{ at: 61s, load: p, to: 5.01/s }";
+const HIDDEN_HARM =
+  /^Recovery inconclusive: the mean latency .* against 22 ms without the faults, but the baseline has a different load/;
+const service = (warmUp = ""): string => `s: { work: 20ms, slots: 20, ${warmUp} }`;
+
+describe.each([
+  ["a load change", CLIENT, `${CRASH}, ${RISE}`],
+  [
+    "a client group that joins",
+    `${CLIENT}, b: { calls: s, rate: 0.1/s, from: 61s, mix: { read: 1 } }`,
+    CRASH,
+  ],
+])("a small lasting rise of the load through %s", (_, clients, faults) => {
+  it("does not hide a warm-up that is still in progress", () => {
+    expect(verdictOf(service("warmUp: { for: 600s, from: 5% }"), clients, faults, 90)).toMatch(HIDDEN_HARM);
+  });
+
+  it("does not withhold a recovery without a warm-up", () => {
+    expect(verdictOf(service(), clients, faults, 90)).toMatch(/^Recovered/);
+  });
+});
+
+it("does not let a small rise of the load hide a warm-up that has ended", () => {
+  const verdict = verdictOf(service("warmUp: { for: 120s, from: 5% }"), CLIENT, `${CRASH}, ${RISE}`, 240);
+  expect(verdict).toMatch(HIDDEN_HARM);
+});
+
+describe.each([
+  ["a fault at the start", "rate: 50/s", "0s"],
+  ["a fault after a few requests", "rate: 50/s, mix: { read: 1 }", "100ms"],
+  ["clients that start just before the fault", "rate: 50/s, from: 9.9s", "10s"],
+  ["clients that start after the fault", "rate: 50/s, from: 10s", "5s"],
+])("a baseline that is too small because of %s", (_, load, at) => {
+  const verdict = (warmUp?: string): string =>
+    verdictOf(
+      service(warmUp),
+      `p: { calls: s, ${load}, policy: { timeout: 2s } }`,
+      `{ at: ${at}, crash: s1, for: 1s }`,
+      40,
+    );
+
+  it("does not hide a warm-up", () => {
+    expect(verdict("warmUp: { for: 400s, from: 10% }")).toMatch(
+      /^Recovery inconclusive: the mean latency of (read )?requests of "p" .* against 22 ms without the faults, but the baseline is too small or too slow/,
+    );
+  });
+
+  it("does not withhold a recovery without a warm-up", () => {
+    expect(verdict()).toMatch(/^Recovered immediately/);
+  });
+});
+
+it("does not call a slow period normal if there is no baseline", () => {
+  const client = "p: { calls: s, rate: 50/s, policy: { timeout: 2s } }";
+  expect(
+    verdictOf(service("warmUp: { for: 400s, from: 5% }"), client, "{ at: 0s, crash: s1, for: 1s }", 40),
+  ).toBe(
+    "Recovery inconclusive: the system was degraded until 6.3 s, and the baseline has too few requests to show since when. Start the first fault later",
+  );
+});
+
+it.each([
+  ["another crash", "{ at: 10s, crash: s1, for: 1s }"],
+  ["a pause", "{ at: 30s, pause: s, for: 1s }"],
+])("does not take the warm-up after an early crash for the baseline of %s", (_, later) => {
+  const client = "p: { calls: s, rate: 50/s, policy: { timeout: 5s } }";
+  const faults = `{ at: 0s, crash: s1, for: 100ms }, ${later}`;
+  expect(verdictOf(service("warmUp: { for: 400s, from: 10% }"), client, faults, 60)).toMatch(
+    /^Recovery inconclusive: the mean latency .* against 22 ms without the faults, but the baseline is too small or too slow/,
+  );
+});

@@ -1,0 +1,51 @@
+import { describe, expect, it } from "vitest";
+import { verdictOf } from "./verdict.ts";
+
+const WARM_UP = "warmUp: { for: 3000s, from: 5% }";
+/** The speed rises linearly from 5%, and 50 ms of work take less than the 500 ms limit once it is 10%. */
+const SLOW_S = (3000 * (0.1 - 0.05)) / 0.95;
+/** Samples see a message up to 100 ms before it is done, so they show every lag above the limit only while it takes 600 ms. */
+const SURELY_SLOW_S = (3000 * (50 / 600 - 0.05)) / 0.95;
+
+const consumer = (warmUp = ""): string => `s: { work: 50ms, slots: 20, ${warmUp} }`;
+/** With constant arrivals, no message waits for another one in its partition. */
+const producer = (rate: string): string =>
+  `p: { calls: q, rate: ${rate}, arrivals: constant, mix: { write: 1 } }`;
+const crash = (atS: number): string => `{ at: ${atS}s, crash: s1, for: 2s }`;
+
+describe.each([
+  ["a queue", "q: { program: queue, calls: s, prefetch: 20 }"],
+  ["an at-most-once queue", "q: { program: queue, calls: s, prefetch: 20, acknowledges: before }"],
+  ["a stream", "q: { program: stream, partitions: 8, groups: { g: { calls: s } } }"],
+])("a consumer that warms up behind %s", (_, broker) => {
+  it.each([
+    ["0.5/s", 60],
+    ["0.5/s", 2],
+    ["0.9/s", 60],
+  ])("at %s delays the recovery from a crash at %i s", (rate, atS) => {
+    const verdict = verdictOf(`${broker}, ${consumer(WARM_UP)}`, producer(rate), crash(atS), 600);
+    const recoveryS = Number(
+      /^Recovered after ([\d.]+) s: .*the age of the pending work of "q"/.exec(verdict)?.[1],
+    );
+    expect(recoveryS, verdict).toBeGreaterThan(SURELY_SLOW_S);
+    expect(recoveryS, verdict).toBeLessThan(SLOW_S + 2);
+  });
+
+  it("is inconclusive while its messages are slow", () => {
+    expect(verdictOf(`${broker}, ${consumer(WARM_UP)}`, producer("0.5/s"), crash(60), 150)).toMatch(
+      /^Recovery inconclusive: the age of the pending work of "q" repeatedly exceeded 500 ms/,
+    );
+  });
+
+  it("is not hidden by a lasting rise of the load", () => {
+    const faults = `${crash(60)}, { at: 61s, load: p, to: 0.51/s }`;
+    const verdict = verdictOf(`${broker}, ${consumer(WARM_UP)}`, producer("0.5/s"), faults, 1200);
+    expect(verdict).not.toMatch(/^Recovered (immediately|after \d\d?(\.\d+)? s:)/);
+  });
+});
+
+it.each([1, 2, 3])("does not take a long tail of messages for a series (%i s pause)", (seconds) => {
+  const services = `q: { program: queue, calls: s, prefetch: 50 }, s: { work: "lognormal(200ms, 1.2)", slots: 50 }`;
+  const verdict = verdictOf(services, producer("1/s"), `{ at: 5s, pause: q, for: ${seconds}s }`, 200);
+  expect(verdict).toMatch(/^Recovered (immediately|after (\d+ ms|\d(\.\d+)? s))/);
+});
