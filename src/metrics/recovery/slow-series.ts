@@ -5,7 +5,7 @@
  */
 import { countLeading, formatInstant, formatTime, groupBy, ln, mean } from "../../base/index.ts";
 import { sumBins, type RequestBins } from "../request-log.ts";
-import { formatLag, indexAt, MIN_LAG_US } from "./backlogs.ts";
+import { endOfRaisedBacklogs, formatLag, indexAt, MIN_LAG_US } from "./backlogs.ts";
 import {
   allRequestsOf,
   formatRequests,
@@ -156,7 +156,11 @@ function findMessageSeries(
   if (!system.lag.some((lagUs) => lagUs > MAX_LATENCY_FACTOR * normal.longestUs)) return [];
   const observed = observeMessages(system, evidence, evidence.faultEndUs);
   const series = locateSeries(observed, referenceFor(observed, normal, evidence));
-  return series.logLikelihood >= PLAUSIBLE ? [series] : [];
+  if (series.logLikelihood < PLAUSIBLE) return [];
+  // The backlog times the messages that only waited for it to drain.
+  return series.lastUs > endOfRaisedBacklogs({ ...evidence, systems: [system] }) + MIN_EXTENSION_US
+    ? [series]
+    : [];
 }
 
 /** A lasting fault may make many requests slow and still be tolerated, so only outliers against its settled state count. */
