@@ -502,9 +502,11 @@ export function harmAfterRecovery(
   normalUs: number,
 ): string | Stop | undefined {
   const { hasLastingFault, isWithoutEffect, intervals, endUs } = evidence;
-  if (hasLastingFault || isWithoutEffect || intervals.every(({ isLoad }) => isLoad)) return undefined;
+  if (isWithoutEffect || intervals.every(({ isLoad }) => isLoad)) return undefined;
   const spansUs: [number, number][] = [[normalUs, endUs]];
-  for (let us = AFTERMATH_US; normalUs + us < endUs; us *= 2) spansUs.push([normalUs, normalUs + us]);
+  // A lasting fault can leave less capacity, and so have higher random peaks than the control run.
+  if (!hasLastingFault)
+    for (let us = AFTERMATH_US; normalUs + us < endUs; us *= 2) spansUs.push([normalUs, normalUs + us]);
   return harmComparedWithControl(run, { ...evidence, groups: withoutSeriesTested(evidence) }, spansUs);
 }
 

@@ -67,6 +67,7 @@ it("does not call a slow period normal if there is no baseline", () => {
 it.each([
   ["another crash", "{ at: 10s, crash: s1, for: 1s }"],
   ["a pause", "{ at: 30s, pause: s, for: 1s }"],
+  ["a lasting change", "{ at: 10s, change: s, to: { slots: 21 } }"],
 ])("does not take the warm-up after an early crash for the baseline of %s", (_, later) => {
   const client = "p: { calls: s, rate: 50/s, policy: { timeout: 5s } }";
   const faults = `{ at: 0s, crash: s1, for: 100ms }, ${later}`;
