@@ -260,6 +260,15 @@ it.each([
     expect(evaluate(condition, services, STEADY).held, condition).toBe(held);
 });
 
+it("extends a run in which the age of the oldest message is below its limit, but still rising", () => {
+  // The consumer takes half of the messages, so the oldest one is half as old as the run.
+  const services = "program: queue, calls: w }, w: { work: 20ms";
+  expect(evaluate("metric(oldest message) < 6s", services, STEADY)).toMatchObject({
+    held: false,
+    extendedTo: "20s",
+  });
+});
+
 it("counts discarded messages as misses of a maximum, unless the condition allows them", () => {
   // The consumer takes 50 of the 100 messages per second, and the 10 that fit in the queue wait for about 200 ms.
   const services = "program: queue, calls: w, room: 10, overflow: drop-newest }, w: { work: 20ms";

@@ -33,14 +33,17 @@ export function judgeClaim({ say, expect, expression }: Claim, run: JudgedRun): 
       };
     }
   }
-  if (verdict === "valid" && run.bounded !== undefined) {
+  if (verdict !== "invalid" && run.bounded !== undefined) {
+    const backlogs = () =>
+      callsIn(expression).flatMap(({ metric }) => (metric ? findBacklog(metric, run.view) : []));
+    if (verdict === "unknown")
+      return backlogs().some(({ measured }) => measured !== undefined)
+        ? { ...result, isUnconfirmed: true }
+        : result;
     const reasons: string[] = [];
     if (evaluate(expression, { ...run, rejectsTransients: true }, reasons) !== true)
       return { ...result, verdict: "unknown", found: joinDistinct(reasons), isUnconfirmed: true };
-    const backlogs = callsIn(expression).flatMap(({ metric }) =>
-      metric ? findBacklog(metric, run.view) : [],
-    );
-    const warning = backlogs.find(({ unmeasured }) => unmeasured !== undefined)?.unmeasured;
+    const warning = backlogs().find(({ unmeasured }) => unmeasured !== undefined)?.unmeasured;
     if (warning !== undefined) return { ...result, growingBacklog: warning };
   }
   if (verdict !== "invalid") return result;
