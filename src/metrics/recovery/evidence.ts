@@ -54,11 +54,13 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly delayUs?: number;
   /** A time span in which the signals are those of the control run, so that the faults did not cause a peak in it, µs. */
   readonly matchesControlUs?: readonly [fromUs: number, toUs: number] | undefined;
+  /** Replaces `matchesControlUs` if requests fail in that span. The recovery time then gets a range that starts here, µs. */
+  readonly failsLikeControlFromUs?: number;
   /** When the signals first returned to normal, µs. Set only if they peak again later and the control run also has peaks. */
   readonly lullFromUs?: number;
   /** Gives the fraction of requests that fail by chance. An outage then ends where this rate can explain its remaining failures. */
   readonly randomFailureRate?: (group: string, operation: string) => number;
-  /** The systems in the run without the faults, if a queue is busy enough to need that comparison. */
+  /** The systems in the run without the faults, if the recovery takes long enough to need that comparison. */
   readonly controlSystems?: readonly SystemEvidence[];
   /** For each client group whose latency has a long tail: its requests in the run without the faults. */
   readonly longTails?: ReadonlyMap<string, LongTail> | undefined;

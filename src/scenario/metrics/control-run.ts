@@ -29,6 +29,7 @@ import {
   normalSince,
   observedAtUs,
   oldestStartUs,
+  REQUEST_BIN_US,
   RunMetrics,
   sumBins,
   truncate,
@@ -52,9 +53,6 @@ type Recovered = Extract<Recovery, { kind: "recovered" }>;
 export const MAX_FACTOR = 1.5;
 /** Two runs match while their signals are within this factor of each other. */
 const MATCH_FACTOR = 1.1;
-
-/** A recovery time above this multiple of the duration of the faults is compared with a control run. */
-const MAX_PLAUSIBLE_AFTERMATH = 10;
 
 /** Requests fail about as often in two runs if the fractions differ by at most this. */
 const MAX_FAILURE_DIFFERENCE = 0.1;
@@ -193,14 +191,8 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
   const normalUs = normalSince(evidence) ?? 0;
   // A backlog from before the fault drains in both runs, but it is not a random one.
   const startUs = Math.max(faultEndUs, endOfEarlierBacklog(evidence));
-  const windows = Math.floor((normalUs - startUs) / WINDOW_US);
-  if (windows < 1) return evidence;
+  if (normalUs - startUs < WINDOW_US) return evidence;
   const lull = startUs === faultEndUs ? findLull(evidence, normalUs) : undefined;
-  // One slow request or message that happens to meet a short fault can look like its effect.
-  const isDisproportionate =
-    normalUs - faultEndUs > MAX_PLAUSIBLE_AFTERMATH * (faultEndUs - evidence.faultStartUs);
-  if (lull === undefined && !isDisproportionate && !hasBusyQueue(evidence) && !hasCensoredBaseline(evidence))
-    return evidence;
   const control = controlEvidence(run, evidence);
   if ("advice" in control) return control;
   const toUs = Math.min(endUs, normalUs + CONTROL_MARGIN_US);
@@ -209,29 +201,29 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
     systems: [],
     groups: evidence.groups.filter((group) => group.closedLoopClients > 0),
   };
-  const differing = countLeading(windows, (index) => {
-    const fromUs = startUs + index * WINDOW_US;
-    const span = [fromUs, toUs, MATCH_FACTOR] as const;
+  const differsFrom = (fromUs: number): boolean => {
+    const span = [fromUs, toUs, MATCH_FACTOR, 0] as const;
     // A blocked client sends nothing, so only its earlier request shows the difference.
     const blockedUs = oldestStartUs(closedLoop.groups, fromUs);
     return (
       isEverWorse(evidence, control, ...span) ||
       isEverWorse(control, evidence, ...span) ||
-      (blockedUs < fromUs - WINDOW_US &&
-        isEverWorse(closedLoop, control, blockedUs + WINDOW_US, fromUs, MATCH_FACTOR))
+      isEverWorse(closedLoop, control, blockedUs, fromUs, MATCH_FACTOR, 0)
     );
-  });
+  };
+  const bins = Math.floor((normalUs - startUs) / REQUEST_BIN_US);
+  const differing = countLeading(bins, (index) => differsFrom(startUs + index * REQUEST_BIN_US));
   // Windows without a sample do not show that the backlogs match.
-  const matchUs = observedAtUs(evidence, startUs + differing * WINDOW_US);
-  // The comparison of a window includes the requests of the one before it.
-  const fromUs =
-    lull !== undefined && matchUs - WINDOW_US <= lull.toUs ? Math.min(matchUs, lull.fromUs) : matchUs;
+  const matchUs = observedAtUs(evidence, startUs + differing * REQUEST_BIN_US);
+  const fromUs = lull !== undefined && matchUs <= lull.toUs ? Math.min(matchUs, lull.fromUs) : matchUs;
   // An outage must be reported even if it also occurs without the faults.
-  const isMatch = differing < windows && !hasFailures(evidence, fromUs, toUs);
+  const match: Partial<RecoveryEvidence> = hasFailures(evidence, fromUs, toUs)
+    ? { failsLikeControlFromUs: fromUs }
+    : { matchesControlUs: [fromUs, toUs] };
   return {
     ...evidence,
     controlSystems: control.systems,
-    ...(isMatch && { matchesControlUs: [fromUs, toUs] }),
+    ...(normalUs - matchUs >= WINDOW_US && match),
     ...(lull !== undefined && normalSince(control) !== faultEndUs && { lullFromUs: lull.fromUs }),
   };
 }
@@ -549,20 +541,24 @@ function isWorse({ value, noise, error }: Symptom, control: Symptom | undefined,
 /** Requests are compared in windows of this length, µs. */
 const WINDOW_US = 1_000_000;
 
-/** Whether a signal is clearly worse than in a control run at some time from `fromUs` to `toUs`. */
+/**
+ * Whether a signal is clearly worse than in a control run at some time from `fromUs` to `toUs`.
+ *
+ * @param leadUs - Requests that start this long before `fromUs` count, too. They may be in flight then.
+ */
 export function isEverWorse(
   found: RecoveryEvidence,
   control: RecoveryEvidence,
   fromUs: number,
   toUs: number,
   factor = MAX_FACTOR,
+  leadUs = WINDOW_US,
 ): boolean {
   const exceeds = (value: number, other: number, noise = 0): boolean => value > factor * other + noise;
   const hasWorseRequests = found.groups.some(({ name, operations }) =>
     Array.from(operations).some(([operation, { byStart }]) => {
       const other = control.groups.find((group) => group.name === name)?.operations.get(operation)?.byStart;
-      // Requests that were in flight at `fromUs` count, too.
-      for (let us = fromUs - WINDOW_US; us < toUs; us += WINDOW_US) {
+      for (let us = fromUs - leadUs; us < toUs; us += WINDOW_US) {
         const endUs = Math.min(us + WINDOW_US, toUs);
         const [a, b] = [sumBins(byStart, us, endUs), other && sumBins(other, us, endUs)];
         if (exceeds(a.requests - a.succeeded, b === undefined ? 0 : b.requests - b.succeeded)) return true;

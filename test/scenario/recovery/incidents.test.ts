@@ -304,7 +304,9 @@ it("gives no recovery time for an incident that is the same without its faults",
   const script = Array.from({ length: 80 }, (_, index) => `{ at: 10s, client: batch${index + 1}, read: k }`);
   const clients = `${CLIENTS}, batch: { calls: s, nodes: 80, rate: 0/s, script: [${script.join(", ")}], policy: {} }`;
   const faults = `{ at: 9s, ${SLOW}, for: 100ms }, { at: 9500ms, ${SLOW}, for: 2s }`;
-  expect(verdictOf(SERVICE, clients, faults, 30)).toMatch(
+  expect(verdictOf(SERVICE, clients, faults, 30)).toMatch(/^Recovered immediately/);
+  // Failures are reported even if they also occur without the faults.
+  expect(verdictOf(SERVICE, clients.replace("policy: {}", "policy: { timeout: 500ms }"), faults, 30)).toMatch(
     /^Recovery inconclusive: a signal is outside its limits until 1(3\.[89]|4(\.1)?) s/,
   );
 });

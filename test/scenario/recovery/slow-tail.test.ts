@@ -173,3 +173,30 @@ run: { until: 40s }`;
       ).toBeLessThanOrEqual(100_000);
   });
 });
+
+describe("a random busy period soon after a short pause", () => {
+  const timeOf = (policy: string, seed: number) =>
+    analyze(
+      `lightcone: 1
+title: T
+services: { s: { slots: 2, work: "lognormal(20ms, 1.5)" } }
+clients: { c: { calls: s, rate: 10/s, ${policy} } }
+faults: [{ at: 5s, pause: s1, for: 500ms }]
+run: { until: 30s }`,
+      seed,
+    );
+
+  // The last events that differ from the run without the pause are at 5.586 s, 6.056 s and 8.740 s.
+  it.each([
+    [87, 100_000],
+    [125, 600_000],
+    [116, 3_300_000],
+  ])("does not extend the recovery (seed %i)", (seed, timeUs) => {
+    expect(timeOf("policy: {}", seed)).toMatchObject({ kind: "recovered", recoveryTimeUs: timeUs });
+  });
+
+  it("gives a range if a request fails in it", () => {
+    // The last event that differs is at 5.613 s.
+    expect(timeOf("", 74)).toMatchObject({ busyPeriod: { fromUs: 5_600_000, toUs: 10_500_000 } });
+  });
+});
