@@ -92,7 +92,7 @@ export function sensitivityNotes(
   if (missing > 0) notes.push(`${missing} of ${runs} runs gave no value and are left out.`);
   if (censored !== undefined)
     notes.push(
-      `${censored} of ${runs} runs are censored and left out: too many of their requests were still in flight at the end. ${DEADLINE_ADVICE}.`,
+      `${censored} of ${runs} runs are censored and left out: too many of their requests were still in flight at the end. ${DEADLINE_ADVICE}, or increase run.until if the system keeps up.`,
     );
   for (const [index, { decidesExclusion, levels }] of effects.entries()) {
     if (!decidesExclusion) continue;
