@@ -20,6 +20,8 @@ export interface CheckResult {
   readonly expected?: "invalid";
   /** Given for a self-check of the simulator that the scenario does not list by name. */
   readonly isSelfCheck?: true;
+  /** Given for a default check that holds and that leaves out requests: the systems that it covers, such as `"a", "b"`. */
+  readonly scope?: string;
   /** The reason, or the budget that ran out. */
   readonly why: string;
   /** The event that shows it. */

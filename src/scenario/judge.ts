@@ -1,4 +1,4 @@
-import { recordOf, valuesOf } from "../base/index.ts";
+import { formatList, recordOf, valuesOf } from "../base/index.ts";
 import type { Cluster } from "../cluster/index.ts";
 import { toOperations, type EntryType } from "../history/index.ts";
 import {
@@ -51,6 +51,7 @@ import type { Outcomes } from "./metrics/operation-metrics.ts";
 import { findSplitSessions } from "./split-sessions.ts";
 import { findStalledDeliveries, withMissingDeliveries } from "./stalled-deliveries.ts";
 import { storesOf } from "./called-stores.ts";
+import type { Store } from "./store-histories.ts";
 import { withKeyNames, workloadKinds } from "./store-histories.ts";
 import { hasUnstoredWrites } from "./request-paths.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
@@ -129,7 +130,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     .map((name) =>
       complete.includes(name)
         ? judged.find((check) => check.name === name)!
-        : runChecks([name], { ...run, stores: storesFor(name) })[0]!,
+        : withScope(runChecks([name], { ...run, stores: storesFor(name) })[0]!, storesFor(name), stores),
     )
     .map((check) => {
       // An unfinished run may yet have the violation that the scenario expects.
@@ -359,4 +360,14 @@ function countEntries({ history, observer }: Cluster): Record<EntryType, number>
 function isReadOnlyRecovery(view: RunView, recovery: Recovery | undefined): boolean {
   const { operations } = view;
   return recovery !== undefined && operations.length > 0 && operations.every(({ f }) => f === "read");
+}
+
+/** Names the stores that a check covers, if it holds and others have requests. */
+function withScope(check: CheckResult, covered: readonly Store[], all: readonly Store[]): CheckResult {
+  const isUsed = ({ operations }: Store): boolean => operations.length > 0;
+  const used = covered.filter(isUsed);
+  if (check.verdict !== "valid" || used.length === 0 || used.length === all.filter(isUsed).length)
+    return check;
+  const scope = formatList(used.flatMap(({ fronts }) => fronts.map((name) => `"${name}"`)).sort());
+  return { ...check, scope, why: `${check.why} This covers only ${scope}.` };
 }

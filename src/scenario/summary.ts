@@ -241,7 +241,8 @@ function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
     const name = strongestPassed(check.name, alike);
     const title =
       name.includes("/") && alike.length > 1 ? "No invariant violated" : formatCheck({ ...check, name });
-    return { status: "ok", title, detail: "" };
+    const { scope } = alike.find((one) => one.name === name)!;
+    return { status: "ok", title: scope === undefined ? title : `${title} in ${scope}`, detail: "" };
   }
   const more = verdict === "invalid" ? alike.length - 1 : 0;
   const notes = [

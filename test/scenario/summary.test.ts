@@ -568,3 +568,25 @@ faults: [{ at: 3990ms, crash: s${duration} }]
 run: { until: 20s }`);
   expect(/none succeeded after [\d.]+ s/.exec(JSON.stringify(summary))?.[0]).toBe(expected);
 });
+
+describe("a default check that covers only one of two stores", () => {
+  const text = (rate: string): string => `services:
+  a: { program: single-node, nodes: 1 }
+  b: { program: single-node, nodes: 1 }
+  s: { work: 1ms, calls: b }
+clients: { x: { calls: a, rate: 5/s }, y: { calls: s, rate: ${rate} } }
+run: { until: 2s }`;
+  const titles = ({ summary }: RunResult): string[] => [summary, ...summary.others].map(({ title }) => title);
+
+  it("names that store", () => {
+    const result = run(text("5/s"));
+    expect(titles(result)).toContain('Linearizable in "a"');
+    expect(result.checks.find(({ name }) => name === "linearizable")!.why).toMatch(
+      / This covers only "a"\.$/,
+    );
+  });
+
+  it("names none if the other one is idle", () => {
+    expect(titles(run(text("0/s")))).toContain("Linearizable");
+  });
+});
