@@ -488,3 +488,11 @@ run: { until: 5s }`);
     expect(runAt(services, 150).limits).toEqual([`services.w.slots services.s.${limit}`]);
   });
 });
+
+it.each([
+  ["100ms", false],
+  ["30s", true],
+])("lists `absent` unless it keeps an entry beyond a TTL of %s", (ttl, isListed) => {
+  const services = `s: { program: cache, calls: d, ttl: ${ttl}, absent: 1min }, d: { program: single-node, nodes: 1 }`;
+  expect(run(services).includes("services.s.absent")).toBe(isListed);
+});

@@ -113,6 +113,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     voided,
     hasLeaseConflict,
     hasRenewedHit,
+    hasLateAbsentHit,
     downstream,
   }) {
     const { layers } = downstream[0]!.caller;
@@ -120,7 +121,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
       expired[option] + refreshed[option] === 0 && "expired no entry that was read again";
     return {
       ttl: noExpiry("ttl"),
-      absent: noExpiry("absent"),
+      absent: !hasLateAbsentHit && noExpiry("absent"),
       jitter: noExpiry("ttl") && noExpiry("absent"),
       refresh: refreshed.ttl + refreshed.absent === 0 && "no entry refreshed",
       renews: !hasRenewedHit && "no hit on an entry older than its TTL",

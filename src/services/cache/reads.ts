@@ -27,6 +27,12 @@ export function onRead(state: CacheState, asker: Asker, ctx: Context): void {
   } else if (entry !== undefined && nowUs < entry.freshUntilUs) {
     state.hits++;
     reply(asker, entry.value, ctx);
+    const { options } = state;
+    if (
+      lifetimeOption(options, entry.value) === "absent" &&
+      nowUs >= entry.storedUs + (options.ttl ?? Infinity)
+    )
+      state.hasLateAbsentHit = true;
     if (nowUs >= entry.refreshFromUs && fetchAhead(state, asker, ctx))
       state.refreshed[lifetimeOption(state.options, entry.value)]++;
     if (entry.ttlUs !== undefined) begin(state, key, entry, entry.ttlUs, nowUs);

@@ -26,6 +26,8 @@ export interface CacheState {
   hasLeaseConflict: boolean;
   /** With `renews`: a read was served from an entry that would otherwise have expired or been refreshed. */
   hasRenewedHit: boolean;
+  /** With `absent`: a read was served from an entry for a missing key that `ttl` would have expired. */
+  hasLateAbsentHit: boolean;
   /** With leases, by key: writes under way. */
   readonly writing: Map<string, Writing>;
   /** Writes that were answered and that the store does not have yet. */
@@ -133,6 +135,7 @@ export function createCache(
     joined: 0,
     hasLeaseConflict: false,
     hasRenewedHit: false,
+    hasLateAbsentHit: false,
     stale: 0,
     evicted: 0,
     rejectedFlushes: 0,
