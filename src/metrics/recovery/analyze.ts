@@ -292,7 +292,9 @@ function isIntermittent(evidence: RecoveryEvidence, symptoms: readonly Finding[]
   const stepUs = (evidence.endUs - evidence.faultEndUs) / MAX_WINDOWS;
   const spanUs = Math.max(MIN_OBSERVATION_US, Math.min(evidence.cycleUs ?? 0, (MAX_WINDOWS / 2) * stepUs));
   const endsUs = Array.from({ length: MAX_WINDOWS / 4 }, (_, index) => evidence.endUs - index * stepUs);
-  return findHealthyWindow(evidence, symptoms, endsUs, spanUs) !== undefined;
+  return (
+    !isAnyGrowing(evidence, symptoms) && findHealthyWindow(evidence, symptoms, endsUs, spanUs) !== undefined
+  );
 }
 
 /**
@@ -300,21 +302,34 @@ function isIntermittent(evidence: RecoveryEvidence, symptoms: readonly Finding[]
  * Under a lasting fault, there is none: outages that keep recurring show that the system does not tolerate it.
  *
  * @param observedUs - The length of the observation that the period must be long for.
+ * @param mayGrowAnyway - Whether the control run is degraded, so that a growing signal need not have begun with the fault.
  */
 export function describeRespite(
   evidence: RecoveryEvidence,
   fromUs: number,
   observedUs: number,
+  mayGrowAnyway = false,
 ): string | undefined {
   if (evidence.isLasting) return undefined;
+  const symptoms = checkSignals(evidence);
+  if (!mayGrowAnyway && isAnyGrowing(evidence, symptoms)) return undefined;
   const spanUs = Math.max(MIN_RESPITE_US, observedUs / BLOCKS, evidence.cycleUs ?? 0);
   const stepUs = Math.max(spanUs / 2, (evidence.endUs - fromUs) / MAX_WINDOWS);
   const endsUs = [];
   for (let us = fromUs + spanUs; us <= evidence.endUs; us += stepUs) endsUs.push(nextBinUs(us));
-  const toUs = findHealthyWindow(evidence, checkSignals(evidence), endsUs, spanUs);
+  const toUs = findHealthyWindow(evidence, symptoms, endsUs, spanUs);
   return toUs === undefined
     ? undefined
     : `all signals are within their limits ${formatSpan(toUs - spanUs, toUs)}`;
+}
+
+/** Whether a signal keeps growing. A short window may not show this, and so look healthy. */
+function isAnyGrowing(evidence: RecoveryEvidence, symptoms: readonly Finding[]): boolean {
+  return [
+    ...symptoms,
+    ...evidence.systems.flatMap((system) => checkWaits(system, evidence)),
+    ...evidence.groups.flatMap((group) => checkClientBacklog(group, evidence)),
+  ].some(({ state }) => state === "growing");
 }
 
 /** Returns the first of some times that ends a window of `spanUs` without the symptoms of a system that has not recovered. */
@@ -324,13 +339,6 @@ function findHealthyWindow(
   endsUs: readonly number[],
   spanUs: number,
 ): number | undefined {
-  // A short window may not show that a signal keeps growing.
-  const trends = [
-    ...symptoms,
-    ...evidence.systems.flatMap((system) => checkWaits(system, evidence)),
-    ...evidence.groups.flatMap((group) => checkClientBacklog(group, evidence)),
-  ];
-  if (trends.some(({ state }) => state === "growing")) return undefined;
   // A window has too few requests to find the degraded group of a pool again, so that group must look healthy on its own.
   const groups = evidence.groups.flatMap((group) => [group, ...findDegradedMembers(group, evidence)]);
   const separated = { ...evidence, groups };

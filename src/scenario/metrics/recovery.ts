@@ -515,7 +515,9 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
     if (control.isAsDegraded) return notCausedByFault(evidence, signals.reason, control);
     controlSymptom = control.symptom;
     const { faultEndUs, endUs } = evidence;
-    const respite = control.isHealthy ? undefined : describeRespite(evidence, faultEndUs, endUs - faultEndUs);
+    const respite = control.isHealthy
+      ? undefined
+      : describeRespite(evidence, faultEndUs, endUs - faultEndUs, controlSymptom !== undefined);
     if (respite !== undefined)
       return inconclusive(
         evidence,

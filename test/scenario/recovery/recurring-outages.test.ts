@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
+import { verdictOf } from "./verdict.ts";
 
 /** One timeout ejects a replica for 30 s. The other one is then at 80% load, so it soon times out too. This also happens without a fault. */
 function resultOf(seed: number, seconds: number, claim: string) {
@@ -45,4 +46,16 @@ it("does not take an outage for a random peak", () => {
   expect(claims[0]!.verdict).toBe("valid");
   expect(recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: 61_100_000 });
   expect(recovery).not.toHaveProperty("busyPeriod");
+});
+
+it("does not blame a fault for a collapse that follows a long healthy period and also occurs without it", () => {
+  const work = 'work: "lognormal(15ms, 1)"';
+  const services = `a: { program: cache, calls: b, ttl: 5s },
+    b: { slots: 1, replicas: 2, ${work}, contention: { at: 4, power: 2 }, calls: z, policy: { timeout: 300ms } },
+    z: { slots: 2, replicas: 2, ${work} }`;
+  const clients =
+    "c: { calls: a, keys: 3, mix: { read: 50, write: 50 }, rate: 12/s, policy: { timeout: 200ms, retry: { attempts: 4 } } }";
+  expect(verdictOf(services, clients, "{ at: 10s, crash: b1, for: 3s }", 300)).toMatch(
+    /^Recovery inconclusive: .* within their limits .*, and the system also degrades without the fault/,
+  );
 });
