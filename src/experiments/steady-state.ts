@@ -231,7 +231,9 @@ function estimate(
   }
   return mean.kind === "found"
     ? { ...mean, successRatio: main.successRatio, ...(caveat === undefined ? {} : { caveat }) }
-    : inconclusive(`the run is too short: it has ${mean.values} requests and needs about ${mean.atLeast}`);
+    : inconclusive(
+        `the run is too short: it has ${mean.values} requests and needs about ${mean.atLeast}. If a longer run needs ever more, the system may be at its capacity and have no steady state`,
+      );
 }
 
 function measureGroups(run: Run, groups: ClientGroups): readonly (Latencies | Inconclusive)[] {
