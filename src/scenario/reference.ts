@@ -186,7 +186,7 @@ function checksPart(): string[] {
     "11. Overlapping operations of a scripted client. They run in separate sessions, which affects session tokens and session guarantees.",
     "12. An undecided check.",
     "",
-    "Otherwise, the main result is the check that passed (of several consistency models, one that no other implies). For `concept: overload` and for services without `checks`, it is instead",
+    "Otherwise, the main result is the check that passed (of several consistency models, one that no other implies). If a default check leaves out the requests to other systems, it names those that it covers. For `concept: overload` and for services without `checks`, it is instead",
     "the recovery verdict, an availability below 99%, updates that were applied more than once, or the availability. If clients only read, the recovery verdict precedes a check that passed.",
     "Repeated updates precede a recovery under a lasting fault. Counts of messages and updates are not added up over",
     "consumer groups or systems, because one message can count in several: the result gives the largest count, as a lower bound.",
