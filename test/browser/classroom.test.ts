@@ -244,18 +244,32 @@ browserTest("a read-only class link disables the load slider and the parameters"
   await page.locator(".load-dial input:enabled").waitFor();
 });
 
-browserTest("a class link starts again with the teacher's settings after a reload", async ({ visit }) => {
-  const { page } = await visit(`${OVERLOAD}?hide=lesson`);
+browserTest("a class link starts again with the teacher's settings after a reload", async ({ openPage }) => {
+  const { page } = await openPage(`${OVERLOAD}?hide=lesson`, { reducedMotion: "reduce" });
   await opened(page);
   const attempts = page.getByRole("group", { name: "attempts of each request" });
   await attempts.getByText("1", { exact: true }).click();
   await until("the address has the change", async () => page.url().includes("#/x/"));
-  await page.reload();
+  await reloadDuringUrlUpdate(page);
   await attempts.getByRole("radio", { name: "1", checked: true }).waitFor({ state: "attached" });
   await page.getByRole("button", { name: "Start again" }).click();
   expect(await page.evaluate(() => location.hash)).toBe(`${OVERLOAD}?hide=lesson`);
   await attempts.getByRole("radio", { name: "3", checked: true }).waitFor({ state: "attached" });
 });
+
+/** Reloads in the worst order: the old page updates its URL after the reload starts and before the response arrives. */
+async function reloadDuringUrlUpdate(page: Page): Promise<void> {
+  const updated = page.waitForEvent("framenavigated", (frame) => frame.url().endsWith("#/updated"));
+  await page.route(new URL(".", page.url()).href, async (route) => {
+    await updated;
+    await route.continue();
+  });
+  await page.evaluate(() => {
+    const update = (): void => history.replaceState(history.state, "", "#/updated");
+    addEventListener("beforeunload", () => setTimeout(update));
+  });
+  await page.reload();
+}
 
 const PASTED = `lightcone: 1
 title: Exam registration

@@ -6,6 +6,8 @@ export interface Visit {
   readonly count: number;
 }
 
+const NOTE_KEY = "lightcone-note";
+
 let visit: Visit | undefined;
 const listeners = new Set<() => void>();
 /** The address that the page wrote last, or found at its start. */
@@ -19,6 +21,7 @@ export function visitNow(): Visit {
     ownHash = location.hash;
     addEventListener("popstate", onPopState);
     addEventListener("hashchange", onHashChange);
+    preserveNoteAcrossReload();
   }
   return (visit ??= { hash: location.hash, count: 0 });
 }
@@ -90,6 +93,19 @@ export function goTo(hash: string): void {
 function onVisit(listener: () => void): () => void {
   listeners.add(listener);
   return () => listeners.delete(listener);
+}
+
+/** Chromium clears `history.state` if the page changes its URL after a reload starts and before the new page loads. */
+function preserveNoteAcrossReload(): void {
+  try {
+    const saved = sessionStorage.getItem(NOTE_KEY);
+    const [load] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
+    if (saved !== null && load?.type === "reload")
+      history.replaceState(history.state ?? JSON.parse(saved), "");
+    addEventListener("pagehide", () => sessionStorage.setItem(NOTE_KEY, JSON.stringify(history.state)));
+  } catch {
+    // Storage is blocked, so only `history.state` holds the note.
+  }
 }
 
 /** No other page load has the same. */
