@@ -87,6 +87,23 @@ describe("the search for the cheapest setting", () => {
     expect(winners.filter((winner) => winner !== "1").length).toBeLessThanOrEqual(2);
   });
 
+  it.each([
+    [0.005, "found"],
+    [0.5, "inconclusive"],
+  ])("with equal mean costs that vary by ±%d of the mean, the result is %s", (spread, kind) => {
+    // No number of runs separates equal means. The search ends once neither can be more than 1% cheaper.
+    const points = combinationsOf([["slots", ["1", "2"]]]);
+    const cheapest = new CheapestSearch({ ...plan, points, cost: cost("price") });
+    for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
+      cheapest.take(
+        jobs.map(({ seed, set }) => {
+          const sign = (Number(seed) + Number(set[0]![1])) % 2 === 0 ? 1 : -1;
+          return { metrics: { "comes-back": 1, price: 100 * (1 + sign * spread) } } as unknown as SweepRow;
+        }),
+      );
+    expect(cheapest.result().kind).toBe(kind);
+  });
+
   it("counts the runs that give no cost", () => {
     const cheapest = new CheapestSearch({ ...plan, points: [[]], cost: cost("price") });
     for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
