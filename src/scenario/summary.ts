@@ -482,35 +482,35 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
       title: failed === 0 ? "No request completed" : "No request succeeded",
       detail,
     };
-  const total = hasBacklog ? started : succeeded + failed;
-  const fraction = succeeded / total;
+  const completed = succeeded + failed;
+  // A backlog lowers the status, but not the reported availability, which excludes requests in flight.
+  const fraction = succeeded / (hasBacklog ? started : completed);
   // Overdue requests may never complete, and blocked clients send no more that could fail.
   const mayBeStuck = fraction >= MIN_OK_AVAILABILITY && overdue > 0;
   const isOk = fraction >= MIN_OK_AVAILABILITY && !mayBeStuck;
   // A run that is short compared with the latency also ends with many requests in flight.
   const isCensored =
     hasBacklog &&
-    succeeded / (succeeded + failed) >= MIN_OK_AVAILABILITY &&
+    succeeded / completed >= MIN_OK_AVAILABILITY &&
     facts.overdue === 0 &&
     facts.growingBacklog === undefined &&
     facts.recovery?.kind !== "not-recovered";
   const severity = fraction >= MIN_DEGRADED_AVAILABILITY ? "degraded" : "failed";
   const status = isOk ? "ok" : isCensored ? "unknown" : severity;
   // Rounded down, so that 100% means every request.
-  const percent = toPercent(succeeded / total, 1, Math.floor);
-  const amount = total < 100 || percent === 0 ? `${succeeded} of ${total}` : `${percent}% of`;
-  const denominator = hasBacklog ? "started " : mayBeStuck || inFlight > started / 100 ? "completed " : "";
-  const title = `${amount} ${denominator}${total === 1 ? "request" : "requests"} succeeded${isInTitle ? `, ${inFlight} in flight` : ""}`;
+  const percent = toPercent(succeeded / completed, 1, Math.floor);
+  const amount = completed < 100 || percent === 0 ? `${succeeded} of ${completed}` : `${percent}% of`;
+  const qualifier = mayBeStuck || inFlight > started / 100 ? "completed " : "";
+  const title = `${amount} ${qualifier}${completed === 1 ? "request" : "requests"} succeeded`;
   if (mayBeStuck)
     return {
       status,
       title: `${title}, but ${overdue} ${overdue === 1 ? "is" : "are"} overdue`,
       detail: `${detail}; ${overdue} waited for longer than any completed request of the same client group and operation`,
     };
-  if (!hasBacklog || failed === 0) return { status, title, detail };
-  // The `answered` metric excludes requests in flight, so its value differs from the title's.
-  const ofCompleted = toPercent(succeeded / (succeeded + failed), 1, Math.floor);
-  return { status, title, detail: `${detail}; ${ofCompleted}% of completed requests succeeded` };
+  if (!isInTitle) return { status, title, detail };
+  const backlog = `${inFlight} of ${started} requests ${inFlight === 1 ? "is" : "are"} still in flight`;
+  return { status, title: `${backlog}; ${title}`, detail };
 }
 
 /** Claims that do not hold and expected violations that did not occur. Either one keeps the run's verdict from being valid. */

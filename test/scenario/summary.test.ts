@@ -78,21 +78,21 @@ describe("the main result of a run", () => {
     const { invoke, ok } = operations;
     expect([summary.status, summary.title]).toEqual([
       "failed",
-      `${Math.floor((1000 * ok) / invoke) / 10}% of started requests succeeded, ${invoke - ok} in flight`,
+      `${invoke - ok} of ${invoke} requests are still in flight; ${ok} of ${ok} completed requests succeeded`,
     ]);
   });
 
   it("states the number of requests in flight once", () => {
     expect(summarize({ requests: { started: 1000, succeeded: 800, failed: 0 } })).toMatchObject({
-      title: "80% of started requests succeeded, 200 in flight",
+      title: "200 of 1000 requests are still in flight; 100% of completed requests succeeded",
       detail: "800 succeeded, 0 failed or timed out",
     });
   });
 
-  it("names both denominators when many requests are in flight", () => {
+  it("excludes requests in flight from the percentage, however many there are", () => {
     expect(summarize({ requests: { started: 1000, succeeded: 200, failed: 600 } })).toMatchObject({
-      title: "20% of started requests succeeded",
-      detail: "200 succeeded, 600 failed or timed out, 200 in flight; 25% of completed requests succeeded",
+      title: "25% of completed requests succeeded",
+      detail: "200 succeeded, 600 failed or timed out, 200 in flight",
     });
   });
 

@@ -132,7 +132,7 @@ function readCarried(carried: Carried, file: string): Result<SavedRun, InputErro
   const json = readJson(carried.json, file);
   if (json.ok) return readSavedRun(json.value, () => place);
   const problem = carried.isLastLine
-    ? "the file is truncated: it ends inside the data that reopen this run"
-    : `the data that reopen this run are damaged: ${json.error.problem}`;
+    ? "the file is truncated: it ends in the middle of the embedded scenario"
+    : `the embedded scenario is damaged: ${json.error.problem}`;
   return err([{ ...place, problem }]);
 }

@@ -46,7 +46,7 @@ export function answerOf(
   if (result === undefined)
     return {
       says: "Up to which load?",
-      more: `The first runs are spread from ${rateText(low)} to ${rateText(high)} requests a second.`,
+      more: `The first runs are spread from ${rateText(low)} to ${rateText(high)} requests per second.`,
     };
   const threshold = thresholdAnswer(question, result);
   const safe = safeAnswer(result, question.untilUs, isSettled);
@@ -119,7 +119,7 @@ function thresholdAnswer(
       const end = lower.at(-1)!.at;
       return {
         says: "Recovery is not monotonic in the load.",
-        more: `${placeOf(lower)} it comes back in ${formatPassed(lower)} conclusive runs, ${placeOf(higher).toLowerCase()} in ${formatPassed(higher)}.`,
+        more: `${placeOf(lower)} the system recovers in ${formatPassed(lower)} conclusive runs, ${placeOf(higher).toLowerCase()} in ${formatPassed(higher)}.`,
         ...(end > range.low && {
           next: { words: "Look at the lower loads alone", change: { range: between(range.low, end) } },
         }),

@@ -42,7 +42,8 @@ export function LoadStory({ load, service, row, timeUs: nowUs }: Props): ReactNo
         <span>{title}</span>
       </h3>
       {times !== undefined && <p>median latency {times.now}</p>}
-      {times?.before !== undefined && times.before !== times.now && (
+      {/* Until the run is evaluated, a warm-up cannot be distinguished from a fault. */}
+      {judgement !== undefined && times?.before !== undefined && times.before !== times.now && (
         <p className="second">before the first fault: {times.before}</p>
       )}
       {times === undefined && staysUs !== undefined && (

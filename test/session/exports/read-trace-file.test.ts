@@ -82,7 +82,7 @@ describe("a trace that Lightcone wrote", () => {
 
   it("says what is damaged in it", () => {
     const text = exportText("shiviz", facts).replace('"lightcone":"run",', '"lightcone":"run",,');
-    expect(problemOf(text)).toMatch(/^the data that reopen this run are damaged: /);
+    expect(problemOf(text)).toMatch(/^the embedded scenario is damaged: /);
     const newer = exportText("perfetto", facts).replace('\\"version\\":1', '\\"version\\":9');
     expect(problemOf(newer)).toContain("version 9");
   });
