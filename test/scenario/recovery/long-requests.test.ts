@@ -51,6 +51,9 @@ describe("requests that are long compared with the observation", () => {
   it.each([
     ["10s", "rate: 10/s", 100, 108],
     ["30s", "rate: 5/s", 300, 320],
+    // The control run is still filling up, so only the lost completions distinguish the two runs.
+    ["10s", "rate: 5/s", 20, 35],
+    ["30s", "rate: 5/s", 20, 50],
   ])("do not recover from the crash of their only server: %s, %s", (work, load, at, seconds) => {
     expect(recoveryOf(work, load, `at: ${at}s, crash: s1`, seconds).kind).toBe("not-recovered");
   });
