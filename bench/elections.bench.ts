@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { runJobs, type Jobs } from "../src/cli/run-jobs.ts";
-import { startThreads } from "../src/cli/threads.ts";
+import { runJobs, type Jobs } from "../src/cli/execution/run-jobs.ts";
+import { startThreads } from "../src/cli/execution/threads.ts";
 import { planSweep, type SweepSource } from "../src/experiments/index.ts";
 import runBatch from "../workers/sweep.node.ts";
 import { isQuick, isServing, measure, speedOf, type Speed } from "./measure.ts";

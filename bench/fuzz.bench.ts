@@ -1,5 +1,5 @@
-import { withEnding } from "../src/cli/ending.ts";
-import { searchOnThreads, type Search } from "../src/cli/search-on-threads.ts";
+import { withEnding } from "../src/cli/cancellation.ts";
+import { searchOnThreads, type Search } from "../src/cli/execution/search-on-threads.ts";
 import {
   documentText,
   reduce,

@@ -1,7 +1,7 @@
 import { fork } from "node:child_process";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { checkLevels, models } from "../src/checkers/index.ts";
-import { readHistoryInput } from "../src/cli/history-input.ts";
+import { readHistoryInput } from "../src/cli/input/history-input.ts";
 import { readRecording, toOperations, writeJsonLines } from "../src/history/index.ts";
 import { cpuMs, isQuick } from "./measure.ts";
 import { elleWorkload } from "./models/elle-workload.ts";

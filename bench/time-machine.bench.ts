@@ -1,4 +1,4 @@
-import { Cluster } from "../src/cluster/index.ts";
+import { Cluster } from "../src/runtime/index.ts";
 import { compile } from "../src/scenario/index.ts";
 import { isQuick } from "./measure.ts";
 import {

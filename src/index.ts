@@ -1,9 +1,9 @@
 export * as base from "./base/index.ts";
 export * as history from "./history/index.ts";
 export * as kernel from "./kernel/index.ts";
-export * as cluster from "./cluster/index.ts";
+export * as cluster from "./runtime/index.ts";
 export * as metrics from "./metrics/index.ts";
-export * as calls from "./calls/index.ts";
+export * as calls from "./rpc/index.ts";
 export * as protocols from "./protocols/index.ts";
 export * as services from "./services/index.ts";
 export * as workloads from "./workloads/index.ts";

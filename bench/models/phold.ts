@@ -1,4 +1,4 @@
-import { Cluster, type Message, type Program } from "../../src/cluster/index.ts";
+import { Cluster, type Message, type Program } from "../../src/runtime/index.ts";
 import { drawUs, EventQueue, RandomStreams, Trace, type TraceLevel } from "../../src/kernel/index.ts";
 import { clusterOf, distribution, node } from "./setup.ts";
 import type { SimJs } from "./simjs.ts";

@@ -1,4 +1,4 @@
-import { Cluster } from "../../src/cluster/index.ts";
+import { Cluster } from "../../src/runtime/index.ts";
 import { services, type ServiceState } from "../../src/services/index.ts";
 import { arrivals } from "../../test/services/arrivals.ts";
 import { clusterOf, distribution, node } from "./setup.ts";

@@ -1,4 +1,4 @@
-import type { ClusterSpec, LinkSpec, NodeSpec, Program } from "../../src/cluster/index.ts";
+import type { ClusterSpec, LinkSpec, NodeSpec, Program } from "../../src/runtime/index.ts";
 import { parseDistribution, type Distribution } from "../../src/kernel/index.ts";
 
 export function distribution(text: string): Distribution {

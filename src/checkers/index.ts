@@ -1,4 +1,4 @@
-export { findBadKeys, type BadKeys } from "./bad-keys.ts";
+export { findBadKeys, type BadKeys } from "./linearizability/bad-keys.ts";
 export type { BudgetExceeded, BudgetOptions } from "./budget.ts";
 export { checkLevelsInTime } from "./check-in-time.ts";
 export { checkLevels, familyOf, worstOf } from "./check-levels.ts";
@@ -19,13 +19,17 @@ export { LEVEL_NAMES } from "./level-names.ts";
 export * from "./level-result.ts";
 export { createLevelJudge, type LevelJudge } from "./level-judge.ts";
 export * from "./levels.ts";
-export { checkLinearizable, type LinearizableOptions, type LinearizableResult } from "./linearizable.ts";
+export {
+  checkLinearizable,
+  type LinearizableOptions,
+  type LinearizableResult,
+} from "./linearizability/linearizable.ts";
 export type { AnyModel, Misfit, Model } from "./model.ts";
 export { explainLinearizable } from "./objects/linearizable-level.ts";
 export { findModel, modelNames, models } from "./models/index.ts";
 export type { Occurrence } from "./transactions/occurrence.ts";
-export { firstEntries } from "./partition.ts";
-export type { Placed, Witness } from "./witness.ts";
+export { firstEntries } from "./linearizability/partition.ts";
+export type { Placed, Witness } from "./linearizability/witness.ts";
 export { checkBoundedStaleness, type StalenessBound } from "./bounded-staleness.ts";
 export { measureStaleness, type Staleness } from "./staleness.ts";
 export { describeConvergence, type FinalReads } from "./convergence.ts";

@@ -2,9 +2,9 @@ import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, relative, resolve, sep } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { err, nearestName, ok, type InputError, type Result } from "../base/index.ts";
-import { StoppedAtStartup, withEnding } from "./ending.ts";
-import { listScenarios, scenarioFolder } from "./list.ts";
-import { openPipe } from "./pipes.ts";
+import { StoppedAtStartup, withEnding } from "./cancellation.ts";
+import { listScenarios, scenarioFolder } from "./gallery.ts";
+import { openPipe } from "./input/pipes.ts";
 
 /** Larger files are refused before they are read, bytes. */
 const LARGEST_FILE = 256 * 1024 * 1024;

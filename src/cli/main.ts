@@ -1,9 +1,9 @@
 #!/usr/bin/env node
-import { Ending, exitIncomplete, GRACE_MS, pollSignals } from "./ending.ts";
+import { Ending, exitIncomplete, GRACE_MS, pollSignals } from "./cancellation.ts";
 import { EXIT } from "./exit-code.ts";
-import { endWithError } from "./last-resort.ts";
-import { OutsideError } from "./outside-error.ts";
-import { unwritable } from "./target.ts";
+import { endWithError } from "./uncaught-errors.ts";
+import { OutsideError } from "./io-error.ts";
+import { unwritable } from "./output/atomic-file.ts";
 
 // Stays open until the process exits. The commands are loaded afterward, because that takes most of the startup time.
 const ending = new Ending();

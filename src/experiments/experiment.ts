@@ -1,4 +1,4 @@
-import type { SweepJob, SweepRow } from "./sweep.ts";
+import type { SweepJob, SweepRow } from "./sweep/sweep.ts";
 
 /**
  * An experiment whose next runs depend on the results of earlier ones. Whoever holds it carries the runs out: on threads, in a

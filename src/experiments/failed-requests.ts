@@ -1,6 +1,6 @@
 /** A search's condition may ignore failed requests and discarded messages, so a recommended setting is reported with them. */
 import { counted, formatPercent } from "../base/index.ts";
-import type { SweepRow } from "./sweep.ts";
+import type { SweepRow } from "./sweep/sweep.ts";
 
 /** The requests of all runs at one setting, without those that were in flight at the end. */
 export interface RequestCounts {

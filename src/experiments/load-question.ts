@@ -1,8 +1,8 @@
 import { err, faultWords, formatInputError, ok, parseRate, type Result } from "../base/index.ts";
 import { clientGroupsOf, ENGINE, plannedFaults, type Param, type Scenario } from "../scenario/index.ts";
-import { conditionSettings, readCondition } from "./boundary/condition.ts";
-import { parseRange, type ValueRange } from "./boundary/range.ts";
-import { heldSettings, readCombination, type SweepSet, type SweepSource } from "./sweep.ts";
+import { conditionSettings, readCondition } from "./threshold/condition.ts";
+import { parseRange, type ValueRange } from "./threshold/range.ts";
+import { heldSettings, readCombination, type SweepSet, type SweepSource } from "./sweep/sweep.ts";
 
 /** "Up to which load does it come back by itself?", put to one document. Rates are requests a second. */
 export interface LoadQuestion {

@@ -4,7 +4,7 @@
  */
 import { counted, formatDuration, parseDuration } from "../base/index.ts";
 import { shareInterval } from "./statistics/share.ts";
-import type { LongRun, SweepRow } from "./sweep.ts";
+import type { LongRun, SweepRow } from "./sweep/sweep.ts";
 
 /** What the long runs at one setting showed. */
 export interface LongRunResult {

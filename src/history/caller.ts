@@ -1,5 +1,5 @@
 import type { LocatedEntry } from "./entry.ts";
-import { changeEntry } from "./transaction-entry.ts";
+import { changeEntry } from "./normalize/transaction-entry.ts";
 import { TRANSACTION } from "./transaction.ts";
 
 /** The caller as people read it: its name where the source gives one, otherwise `process 3`. */

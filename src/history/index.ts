@@ -1,10 +1,10 @@
 export { callerName } from "./caller.ts";
-export { writeEdn } from "./edn.ts";
+export { writeEdn } from "./formats/edn.ts";
 export * from "./entry.ts";
-export { FORMAT_TITLES, type HistoryFormat } from "./detect-format.ts";
-export type { FaultEntry } from "./fault-entry.ts";
-export { jsonPlace, readJson } from "./json-text.ts";
-export { writeJsonLines } from "./json-lines.ts";
+export { FORMAT_TITLES, type HistoryFormat } from "./formats/detect-format.ts";
+export type { FaultEntry } from "./normalize/fault-entry.ts";
+export { jsonPlace, readJson } from "./formats/json-text.ts";
+export { writeJsonLines } from "./formats/json-lines.ts";
 export * from "./operation.ts";
 export { historyFilesOf, readRecordingOf, type HistoryFile } from "./read-folder.ts";
 export {
@@ -16,8 +16,8 @@ export {
   isEntryFormat,
   keysAlreadyNamed,
 } from "./read-history.ts";
-export { sortedElements } from "./number-text.ts";
+export { sortedElements } from "./formats/number-text.ts";
 export * from "./transaction.ts";
 export * from "./value.ts";
 export { visitSteps } from "./visit-steps.ts";
-export type { TextPieces } from "./text-pieces.ts";
+export type { TextPieces } from "./formats/text-pieces.ts";

@@ -1,6 +1,6 @@
 import { BugError } from "../base/index.ts";
 import type { HistoryEntry } from "./entry.ts";
-import { hasColumns } from "./transaction-entry.ts";
+import { hasColumns } from "./normalize/transaction-entry.ts";
 import { TransactionOperation } from "./transaction-operation.ts";
 import type { Value } from "./value.ts";
 

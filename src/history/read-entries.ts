@@ -1,18 +1,18 @@
 import type { InputError } from "../base/index.ts";
 import { addSkipped, type SkippedProcess } from "./caller.ts";
-import type { EntryFormat } from "./detect-format.ts";
-import { readEdn } from "./edn.ts";
+import type { EntryFormat } from "./formats/detect-format.ts";
+import { readEdn } from "./formats/edn.ts";
 import type { LocatedEntry } from "./entry.ts";
-import { toFaultEntry, type FaultEntry } from "./fault-entry.ts";
-import { readJepsenLog } from "./jepsen-log.ts";
-import { readJsonLines, readJsonLog } from "./json-lines.ts";
-import { KeyForms } from "./key-forms.ts";
-import { OtherFields } from "./other-fields.ts";
-import { isInputError, nemesisOf, toEntry, type RawEntry } from "./raw-entry.ts";
-import { createPlaces, errorOf, SyntaxProblem } from "./source.ts";
-import { StepColumns } from "./step-columns.ts";
-import { inColumns } from "./transaction-entry.ts";
-import { UsualNames } from "./usual-names.ts";
+import { toFaultEntry, type FaultEntry } from "./normalize/fault-entry.ts";
+import { readJepsenLog } from "./formats/jepsen-log.ts";
+import { readJsonLines, readJsonLog } from "./formats/json-lines.ts";
+import { KeyForms } from "./normalize/key-forms.ts";
+import { OtherFields } from "./normalize/other-fields.ts";
+import { isInputError, nemesisOf, toEntry, type RawEntry } from "./normalize/raw-entry.ts";
+import { createPlaces, errorOf, SyntaxProblem } from "./formats/source.ts";
+import { StepColumns } from "./formats/step-columns.ts";
+import { inColumns } from "./normalize/transaction-entry.ts";
+import { UsualNames } from "./normalize/aliases.ts";
 
 /** Errors reported at most. */
 export const MAX_ERRORS = 20;

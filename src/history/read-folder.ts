@@ -1,9 +1,9 @@
 import { err, type InputError, type Result } from "../base/index.ts";
-import { FORMAT_TITLES, type HistoryFormat } from "./detect-format.ts";
-import { findPorcupine, readPorcupine, type NamedText } from "./porcupine/read-porcupine.ts";
+import { FORMAT_TITLES, type HistoryFormat } from "./formats/detect-format.ts";
+import { findPorcupine, readPorcupine, type NamedText } from "./formats/porcupine/read-porcupine.ts";
 import { decodeText, fromPorcupine, fromSessions, readRecording } from "./read-history.ts";
 import type { ReadHistoryOptions, Recording } from "./read-history.ts";
-import { findSessionBinary, readSessionBinaries } from "./sessions/read-sessions.ts";
+import { findSessionBinary, readSessionBinaries } from "./formats/sessions/read-sessions.ts";
 
 /** Files that hold a history by themselves, the best first. */
 const WHOLE = [

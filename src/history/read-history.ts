@@ -1,29 +1,40 @@
 import { decodeUtf8, err, ok, type InputError, type Result } from "../base/index.ts";
 import { numberProcesses, type SkippedProcess } from "./caller.ts";
-import { checkPairing } from "./check-pairing.ts";
-import { hasCompletionsOnly, withInvocations, withOneProcess } from "./completions-only.ts";
-import { detectFormat, FORMAT_TITLES, type EntryFormat, type HistoryFormat } from "./detect-format.ts";
+import { checkPairing } from "./normalize/check-pairing.ts";
+import { hasCompletionsOnly, withInvocations, withOneProcess } from "./normalize/completions-only.ts";
+import {
+  detectFormat,
+  FORMAT_TITLES,
+  type EntryFormat,
+  type HistoryFormat,
+} from "./formats/detect-format.ts";
 import type { LocatedEntry } from "./entry.ts";
-import type { FaultEntry } from "./fault-entry.ts";
-import { hasIndependentKeys, splitIndependentKeys } from "./independent-keys.ts";
-import { withinObjects } from "./keyed-transactions.ts";
-import { withNamedTransactions } from "./named-transactions.ts";
-import { findPorcupine, readPorcupine, type ReadPorcupine } from "./porcupine/read-porcupine.ts";
+import type { FaultEntry } from "./normalize/fault-entry.ts";
+import { hasIndependentKeys, splitIndependentKeys } from "./normalize/independent-keys.ts";
+import { withinObjects } from "./normalize/keyed-transactions.ts";
+import { withNamedTransactions } from "./normalize/named-transactions.ts";
+import { findPorcupine, readPorcupine, type ReadPorcupine } from "./formats/porcupine/read-porcupine.ts";
 import { MAX_ERRORS, READERS, readEntries, type Entries } from "./read-entries.ts";
-import { withoutDoubtfulRefusals } from "./refused-cas.ts";
+import { withoutDoubtfulRefusals } from "./normalize/refused-cas.ts";
 import {
   findSessionBinary,
   findSessionText,
   readSessionBinaries,
   readSessionText,
   type ReadSessions,
-} from "./sessions/read-sessions.ts";
-import { createPlaces, errorAt } from "./source.ts";
-import { isTextPieces, joinPieces, LONGEST_TEXT, wholeLines, type TextPieces } from "./text-pieces.ts";
-import { findBackwardProcesses, orderByTime, type TimeOrder } from "./time-order.ts";
-import { withoutTime } from "./transaction-entry.ts";
+} from "./formats/sessions/read-sessions.ts";
+import { createPlaces, errorAt } from "./formats/source.ts";
+import {
+  isTextPieces,
+  joinPieces,
+  LONGEST_TEXT,
+  wholeLines,
+  type TextPieces,
+} from "./formats/text-pieces.ts";
+import { findBackwardProcesses, orderByTime, type TimeOrder } from "./normalize/time-order.ts";
+import { withoutTime } from "./normalize/transaction-entry.ts";
 import type { Value } from "./value.ts";
-import { isWrappedList, unwrapList } from "./wrapped-list.ts";
+import { isWrappedList, unwrapList } from "./normalize/wrapped-list.ts";
 
 export interface ReadHistoryOptions {
   /** Left out: found by the content, and by the file's extension where the content could be two. */

@@ -1,7 +1,7 @@
 import type { HistoryEntry } from "./entry.ts";
 import type { Operation } from "./operation.ts";
 import type { StepVisitor } from "./transaction.ts";
-import { visitEntry } from "./transaction-entry.ts";
+import { visitEntry } from "./normalize/transaction-entry.ts";
 import type { Value } from "./value.ts";
 
 type Place = Pick<Operation, "index" | "invokeEntry" | "completeEntry" | "type">;

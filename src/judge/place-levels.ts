@@ -10,7 +10,7 @@ import type { JudgedLevel, JudgedWitness, RightAnswer, WitnessOperation } from "
 import { findNeighbours } from "./neighbours.ts";
 import { sharedObjects } from "./objects-of.ts";
 import { placeOperation } from "./place-operations.ts";
-import { findRightAnswers, onlyWriting, type FoundAnswer } from "./right-answers.ts";
+import { findRightAnswers, onlyWriting, type FoundAnswer } from "./expected-values.ts";
 
 interface Judged {
   readonly operations: readonly Operation[];

@@ -1,5 +1,5 @@
 import { addHistogram, createHistogram, recordValue, type Histogram } from "../base/index.ts";
-import type { RecordedEntry } from "../cluster/index.ts";
+import type { RecordedEntry } from "../runtime/index.ts";
 import { isAnswer } from "../history/index.ts";
 
 /** Operations by outcome: `ok + fail + info ≤ begun`, and what is missing is still under way. Plain data. */

@@ -1,4 +1,4 @@
-import type { NodeId } from "../cluster/index.ts";
+import type { NodeId } from "../runtime/index.ts";
 import { FLOW_COLUMNS, NODE_COLUMNS, type Series } from "./run-series.ts";
 
 /** Messages on a link, or to a node, in one bin. */

@@ -1,5 +1,5 @@
 import { assert, clone, createHistogram, DenseMap, recordValue, type Histogram } from "../base/index.ts";
-import type { EventKind, NodeId, Observer, RecordedEntry } from "../cluster/index.ts";
+import type { EventKind, NodeId, Observer, RecordedEntry } from "../runtime/index.ts";
 import { isAnswer } from "../history/index.ts";
 import { countEntry, type CountsByKind } from "./operation-counts.ts";
 import { recordEnd, recordStart, seriesOf, type RequestLog } from "./request-log.ts";

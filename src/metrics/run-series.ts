@@ -1,7 +1,7 @@
-import { EventKind, type NodeId } from "../cluster/index.ts";
+import { EventKind, type NodeId } from "../runtime/index.ts";
 import { addCounts, countEntry, type CountsByKind } from "./operation-counts.ts";
 import { TimeBins, type SavedBins, type TimeBin } from "./time-bins.ts";
-import type { RecordedEntry } from "../cluster/index.ts";
+import type { RecordedEntry } from "../runtime/index.ts";
 
 /** The counters of a stretch of time. Plain data; `flowOf` and `nodeCountsOf` read it. */
 export interface Bin extends TimeBin {

@@ -1,4 +1,4 @@
-import { createProgramEntry } from "../cluster/index.ts";
+import { createProgramEntry } from "../runtime/index.ts";
 import { ping, pingOptions } from "./ping/ping.ts";
 import { raft, raftOptions, raftProblems } from "./raft/index.ts";
 import type * as whole from "./registry.ts";

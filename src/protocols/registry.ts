@@ -1,4 +1,4 @@
-import { createProgramEntry, type ProgramEntry } from "../cluster/index.ts";
+import { createProgramEntry, type ProgramEntry } from "../runtime/index.ts";
 import { abdOptions } from "./abd/options.ts";
 import { abd } from "./abd/abd.ts";
 import { multiLeader, multiLeaderOptions, multiLeaderProblems } from "./multi-leader/index.ts";

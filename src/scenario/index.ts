@@ -1,38 +1,44 @@
-export { findExceeded, LOOK_EVERY, STANDSTILL } from "./budget.ts";
-export { appendFault } from "./append-fault.ts";
-export type { CheckResult } from "./checks.ts";
-export { convergingCopies, copiesOf, copiesWith, type Copy } from "./copies.ts";
-export { describeChecks } from "./describe-checks.ts";
+export { findExceeded, LOOK_EVERY, STANDSTILL } from "./run/limits.ts";
+export { appendFault } from "./edit/append-fault.ts";
+export type { CheckResult } from "./evaluate/checks.ts";
+export { convergingCopies, copiesOf, copiesWith, type Copy } from "./evaluate/copies.ts";
+export { describeChecks } from "./schema/describe-checks.ts";
 export { hasOtherSettings } from "./claims/check-claims.ts";
 export type { Claim, ClaimResult } from "./claims/claim.ts";
-export { columnsOf, type Column } from "./columns.ts";
-export { compile } from "./compile.ts";
-export { countingOnly } from "./recording.ts";
-export type { ScenarioDocument } from "./document-schema.ts";
-export { divergeUs, type SeededScenario } from "./diverge.ts";
-export { moveFault, muteFault, removeFault, replaceFault } from "./edit-faults.ts";
+export { columnsOf, type Column } from "./run/columns.ts";
+export { compile } from "./compile/compile.ts";
+export { countingOnly } from "./compile/recording.ts";
+export type { ScenarioDocument } from "./schema/scenario-schema.ts";
+export { divergeUs, type SeededScenario } from "./run/diverge.ts";
+export { moveFault, muteFault, removeFault, replaceFault } from "./edit/edit-faults.ts";
 export { ENGINE } from "./engine.ts";
-export type { RoleCount, StateCondition } from "./explore-schema.ts";
-export { toOperation } from "./fault-plan.ts";
-export { flowText } from "./flow-text.ts";
-export { isInstant } from "./planned-order.ts";
-export { dataOf, editData } from "./edit-data.ts";
-export { addNode, forgetPlaces, placeNode, removeNode } from "./edit-cluster.ts";
-export { scenarioJsonSchema, scenarioSchemaText } from "./editor-schema.ts";
-export { forwardedUpdates } from "./forwarded-updates.ts";
-export { historyModelOf } from "./history-model.ts";
-export { scenarioReference } from "./reference.ts";
-export { interestingMoment, type RunMoment } from "./interesting-moment.ts";
-export { countOperations, isDone, judge, type Judgement, type JudgeOptions } from "./judge.ts";
-export { meetingsOf } from "./meetings.ts";
+export type { RoleCount, StateCondition } from "./schema/model-check-schema.ts";
+export { toOperation } from "./compile/fault-plan.ts";
+export { flowText } from "./edit/flow-text.ts";
+export { isInstant } from "./compile/planned-order.ts";
+export { dataOf, editData } from "./edit/edit-data.ts";
+export { addNode, forgetPlaces, placeNode, removeNode } from "./edit/edit-cluster.ts";
+export { scenarioJsonSchema, scenarioSchemaText } from "./schema/editor-schema.ts";
+export { forwardedUpdates } from "./evaluate/forwarded-updates.ts";
+export { historyModelOf } from "./evaluate/history-model.ts";
+export { scenarioReference } from "./schema/reference.ts";
+export { interestingMoment, type RunMoment } from "./evaluate/key-events.ts";
+export {
+  countOperations,
+  isDone,
+  judge,
+  type Judgement,
+  type JudgeOptions,
+} from "./evaluate/evaluate-run.ts";
+export { meetingsOf } from "./run/meetings.ts";
 export type { Metric, Unit } from "./metrics/metric.ts";
 export { knownMetric, metricNames } from "./metrics/metric-names.ts";
 export { isYesOrNo, maxOfMetric, unitOfMetric } from "./metrics/metric-request.ts";
-export { hasTimeout, policyPresets, type CallPolicy } from "../calls/index.ts";
+export { hasTimeout, policyPresets, type CallPolicy } from "../rpc/index.ts";
 export { RandomStreams, type RandomStream } from "../kernel/index.ts";
-export { loadRest } from "./load-rest.ts";
-export { RAISE_BUDGET } from "./metrics/extra-run.ts";
-export { laterRequests } from "./metrics/follow-up.ts";
+export { loadRest } from "./parse/load-rest.ts";
+export { RAISE_BUDGET } from "./metrics/recovery/extra-run.ts";
+export { laterRequests } from "./metrics/recovery/follow-up.ts";
 export {
   drainingBurst,
   endOfBaseline,
@@ -43,15 +49,20 @@ export {
   pendingReaction,
   sampledSystems,
   spentReserve,
-} from "./metrics/recovery-evidence.ts";
-export { disturbancesOf, sparePeriodsOf } from "./metrics/disturbances.ts";
-export { loadPlansOf } from "./metrics/load-plan.ts";
+} from "./metrics/recovery/recovery-evidence.ts";
+export { disturbancesOf, sparePeriodsOf } from "./metrics/recovery/disturbances.ts";
+export { loadPlansOf } from "./metrics/recovery/load-plan.ts";
 export { findMetric, metrics } from "./metrics/registry.ts";
-export { missedReasons } from "./metrics/missed-faults.ts";
-export { firstMissedEntry, missedFaults, type MissedEntry, type MissedFault } from "./missed-faults.ts";
-export { parseScenario, type ParseOptions } from "./parse-scenario.ts";
-export { parsePath, valueAtPath, withValueAt } from "./place-of-path.ts";
-export { plannedFaults, type MarkedFault } from "./planned-faults.ts";
+export { missedReasons } from "./metrics/skipped-faults.ts";
+export {
+  firstMissedEntry,
+  missedFaults,
+  type MissedEntry,
+  type MissedFault,
+} from "./evaluate/skipped-faults.ts";
+export { parseScenario, type ParseOptions } from "./parse/parse-scenario.ts";
+export { parsePath, valueAtPath, withValueAt } from "./parse/source-location.ts";
+export { plannedFaults, type MarkedFault } from "./compile/planned-faults.ts";
 export {
   createRun,
   createRunWithFaults,
@@ -62,7 +73,7 @@ export {
   type Run,
   type RunOptions,
   type RunResult,
-} from "./run.ts";
+} from "./run/run.ts";
 export { unwrapMetric } from "./claims/parse-expression.ts";
 export { delayClaim, isOpenEnded, limitsCount } from "./claims/delay-claim.ts";
 export {
@@ -76,33 +87,39 @@ export {
   type ClientLoadPlan,
 } from "../metrics/index.ts";
 export { successesOverTime, type SuccessesOverTime } from "./metrics/requests.ts";
-export { replayCommand, RunBug } from "./run-bug.ts";
+export { replayCommand, RunBug } from "./run/internal-error.ts";
 export { worstVerdict, type Param, type Scenario, type Verdict } from "./scenario.ts";
-export { knownPaths, schemasAt, type JsonSchema } from "./schema-walk.ts";
-export { standaloneText } from "./standalone-text.ts";
-export { answersClients } from "./check-program.ts";
+export { knownPaths, schemasAt, type JsonSchema } from "./schema/schema-walk.ts";
+export { standaloneText } from "./edit/standalone-text.ts";
+export { answersClients } from "./validate/program.ts";
 export {
   findIgnoredParts,
   findSettingConflicts,
   withoutOverridden,
   type LaterSettings,
-} from "./setting-conflicts.ts";
-export { parseQuantity, settingQuantities, type SettingQuantity } from "./setting-unit.ts";
-export { settablePaths, type SettingText } from "./settings.ts";
-export { clientsOfStores, keyNames, withKeyNames } from "./store-histories.ts";
-export { calledReplicas, hasNoStore } from "./stores.ts";
-export { callsBetween, clientGroupsOf, systemsOf } from "./systems.ts";
-export { storeFacts } from "./store-facts.ts";
-export { verify, type Verification } from "./verify.ts";
-export { describeShortRun, findClosedLoopBeat, findSlowCycle, type CycleOptions } from "./cycles.ts";
-export { namesInUse, systemsInUse } from "./call-graph.ts";
-export { nodesIn } from "./metrics/outages.ts";
-export { findFeedback } from "./feedback.ts";
+} from "./settings/setting-conflicts.ts";
+export { parseQuantity, settingQuantities, type SettingQuantity } from "./settings/setting-unit.ts";
+export { settablePaths, type SettingText } from "./settings/settings.ts";
+export { clientsOfStores, keyNames, withKeyNames } from "./evaluate/store-histories.ts";
+export { calledReplicas, hasNoStore } from "./topology/stores.ts";
+export { callsBetween, clientGroupsOf, systemsOf } from "./topology/systems.ts";
+export { storeFacts } from "./topology/store-facts.ts";
+export { verify, type Verification } from "./run/check-determinism.ts";
+export { describeShortRun, findClosedLoopBeat, findSlowCycle, type CycleOptions } from "./topology/cycles.ts";
+export { namesInUse, systemsInUse } from "./topology/call-graph.ts";
+export { nodesIn } from "./metrics/recovery/outages.ts";
+export { findFeedback } from "./topology/feedback.ts";
 export { metricWarningsOf } from "./warnings/metric-warnings.ts";
 export { untriggeredSettings, type UntriggeredSetting } from "./warnings/untriggered-settings.ts";
 export { warningsOf, type WarningOptions } from "./warnings/warnings.ts";
-export { loadYamlParser } from "./yaml-parser.ts";
-export { decodeDocument } from "./yaml-text.ts";
-export { labelOfCheck, reportedChecks, summarizeRun, type Conclusion, type Summary } from "./summary.ts";
-export { isSelfCheck } from "./checks.ts";
+export { loadYamlParser } from "./parse/yaml-parser.ts";
+export { decodeDocument } from "./parse/yaml-text.ts";
+export {
+  labelOfCheck,
+  reportedChecks,
+  summarizeRun,
+  type Conclusion,
+  type Summary,
+} from "./evaluate/summary.ts";
+export { isSelfCheck } from "./evaluate/checks.ts";
 export { programs } from "./programs.ts";

@@ -1,4 +1,4 @@
-import type { ProgramEntry } from "../cluster/index.ts";
+import type { ProgramEntry } from "../runtime/index.ts";
 import { protocols } from "../protocols/index.ts";
 import { services } from "../services/index.ts";
 

@@ -1,7 +1,7 @@
 import type { Claim, ClaimElsewhere } from "./claims/claim.ts";
-import type { ScenarioDocument } from "./document-schema.ts";
+import type { ScenarioDocument } from "./schema/scenario-schema.ts";
 import type { MetricRequest } from "./metrics/metric-request.ts";
-import type { SettingText } from "./settings.ts";
+import type { SettingText } from "./settings/settings.ts";
 
 /** A scenario that was read and checked: plain data, from which with a seed everything follows. */
 export interface Scenario {

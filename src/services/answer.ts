@@ -1,4 +1,4 @@
-import { withReceiverTime } from "../calls/index.ts";
+import { withReceiverTime } from "../rpc/index.ts";
 import {
   failureOutcome,
   type ClientReply,
@@ -6,7 +6,7 @@ import {
   type ClientResponse,
   type Context,
   type NodeId,
-} from "../cluster/index.ts";
+} from "../runtime/index.ts";
 
 /** What a service says to a request; the rest of the answer follows from the request. */
 export type Answer = Pick<ClientResponse, "outcome" | "value" | "error" | "retryAfterUs" | "isStateless">;

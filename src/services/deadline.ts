@@ -1,4 +1,4 @@
-import type { ClientRequest } from "../cluster/index.ts";
+import type { ClientRequest } from "../runtime/index.ts";
 
 /**
  * Returns the propagated deadline of a request on the monotonic clock, µs; Infinity if it has none. The remaining time counts from

@@ -5,8 +5,8 @@ import {
   retryAfterUs,
   type Limit,
   type RateLimit,
-} from "../calls/index.ts";
-import type { ClientRequest, NodeId } from "../cluster/index.ts";
+} from "../rpc/index.ts";
+import type { ClientRequest, NodeId } from "../runtime/index.ts";
 import { tenantOf } from "./tenant.ts";
 
 /** By tenant; by "" where all have one. */

@@ -1,4 +1,4 @@
-import { createProgramEntry, type ProgramEntry } from "../cluster/index.ts";
+import { createProgramEntry, type ProgramEntry } from "../runtime/index.ts";
 import { balancer } from "./balancer/balancer.ts";
 import { balancerCalls, balancerOptions, balancerProblems } from "./balancer/schema.ts";
 import { cache } from "./cache/cache.ts";

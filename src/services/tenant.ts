@@ -1,4 +1,4 @@
-import type { ClientRequest, NodeId } from "../cluster/index.ts";
+import type { ClientRequest, NodeId } from "../runtime/index.ts";
 
 /** For whom a request is: each client for itself unless it names a tenant. */
 export function tenantOf(client: NodeId, { tenant }: Pick<ClientRequest, "tenant">): string {

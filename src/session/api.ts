@@ -1,6 +1,6 @@
 import type { ClientLoadPlan, Coverage, Recovery, Summary } from "../scenario/index.ts";
 import type { InputError, Result } from "../base/index.ts";
-import type { PendingMessage, Note, PartitionView, RecordedEntry } from "../cluster/index.ts";
+import type { PendingMessage, Note, PartitionView, RecordedEntry } from "../runtime/index.ts";
 import type { TraceColumns } from "../kernel/index.ts";
 import type { ExportedFile, ExportFormat } from "./exports/format.ts";
 
@@ -166,7 +166,8 @@ export interface RunInfo {
   readonly hasOwnQuestion?: boolean;
   /** The run that `predict` was written for, if its settings or seed differ from this run's. The answer may then not hold. */
   readonly questionWrittenFor?:
-    { readonly branch: number; readonly text: string; readonly seed: string } | undefined;
+    | { readonly branch: number; readonly text: string; readonly seed: string }
+    | undefined;
   /** What the lesson says of runs with other settings, by parameter or path. */
   readonly claimsElsewhere: readonly {
     readonly say: string;

@@ -5,7 +5,7 @@ import {
   type ClientRequest,
   type ClientResponse,
   type Cluster,
-} from "../cluster/index.ts";
+} from "../runtime/index.ts";
 import type { Trace } from "../kernel/index.ts";
 import type { AttemptInfo, AttemptsOf } from "./api.ts";
 

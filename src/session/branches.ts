@@ -1,5 +1,5 @@
 import { err, ok, type InputError, type Result } from "../base/index.ts";
-import type { ClusterSpec } from "../cluster/index.ts";
+import type { ClusterSpec } from "../runtime/index.ts";
 import { compile, countingOnly, divergeUs, type Scenario } from "../scenario/index.ts";
 import type { BranchInfo, Change, RunInfo, SavedBranch } from "./api.ts";
 import type * as changes from "./change.ts";

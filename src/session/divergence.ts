@@ -1,5 +1,5 @@
 import { isSame, valueAt } from "../base/index.ts";
-import type { RecordedEntry } from "../cluster/index.ts";
+import type { RecordedEntry } from "../runtime/index.ts";
 import { valueText } from "../history/index.ts";
 import type { Divergence } from "./api.ts";
 import type { Timeline } from "./timeline.ts";

@@ -1,6 +1,6 @@
 /** The time spans of a run's faults, for the timeline, the exports and the stories. The recovery analysis joins those that overlap on a target. */
 import { valuesOf } from "../base/index.ts";
-import type { Cluster, Note } from "../cluster/index.ts";
+import type { Cluster, Note } from "../runtime/index.ts";
 import type { Trace } from "../kernel/index.ts";
 import { disturbancesOf, sparePeriodsOf } from "../scenario/index.ts";
 import type { FaultSpan } from "./api.ts";

@@ -1,4 +1,4 @@
-import { EventKind, isDrop, type ClientRequest, type ClientResponse } from "../cluster/index.ts";
+import { EventKind, isDrop, type ClientRequest, type ClientResponse } from "../runtime/index.ts";
 import type { Trace } from "../kernel/index.ts";
 import type { Followed, FollowOf, HopInfo } from "./api.ts";
 import { shortText } from "./short-text.ts";

@@ -11,7 +11,7 @@ import {
   type Message,
   type Node,
   type NodeDescription,
-} from "../cluster/index.ts";
+} from "../runtime/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
 import type { Frame, InFlight, LinkFrame, NodeFrame } from "./api.ts";
 import { cellText, messageText } from "./words.ts";

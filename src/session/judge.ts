@@ -1,6 +1,6 @@
 /** Evaluates a finished run for the web app. This module is loaded on demand. */
 import { formatDuration } from "../base/index.ts";
-import type { Cluster } from "../cluster/index.ts";
+import type { Cluster } from "../runtime/index.ts";
 import {
   describeChecks,
   endOfBaseline,

@@ -1,5 +1,5 @@
 import { countLeading } from "../base/index.ts";
-import { EventKind } from "../cluster/index.ts";
+import { EventKind } from "../runtime/index.ts";
 import { NO_CAUSE, NO_NODE, Trace } from "../kernel/index.ts";
 
 /** Ten a second, and at most so many in a run. */

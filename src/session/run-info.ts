@@ -5,7 +5,7 @@ import {
   type Cluster,
   type Program,
   type SystemCall,
-} from "../cluster/index.ts";
+} from "../runtime/index.ts";
 import {
   calledReplicas,
   callsBetween,

@@ -1,5 +1,5 @@
 import { countLeading, type InputError, ok, type Result, valueAt, valuesOf } from "../base/index.ts";
-import { pendingMessages } from "../cluster/index.ts";
+import { pendingMessages } from "../runtime/index.ts";
 import { NO_NODE } from "../kernel/index.ts";
 import { ENGINE, findExceeded, loadRest, loadYamlParser, parseScenario } from "../scenario/index.ts";
 import type {

@@ -1,5 +1,5 @@
 import { addToGroup, faultWords, isLeadingRole, valueAt, valuesOf } from "../base/index.ts";
-import { EventKind, type Cluster, type Note, type RecordedEntry } from "../cluster/index.ts";
+import { EventKind, type Cluster, type Note, type RecordedEntry } from "../runtime/index.ts";
 import { TRANSACTION, transactionText } from "../history/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
 import { convergingCopies, copiesOf, copiesWith, type Copy } from "../scenario/index.ts";

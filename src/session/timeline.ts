@@ -1,5 +1,5 @@
 import { countLeading } from "../base/index.ts";
-import { Cluster, type Checkpoint, type ClusterSpec, type Recording } from "../cluster/index.ts";
+import { Cluster, type Checkpoint, type ClusterSpec, type Recording } from "../runtime/index.ts";
 import { Trace } from "../kernel/index.ts";
 import { Moments } from "./moments.ts";
 

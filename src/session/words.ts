@@ -1,5 +1,5 @@
 import { disconnectWords, faultWords, isAppendList } from "../base/index.ts";
-import { EventKind, type Cluster, type FaultPayload, type Message, type Note } from "../cluster/index.ts";
+import { EventKind, type Cluster, type FaultPayload, type Message, type Note } from "../runtime/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
 import type { EventDetail } from "./api.ts";
 

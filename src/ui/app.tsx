@@ -1,11 +1,11 @@
 import { Suspense, type ReactElement, type ReactNode } from "react";
 import { isEmbedded } from "./embed/is-embedded.ts";
-import { onDemand } from "./parts/on-demand.tsx";
-import { Announcer } from "./parts/announcer.tsx";
-import { useRefusedCopy } from "./parts/copy-text.ts";
-import { Hatches } from "./parts/hatches.tsx";
+import { onDemand } from "./components/on-demand.tsx";
+import { Announcer } from "./components/announcer.tsx";
+import { useRefusedCopy } from "./components/copy-text.ts";
+import { Hatches } from "./components/hatches.tsx";
 import { findScenario, firstScenario } from "./gallery/scenarios.ts";
-import { LabPage } from "./lab/lab-page.tsx";
+import { LabPage } from "./run-page/lab-page.tsx";
 import { Notices } from "./notice/notices.tsx";
 import { useVisit, type Visit } from "./route/address.ts";
 import { useRefusal } from "./route/refusal-store.ts";
@@ -15,17 +15,17 @@ import { parseRoute, type Route } from "./route/route.ts";
 const GalleryPage = onDemand(async () => (await import("./gallery/gallery-page.tsx")).GalleryPage);
 const MatrixPage = onDemand(async () => (await import("./matrix/matrix-page.tsx")).MatrixPage);
 const FindPage = onDemand(async () => (await import("./find-history/find-page.tsx")).FindPage);
-const BoundaryPage = onDemand(async () => (await import("./boundary/boundary-page.tsx")).BoundaryPage);
-const FailuresPage = onDemand(async () => (await import("./failures/failures-page.tsx")).FailuresPage);
+const BoundaryPage = onDemand(async () => (await import("./threshold/boundary-page.tsx")).BoundaryPage);
+const FailuresPage = onDemand(async () => (await import("./fuzz/failures-page.tsx")).FailuresPage);
 const SweepPage = onDemand(async () => (await import("./sweep/sweep-page.tsx")).SweepPage);
 const AnswersPage = onDemand(async () => (await import("./answers/answers-page.tsx")).AnswersPage);
 const ClassPage = onDemand(async () => (await import("./answers/class-page.tsx")).ClassPage);
-const PathPage = onDemand(async () => (await import("./paths/path-page.tsx")).PathPage);
+const PathPage = onDemand(async () => (await import("./courses/path-page.tsx")).PathPage);
 const ExamPage = onDemand(async () => (await import("./find-history/exam-page.tsx")).ExamPage);
 const HistoryPage = onDemand(async () => (await import("./history/history-page.tsx")).HistoryPage);
 const HandoutPage = onDemand(async () => (await import("./handout/handout-page.tsx")).HandoutPage);
 const UnknownPage = onDemand(async () => (await import("./route/unknown-page.tsx")).UnknownPage);
-const CopyByHand = onDemand(async () => (await import("./parts/copy-by-hand.tsx")).CopyByHand);
+const CopyByHand = onDemand(async () => (await import("./components/copy-by-hand.tsx")).CopyByHand);
 const EmbedPage = onDemand(async () => (await import("./embed/embed-page.tsx")).EmbedPage);
 
 /** The page for an address. Every address shows something: a wrong one says so. */

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { formatDuration, type RateCurve } from "../base/index.ts";
-import { callPolicy, type Target } from "../calls/index.ts";
+import { callPolicy, type Target } from "../rpc/index.ts";
 import {
   distribution,
   duration,
@@ -11,7 +11,7 @@ import {
   type Distribution,
   type NodeId,
   type Program,
-} from "../cluster/index.ts";
+} from "../runtime/index.ts";
 import { createClient } from "./client.ts";
 import { name } from "./workload-fields.ts";
 import type { BuiltClient, Surroundings, WorkloadProblem } from "./workload-kind.ts";

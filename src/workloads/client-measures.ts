@@ -1,5 +1,5 @@
-import { callerBurst, TIME_PART } from "../calls/index.ts";
-import type { Measure } from "../cluster/index.ts";
+import { callerBurst, TIME_PART } from "../rpc/index.ts";
+import type { Measure } from "../runtime/index.ts";
 import type { ClientOptions } from "./workload.ts";
 import type { ClientState } from "./client.ts";
 

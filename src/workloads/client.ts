@@ -28,7 +28,7 @@ import {
   type Named,
   type Route,
   type TimeParts,
-} from "../calls/index.ts";
+} from "../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
   describeOperation,
@@ -44,7 +44,7 @@ import {
   type Operation,
   type Program,
   type UpdateStep,
-} from "../cluster/index.ts";
+} from "../runtime/index.ts";
 import { isAnswer, type HistoryEntry, type Value } from "../history/index.ts";
 import { clientMeasures, measureClient } from "./client-measures.ts";
 import { waitAfterConflict, type Update } from "./update.ts";

@@ -1,4 +1,4 @@
-import { wholeNumber } from "../cluster/index.ts";
+import { wholeNumber } from "../runtime/index.ts";
 import { addedForm } from "./added-form.ts";
 import { createKeyedKind } from "./keyed-kind.ts";
 import { keyAlone } from "./workload-fields.ts";

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { keyedUnion, wholeNumber, type Operation } from "../cluster/index.ts";
+import { keyedUnion, wholeNumber, type Operation } from "../runtime/index.ts";
 import type { Value } from "../history/index.ts";
 import {
   buildClients,

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { wholeNumber, type Operation } from "../cluster/index.ts";
+import { wholeNumber, type Operation } from "../runtime/index.ts";
 import type { Value } from "../history/index.ts";
 import { addedForm } from "./added-form.ts";
 import { createKeyedKind } from "./keyed-kind.ts";

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { wholeNumber } from "../cluster/index.ts";
+import { wholeNumber } from "../runtime/index.ts";
 import { createKeyedKind } from "./keyed-kind.ts";
 import { keyAlone, name } from "./workload-fields.ts";
 import type { WorkloadKind } from "./workload-kind.ts";

@@ -1,4 +1,4 @@
-import { drawFor, retryWaitUs, type TimeParts } from "../calls/index.ts";
+import { drawFor, retryWaitUs, type TimeParts } from "../rpc/index.ts";
 import type { ClientOptions } from "./workload.ts";
 
 /**

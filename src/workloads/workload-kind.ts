@@ -1,5 +1,5 @@
 import type * as z from "zod";
-import type { NodeId, Operation, Program } from "../cluster/index.ts";
+import type { NodeId, Operation, Program } from "../runtime/index.ts";
 
 /** A kind of workload: what its part of a document looks like, and the clients that it makes. */
 export interface WorkloadKind<O = unknown> {

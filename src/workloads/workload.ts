@@ -1,6 +1,6 @@
 import type { RateCurve } from "../base/index.ts";
-import type { CallerOptions } from "../calls/index.ts";
-import type { Distribution, Operation } from "../cluster/index.ts";
+import type { CallerOptions } from "../rpc/index.ts";
+import type { Distribution, Operation } from "../runtime/index.ts";
 import type { Value } from "../history/index.ts";
 
 /** Workload of a run's clients, in the engine's units. */

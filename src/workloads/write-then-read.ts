@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { keyedUnion } from "../cluster/index.ts";
+import { keyedUnion } from "../runtime/index.ts";
 import { buildClients, clientFields, clientNamesOf, clientProblems } from "./client-fields.ts";
 import { registerForms, registerSteps, toOperation } from "./key-value.ts";
 import type { WorkloadKind } from "./workload-kind.ts";

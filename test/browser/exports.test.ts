@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Browser, Page } from "playwright-core";
 import { expect } from "vitest";
-import { pendingMessages } from "../../src/cluster/index.ts";
+import { pendingMessages } from "../../src/runtime/index.ts";
 import { createRun, ENGINE, parseScenario } from "../../src/scenario/index.ts";
 import { readTraceFile } from "../../src/session/exports/index.ts";
 import { exportParts, faultSpansOf } from "../../src/session/index.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { Ending } from "../../src/cli/ending.ts";
-import type { Answer, Executor } from "../../src/cli/executor.ts";
-import { runJobs } from "../../src/cli/run-jobs.ts";
+import { Ending } from "../../src/cli/cancellation.ts";
+import type { Answer, Executor } from "../../src/cli/execution/executor.ts";
+import { runJobs } from "../../src/cli/execution/run-jobs.ts";
 import type { SweepJob, SweepRow } from "../../src/experiments/index.ts";
 
 it.each(["SIGINT", "SIGTERM"] as const)(

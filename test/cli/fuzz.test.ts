@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { describeFuzz } from "../../src/cli/fuzz-text.ts";
+import { describeFuzz } from "../../src/cli/commands/fuzz/format-fuzz.ts";
 import { workplace } from "./command.ts";
 
 const { run, runAlone, write, files } = workplace();

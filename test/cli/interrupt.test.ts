@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { parquetReadObjects } from "hyparquet";
 import { beforeAll, expect, it } from "vitest";
 import type { RunResult } from "../../src/scenario/index.ts";
-import { GRACE_MS } from "../../src/cli/ending.ts";
+import { GRACE_MS } from "../../src/cli/cancellation.ts";
 import { ROWS_PER_BATCH } from "../../src/experiments/index.ts";
 import { small } from "./documents.ts";
 import { workplace } from "./command.ts";

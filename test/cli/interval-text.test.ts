@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { digits, endsText, shareText } from "../../src/cli/interval-text.ts";
+import { digits, endsText, shareText } from "../../src/cli/output/format-interval.ts";
 
 it.each([
   [0, "0"],

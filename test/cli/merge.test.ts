@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { RowsReader, RowsWriter } from "../../src/cli/rows-file.ts";
-import { ShardFiles } from "../../src/cli/shard-files.ts";
-import { takeRows } from "../../src/cli/known-rows.ts";
-import { Target } from "../../src/cli/target.ts";
+import { RowsReader, RowsWriter } from "../../src/cli/results/rows-file.ts";
+import { ShardFiles } from "../../src/cli/results/shard-files.ts";
+import { takeRows } from "../../src/cli/results/known-rows.ts";
+import { Target } from "../../src/cli/output/atomic-file.ts";
 import { small } from "./documents.ts";
 import { workplace, type Answer } from "./command.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { metricText } from "../../src/cli/run.ts";
+import { metricText } from "../../src/cli/commands/run/run.ts";
 
 it.each([
   ["answered", 0.8729, "0.872"],

@@ -1,7 +1,7 @@
 import { readFileSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { markPartial, refusePartial } from "../../src/cli/partial-result.ts";
+import { markPartial, refusePartial } from "../../src/cli/output/partial-result.ts";
 import { workplace } from "./command.ts";
 import { small } from "./documents.ts";
 

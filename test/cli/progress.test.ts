@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { Progress, RunProgress } from "../../src/cli/progress.ts";
+import { Progress, RunProgress } from "../../src/cli/output/progress.ts";
 
 const { isTTY } = process.stderr;
 

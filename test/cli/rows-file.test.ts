@@ -1,9 +1,9 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { takeRows } from "../../src/cli/known-rows.ts";
-import { RowsReader, RowsWriter } from "../../src/cli/rows-file.ts";
-import type { RowsHead } from "../../src/cli/rows-head.ts";
+import { takeRows } from "../../src/cli/results/known-rows.ts";
+import { RowsReader, RowsWriter } from "../../src/cli/results/rows-file.ts";
+import type { RowsHead } from "../../src/cli/results/rows-head.ts";
 import type { SweepRow } from "../../src/experiments/index.ts";
 import { workplace } from "./command.ts";
 

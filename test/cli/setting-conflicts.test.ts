@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { prepareSweep, readCombination } from "../../src/experiments/index.ts";
-import { replayCommand } from "../../src/scenario/run-bug.ts";
+import { replayCommand } from "../../src/scenario/run/internal-error.ts";
 import { workplace } from "./command.ts";
 
 const { run, write } = workplace();

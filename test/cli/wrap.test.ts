@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { wrap } from "../../src/cli/wrap.ts";
+import { wrap } from "../../src/cli/output/wrap.ts";
 
 it("breaks long lines at spaces, and keeps their indentation", () => {
   const text = `short\n  causal: ${"word ".repeat(12).trim()}`;

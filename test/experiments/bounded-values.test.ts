@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import { unattainableText } from "../../src/cli/interval-text.ts";
-import { addRow, createCell, summarizeCell } from "../../src/experiments/cell.ts";
+import { unattainableText } from "../../src/cli/output/format-interval.ts";
+import { addRow, createCell, summarizeCell } from "../../src/experiments/sweep/cell.ts";
 import { planSweep, Replication, runJobs, RunWarnings, type SweepRow } from "../../src/experiments/index.ts";
 import {
   differencesBySeed,
   recordBySeed,
   type ValuesBySeed,
-} from "../../src/experiments/paired-differences.ts";
+} from "../../src/experiments/sweep/paired-differences.ts";
 
 const SOURCE = `lightcone: 1
 title: T

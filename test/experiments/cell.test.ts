@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { addRow, createCell, summarizeCell } from "../../src/experiments/cell.ts";
-import type { SweepRow } from "../../src/experiments/sweep.ts";
+import { addRow, createCell, summarizeCell } from "../../src/experiments/sweep/cell.ts";
+import type { SweepRow } from "../../src/experiments/sweep/sweep.ts";
 
 function meanOf(name: string, values: readonly number[]) {
   const cell = createCell([{ kind: "metric", name }]);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { checkLevels, models, OBJECT_LEVELS, weakerThan } from "../../src/checkers/index.ts";
 import { valueText } from "../../src/history/index.ts";
 import { findHistory, type Found } from "../../src/experiments/index.ts";
-import { inTime, shapesOf, type Shape } from "../../src/experiments/history-shapes.ts";
+import { inTime, shapesOf, type Shape } from "../../src/experiments/find-history/history-shapes.ts";
 import { isThorough, sample } from "../thorough.ts";
 
 const find = (holds: string, broken: string, maxOperations = 5): Found =>

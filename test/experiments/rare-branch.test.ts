@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { findRareFeedback, findRareReaction } from "../../src/experiments/rare-branch.ts";
+import { findRareFeedback, findRareReaction } from "../../src/experiments/rare-event/rare-branch.ts";
 import { createRun, type Run } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
 

@@ -6,7 +6,7 @@ import {
   runJobs,
   type SweepRow,
 } from "../../src/experiments/index.ts";
-import { findScheduledChange } from "../../src/experiments/stationarity.ts";
+import { findScheduledChange } from "../../src/experiments/steady-state/stationarity.ts";
 import {
   clientGroupsOf,
   findFeedback,

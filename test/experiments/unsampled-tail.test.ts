@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { drawsNeeded } from "../../src/experiments/unsampled-tail.ts";
+import { drawsNeeded } from "../../src/experiments/rare-event/unsampled-tail.ts";
 import { parseDistribution } from "../../src/kernel/index.ts";
 
 function needed(text: string, draws: number): number | undefined {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { dateUs } from "../../src/history/date-us.ts";
+import { dateUs } from "../../src/history/normalize/date-us.ts";
 
 it.each([
   "1970-01-01T00:00:00Z",

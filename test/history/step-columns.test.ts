@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { StepColumns } from "../../src/history/step-columns.ts";
+import { StepColumns } from "../../src/history/formats/step-columns.ts";
 import {
   readRecording,
   toOperations,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { readRecording } from "../../src/history/index.ts";
-import { plainSteps } from "../../src/history/told-steps.ts";
+import { plainSteps } from "../../src/history/normalize/told-steps.ts";
 import { check } from "../../src/judge/index.ts";
 
 const WRITE = { op: "write", key: "x", value: 1 };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hashValue, valuesOf } from "../../src/base/index.ts";
-import { Cluster, EventKind } from "../../src/cluster/index.ts";
+import { Cluster, EventKind } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { flowOf, nodeCountsOf, RunMetrics, sumCounts } from "../../src/metrics/index.ts";
 import { compile } from "../../src/scenario/index.ts";

@@ -1,6 +1,6 @@
 import { createContext, runInContext } from "node:vm";
 import { valuesOf } from "../../src/base/index.ts";
-import type { Cluster } from "../../src/cluster/index.ts";
+import type { Cluster } from "../../src/runtime/index.ts";
 import {
   createRun,
   metrics,

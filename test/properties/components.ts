@@ -1,5 +1,5 @@
 import { formatInputError } from "../../src/base/index.ts";
-import type { ProgramEntry } from "../../src/cluster/index.ts";
+import type { ProgramEntry } from "../../src/runtime/index.ts";
 import { parseScenario, type JsonSchema, type Scenario } from "../../src/scenario/index.ts";
 import { programs } from "../../src/scenario/programs.ts";
 import { format, formsOf, valuesWith, type Data } from "./draw-value.ts";

@@ -1,4 +1,4 @@
-import { Luck } from "../../src/experiments/fuzz/luck.ts";
+import { Luck } from "../../src/experiments/fuzz/random.ts";
 import { withValueAt, type JsonSchema } from "../../src/scenario/index.ts";
 import {
   adapterBetween,

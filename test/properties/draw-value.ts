@@ -1,7 +1,7 @@
 import { toJSONSchema, type ZodType } from "zod";
-import { callPolicy } from "../../src/calls/index.ts";
-import type { Luck } from "../../src/experiments/fuzz/luck.ts";
-import { documentJsonSchema } from "../../src/scenario/json-schema.ts";
+import { callPolicy } from "../../src/rpc/index.ts";
+import type { Luck } from "../../src/experiments/fuzz/random.ts";
+import { documentJsonSchema } from "../../src/scenario/schema/json-schema.ts";
 import type { JsonSchema } from "../../src/scenario/index.ts";
 
 export type Data = Record<string, unknown>;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { measureNode } from "../../src/cluster/index.ts";
-import { Luck } from "../../src/experiments/fuzz/luck.ts";
+import { measureNode } from "../../src/runtime/index.ts";
+import { Luck } from "../../src/experiments/fuzz/random.ts";
 import { createRun, type JsonSchema } from "../../src/scenario/index.ts";
 import { tries } from "../thorough.ts";
 import { OUTCOMES, withHangGuard } from "./check-run.ts";

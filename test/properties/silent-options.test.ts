@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
 import { createRun, untriggeredSettings, warningsOf, withValueAt } from "../../src/scenario/index.ts";
-import { documentJsonSchema } from "../../src/scenario/json-schema.ts";
-import { valueAtPath } from "../../src/scenario/place-of-path.ts";
+import { documentJsonSchema } from "../../src/scenario/schema/json-schema.ts";
+import { valueAtPath } from "../../src/scenario/parse/source-location.ts";
 import { programs } from "../../src/scenario/programs.ts";
-import { schemasAt, type JsonSchema } from "../../src/scenario/schema-walk.ts";
+import { schemasAt, type JsonSchema } from "../../src/scenario/schema/schema-walk.ts";
 import { isNeutral } from "../../src/scenario/warnings/ineffective-settings.ts";
 import { workloads } from "../../src/workloads/registry.ts";
 import { tryParse } from "./components.ts";

@@ -1,6 +1,6 @@
 /** A run can stop before its nodes have started: after Ctrl-C, the CLI evaluates one without events. */
 import { expect, it } from "vitest";
-import { DELIVERY_CHECKS } from "../../src/scenario/delivery-checks.ts";
+import { DELIVERY_CHECKS } from "../../src/scenario/evaluate/delivery-checks.ts";
 import { createRun, metrics } from "../../src/scenario/index.ts";
 import { tries } from "../thorough.ts";
 import { parse } from "./components.ts";

@@ -1,4 +1,4 @@
-import { Cluster } from "../../src/cluster/index.ts";
+import { Cluster } from "../../src/runtime/index.ts";
 import { protocols } from "../../src/protocols/index.ts";
 
 /** `count` nodes n1, n2, … that run a registered program, each message under way for 5 ms, run to `untilUs`. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Cluster } from "../../src/cluster/index.ts";
+import { Cluster } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { contentsOf, operationsOf, SECOND, storeSpec, type StoreSetup } from "./store-cluster.ts";
 

@@ -1,5 +1,5 @@
 import { checkLinearizable, findModel, type LinearizableResult } from "../../src/checkers/index.ts";
-import { Cluster, type ClusterSpec, type Fault, type LinkSpec, type Note } from "../../src/cluster/index.ts";
+import { Cluster, type ClusterSpec, type Fault, type LinkSpec, type Note } from "../../src/runtime/index.ts";
 import { valuesOf } from "../../src/base/index.ts";
 import { toOperations, type Operation } from "../../src/history/index.ts";
 import { parseDistribution, type Distribution } from "../../src/kernel/index.ts";

@@ -12,7 +12,7 @@ interface Room {
 }
 
 const programs = ["protocols", "services", "workloads"];
-const belowScenario = ["base", "history", "kernel", "cluster", "metrics", "calls", ...programs, "checkers"];
+const belowScenario = ["base", "history", "kernel", "runtime", "metrics", "rpc", ...programs, "checkers"];
 const belowFaces = [...belowScenario, "judge", "scenario", "experiments", "session"];
 
 /** The table of the rooms, bottom up. `library` is src/index.ts. */
@@ -20,21 +20,21 @@ const table: Record<string, Room> = {
   base: { rooms: [], packages: ["@stdlib/math-base-special-"] },
   history: { rooms: ["base"], packages: [] },
   kernel: { rooms: ["base"], packages: [] },
-  cluster: { rooms: ["base", "kernel", "history"], packages: ["zod"] },
-  metrics: { rooms: ["base", "kernel", "cluster", "history"], packages: [] },
-  calls: { rooms: ["base", "cluster"], packages: ["zod"] },
-  protocols: { rooms: ["base", "cluster", "calls"], packages: ["zod"] },
-  services: { rooms: ["base", "cluster", "calls"], packages: ["zod"] },
-  workloads: { rooms: ["base", "cluster", "calls", "history"], packages: ["zod"] },
+  runtime: { rooms: ["base", "kernel", "history"], packages: ["zod"] },
+  metrics: { rooms: ["base", "kernel", "runtime", "history"], packages: [] },
+  rpc: { rooms: ["base", "runtime"], packages: ["zod"] },
+  protocols: { rooms: ["base", "runtime", "rpc"], packages: ["zod"] },
+  services: { rooms: ["base", "runtime", "rpc"], packages: ["zod"] },
+  workloads: { rooms: ["base", "runtime", "rpc", "history"], packages: ["zod"] },
   checkers: { rooms: ["base", "history"], packages: [] },
   judge: { rooms: ["base", "history", "checkers"], packages: [] },
   scenario: { rooms: belowScenario, packages: ["yaml", "zod"] },
   experiments: {
-    rooms: ["base", "history", "kernel", "cluster", "checkers", "scenario"],
+    rooms: ["base", "history", "kernel", "runtime", "checkers", "scenario"],
     packages: ["@stdlib/stats-base-dists-", "hyparquet-writer"],
   },
   session: {
-    rooms: ["base", "history", "kernel", "cluster", "scenario", "experiments"],
+    rooms: ["base", "history", "kernel", "runtime", "scenario", "experiments"],
     packages: ["comlink", "zod"],
   },
   workers: { rooms: ["checkers", "judge", "session", "experiments"], packages: "any" },

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { LinkSpec, PlannedFault } from "../../src/cluster/index.ts";
+import type { LinkSpec, PlannedFault } from "../../src/runtime/index.ts";
 import { compile, createRun } from "../../src/scenario/index.ts";
-import { NEMESIS_KINDS } from "../../src/scenario/fault-schema.ts";
+import { NEMESIS_KINDS } from "../../src/scenario/schema/fault-schema.ts";
 import { open } from "./open.ts";
 
 const HEAD = "lightcone: 1\ntitle: T\nrun: { until: 10s }\n";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Value } from "../../src/history/index.ts";
-import { findDifference } from "../../src/scenario/difference.ts";
+import { findDifference } from "../../src/scenario/evaluate/difference.ts";
 
 /** What is told of n1 and n2 that hold these values of x; undefined for nothing. */
 function difference(one: Value | undefined, other: Value | undefined): string | undefined {

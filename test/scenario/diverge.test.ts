@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Cluster } from "../../src/cluster/index.ts";
+import { Cluster } from "../../src/runtime/index.ts";
 import type { Trace } from "../../src/kernel/index.ts";
 import { compile, divergeUs, type Scenario } from "../../src/scenario/index.ts";
 import { open } from "./open.ts";

@@ -9,8 +9,8 @@ import {
   removeFault,
   replaceFault,
 } from "../../src/scenario/index.ts";
-import { flowText } from "../../src/scenario/flow-text.ts";
-import { readYaml } from "../../src/scenario/yaml-text.ts";
+import { flowText } from "../../src/scenario/edit/flow-text.ts";
+import { readYaml } from "../../src/scenario/parse/yaml-text.ts";
 import { open } from "./open.ts";
 import { tries } from "../thorough.ts";
 

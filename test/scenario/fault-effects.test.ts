@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createDigest, formatDigest, mixValue, valuesOf } from "../../src/base/index.ts";
 import { createRun, parseScenario, warningsOf } from "../../src/scenario/index.ts";
-import { documentJsonSchema } from "../../src/scenario/json-schema.ts";
+import { documentJsonSchema } from "../../src/scenario/schema/json-schema.ts";
 import { programs } from "../../src/scenario/programs.ts";
 
 const SPAN = { for: "300ms" };

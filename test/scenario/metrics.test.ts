@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
-import { Cluster, EventKind, isDrop } from "../../src/cluster/index.ts";
+import { Cluster, EventKind, isDrop } from "../../src/runtime/index.ts";
 import { toOperations, valueText, type Operation, type Value } from "../../src/history/index.ts";
 import { compile, findMetric, metrics, type Scenario } from "../../src/scenario/index.ts";
-import { staleReads } from "../../src/scenario/metrics/stale-reads.ts";
+import { staleReads } from "../../src/scenario/metrics/stores/stale-reads.ts";
 import { open } from "./open.ts";
 import { tries } from "../thorough.ts";
 

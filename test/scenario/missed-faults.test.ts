@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { isSame, valuesOf } from "../../src/base/index.ts";
 import { createRun, warningsOf } from "../../src/scenario/index.ts";
-import { disturbancesOf } from "../../src/scenario/metrics/disturbances.ts";
+import { disturbancesOf } from "../../src/scenario/metrics/recovery/disturbances.ts";
 import { open, resultOf } from "./open.ts";
 
 const SOURCE = `lightcone: 1

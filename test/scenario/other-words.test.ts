@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { parseScenario } from "../../src/scenario/index.ts";
-import { documentJsonSchema } from "../../src/scenario/json-schema.ts";
+import { documentJsonSchema } from "../../src/scenario/schema/json-schema.ts";
 import { metricNames } from "../../src/scenario/metrics/metric-names.ts";
-import { OTHER_WORDS } from "../../src/scenario/other-words.ts";
+import { OTHER_WORDS } from "../../src/scenario/schema/aliases.ts";
 
 it("leads from every word of another tool to a key, value or metric that the format has", () => {
   const format = JSON.stringify(documentJsonSchema());

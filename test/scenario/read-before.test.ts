@@ -7,8 +7,8 @@ import type * as scenarios from "../../src/scenario/index.ts";
 
 let isThere = true;
 
-vi.mock("../../src/scenario/yaml-parser.ts", async (original) => {
-  const whole = await original<typeof import("../../src/scenario/yaml-parser.ts")>();
+vi.mock("../../src/scenario/parse/yaml-parser.ts", async (original) => {
+  const whole = await original<typeof import("../../src/scenario/parse/yaml-parser.ts")>();
   const parseDocument = (...args: Parameters<typeof whole.parseDocument>): unknown => {
     if (!isThere) throw new Error("the parser is not there");
     return whole.parseDocument(...args);

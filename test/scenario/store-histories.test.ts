@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { createRun } from "../../src/scenario/index.ts";
-import { storesOf } from "../../src/scenario/called-stores.ts";
-import { keyNames } from "../../src/scenario/store-histories.ts";
+import { storesOf } from "../../src/scenario/topology/called-stores.ts";
+import { keyNames } from "../../src/scenario/evaluate/store-histories.ts";
 import { open } from "./open.ts";
 
 const STORE = "{ program: single-node, nodes: 1 }";

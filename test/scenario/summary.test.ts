@@ -8,7 +8,7 @@ import {
   type CheckResult,
   type RunResult,
 } from "../../src/scenario/index.ts";
-import { summarizeRun } from "../../src/scenario/summary.ts";
+import { summarizeRun } from "../../src/scenario/evaluate/summary.ts";
 
 function run(text: string, maxEvents = Infinity): RunResult {
   const scenario = parseScenario(`lightcone: 1\ntitle: Test\n${text}`, "test.yaml");

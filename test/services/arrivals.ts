@@ -1,4 +1,4 @@
-import type { ClientReply, ClientRequest, Distribution, Program } from "../../src/cluster/index.ts";
+import type { ClientReply, ClientRequest, Distribution, Program } from "../../src/runtime/index.ts";
 
 interface Arrivals {
   readonly gap: Distribution;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Cluster } from "../../src/cluster/index.ts";
+import { Cluster } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { compile } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";

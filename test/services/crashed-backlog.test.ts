@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { measureNode } from "../../src/cluster/index.ts";
+import { measureNode } from "../../src/runtime/index.ts";
 import { runOf } from "./answers-of.ts";
 
 const QUEUE = "program: queue, calls: w";

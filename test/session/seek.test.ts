@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { Cluster } from "../../src/cluster/index.ts";
+import { Cluster } from "../../src/runtime/index.ts";
 import { compile, parseScenario } from "../../src/scenario/index.ts";
 import { edited, finish, openSmall } from "./small-run.ts";
 import { isThorough, tries } from "../thorough.ts";

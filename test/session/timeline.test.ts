@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Cluster } from "../../src/cluster/index.ts";
+import { Cluster } from "../../src/runtime/index.ts";
 import { Timeline } from "../../src/session/timeline.ts";
-import { chatter, planned, specOf } from "../cluster/chatter.ts";
+import { chatter, planned, specOf } from "../runtime/chatter.ts";
 import { tries } from "../thorough.ts";
 
 const spec = specOf(chatter, {

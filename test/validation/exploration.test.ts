@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { Exploration } from "../../src/experiments/index.ts";
-import { openText } from "../experiments/explore/open-text.ts";
-import { refute } from "../experiments/explore/refute.ts";
+import { openText } from "../experiments/model-check/open-text.ts";
+import { refute } from "../experiments/model-check/refute.ts";
 import { isThorough } from "../thorough.ts";
 
-// Millions of states each: minutes, and a gigabyte. `npm test` looks at smaller bounds, in test/experiments/explore.
+// Millions of states each: minutes, and a gigabyte. `npm test` looks at smaller bounds, in test/experiments/model-check.
 
 const raft = (options: string): string =>
   `cluster: { nodes: 3, program: raft, options: { reads: log, ${options} } }`;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
-import type { RecordedEntry } from "../../src/cluster/index.ts";
+import type { RecordedEntry } from "../../src/runtime/index.ts";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 import { metricsOf } from "../services/answers-of.ts";
 

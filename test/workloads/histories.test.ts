@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
-import type { RecordedEntry } from "../../src/cluster/index.ts";
+import type { RecordedEntry } from "../../src/runtime/index.ts";
 import type { Value } from "../../src/history/index.ts";
 import { createRun, parseScenario, type Run } from "../../src/scenario/index.ts";
 import { tries } from "../thorough.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
-import { describeFault, type RecordedEntry, type Value } from "../../src/cluster/index.ts";
+import { describeFault, type RecordedEntry, type Value } from "../../src/runtime/index.ts";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 
 /** What clients ask of one replica, and are told. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
-import { describeFault, type RecordedEntry } from "../../src/cluster/index.ts";
+import { describeFault, type RecordedEntry } from "../../src/runtime/index.ts";
 import type { MicroOperation } from "../../src/history/index.ts";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 

@@ -1,7 +1,7 @@
 import type { Operation } from "../../history/index.ts";
 import type { Budget } from "../budget.ts";
 import type { AnyModel } from "../model.ts";
-import { Transitions } from "../transitions.ts";
+import { Transitions } from "../linearizability/transitions.ts";
 
 export type CausalLevel = "causal" | "causal-memory" | "causal-convergence";
 

@@ -3,7 +3,7 @@ import { Budget } from "../budget.ts";
 import { OBJECT_LEVELS, weakerThan } from "../consistency-levels.ts";
 import { countOperations, describeOperation } from "../describe.ts";
 import { describeExceeded, type LevelOptions, type LevelResult } from "../level-result.ts";
-import { isLinearizable } from "../linearizable.ts";
+import { isLinearizable } from "../linearizability/linearizable.ts";
 import type { AnyModel } from "../model.ts";
 import { explore, tryAssignments } from "./assignments.ts";
 import { findConvergenceViolation } from "./causal-convergence.ts";

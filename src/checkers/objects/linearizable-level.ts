@@ -2,11 +2,11 @@ import { isObservedMismatch, type Operation } from "../../history/index.ts";
 import { Budget } from "../budget.ts";
 import { countOperations } from "../describe.ts";
 import { describeExceeded, type LevelOptions, type LevelResult, type LevelWitness } from "../level-result.ts";
-import { checkLinearizable, type LinearizableResult } from "../linearizable.ts";
+import { checkLinearizable, type LinearizableResult } from "../linearizability/linearizable.ts";
 import type { AnyModel } from "../model.ts";
-import { PartitionCheck } from "../partition-check.ts";
-import { firstEntries, toPartition } from "../partition.ts";
-import type { Witness } from "../witness.ts";
+import { PartitionCheck } from "../linearizability/partition-check.ts";
+import { firstEntries, toPartition } from "../linearizability/partition.ts";
+import type { Witness } from "../linearizability/witness.ts";
 import { shrinkLinearizable } from "../sets/shrink-linearizable.ts";
 import { leaveOut, plainRelations, shrinkOperations } from "./shrink-operations.ts";
 

@@ -1,7 +1,7 @@
 import { isObservedMismatch, type Operation } from "../../history/index.ts";
 import type { AnyModel } from "../model.ts";
-import { partitionByKey } from "../partition.ts";
-import { createTransitions } from "../partition-check.ts";
+import { partitionByKey } from "../linearizability/partition.ts";
+import { createTransitions } from "../linearizability/partition-check.ts";
 import type { Machine } from "./sequential-search.ts";
 
 /**

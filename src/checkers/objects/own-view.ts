@@ -1,7 +1,7 @@
 import { isObservedMismatch, type Operation } from "../../history/index.ts";
 import type { Budget } from "../budget.ts";
 import type { AnyModel } from "../model.ts";
-import { Transitions } from "../transitions.ts";
+import { Transitions } from "../linearizability/transitions.ts";
 import { SequentialSearch, type Machine } from "./sequential-search.ts";
 
 /** A search for the order of one process is worth no more. */

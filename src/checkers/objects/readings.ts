@@ -2,7 +2,7 @@ import { isObservedMismatch, type Operation, type Value } from "../../history/in
 import { describeOperation } from "../describe.ts";
 import { modelUnder } from "../initial-value.ts";
 import type { AnyModel, TextAccess } from "../model.ts";
-import { partitionByKey } from "../partition.ts";
+import { partitionByKey } from "../linearizability/partition.ts";
 import { Decomposer, type Texts } from "./decompose.ts";
 import { Layout } from "./layout.ts";
 import { NOTHING, THIN_AIR, type ObservedHistory } from "./observed-history.ts";

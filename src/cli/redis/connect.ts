@@ -1,7 +1,7 @@
 import type { Redis, RedisOptions } from "ioredis";
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
-import { ENDED_TEXT, StoppedAtStartup, type Ending } from "../ending.ts";
-import { tell } from "../print.ts";
+import { ENDED_TEXT, StoppedAtStartup, type Ending } from "../cancellation.ts";
+import { tell } from "../output/print.ts";
 import { GONE_AFTER_MS, TOLD_AFTER_MS } from "./silence.ts";
 
 /** Between two attempts to reach a Redis that went away, ms. */

@@ -1,5 +1,5 @@
 import { hashValue } from "../../base/index.ts";
-import type { Answer } from "../executor.ts";
+import type { Answer } from "../execution/executor.ts";
 
 /**
  * Remembers the first answer to each task by the digests of its rows. A later one must be equal, but may have more rows or fewer:

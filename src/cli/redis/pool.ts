@@ -5,14 +5,14 @@ import type { Redis } from "ioredis";
 import { ok, type InputError, type Result } from "../../base/index.ts";
 import type { SweepJob, SweepTask } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
-import { GRACE_MS, type Ending } from "../ending.ts";
-import type { Answer, Executor } from "../executor.ts";
-import { OutsideError } from "../outside-error.ts";
+import { GRACE_MS, type Ending } from "../cancellation.ts";
+import type { Answer, Executor } from "../execution/executor.ts";
+import { OutsideError } from "../io-error.ts";
 import { awaitStartup, connect, placeOf } from "./connect.ts";
 import { FirstAnswers } from "./first-answers.ts";
 import { presenceName } from "./presence.ts";
 import { Silence } from "./silence.ts";
-import { Staff } from "./staff.ts";
+import { Staff } from "./workers.ts";
 
 /** Between two looks for answers, ms. */
 const LOOK_MS = 100;

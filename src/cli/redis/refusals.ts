@@ -1,6 +1,6 @@
 import type { Redis } from "ioredis";
 import { ENGINE } from "../../scenario/index.ts";
-import { tell } from "../print.ts";
+import { tell } from "../output/print.ts";
 import { countPresent } from "./presence.ts";
 
 /** Sweeps of other versions of the engine, which a worker does not serve: another version may give other results. */

@@ -1,4 +1,4 @@
-import { tell } from "../print.ts";
+import { tell } from "../output/print.ts";
 
 /** Silence of Redis after which people are told, and after which a sweep ends without it, ms. */
 export const TOLD_AFTER_MS = 3_000;

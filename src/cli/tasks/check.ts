@@ -1,8 +1,8 @@
 import { ok, type InputError, type Result } from "../../base/index.ts";
 import { judgeFile, type Judgement, type Question } from "../../judge/index.ts";
-import { isStopped } from "../ending.ts";
-import { readHistoryFiles } from "../history-files.ts";
-import { joinChunks } from "../history-input.ts";
+import { isStopped } from "../cancellation.ts";
+import { readHistoryFiles } from "../input/history-files.ts";
+import { joinChunks } from "../input/history-input.ts";
 
 interface CheckJob {
   readonly file: string;

@@ -1,7 +1,7 @@
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import { knownFailure, reduce, TrialRunner, type Failure, type Find } from "../../experiments/index.ts";
-import { openScenario } from "../open-scenario.ts";
-import type { Settings } from "../settings.ts";
+import { openScenario } from "../input/open-scenario.ts";
+import type { Settings } from "../options/settings.ts";
 
 export interface Shrunk {
   readonly title: string;

@@ -1,9 +1,9 @@
 import { setTimeout } from "node:timers/promises";
 import { MessageChannel, receiveMessageOnPort } from "node:worker_threads";
 import { Tinypool } from "tinypool";
-import { withEnding, type Ending } from "../ending.ts";
+import { withEnding, type Ending } from "../cancellation.ts";
 import { piped } from "../files.ts";
-import { closePool } from "../threads.ts";
+import { closePool } from "../execution/threads.ts";
 import type { TaskJob, Tasks } from "./entry.ts";
 
 /**

@@ -1,6 +1,6 @@
 import type { InputError } from "../../base/index.ts";
 import { warningsOf } from "../../scenario/index.ts";
-import { openScenario } from "../open-scenario.ts";
+import { openScenario } from "../input/open-scenario.ts";
 
 export interface Validation {
   readonly file: string;

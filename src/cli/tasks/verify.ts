@@ -1,8 +1,8 @@
 import { ok, type InputError, type Result } from "../../base/index.ts";
 import { verify, type Verification } from "../../scenario/index.ts";
-import { openRun, type RunFlags } from "../open-run.ts";
-import type { RunPosition } from "../progress.ts";
-import { compareWithSaved, type Comparison } from "../saved-fingerprint.ts";
+import { openRun, type RunFlags } from "../input/open-run.ts";
+import type { RunPosition } from "../output/progress.ts";
+import { compareWithSaved, type Comparison } from "../input/saved-fingerprint.ts";
 
 export interface Verified {
   readonly result: Verification;

@@ -1,7 +1,7 @@
 import { meetingsOf } from "../../scenario/index.ts";
 import { kindsFor } from "./draw-faults.ts";
 import { branchTrial, drawCampaign, drawTrial, type Campaign } from "./draw-trial.ts";
-import { Luck } from "./luck.ts";
+import { Luck } from "./random.ts";
 import { confirmStuck, stuckFind } from "./stuck.ts";
 import { Pursuit } from "./pursuit.ts";
 import { expectViolation, PROGRESS } from "./properties.ts";

@@ -1,5 +1,5 @@
 import { formatDuration } from "../../base/index.ts";
-import { wholeMs, type Luck } from "./luck.ts";
+import { wholeMs, type Luck } from "./random.ts";
 import type { DocumentData } from "./subject.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { formatDuration } from "../../base/index.ts";
-import type { Luck } from "./luck.ts";
+import type { Luck } from "./random.ts";
 import type { DocumentData, SubjectWorkload } from "./subject.ts";
 
 /** How the clients of one campaign behave. */

@@ -2,7 +2,7 @@ import { assert, formatDuration, parseDuration } from "../../base/index.ts";
 import { parsePath, withValueAt } from "../../scenario/index.ts";
 import { drawFaults, type FaultKind, type Trouble } from "./draw-faults.ts";
 import { drawScript, lastOperation, type Traffic } from "./draw-script.ts";
-import { wholeMs, type Luck } from "./luck.ts";
+import { wholeMs, type Luck } from "./random.ts";
 import { PROGRESS_CLAIM, progressBy } from "./properties.ts";
 import { highestClientIn, type DocumentData, type Subject } from "./subject.ts";
 

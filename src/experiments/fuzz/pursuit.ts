@@ -2,7 +2,7 @@ import { formatDuration } from "../../base/index.ts";
 import { abstractState } from "./abstract-state.ts";
 import type { FaultKind } from "./draw-faults.ts";
 import type { Campaign } from "./draw-trial.ts";
-import { wholeMs, type Luck } from "./luck.ts";
+import { wholeMs, type Luck } from "./random.ts";
 import type { Trial } from "./run-trial.ts";
 import type { DocumentData, Subject } from "./subject.ts";
 

@@ -1,5 +1,5 @@
 import { abstractState } from "./abstract-state.ts";
-import type { Luck } from "./luck.ts";
+import type { Luck } from "./random.ts";
 import type { Checkpoint, Trial } from "./run-trial.ts";
 import type { DocumentData } from "./subject.ts";
 

@@ -8,7 +8,7 @@
  * inconclusive.
  */
 import { countLeading, formatInstant, formatTime } from "../../base/index.ts";
-import { stepAt } from "../../cluster/index.ts";
+import { stepAt } from "../../runtime/index.ts";
 import { REQUEST_BIN_US, sumBins } from "../request-log.ts";
 import {
   changeScenario,

@@ -8,7 +8,7 @@ import {
   mean,
   standardDeviation,
 } from "../../base/index.ts";
-import { stepAt } from "../../cluster/index.ts";
+import { stepAt } from "../../runtime/index.ts";
 import { inFlightAt, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
 import { changeScenario, LATER_FAULT, RUN_LONGER } from "./advice.ts";
 import {

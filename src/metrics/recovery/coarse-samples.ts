@@ -1,5 +1,5 @@
 /** Late in a long run, backlogs are sampled less often than requests are counted. Their recovery time is then known only within a range. */
-import { stepAt } from "../../cluster/index.ts";
+import { stepAt } from "../../runtime/index.ts";
 import { REQUEST_BIN_US } from "../request-log.ts";
 import { indexAt } from "./backlogs.ts";
 import type { RecoveryEvidence } from "./evidence.ts";

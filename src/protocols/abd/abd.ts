@@ -1,5 +1,5 @@
 import { PersistentMap } from "../../base/index.ts";
-import type { Context, Durable, NodeId, Program } from "../../cluster/index.ts";
+import type { Context, Durable, NodeId, Program } from "../../runtime/index.ts";
 import { untriggeredBug } from "../bug.ts";
 import { onOwnCopy, onQueryReply, onRequest, onResend, onUpdateReply, RESEND } from "./coordinator.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";

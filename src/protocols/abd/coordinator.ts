@@ -1,4 +1,4 @@
-import type { ClientRequest, ClientResponse, Context, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, ClientResponse, Context, NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import { refusalOf } from "../state-machines/key-value.ts";
 import type { Query, QueryReply, Update, UpdateReply } from "./messages.ts";

@@ -1,5 +1,5 @@
 import { take } from "../../base/index.ts";
-import { valueText, type NodeDescription, type NodeNames } from "../../cluster/index.ts";
+import { valueText, type NodeDescription, type NodeNames } from "../../runtime/index.ts";
 import { describeRequest } from "../state-machines/key-value.ts";
 import type { AnyMessage } from "./messages.ts";
 import { SESSION_CELL } from "./replica.ts";

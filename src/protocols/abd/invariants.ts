@@ -1,5 +1,5 @@
 import { PersistentMap } from "../../base/index.ts";
-import { valueText, type Invariant } from "../../cluster/index.ts";
+import { valueText, type Invariant } from "../../runtime/index.ts";
 import type { AbdState } from "./state.ts";
 import { isNewer, type Version } from "./version.ts";
 

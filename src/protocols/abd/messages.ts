@@ -3,7 +3,7 @@ import {
   type ClientReply,
   type ClientRequest,
   type MessageLook,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import type { Version } from "./version.ts";
 
 /** "What do you hold?" The first phase of every read and write. */

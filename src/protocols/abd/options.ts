@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration, positiveDuration } from "../../cluster/index.ts";
+import { duration, positiveDuration } from "../../runtime/index.ts";
 
 /**
  * Deliberate mistakes. `no-write-back`: a read returns what it found without seeing to it that a majority holds it.

@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import type { Query, QueryReply, Update, UpdateReply } from "./messages.ts";
 import type { AbdState } from "./state.ts";

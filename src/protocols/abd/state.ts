@@ -1,5 +1,5 @@
 import type { PersistentMap } from "../../base/index.ts";
-import type { ClientRequest, ClientResponse, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, ClientResponse, NodeId } from "../../runtime/index.ts";
 import type { BugEvidence } from "../bug.ts";
 import type { AbdOptions } from "./options.ts";
 import type { Version } from "./version.ts";

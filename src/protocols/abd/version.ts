@@ -1,4 +1,4 @@
-import type { NodeId, Value } from "../../cluster/index.ts";
+import type { NodeId, Value } from "../../runtime/index.ts";
 
 /** A value and its tag: tags are ordered by number, then by who wrote, then by that writer's own count. */
 export interface Version {

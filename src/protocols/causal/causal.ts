@@ -1,5 +1,5 @@
 import { PersistentMap, valuesOf } from "../../base/index.ts";
-import type { Context, Durable, NodeId, Program } from "../../cluster/index.ts";
+import type { Context, Durable, NodeId, Program } from "../../runtime/index.ts";
 import { describe, describeMessage } from "./describe.ts";
 import { causalOrder } from "./invariants/causal-order.ts";
 import { sameWrite } from "./invariants/same-write.ts";

@@ -1,4 +1,4 @@
-import { valueText } from "../../cluster/index.ts";
+import { valueText } from "../../runtime/index.ts";
 import type { Write } from "./messages.ts";
 
 /** `x 7`. */

@@ -1,4 +1,4 @@
-import { valueText, type NodeDescription, type NodeId, type NodeNames } from "../../cluster/index.ts";
+import { valueText, type NodeDescription, type NodeId, type NodeNames } from "../../runtime/index.ts";
 import { valueAt } from "../../base/index.ts";
 import { describeRequest } from "../state-machines/key-value.ts";
 import type { VectorClock } from "../timestamps/vector.ts";

@@ -5,7 +5,7 @@ import {
   type Message,
   type MessageLook,
   type WrittenValue,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import type { LamportStamp } from "../timestamps/lamport.ts";
 import type { VectorClock } from "../timestamps/vector.ts";
 

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration, positiveDuration, wholeNumber } from "../../cluster/index.ts";
+import { duration, positiveDuration, wholeNumber } from "../../runtime/index.ts";
 
 /** The program's options in a scenario. */
 export const causalOptions = z.strictObject({

@@ -1,5 +1,5 @@
 import { valuesOf, pushAll } from "../../base/index.ts";
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { entryOf, type VectorClock } from "../timestamps/vector.ts";
 import type { Digest, Write, Writes } from "./messages.ts";
 import { answerWrites, serveWaiting } from "./requests.ts";

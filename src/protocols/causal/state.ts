@@ -1,5 +1,5 @@
 import type { AppendList, PersistentMap } from "../../base/index.ts";
-import type { ClientRequest, NodeId, WrittenValue } from "../../cluster/index.ts";
+import type { ClientRequest, NodeId, WrittenValue } from "../../runtime/index.ts";
 import type { LamportStamp } from "../timestamps/lamport.ts";
 import type { CausalOptions } from "./options.ts";
 import type { Write } from "./messages.ts";

@@ -1,4 +1,4 @@
-import type { ClientRequest, Value } from "../../cluster/index.ts";
+import type { ClientRequest, Value } from "../../runtime/index.ts";
 import type { VectorClock } from "../timestamps/vector.ts";
 import type { CausalState } from "./state.ts";
 

@@ -1,5 +1,5 @@
 import { valueAt } from "../../base/index.ts";
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { describeWrite } from "./describe-write.ts";
 import { compareLamport } from "../timestamps/lamport.ts";
 import { entryOf, includes, type VectorClock } from "../timestamps/vector.ts";

@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { entryAt } from "../replicated-log/log.ts";
 import { toResponse } from "../state-machines/sessions.ts";
 import { triggersBug } from "../bug.ts";

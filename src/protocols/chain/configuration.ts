@@ -1,4 +1,4 @@
-import type { NodeId } from "../../cluster/index.ts";
+import type { NodeId } from "../../runtime/index.ts";
 
 /** A chain, head first, tail last; each change has the next number. Never changed once made. */
 export interface Configuration {

@@ -1,5 +1,5 @@
 import { counted } from "../../base/index.ts";
-import type { NodeDescription, NodeNames } from "../../cluster/index.ts";
+import type { NodeDescription, NodeNames } from "../../runtime/index.ts";
 import { describeClientMessage } from "../replicated-log/describe-client-message.ts";
 import { keyRows, logCells, logRow } from "../replicated-log/describe-log.ts";
 import { describeRequest } from "../state-machines/key-value.ts";

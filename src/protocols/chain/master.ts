@@ -1,4 +1,4 @@
-import type { Context, Durable, NodeId } from "../../cluster/index.ts";
+import type { Context, Durable, NodeId } from "../../runtime/index.ts";
 import { createConfiguration, extended, sinceOf, without, type Configuration } from "./configuration.ts";
 import type { ChainIs, Heartbeat } from "./messages.ts";
 import type { ChainOptions } from "./options.ts";

@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { lastIndex, writeCell } from "../replicated-log/log.ts";
 import { triggersBug } from "../bug.ts";
 import { answerClients } from "./answers.ts";

@@ -4,7 +4,7 @@ import {
   type ClientRequest,
   type MessageLook,
   type NodeId,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import type { Batch } from "../replicated-log/copying.ts";
 import type { Configuration } from "./configuration.ts";
 

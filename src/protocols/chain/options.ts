@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { positiveDuration } from "../../cluster/index.ts";
+import { positiveDuration } from "../../runtime/index.ts";
 
 /** Deliberate mistakes, each one line at the rule it breaks. */
 const BUGS = ["none", "answer-before-tail", "ignore-lease", "join-without-history"] as const;

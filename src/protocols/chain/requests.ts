@@ -1,4 +1,4 @@
-import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { append } from "../replicated-log/log.ts";
 import { readKey, refusalOf } from "../state-machines/key-value.ts";
 import { headOf, NOBODY, tailOf, type Configuration } from "./configuration.ts";

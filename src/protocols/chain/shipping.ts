@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { batchFrom } from "../replicated-log/copying.ts";
 import { NOBODY, predecessorOf, successorOf } from "./configuration.ts";
 import type { Update, UpdateReply } from "./messages.ts";

@@ -1,4 +1,4 @@
-import type { Context, Durable } from "../../cluster/index.ts";
+import type { Context, Durable } from "../../runtime/index.ts";
 import { createLog, flush, lastIndex } from "../replicated-log/log.ts";
 import { replay } from "../replicated-log/copying.ts";
 import { firstConfiguration, masterOf, startMaster } from "./master.ts";

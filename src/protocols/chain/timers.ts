@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import type { ChainOptions } from "./options.ts";
 
 /** `silent` runs once for each member, at the master; `lease` once for each heartbeat that is under way. */

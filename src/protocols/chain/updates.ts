@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { countStored, fallBackOf, fits, goBack, replay, store } from "../replicated-log/copying.ts";
 import { cutFrom, entryAt, lastIndex } from "../replicated-log/log.ts";
 import { executeOnce } from "../state-machines/sessions.ts";

@@ -6,7 +6,7 @@ import {
   type Message,
   type NodeId,
   type Program,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { compareVector, entryOf, increment, merge, type VectorClock } from "../timestamps/vector.ts";
 import { CLOCK_NAMES, CLOCKS, type Clock, type Stamp } from "./clock.ts";
 import { describe } from "./describe.ts";

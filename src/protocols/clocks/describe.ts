@@ -1,4 +1,4 @@
-import type { NodeDescription, NodeNames } from "../../cluster/index.ts";
+import type { NodeDescription, NodeNames } from "../../runtime/index.ts";
 import { CLOCKS, millisecondsText } from "./clock.ts";
 import type { ClocksState } from "./state.ts";
 

@@ -1,4 +1,4 @@
-import type { Distribution, NodeId } from "../../cluster/index.ts";
+import type { Distribution, NodeId } from "../../runtime/index.ts";
 import type { VectorClock } from "../timestamps/vector.ts";
 import type { ClockName, Stamp } from "./clock.ts";
 

@@ -1,4 +1,4 @@
-import { valueText, type WrittenValue } from "../../cluster/index.ts";
+import { valueText, type WrittenValue } from "../../runtime/index.ts";
 import { compareHybrid, type HybridStamp } from "../timestamps/hybrid.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { countLeading } from "../../base/index.ts";
-import { valueText, type Value } from "../../cluster/index.ts";
+import { valueText, type Value } from "../../runtime/index.ts";
 import { entryOf, merge, type VectorClock } from "../timestamps/vector.ts";
 
 /**

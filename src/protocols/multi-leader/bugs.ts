@@ -4,7 +4,7 @@ import { memberOf, withMember, type OrSet, type SetEffect } from "../crdt/or-set
 import type { PnCounter } from "../crdt/pn-counter.ts";
 import { compareHybrid } from "../timestamps/hybrid.ts";
 import { entryOf } from "../timestamps/vector.ts";
-import { valueText } from "../../cluster/index.ts";
+import { valueText } from "../../runtime/index.ts";
 import type { DataType } from "./data-type.ts";
 import { DATA_TYPES, type DataName } from "./data-types.ts";
 

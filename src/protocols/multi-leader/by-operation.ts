@@ -1,5 +1,5 @@
 import { createAppendList, isSame, pushTo, valuesOf, type AppendList } from "../../base/index.ts";
-import type { Context, Durable, NodeId } from "../../cluster/index.ts";
+import type { Context, Durable, NodeId } from "../../runtime/index.ts";
 import { entryOf, includes, type VectorClock } from "../timestamps/vector.ts";
 import { triggersBug } from "../bug.ts";
 import { DATA_TYPES } from "./data-types.ts";

@@ -1,5 +1,5 @@
 import { isSame } from "../../base/index.ts";
-import type { Context, Durable, NodeId } from "../../cluster/index.ts";
+import type { Context, Durable, NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import { contentOf, hearOf, noteLoser, observeWriter, typeOf } from "./contents.ts";
 import type { Contents, ContentsReply } from "./messages.ts";

@@ -4,7 +4,7 @@ import {
   type Context,
   type NodeId,
   type Value,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import type { Stamp } from "../crdt/lww-register.ts";
 import { noteVersion } from "../timestamps/note-version.ts";
 import { publish, deliveredOf } from "./by-operation.ts";

@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import type { Stamp } from "../crdt/lww-register.ts";
 import { receiveHybrid, tickHybrid, type HybridStamp } from "../timestamps/hybrid.ts";
 import { receiveLamport, tickLamport } from "../timestamps/lamport.ts";

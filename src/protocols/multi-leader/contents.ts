@@ -1,5 +1,5 @@
 import { isSame } from "../../base/index.ts";
-import type { Context, Value } from "../../cluster/index.ts";
+import type { Context, Value } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import type { Assignment } from "../crdt/lww-register.ts";
 import { compareHybrid } from "../timestamps/hybrid.ts";

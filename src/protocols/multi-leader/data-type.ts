@@ -1,4 +1,4 @@
-import type { ClientRequest, Value } from "../../cluster/index.ts";
+import type { ClientRequest, Value } from "../../runtime/index.ts";
 import type { Stamp } from "../crdt/lww-register.ts";
 
 /**

@@ -5,7 +5,7 @@ import {
   type NodeDescription,
   type NodeNames,
   type Value,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import type { HybridStamp } from "../timestamps/hybrid.ts";
 import type { ClockKind } from "./clock.ts";
 import { deliveredOf } from "./by-operation.ts";

@@ -4,7 +4,7 @@ import {
   type ClientRequest,
   type MessageLook,
   type Value,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import type { VectorClock } from "../timestamps/vector.ts";
 
 /** One update, as its origin carried it out. */

@@ -1,7 +1,7 @@
 import { untriggeredBug } from "../bug.ts";
 import { REQUIRED_REPLICATION } from "./bugs.ts";
 import type { DataName } from "./data-types.ts";
-import type { Context, NodeId, Program } from "../../cluster/index.ts";
+import type { Context, NodeId, Program } from "../../runtime/index.ts";
 import { onSummary, onUpdates, sendSummary } from "./by-operation.ts";
 import { onContents, onContentsReply, sendContents } from "./by-state.ts";
 import { onRequest } from "./client-requests.ts";

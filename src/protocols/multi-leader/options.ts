@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { formatDuration } from "../../base/index.ts";
-import { duration, positiveDuration, type OptionProblem } from "../../cluster/index.ts";
+import { duration, positiveDuration, type OptionProblem } from "../../runtime/index.ts";
 import { BUGS, dataTypesWith } from "./bugs.ts";
 import { CLOCKS } from "./clock.ts";
 import { DATA_TYPES, type DataName } from "./data-types.ts";

@@ -1,5 +1,5 @@
 import { PersistentMap } from "../../base/index.ts";
-import type { Context, Durable, NodeId } from "../../cluster/index.ts";
+import type { Context, Durable, NodeId } from "../../runtime/index.ts";
 import { HYBRID_START } from "../timestamps/hybrid.ts";
 import { replay } from "./by-operation.ts";
 import { recover } from "./by-state.ts";

@@ -1,5 +1,5 @@
 import type { AppendList, PersistentMap } from "../../base/index.ts";
-import type { NodeId, Value } from "../../cluster/index.ts";
+import type { NodeId, Value } from "../../runtime/index.ts";
 import type { HybridStamp } from "../timestamps/hybrid.ts";
 import type { BugEvidence } from "../bug.ts";
 import type { AnyMessage, Update } from "./messages.ts";

@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import type { AnyMessage } from "./messages.ts";
 import type { MultiLeaderState, Storage } from "./state.ts";
 

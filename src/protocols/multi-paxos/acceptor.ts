@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import { isLower, type Ballot } from "./ballot.ts";
 import type { Accept, AcceptReply, Nack, Prepare } from "./messages.ts";

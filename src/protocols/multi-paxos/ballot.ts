@@ -1,4 +1,4 @@
-import type { NodeId } from "../../cluster/index.ts";
+import type { NodeId } from "../../runtime/index.ts";
 
 /** A proposal's number (§2.2): rounds first, then proposers, so that no two proposers share one. */
 export interface Ballot {

@@ -1,5 +1,5 @@
 import { valueAt } from "../../base/index.ts";
-import type { LogCell, NodeDescription, NodeNames, Role } from "../../cluster/index.ts";
+import type { LogCell, NodeDescription, NodeNames, Role } from "../../runtime/index.ts";
 import { describeRequest } from "../state-machines/key-value.ts";
 import type { Ballot } from "./ballot.ts";
 import type { AnyMessage, Command } from "./messages.ts";

@@ -1,5 +1,5 @@
 import { valueAt } from "../../base/index.ts";
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { executeOnce, toResponse } from "../state-machines/sessions.ts";
 import type { Chosen, Command, Learn } from "./messages.ts";
 import type { PaxosState } from "./state.ts";

@@ -3,7 +3,7 @@ import {
   type ClientReply,
   type ClientRequest,
   type MessageLook,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import type { Ballot } from "./ballot.ts";
 
 /** The command of a slot of the log: a client's request, or null for a no-op (§3: a gap is filled with one). */

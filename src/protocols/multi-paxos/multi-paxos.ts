@@ -1,4 +1,4 @@
-import type { Context, Durable, NodeId, Program } from "../../cluster/index.ts";
+import type { Context, Durable, NodeId, Program } from "../../runtime/index.ts";
 import { untriggeredBug } from "../bug.ts";
 import { onAccept, onPrepare } from "./acceptor.ts";
 import { describe, describeMessage, roleOf } from "./describe.ts";

@@ -5,7 +5,7 @@ import {
   positiveDurationRange,
   type Distribution,
   type OptionProblem,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 
 /**
  * Deliberate mistakes. `forget-promise`: promises and votes are not on the disk. `ignore-accepted`: a proposer proposes its own

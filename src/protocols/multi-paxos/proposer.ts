@@ -1,4 +1,4 @@
-import { type ClientRequest, type Context, type NodeId } from "../../cluster/index.ts";
+import { type ClientRequest, type Context, type NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import { isLower, isSameBallot } from "./ballot.ts";
 import { roleOf } from "./describe.ts";

@@ -1,4 +1,4 @@
-import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { refusalOf } from "../state-machines/key-value.ts";
 import { toResponse } from "../state-machines/sessions.ts";
 import { prepare, propose } from "./proposer.ts";

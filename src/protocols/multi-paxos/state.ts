@@ -1,5 +1,5 @@
 import type { AppendList } from "../../base/index.ts";
-import type { ClientRequest, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, NodeId } from "../../runtime/index.ts";
 import type { SessionStore } from "../state-machines/sessions.ts";
 import type { BugEvidence } from "../bug.ts";
 import type { Ballot } from "./ballot.ts";

@@ -1,5 +1,5 @@
 import { createAppendList, pushTo, valuesOf } from "../../base/index.ts";
-import type { Context, Durable, NodeId } from "../../cluster/index.ts";
+import type { Context, Durable, NodeId } from "../../runtime/index.ts";
 import { createSessionStore, executeOnce } from "../state-machines/sessions.ts";
 import { triggersBug } from "../bug.ts";
 import { isLower, NO_BALLOT, type Ballot } from "./ballot.ts";

@@ -1,5 +1,5 @@
 import type { PersistentMap } from "../../base/index.ts";
-import type { ClientRequest, Context, NodeId, Value } from "../../cluster/index.ts";
+import type { ClientRequest, Context, NodeId, Value } from "../../runtime/index.ts";
 
 /**
  * By session, how its newest request that has ended ended. Every copy of a request gets the same answer for ever, also

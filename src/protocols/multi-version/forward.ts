@@ -1,4 +1,4 @@
-import type { ClientRequest, Message, MessageLook, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, Message, MessageLook, NodeId } from "../../runtime/index.ts";
 
 /**
  * A request on its way from the node that was asked to the one that carries it out, which answers the client itself. A

@@ -7,7 +7,7 @@ import {
   type ClientResponse,
   type MicroOperation,
   type Value,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 
 /**
  * The micro-operations of a request; undefined when a store of transactions cannot do it. A `read` and a `write`

@@ -1,5 +1,5 @@
 import { PersistentMap } from "../../base/index.ts";
-import { valueText, type Value } from "../../cluster/index.ts";
+import { valueText, type Value } from "../../runtime/index.ts";
 
 /** By key, its committed versions, oldest first; those that no read can ask for any more are left out. */
 export type Versions = PersistentMap<string, readonly Version[]>;

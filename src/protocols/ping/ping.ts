@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration, type Message, type Program } from "../../cluster/index.ts";
+import { duration, type Message, type Program } from "../../runtime/index.ts";
 
 interface PingState {
   readonly waitUs: number;

@@ -1,4 +1,4 @@
-import type { Context, Countdown } from "../../cluster/index.ts";
+import type { Context, Countdown } from "../../runtime/index.ts";
 import { entryAt, epochAt, lastIndex } from "../replicated-log/log.ts";
 import { executeOnce, toResponse } from "../state-machines/sessions.ts";
 import { triggersBug } from "../bug.ts";

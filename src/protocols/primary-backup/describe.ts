@@ -1,4 +1,4 @@
-import type { NodeDescription, NodeNames } from "../../cluster/index.ts";
+import type { NodeDescription, NodeNames } from "../../runtime/index.ts";
 import { describeClientMessage } from "../replicated-log/describe-client-message.ts";
 import { keyRows, logCells, logRow } from "../replicated-log/describe-log.ts";
 import { neededAcks } from "./acknowledge.ts";

@@ -3,7 +3,7 @@ import {
   type ClientReply,
   type ClientRequest,
   type MessageLook,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import type { Batch } from "../replicated-log/copying.ts";
 
 /** The primary ships its log; without entries it is a heartbeat. */

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { positiveDuration, wholeNumber, type OptionProblem } from "../../cluster/index.ts";
+import { positiveDuration, wholeNumber, type OptionProblem } from "../../runtime/index.ts";
 
 /** The backups that must have a write on disk before it is acknowledged. */
 const MODES = ["sync", "semi-sync", "async"] as const;

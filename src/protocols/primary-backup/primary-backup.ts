@@ -1,4 +1,4 @@
-import type { Context, NodeId, Program } from "../../cluster/index.ts";
+import type { Context, NodeId, Program } from "../../runtime/index.ts";
 import { appliedLog, commandsOf, flush, onFlushed } from "../replicated-log/log.ts";
 import { untriggeredBug } from "../bug.ts";
 import { acknowledge, skipCountdowns } from "./acknowledge.ts";

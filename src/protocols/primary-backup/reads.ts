@@ -1,4 +1,4 @@
-import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { epochAt } from "../replicated-log/log.ts";
 import { readKey } from "../state-machines/key-value.ts";
 import { ship } from "./replication.ts";

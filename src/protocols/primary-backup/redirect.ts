@@ -1,4 +1,4 @@
-import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { NOBODY } from "./state.ts";
 
 /** Not here: names the primary if one is known, and never the node itself. */

@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { batchFrom } from "../replicated-log/copying.ts";
 import { lastIndex } from "../replicated-log/log.ts";
 import { acknowledge } from "./acknowledge.ts";

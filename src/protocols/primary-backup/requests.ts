@@ -1,4 +1,4 @@
-import type { ClientRequest, Context, NodeId, Value } from "../../cluster/index.ts";
+import type { ClientRequest, Context, NodeId, Value } from "../../runtime/index.ts";
 import { append, epochAt } from "../replicated-log/log.ts";
 import { refusalOf } from "../state-machines/key-value.ts";
 import { toResponse } from "../state-machines/sessions.ts";

@@ -1,4 +1,4 @@
-import type { Context, NodeId, Role } from "../../cluster/index.ts";
+import type { Context, NodeId, Role } from "../../runtime/index.ts";
 import { append, lastIndex, writeCell } from "../replicated-log/log.ts";
 import { sendHeartbeats } from "./replication.ts";
 import { redirect } from "./redirect.ts";

@@ -1,4 +1,4 @@
-import type { Context, Durable } from "../../cluster/index.ts";
+import type { Context, Durable } from "../../runtime/index.ts";
 import { createLog, epochAt, flush, lastIndex, type DurableLog } from "../replicated-log/log.ts";
 import { createSessionStore } from "../state-machines/sessions.ts";
 import type { PrimaryBackupOptions } from "./options.ts";

@@ -1,4 +1,4 @@
-import type { ClientRequest, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, NodeId } from "../../runtime/index.ts";
 import type { CopyProgress } from "../replicated-log/copying.ts";
 import type { DurableLog } from "../replicated-log/log.ts";
 import type { SessionStore } from "../state-machines/sessions.ts";

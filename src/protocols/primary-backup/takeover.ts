@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { epochAt, lastIndex, sendDurably } from "../replicated-log/log.ts";
 import { triggersBug } from "../bug.ts";
 import type { Takeover, TakeoverReply } from "./messages.ts";

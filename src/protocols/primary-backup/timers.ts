@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { ownerOf, type PrimaryBackupState } from "./state.ts";
 
 export const TIMERS = ["heartbeat", "failover"] as const;

@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { hasAllOf, type Copy } from "./copies.ts";
 import { childrenOf, DEPTH, digestAt, leafOf, LEAVES } from "./merkle-tree.ts";
 import { copyBytes, type Digests, type KeyedCopy, type Leaves } from "./messages.ts";

@@ -1,4 +1,4 @@
-import type { Value } from "../../cluster/index.ts";
+import type { Value } from "../../runtime/index.ts";
 import type { QuorumState } from "./state.ts";
 import { heldCopy } from "./storage.ts";
 import { isHome } from "./placement.ts";

@@ -1,4 +1,4 @@
-import type { NodeId, WrittenValue } from "../../cluster/index.ts";
+import type { NodeId, WrittenValue } from "../../runtime/index.ts";
 import { entryOf, includes, increment, merge as join, type VectorClock } from "../timestamps/vector.ts";
 
 /**

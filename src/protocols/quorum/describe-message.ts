@@ -1,4 +1,4 @@
-import { valueText, type NodeNames } from "../../cluster/index.ts";
+import { valueText, type NodeNames } from "../../runtime/index.ts";
 import { describeRequest } from "../state-machines/key-value.ts";
 import type { Copy } from "./copies.ts";
 import { OWN_COPY, type AnyMessage } from "./messages.ts";

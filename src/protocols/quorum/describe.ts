@@ -1,5 +1,5 @@
 import { counted } from "../../base/index.ts";
-import { valueText, type NodeDescription, type NodeNames } from "../../cluster/index.ts";
+import { valueText, type NodeDescription, type NodeNames } from "../../runtime/index.ts";
 import { newestOf, type Copy } from "./copies.ts";
 import type { QuorumState } from "./state.ts";
 import { HINT_CELL } from "./storage.ts";

@@ -1,5 +1,5 @@
 import { counted } from "../../base/index.ts";
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { hasAllOf } from "./copies.ts";
 import type { Handoff, HandoffReply, KeyedCopy } from "./messages.ts";
 import type { QuorumState } from "./state.ts";

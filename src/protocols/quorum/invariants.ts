@@ -1,5 +1,5 @@
 import { PersistentMap } from "../../base/index.ts";
-import type { Invariant } from "../../cluster/index.ts";
+import type { Invariant } from "../../runtime/index.ts";
 import { hasAllOf, type Copy } from "./copies.ts";
 import type { QuorumState } from "./state.ts";
 

@@ -4,7 +4,7 @@ import {
   type ClientRequest,
   type MessageLook,
   type NodeId,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import type { Copy } from "./copies.ts";
 
 /** No owner: the receiver keeps the write as its own copy. */
@@ -77,7 +77,15 @@ export interface Leaves {
 export type KeyedCopy = readonly [key: string, copy: Copy];
 
 export type ReplicaMessage =
-  Write | WriteReply | Read | ReadReply | Repair | Handoff | HandoffReply | Digests | Leaves;
+  | Write
+  | WriteReply
+  | Read
+  | ReadReply
+  | Repair
+  | Handoff
+  | HandoffReply
+  | Digests
+  | Leaves;
 
 export type AnyMessage = ReplicaMessage | ClientRequest | ClientReply;
 

@@ -1,4 +1,4 @@
-import type { Context, WrittenValue } from "../../cluster/index.ts";
+import type { Context, WrittenValue } from "../../runtime/index.ts";
 import { receiveLamport } from "../timestamps/lamport.ts";
 import { dottedCopy, newestOf, stampedCopy, type Copy } from "./copies.ts";
 import { coordinatorName, type QuorumState } from "./state.ts";

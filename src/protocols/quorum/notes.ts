@@ -1,4 +1,4 @@
-import { valueText, type Context } from "../../cluster/index.ts";
+import { valueText, type Context } from "../../runtime/index.ts";
 import type { Copy } from "./copies.ts";
 
 /** A write whose client had not seen all that its coordinator holds. */

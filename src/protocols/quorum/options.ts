@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { formatDuration } from "../../base/index.ts";
-import { duration, positiveDuration, wholeNumber, type OptionProblem } from "../../cluster/index.ts";
+import { duration, positiveDuration, wholeNumber, type OptionProblem } from "../../runtime/index.ts";
 
 const PLACEMENTS = ["ring", "first"] as const;
 const VERSIONS = ["physical", "lamport", "vector"] as const;

@@ -1,5 +1,5 @@
 import { countLeading, hashText } from "../../base/index.ts";
-import type { NodeId } from "../../cluster/index.ts";
+import type { NodeId } from "../../runtime/index.ts";
 import type { QuorumOptions } from "./options.ts";
 
 /**

@@ -1,4 +1,4 @@
-import type { Context, NodeId, Program } from "../../cluster/index.ts";
+import type { Context, NodeId, Program } from "../../runtime/index.ts";
 import { untriggeredBug } from "../bug.ts";
 import { onAntiEntropyTimer, onDigests, onLeaves } from "./anti-entropy.ts";
 import { contents } from "./contents.ts";

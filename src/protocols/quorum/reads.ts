@@ -1,4 +1,4 @@
-import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { hasAllOf, mergeWith } from "./copies.ts";
 import type { Read, ReadReply, Repair } from "./messages.ts";
 import { homesOf } from "./placement.ts";

@@ -1,4 +1,4 @@
-import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { startRead } from "./reads.ts";
 import type { QuorumState } from "./state.ts";
 import { startWrite } from "./writes.ts";

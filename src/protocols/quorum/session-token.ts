@@ -1,4 +1,4 @@
-import type { Value } from "../../cluster/index.ts";
+import type { Value } from "../../runtime/index.ts";
 import { includes, merge as join, type VectorClock } from "../timestamps/vector.ts";
 import { isDeleted, newestOf, type Copy } from "./copies.ts";
 

@@ -1,4 +1,4 @@
-import type { NodeId } from "../../cluster/index.ts";
+import type { NodeId } from "../../runtime/index.ts";
 import type { Copy } from "./copies.ts";
 import { copyDigest, createMerkleTree, leafOf, type MerkleTree } from "./merkle-tree.ts";
 import { homesOf } from "./placement.ts";

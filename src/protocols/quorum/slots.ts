@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { preferenceList } from "./placement.ts";
 import { countOf, NOBODY, operationNumber, type Pending, type QuorumState } from "./state.ts";
 import { OPERATION_TIMER } from "./timers.ts";

@@ -1,5 +1,5 @@
 import { DenseMap } from "../../base/index.ts";
-import type { Context, Durable } from "../../cluster/index.ts";
+import type { Context, Durable } from "../../runtime/index.ts";
 import { newestOf } from "./copies.ts";
 import type { QuorumOptions } from "./options.ts";
 import { createPlacement } from "./placement.ts";

@@ -1,5 +1,5 @@
 import type { DenseMap, PersistentMap } from "../../base/index.ts";
-import type { NodeId, SyncQueue, Value } from "../../cluster/index.ts";
+import type { NodeId, SyncQueue, Value } from "../../runtime/index.ts";
 import type { BugEvidence } from "../bug.ts";
 import type { Copy } from "./copies.ts";
 import type { MerkleTree } from "./merkle-tree.ts";

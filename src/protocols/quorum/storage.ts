@@ -1,5 +1,5 @@
 import { PersistentMap } from "../../base/index.ts";
-import { coveringSync, syncNext, type Context, type NodeId } from "../../cluster/index.ts";
+import { coveringSync, syncNext, type Context, type NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import { mergeWith, newestOf, type Copy, type Version } from "./copies.ts";
 import type { HandoffReply, WriteReply } from "./messages.ts";

@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { isDeleted, newestOf } from "./copies.ts";
 import type { QuorumState } from "./state.ts";
 import { dropCopy } from "./storage.ts";

@@ -1,4 +1,4 @@
-import { valueText, type Value } from "../../cluster/index.ts";
+import { valueText, type Value } from "../../runtime/index.ts";
 import type { Copy } from "./copies.ts";
 
 /** The answer to a client: the value; or all values, in order, where concurrent writes left different ones. */

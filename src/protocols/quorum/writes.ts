@@ -1,4 +1,4 @@
-import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { noteVersion } from "../timestamps/note-version.ts";
 import { OWN_COPY, type Write, type WriteReply } from "./messages.ts";
 import { newVersion } from "./new-version.ts";

@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import { advanceCommitIndex } from "./commit.ts";
 import { firstIndexOfTerm, lastIndex, termAt } from "./log.ts";

@@ -1,4 +1,4 @@
-import { coveringSync, type Context, type NodeId } from "../../cluster/index.ts";
+import { coveringSync, type Context, type NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import { commitUpTo } from "./commit.ts";
 import { firstIndexOfTerm, lastIndex, termAt } from "./log.ts";

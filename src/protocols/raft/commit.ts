@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import { majorityOf, votersOf } from "./configuration.ts";
 import { executeOnce, toResponse } from "../state-machines/sessions.ts";

@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 
 /** The members that vote. All replicas for now: where a change of membership (§6) will be read from the log. */
 export function votersOf(ctx: Context): readonly NodeId[] {

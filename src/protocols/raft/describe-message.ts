@@ -1,4 +1,4 @@
-import type { NodeNames } from "../../cluster/index.ts";
+import type { NodeNames } from "../../runtime/index.ts";
 import { describeRequest } from "../state-machines/key-value.ts";
 import type { AnyMessage, AppendEntries, AppendEntriesReply } from "./messages.ts";
 

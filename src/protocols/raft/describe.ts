@@ -1,5 +1,5 @@
 import { counted } from "../../base/index.ts";
-import { valueText, type LogCell, type NodeDescription, type NodeNames } from "../../cluster/index.ts";
+import { valueText, type LogCell, type NodeDescription, type NodeNames } from "../../runtime/index.ts";
 import { describeRequest } from "../state-machines/key-value.ts";
 import { entryAt, firstIndex, lastIndex } from "./log.ts";
 import { NOBODY, type RaftState } from "./state.ts";

@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import { majorityOf, otherVotersOf } from "./configuration.ts";
 import { hearsLeader, isSticky } from "./leader-contact.ts";

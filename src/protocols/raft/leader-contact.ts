@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { majorityOf } from "./configuration.ts";
 import { becomeFollower } from "./roles.ts";
 import { NOBODY, type RaftState } from "./state.ts";

@@ -1,4 +1,4 @@
-import type { Context, DisconnectReason, NodeId } from "../../cluster/index.ts";
+import type { Context, DisconnectReason, NodeId } from "../../runtime/index.ts";
 import { NEVER_US } from "./leader-contact.ts";
 import type { RaftState } from "./state.ts";
 import { setTimer } from "./timers.ts";

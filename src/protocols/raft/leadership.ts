@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { votersOf } from "./configuration.ts";
 import { lastIndex, lastTerm } from "./log.ts";
 import { createReading } from "./pending-reads.ts";

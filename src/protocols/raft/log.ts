@@ -7,7 +7,7 @@ import {
   valuesOf,
   type AppendList,
 } from "../../base/index.ts";
-import type { ClientRequest, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, NodeId } from "../../runtime/index.ts";
 
 /** One entry; never changed once made, and shared by all who hold it. */
 export interface Entry {

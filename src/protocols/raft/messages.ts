@@ -3,7 +3,7 @@ import {
   type ClientReply,
   type ClientRequest,
   type MessageLook,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import type { Entry } from "./log.ts";
 
 /** Figure 2, with what the thesis adds. The sender is the candidate, leader or follower that the paper names by id. */

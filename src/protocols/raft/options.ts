@@ -8,7 +8,7 @@ import {
   wholeNumber,
   type Distribution,
   type OptionProblem,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 
 /** Ways to answer a read. */
 const READS = ["read-index", "lease", "log", "local"] as const;

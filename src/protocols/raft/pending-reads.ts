@@ -1,4 +1,4 @@
-import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { readKey } from "../state-machines/key-value.ts";
 import { NOBODY, type RaftState, type Reading } from "./state.ts";
 

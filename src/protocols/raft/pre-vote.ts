@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { majorityOf, otherVotersOf } from "./configuration.ts";
 import { startElection } from "./election.ts";
 import { hearsLeader } from "./leader-contact.ts";

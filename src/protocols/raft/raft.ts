@@ -1,5 +1,5 @@
 import { valuesOf } from "../../base/index.ts";
-import type { Context, NodeId, Program } from "../../cluster/index.ts";
+import type { Context, NodeId, Program } from "../../runtime/index.ts";
 import { untriggeredBug } from "../bug.ts";
 import { onAppendEntriesReply } from "./append-entries-reply.ts";
 import { onAppendEntries } from "./append-entries.ts";

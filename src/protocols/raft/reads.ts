@@ -1,4 +1,4 @@
-import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { majorityOf } from "./configuration.ts";
 import { answerRead } from "./pending-reads.ts";
 import { sendRound } from "./replication.ts";

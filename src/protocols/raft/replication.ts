@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { otherVotersOf } from "./configuration.ts";
 import { entriesFrom, lastIndex, termAt, type Entry } from "./log.ts";
 import type { AppendEntries } from "./messages.ts";

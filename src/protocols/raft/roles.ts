@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { redirectReads } from "./pending-reads.ts";
 import { NOBODY, type RaftRole, type RaftState } from "./state.ts";
 import { writeVote } from "./storage.ts";

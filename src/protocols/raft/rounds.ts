@@ -1,5 +1,5 @@
 import { dropFirst } from "../../base/index.ts";
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { otherVotersOf, majorityOf } from "./configuration.ts";
 import { termAt } from "./log.ts";
 import { answerRead } from "./pending-reads.ts";

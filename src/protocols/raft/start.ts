@@ -1,5 +1,5 @@
 import { createAppendList, pushTo, type AppendList } from "../../base/index.ts";
-import type { Context, Durable } from "../../cluster/index.ts";
+import type { Context, Durable } from "../../runtime/index.ts";
 import { createSessionStore } from "../state-machines/sessions.ts";
 import { triggersBug } from "../bug.ts";
 import { isSticky, NEVER_US } from "./leader-contact.ts";

@@ -1,4 +1,4 @@
-import type { ClientRequest, Distribution, NodeId, SyncQueue } from "../../cluster/index.ts";
+import type { ClientRequest, Distribution, NodeId, SyncQueue } from "../../runtime/index.ts";
 import type { SessionStore } from "../state-machines/sessions.ts";
 import type { BugEvidence } from "../bug.ts";
 import type { Log } from "./log.ts";

@@ -1,4 +1,4 @@
-import { coveringSync, syncNext, type Context, type Distribution, type NodeId } from "../../cluster/index.ts";
+import { coveringSync, syncNext, type Context, type Distribution, type NodeId } from "../../runtime/index.ts";
 import { appendTo, cut, lastIndex, type Entry } from "./log.ts";
 import type { RaftMessage } from "./messages.ts";
 import type { RaftState, Storage } from "./state.ts";

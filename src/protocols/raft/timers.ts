@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import type { RaftState } from "./state.ts";
 import { untilCountedUs } from "./ticks.ts";
 

@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { startElection } from "./election.ts";
 import { lastIndex } from "./log.ts";
 import type { TimeoutNow } from "./messages.ts";

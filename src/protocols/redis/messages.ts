@@ -4,7 +4,7 @@ import {
   type ClientRequest,
   type MessageLook,
   type NodeId,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 
 /** A replica says what it has, once a second and when something is missing (PSYNC, REPLCONF ACK). */
 export interface Sync {

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration, wholeNumber, type OptionProblem } from "../../cluster/index.ts";
+import { duration, wholeNumber, type OptionProblem } from "../../runtime/index.ts";
 
 export interface RedisOptions {
   /** The primary at the start; the first replica unless given. */

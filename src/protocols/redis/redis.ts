@@ -6,7 +6,7 @@ import {
   type NodeId,
   type NodeNames,
   type Program,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { valueAt, valuesOf } from "../../base/index.ts";
 import { describeClientMessage } from "../replicated-log/describe-client-message.ts";
 import { keyRows } from "../replicated-log/describe-log.ts";

@@ -1,5 +1,5 @@
 import { createAppendList, pushTo, valuesOf } from "../../base/index.ts";
-import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { createKeyValue, execute, type Outcome } from "../state-machines/key-value.ts";
 import type { Close, Commands, ReplicaOf, Sync } from "./messages.ts";
 import { drawHistory, isPrimary, type RedisState } from "./state.ts";

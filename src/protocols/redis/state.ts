@@ -1,5 +1,5 @@
 import { createAppendList, type AppendList } from "../../base/index.ts";
-import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { createKeyValue, type KeyValue } from "../state-machines/key-value.ts";
 import type { RedisOptions } from "./options.ts";
 

@@ -1,5 +1,5 @@
 import { clone } from "../../base/index.ts";
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { createSessionStore, executeOnce, type SessionStore } from "../state-machines/sessions.ts";
 import {
   append,

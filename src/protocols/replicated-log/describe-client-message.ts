@@ -1,4 +1,4 @@
-import type { ClientReply, ClientRequest, NodeNames } from "../../cluster/index.ts";
+import type { ClientReply, ClientRequest, NodeNames } from "../../runtime/index.ts";
 import { describeRequest } from "../state-machines/key-value.ts";
 
 /** A client's request or its answer in a few words. */

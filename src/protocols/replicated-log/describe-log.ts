@@ -1,5 +1,5 @@
 import { take } from "../../base/index.ts";
-import { valueText, type LogCell } from "../../cluster/index.ts";
+import { valueText, type LogCell } from "../../runtime/index.ts";
 import { describeRequest, type KeyValue } from "../state-machines/key-value.ts";
 import { entryAt, lastIndex, type DurableLog } from "./log.ts";
 

@@ -1,5 +1,5 @@
 import { createAppendList, pushTo, valueAt, type AppendList } from "../../base/index.ts";
-import type { Invariant } from "../../cluster/index.ts";
+import type { Invariant } from "../../runtime/index.ts";
 import { beginScan, createLogScan, forgetScan, isScanned, type CutLog, type LogScan } from "./log-scan.ts";
 
 /** Access to the log of a state for the invariant. Indexes count from 1; a term numbers leaders. */

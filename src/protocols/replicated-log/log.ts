@@ -17,7 +17,7 @@ import {
   type Message,
   type NodeId,
   type SyncQueue,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 
 /** One entry; never changed once made, and shared by all who hold it. */
 export interface Entry {

@@ -1,4 +1,4 @@
-import { valueText, type ClientRequest } from "../../cluster/index.ts";
+import { valueText, type ClientRequest } from "../../runtime/index.ts";
 
 /** True when two entries of a log ask for the same. Copies are mostly one object; a checkpoint may part them. */
 export function isSameRequest(one: ClientRequest | null, other: ClientRequest | null): boolean {

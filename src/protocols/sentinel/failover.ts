@@ -1,5 +1,5 @@
-import type { Named } from "../../calls/index.ts";
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Named } from "../../rpc/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import type { ReplicaOf } from "../redis/messages.ts";
 import type { AskDown, AskDownReply, Hello } from "./messages.ts";
 import {

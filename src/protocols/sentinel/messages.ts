@@ -1,5 +1,5 @@
-import { DIRECTORY_MESSAGES, type Named, type Subscribe } from "../../calls/index.ts";
-import type { MessageLook, NodeId } from "../../cluster/index.ts";
+import { DIRECTORY_MESSAGES, type Named, type Subscribe } from "../../rpc/index.ts";
+import type { MessageLook, NodeId } from "../../runtime/index.ts";
 import { MANAGEMENT_MESSAGES, type ManagementMessage } from "../redis/messages.ts";
 
 /** A watcher asks another whether the primary is down; a candidate also asks for its vote. */

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { positiveDuration, wholeNumber, type OptionProblem, type SystemCall } from "../../cluster/index.ts";
+import { positiveDuration, wholeNumber, type OptionProblem, type SystemCall } from "../../runtime/index.ts";
 
 export interface SentinelOptions {
   /** The system that is watched, by its key under `services`. */

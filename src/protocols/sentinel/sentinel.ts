@@ -1,4 +1,4 @@
-import type { Context, NodeDescription, NodeId, NodeNames, Program } from "../../cluster/index.ts";
+import type { Context, NodeDescription, NodeId, NodeNames, Program } from "../../runtime/index.ts";
 import { describeMessage as describeManagement } from "../redis/redis.ts";
 import { manageFailover, onAskDown, onAskDownReply, onHello, onSubscribe } from "./failover.ts";
 import { SENTINEL_MESSAGES, type SentinelMessage } from "./messages.ts";

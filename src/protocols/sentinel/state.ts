@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import type { SentinelOptions } from "./options.ts";
 
 /** One watcher. Plain data; times on its own clock, µs. */

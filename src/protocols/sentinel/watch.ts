@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import type { Info, InfoReply, Ping, ReplicaOf } from "../redis/messages.ts";
 import { adopt } from "./failover.ts";
 import { isPrimaryDown, watchedNode, type SentinelState, type Watched } from "./state.ts";

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { positiveDuration, wholeNumber, type OptionProblem, type SystemCall } from "../../cluster/index.ts";
+import { positiveDuration, wholeNumber, type OptionProblem, type SystemCall } from "../../runtime/index.ts";
 
 /** Times in µs. Undefined where the store does nothing of that kind. */
 export interface SingleNodeOptions {

@@ -1,6 +1,6 @@
 import { PersistentMap } from "../../base/index.ts";
-import { callFor, createDownstream, RESENT, type Answered, type Downstream } from "../../calls/index.ts";
-import type { Context, Durable, Operation } from "../../cluster/index.ts";
+import { callFor, createDownstream, RESENT, type Answered, type Downstream } from "../../rpc/index.ts";
+import type { Context, Durable, Operation } from "../../runtime/index.ts";
 import { entryAt, flush, writeCell, type DurableLog } from "../replicated-log/log.ts";
 
 /** Hands each change of a log on to another system, one after another. Plain data. */

@@ -9,7 +9,7 @@ import {
   remember,
   type Answered,
   type DeduplicationWindow,
-} from "../../calls/index.ts";
+} from "../../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
   NEVER_APPLIES,
@@ -20,7 +20,7 @@ import {
   type NodeDescription,
   type NodeId,
   type Program,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { describeClientMessage } from "../replicated-log/describe-client-message.ts";
 import { keyRows, logCells, logRow } from "../replicated-log/describe-log.ts";
 import { replay } from "../replicated-log/copying.ts";

@@ -4,7 +4,7 @@ import {
   type Context,
   type MicroOperation,
   type NodeId,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { respondTo } from "../multi-version/ended-requests.ts";
 import { appended, stepsOf, unsupported } from "../multi-version/requests.ts";
 import type { LockReply, Wounded } from "./messages.ts";

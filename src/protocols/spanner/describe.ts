@@ -1,5 +1,5 @@
 import { formatDuration, take } from "../../base/index.ts";
-import { transactionText, valueText, type NodeDescription, type NodeNames } from "../../cluster/index.ts";
+import { transactionText, valueText, type NodeDescription, type NodeNames } from "../../runtime/index.ts";
 import { describeLock } from "../locks/lock-table.ts";
 import { describeClientMessage } from "../multi-version/requests.ts";
 import { describeVersions } from "../multi-version/versions.ts";

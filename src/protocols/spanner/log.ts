@@ -6,7 +6,7 @@ import {
   type MicroOperation,
   type NodeId,
   type SyncedSteps,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import type { Write } from "./messages.ts";
 
 /**

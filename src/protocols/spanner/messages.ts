@@ -4,7 +4,7 @@ import {
   type ClientRequest,
   type MessageLook,
   type Value,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import type { LockMode } from "../locks/lock-table.ts";
 import { FORWARD, type Forward } from "../multi-version/forward.ts";
 
@@ -85,7 +85,17 @@ export interface ReadReply {
 
 /** Messages between nodes, and of a node to itself. */
 export type SpannerMessage =
-  Forward | Lock | LockReply | Wounded | Prepare | Prepared | Commit | Committed | Abort | Read | ReadReply;
+  | Forward
+  | Lock
+  | LockReply
+  | Wounded
+  | Prepare
+  | Prepared
+  | Commit
+  | Committed
+  | Abort
+  | Read
+  | ReadReply;
 
 export type AnyMessage = SpannerMessage | ClientRequest | ClientReply;
 

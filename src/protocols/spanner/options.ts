@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration, positiveDuration } from "../../cluster/index.ts";
+import { duration, positiveDuration } from "../../runtime/index.ts";
 
 /** The placement of keys. */
 const PLACEMENT = ["letter", "hash"] as const;

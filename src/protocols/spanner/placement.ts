@@ -1,5 +1,5 @@
 import { hashText } from "../../base/index.ts";
-import type { NodeId } from "../../cluster/index.ts";
+import type { NodeId } from "../../runtime/index.ts";
 import type { SpannerState } from "./state.ts";
 
 /** The node that holds a key. */

@@ -4,7 +4,7 @@ import {
   type Context,
   type MicroOperation,
   type NodeId,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { answerOf } from "../multi-version/requests.ts";
 import type { ReadReply } from "./messages.ts";
 import { groupByShard } from "./placement.ts";

@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { acquire, release, type Grant } from "../locks/lock-table.ts";
 import { committedValue } from "../multi-version/versions.ts";
 import { append } from "./log.ts";

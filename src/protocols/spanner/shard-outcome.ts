@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { addVersion, newestTimestamp } from "../multi-version/versions.ts";
 import { append, isDue } from "./log.ts";
 import type { Abort, Commit, Write } from "./messages.ts";

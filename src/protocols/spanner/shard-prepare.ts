@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { holds } from "../locks/lock-table.ts";
 import type { Prepare } from "./messages.ts";
 import { coordinatorOf } from "./placement.ts";

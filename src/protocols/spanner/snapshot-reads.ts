@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { committedValue } from "../multi-version/versions.ts";
 import { triggersBug } from "../bug.ts";
 import type { Read } from "./messages.ts";

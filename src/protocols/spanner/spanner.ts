@@ -1,4 +1,4 @@
-import type { Context, Durable, Invariant, NodeId, Program } from "../../cluster/index.ts";
+import type { Context, Durable, Invariant, NodeId, Program } from "../../runtime/index.ts";
 import { newestValues } from "../multi-version/versions.ts";
 import { untriggeredBug } from "../bug.ts";
 import { onLockReply, onRequest, onWounded } from "./coordinate.ts";

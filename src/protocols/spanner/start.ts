@@ -1,5 +1,5 @@
 import { PersistentMap, valuesOf } from "../../base/index.ts";
-import type { Context, Durable } from "../../cluster/index.ts";
+import type { Context, Durable } from "../../runtime/index.ts";
 import { acquire, createLockTable } from "../locks/lock-table.ts";
 import { remember } from "../multi-version/ended-requests.ts";
 import { stepsOf } from "../multi-version/requests.ts";

@@ -1,4 +1,4 @@
-import type { ClientRequest, MicroOperation, NodeId, Value } from "../../cluster/index.ts";
+import type { ClientRequest, MicroOperation, NodeId, Value } from "../../runtime/index.ts";
 import type { LockMode, LockTable } from "../locks/lock-table.ts";
 import type { EndedRequests } from "../multi-version/ended-requests.ts";
 import type { Versions } from "../multi-version/versions.ts";

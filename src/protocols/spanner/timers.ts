@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { giveUp, partWithNumber } from "./shard-locks.ts";
 import { report } from "./shard-prepare.ts";
 import type { Coordinated, SpannerState } from "./state.ts";

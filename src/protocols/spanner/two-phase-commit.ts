@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { remember, respond, type Ending } from "../multi-version/ended-requests.ts";
 import { answerOf } from "../multi-version/requests.ts";
 import { hasPassed, trueTimeNow, type TrueTime } from "../timestamps/true-time.ts";

@@ -1,5 +1,5 @@
 import { PersistentMap } from "../../base/index.ts";
-import { valueText, type ClientRequest, type Value } from "../../cluster/index.ts";
+import { valueText, type ClientRequest, type Value } from "../../runtime/index.ts";
 
 /**
  * A key-value store as a deterministic state machine: plain data, the same commands in the same order give the same

@@ -1,5 +1,5 @@
 import { PersistentMap } from "../../base/index.ts";
-import type { ClientRequest, ClientResponse } from "../../cluster/index.ts";
+import type { ClientRequest, ClientResponse } from "../../runtime/index.ts";
 import { createKeyValue, execute, type KeyValue, type Outcome } from "./key-value.ts";
 
 /**

@@ -1,4 +1,4 @@
-import type { Context, WrittenValue } from "../../cluster/index.ts";
+import type { Context, WrittenValue } from "../../runtime/index.ts";
 
 /** Records that a write has received a timestamp. A write that is retried can receive several, and may lose with only some of them. */
 export function noteVersion({ operationId }: WrittenValue, ctx: Context): void {

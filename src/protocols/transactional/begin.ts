@@ -1,4 +1,4 @@
-import type { ClientRequest, Context, MicroOperation, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, Context, MicroOperation, NodeId } from "../../runtime/index.ts";
 import { respondTo } from "../multi-version/ended-requests.ts";
 import type { Forward } from "../multi-version/forward.ts";
 import { stepsOf, unsupported } from "../multi-version/requests.ts";

@@ -1,5 +1,5 @@
 import { take } from "../../base/index.ts";
-import { transactionText, type NodeDescription } from "../../cluster/index.ts";
+import { transactionText, type NodeDescription } from "../../runtime/index.ts";
 import { describeLock } from "../locks/lock-table.ts";
 import { describeVersions } from "../multi-version/versions.ts";
 import type { Transaction, TransactionalState } from "./state.ts";

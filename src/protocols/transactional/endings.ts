@@ -1,4 +1,4 @@
-import { followSync, takeSynced, type Context } from "../../cluster/index.ts";
+import { followSync, takeSynced, type Context } from "../../runtime/index.ts";
 import { release, type Grant } from "../locks/lock-table.ts";
 import { remember, respond, type Ending } from "../multi-version/ended-requests.ts";
 import { triggersBug } from "../bug.ts";

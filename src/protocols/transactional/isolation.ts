@@ -1,4 +1,4 @@
-import type { MicroOperation, Value } from "../../cluster/index.ts";
+import type { MicroOperation, Value } from "../../runtime/index.ts";
 import type { LockMode } from "../locks/lock-table.ts";
 import { committedValue, newestTimestamp } from "../multi-version/versions.ts";
 import { triggersBug } from "../bug.ts";

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { distribution, type Distribution } from "../../cluster/index.ts";
+import { distribution, type Distribution } from "../../runtime/index.ts";
 
 /** Isolation levels, the weakest first. */
 const ISOLATION = ["read-uncommitted", "read-committed", "snapshot-isolation", "serializable"] as const;

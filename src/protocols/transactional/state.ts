@@ -1,4 +1,4 @@
-import type { ClientRequest, MicroOperation, NodeId, SyncedSteps, Value } from "../../cluster/index.ts";
+import type { ClientRequest, MicroOperation, NodeId, SyncedSteps, Value } from "../../runtime/index.ts";
 import type { LockTable } from "../locks/lock-table.ts";
 import type { EndedRequests, Ending } from "../multi-version/ended-requests.ts";
 import type { Versions } from "../multi-version/versions.ts";

@@ -1,4 +1,4 @@
-import { keyText, type Context, type MicroOperation } from "../../cluster/index.ts";
+import { keyText, type Context, type MicroOperation } from "../../runtime/index.ts";
 import { acquire, type Grant } from "../locks/lock-table.ts";
 import { abort, commit } from "./endings.ts";
 import { lockOf, valueSeen } from "./isolation.ts";

@@ -8,7 +8,7 @@ import {
   type Invariant,
   type NodeId,
   type Program,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { createLockTable } from "../locks/lock-table.ts";
 import { untriggeredBug } from "../bug.ts";
 import { onRequest } from "./begin.ts";

@@ -1,4 +1,4 @@
-import type { Invariant } from "../../cluster/index.ts";
+import type { Invariant } from "../../runtime/index.ts";
 import type { TwoPhaseState } from "./state.ts";
 
 /** What any resource manager has decided so far. */

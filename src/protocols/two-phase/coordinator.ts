@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import { managersOf, PHASE_CELL, type Outcome, type TwoPhaseState } from "./state.ts";
 
 /** TMRcvPrepared: a vote counts until the decision. A repeated vote is accepted, but does not postpone the decision. */

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { distribution, duration } from "../../cluster/index.ts";
+import { distribution, duration } from "../../runtime/index.ts";
 
 /** Deliberate mistakes, each one line at the rule that it breaks. */
 const BUGS = ["none", "abort-alone", "tell-before-sync"] as const;

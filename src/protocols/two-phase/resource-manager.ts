@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { coordinatorOf, PHASE_CELL, type Outcome, type Phase, type TwoPhaseState } from "./state.ts";
 
 /** RMPrepare: the vote leaves once it is durable; from then on only the transaction manager decides. */

@@ -1,4 +1,4 @@
-import type { Context, Message, NodeId } from "../../cluster/index.ts";
+import type { Context, Message, NodeId } from "../../runtime/index.ts";
 import type { TwoPhaseOptions } from "./options.ts";
 
 /** The paper's names: `working` and `prepared` are undecided. */

@@ -1,4 +1,4 @@
-import type { Context, Durable, Program } from "../../cluster/index.ts";
+import type { Context, Durable, Program } from "../../runtime/index.ts";
 import { consistency } from "./consistency.ts";
 import { abort, announce, commit, onInquire, onPrepared } from "./coordinator.ts";
 import type { TwoPhaseOptions } from "./options.ts";

@@ -1,6 +1,6 @@
 import { formatDuration, isCandidateRole, isLeadingRole, valuesOf } from "../../base/index.ts";
 import { valueText, type Operation } from "../../history/index.ts";
-import { NO_HISTORY, type CheckResult } from "../checks.ts";
+import { NO_HISTORY, type CheckResult } from "../evaluate/checks.ts";
 import { formatCoverage } from "../../metrics/index.ts";
 import {
   computeBounds,
@@ -13,7 +13,7 @@ import { partOf, type RunView } from "../metrics/metric.ts";
 import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
 import { findTransient, objectiveValue } from "../metrics/objective-value.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
-import { hasLeader, leaderAt, replicasBySystem, rolesAt } from "../metrics/role-history.ts";
+import { hasLeader, leaderAt, replicasBySystem, rolesAt } from "../metrics/stores/role-history.ts";
 import type { Call } from "./expression.ts";
 import { MISSING, type Interval } from "./interval.ts";
 import type { QuestionName } from "./questions.ts";

@@ -1,9 +1,9 @@
-import { problemInText, type Problem } from "../problem.ts";
-import { valueAtPath } from "../place-of-path.ts";
-import type { Sections } from "../readable-sections.ts";
-import { readValue } from "../setting-value.ts";
-import { findSetting, type SettingText } from "../settings.ts";
-import type { DocumentData } from "../yaml-text.ts";
+import { problemInText, type Problem } from "../parse/diagnostic.ts";
+import { valueAtPath } from "../parse/source-location.ts";
+import type { Sections } from "../parse/readable-sections.ts";
+import { readValue } from "../settings/setting-value.ts";
+import { findSetting, type SettingText } from "../settings/settings.ts";
+import type { DocumentData } from "../parse/yaml-text.ts";
 import { parseClaim, type Claim, type ClaimElsewhere } from "./claim.ts";
 import type { KnownNames } from "./questions.ts";
 

@@ -1,7 +1,7 @@
 import { err, ok, type Result } from "../../base/index.ts";
 import type { Verdict } from "../scenario.ts";
-import type { SettingText } from "../settings.ts";
-import type { TextProblem } from "../problem.ts";
+import type { SettingText } from "../settings/settings.ts";
+import type { TextProblem } from "../parse/diagnostic.ts";
 import type { Expression } from "./expression.ts";
 import { parseExpression } from "./parse-expression.ts";
 import type { KnownNames } from "./questions.ts";

@@ -1,6 +1,6 @@
 import { err, nearestName, ok, parseDuration, type Result } from "../../base/index.ts";
 import { parseMetric, spanProblem } from "../metrics/metric-request.ts";
-import type { TextProblem } from "../problem.ts";
+import type { TextProblem } from "../parse/diagnostic.ts";
 import type { Call, Expression, Kind, Operator, TimeName } from "./expression.ts";
 import { acceptedArguments, questions, type ArgumentKind, type KnownNames } from "./questions.ts";
 import { tokenize, type Token } from "./tokens.ts";

@@ -1,5 +1,5 @@
 import { err, ok, parseExactDuration, parseRate, type Result } from "../../base/index.ts";
-import type { TextProblem } from "../problem.ts";
+import type { TextProblem } from "../parse/diagnostic.ts";
 
 /** A piece of an expression. `offset` counts characters from its beginning. */
 export type Token = { readonly offset: number; readonly text: string } & (

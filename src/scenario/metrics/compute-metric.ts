@@ -1,5 +1,5 @@
 import { assert } from "../../base/index.ts";
-import type { NodeId } from "../../cluster/index.ts";
+import type { NodeId } from "../../runtime/index.ts";
 import type { Coverage, Part, Tally } from "../../metrics/index.ts";
 import { partOf, type Bounds, type RunView } from "./metric.ts";
 import { rangeOf } from "./metric-names.ts";

@@ -1,4 +1,4 @@
-import { TIME_PART } from "../../calls/index.ts";
+import { TIME_PART } from "../../rpc/index.ts";
 import type { Metric } from "./metric.ts";
 import { latencyCoverage, latencyPartBounds } from "./operation-metrics.ts";
 import { requestsOf } from "./requests.ts";

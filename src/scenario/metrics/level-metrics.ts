@@ -1,6 +1,6 @@
 // Maxima and first-crossing times of levels, such as queue lengths. They come from `LevelTracker`, so they are exact.
 import { assert, isSame, lastOf, valuesOf } from "../../base/index.ts";
-import type { TrackedLevel } from "../../cluster/index.ts";
+import type { TrackedLevel } from "../../runtime/index.ts";
 import { MIN_OVERDUE_US } from "../../metrics/index.ts";
 import { TRACKED_MEASURES } from "./metric-names.ts";
 import { rightCensored, sampled, type Bounds, type Metric, type RunView } from "./metric.ts";

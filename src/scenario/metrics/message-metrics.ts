@@ -1,4 +1,4 @@
-import { EventKind, type Cluster } from "../../cluster/index.ts";
+import { EventKind, type Cluster } from "../../runtime/index.ts";
 import type { Metric } from "./metric.ts";
 
 const DROPS: readonly (readonly [name: string, kind: EventKind, says: string])[] = [

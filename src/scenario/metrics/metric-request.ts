@@ -1,7 +1,7 @@
 import { err, formatDuration, nearestName, ok, parseDuration, type Result } from "../../base/index.ts";
-import { findMeant } from "../document-problems.ts";
-import type { TextProblem } from "../problem.ts";
-import { stepAt } from "../../cluster/index.ts";
+import { findMeant } from "../parse/schema-diagnostics.ts";
+import type { TextProblem } from "../parse/diagnostic.ts";
+import { stepAt } from "../../runtime/index.ts";
 import { FRACTION_METRICS } from "./known-metrics.ts";
 import { knownMetric, metricNames } from "./metric-names.ts";
 import type { Scope, Unit } from "./metric.ts";

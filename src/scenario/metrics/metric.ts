@@ -1,8 +1,8 @@
 import { formatTime, valueAt } from "../../base/index.ts";
-import type { Cluster, NodeId, Note } from "../../cluster/index.ts";
+import type { Cluster, NodeId, Note } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
 import type { Coverage, RunMetrics, Tally } from "../../metrics/index.ts";
-import type { ExtraRunOptions } from "./extra-run.ts";
+import type { ExtraRunOptions } from "./recovery/extra-run.ts";
 
 /**
  * The unit of a metric's number: milliseconds, operations (or whatever is named) per second, a plain count or share, or 1 for yes

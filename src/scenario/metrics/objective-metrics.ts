@@ -1,5 +1,5 @@
 import { countLeading, formatInstant, valuesOf } from "../../base/index.ts";
-import type { Cluster, Node, PlannedFault } from "../../cluster/index.ts";
+import type { Cluster, Node, PlannedFault } from "../../runtime/index.ts";
 import {
   AnswerSeries,
   BURN_ALERTS,
@@ -14,14 +14,14 @@ import {
   type PriorRate,
   type RequestSeries,
 } from "../../metrics/index.ts";
-import { createControl } from "./control-run.ts";
-import { disturbancesOf, withoutDisturbances, type Disturbance } from "./disturbances.ts";
-import { runExtra, type Stop } from "./extra-run.ts";
-import { isRepair } from "./fault-periods.ts";
-import { loadPlansOf } from "./load-plan.ts";
+import { createControl } from "./recovery/control-run.ts";
+import { disturbancesOf, withoutDisturbances, type Disturbance } from "./recovery/disturbances.ts";
+import { runExtra, type Stop } from "./recovery/extra-run.ts";
+import { isRepair } from "./recovery/fault-periods.ts";
+import { loadPlansOf } from "./recovery/load-plan.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
 import { countOverdue, describeUndecided } from "./overdue.ts";
-import { clientGroups } from "./recovery-evidence.ts";
+import { clientGroups } from "./recovery/recovery-evidence.ts";
 import { requestLog } from "./request-log.ts";
 
 const MONTH_US = 30 * 86_400e6;

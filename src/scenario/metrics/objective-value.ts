@@ -1,5 +1,5 @@
 import { counted, countLeading, formatDuration, valueAt } from "../../base/index.ts";
-import { stepAt, type Node } from "../../cluster/index.ts";
+import { stepAt, type Node } from "../../runtime/index.ts";
 import {
   inFlightAt,
   REQUEST_BIN_US,
@@ -7,7 +7,7 @@ import {
   type ClientGroupEvidence,
   type Coverage,
 } from "../../metrics/index.ts";
-import { canReach, frontsReaching } from "../request-paths.ts";
+import { canReach, frontsReaching } from "../topology/request-paths.ts";
 import {
   computeBounds,
   computeCoverage,
@@ -16,8 +16,8 @@ import {
   viewOf,
   whyUnknown,
 } from "./compute-metric.ts";
-import { drain, followUp } from "./follow-up.ts";
-import { discardsOf, fillingCache, spentReserve, type Discards } from "./recovery-evidence.ts";
+import { drain, followUp } from "./recovery/follow-up.ts";
+import { discardsOf, fillingCache, spentReserve, type Discards } from "./recovery/recovery-evidence.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { Bounds, RunView } from "./metric.ts";
 import { errorBudgetAt, groupsOf } from "./objective-metrics.ts";

@@ -9,7 +9,7 @@ import {
   type RequestSeries,
 } from "../../metrics/index.ts";
 import type { RunView } from "./metric.ts";
-import { clientGroups } from "./recovery-evidence.ts";
+import { clientGroups } from "./recovery/recovery-evidence.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
 /** Fraction of requests that a mean or another statistic that is not a percentile may leave out. */

@@ -1,18 +1,18 @@
-import { deliveryMetrics } from "./delivery-metrics.ts";
-import { discarded } from "./discarded.ts";
-import { electionMetrics } from "./election-metrics.ts";
+import { deliveryMetrics } from "./stores/delivery-metrics.ts";
+import { discarded } from "./stores/discarded-writes.ts";
+import { electionMetrics } from "./stores/election-metrics.ts";
 import { latencyParts } from "./latency-parts.ts";
-import { lostUpdates } from "./lost-updates.ts";
+import { lostUpdates } from "./stores/lost-updates.ts";
 import { messageMetrics } from "./message-metrics.ts";
 import type { Metric } from "./metric.ts";
-import { missedFaultsMetric } from "./missed-faults.ts";
+import { missedFaultsMetric } from "./skipped-faults.ts";
 import { objectiveMetrics } from "./objective-metrics.ts";
 import { operationMetrics } from "./operation-metrics.ts";
-import { recoveryMetrics } from "./recovery.ts";
-import { returnedKeys } from "./returned-keys.ts";
+import { recoveryMetrics } from "./recovery/recovery.ts";
+import { returnedKeys } from "./stores/resurrected-keys.ts";
 import { serviceMetrics } from "./service-metrics.ts";
-import { freshReads, staleReads } from "./stale-reads.ts";
-import { stalenessMetrics } from "./staleness-metrics.ts";
+import { freshReads, staleReads } from "./stores/stale-reads.ts";
+import { stalenessMetrics } from "./stores/staleness-metrics.ts";
 import { streamMetrics } from "./stream-metrics.ts";
 
 /**

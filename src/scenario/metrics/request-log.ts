@@ -1,6 +1,6 @@
 /** Provides the request log of a run, whether the run keeps its history or only counts. */
 import { valuesOf } from "../../base/index.ts";
-import type { Cluster } from "../../cluster/index.ts";
+import type { Cluster } from "../../runtime/index.ts";
 import { RunMetrics, type RequestLog } from "../../metrics/index.ts";
 
 /** The logs of runs that keep their history, with the number of events at the time. Each subgraph reads the log several times. */

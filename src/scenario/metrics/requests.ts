@@ -1,5 +1,5 @@
 import { valuesOf } from "../../base/index.ts";
-import type { Cluster, NodeId } from "../../cluster/index.ts";
+import type { Cluster, NodeId } from "../../runtime/index.ts";
 import { isSuccess, REQUEST_BIN_US, RunMetrics } from "../../metrics/index.ts";
 import type { RunView } from "./metric.ts";
 

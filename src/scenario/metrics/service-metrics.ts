@@ -1,5 +1,5 @@
 import { countLeading, formatPercent, valueAt } from "../../base/index.ts";
-import { measureNode, type Node, type NodeId } from "../../cluster/index.ts";
+import { measureNode, type Node, type NodeId } from "../../runtime/index.ts";
 import { highest, timeUntil } from "./level-metrics.ts";
 import { sampled, type Metric, type RunView } from "./metric.ts";
 

@@ -1,5 +1,5 @@
 import { counted } from "../../base/index.ts";
-import { isSessionOf } from "../../calls/index.ts";
+import { isSessionOf } from "../../rpc/index.ts";
 import {
   pendingMessages,
   type ClientReply,
@@ -8,7 +8,7 @@ import {
   type Message,
   type Node,
   type PendingUpdate,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { highest, timeUntil } from "./level-metrics.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { count, measureAt } from "./service-metrics.ts";

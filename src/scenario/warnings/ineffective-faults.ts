@@ -1,9 +1,9 @@
 import { formatDuration } from "../../base/index.ts";
-import { NEVER_APPLIES } from "../../cluster/index.ts";
-import { earliestUs } from "../fault-plan.ts";
-import type { FaultEntry, NemesisKind } from "../fault-schema.ts";
-import { canStrike } from "../nemesis.ts";
-import { hasPath } from "../place-of-path.ts";
+import { NEVER_APPLIES } from "../../runtime/index.ts";
+import { earliestUs } from "../compile/fault-plan.ts";
+import type { FaultEntry, NemesisKind } from "../schema/fault-schema.ts";
+import { canStrike } from "../compile/nemesis.ts";
+import { hasPath } from "../parse/source-location.ts";
 import { describeReason } from "./ineffective-settings.ts";
 import { isSystem, settingsOf, type Owner, type Topology } from "./topology.ts";
 

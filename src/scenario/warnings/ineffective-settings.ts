@@ -1,12 +1,12 @@
 import { counted, formatDuration, isSame } from "../../base/index.ts";
-import { hasTimeout, retryWaitUs, type CallPolicy } from "../../calls/index.ts";
-import { NEVER_APPLIES, type Ineffective, type Usage } from "../../cluster/index.ts";
-import { optionsIn } from "../check-nodes.ts";
-import type { FaultEntry } from "../fault-schema.ts";
-import { metricsAskedFor } from "../metrics-asked-for.ts";
-import { formatPath, valueAtPath, type Path } from "../place-of-path.ts";
+import { hasTimeout, retryWaitUs, type CallPolicy } from "../../rpc/index.ts";
+import { NEVER_APPLIES, type Ineffective, type Usage } from "../../runtime/index.ts";
+import { optionsIn } from "../validate/nodes.ts";
+import type { FaultEntry } from "../schema/fault-schema.ts";
+import { metricsAskedFor } from "../compile/requested-metrics.ts";
+import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
-import { sparesOf, type ClientGroup, type System } from "../systems.ts";
+import { sparesOf, type ClientGroup, type System } from "../topology/systems.ts";
 import { isSequential, maxInFlight } from "./max-in-flight.ts";
 import { findOverridden } from "./overridden-links.ts";
 import {

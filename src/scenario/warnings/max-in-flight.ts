@@ -1,6 +1,6 @@
-import type { Distribution, InFlightBound } from "../../cluster/index.ts";
+import type { Distribution, InFlightBound } from "../../runtime/index.ts";
 import { meanUs } from "../../kernel/index.ts";
-import type { System } from "../systems.ts";
+import type { System } from "../topology/systems.ts";
 import { isSystem, settingsOf, type Edge, type Topology } from "./topology.ts";
 
 /** A timeout of this many times the mean service time is assumed never to expire. */

@@ -1,5 +1,5 @@
 import type { Scenario } from "../scenario.ts";
-import type { System } from "../systems.ts";
+import type { System } from "../topology/systems.ts";
 import { Topology } from "./topology.ts";
 
 /** Returns the warnings about metrics that can mislead. In an experiment, they apply if any variant has them. */

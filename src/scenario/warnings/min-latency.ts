@@ -1,5 +1,5 @@
 import { leastUs, type Distribution } from "../../kernel/index.ts";
-import type { System } from "../systems.ts";
+import type { System } from "../topology/systems.ts";
 import type { RequestKind, Topology } from "./topology.ts";
 
 /** Options of services and balancers that take time. */

@@ -1,6 +1,6 @@
-import type { Ineffective, NodeId } from "../../cluster/index.ts";
-import { linkOverrides, type LinkOverride } from "../network-of.ts";
-import { valueAtPath } from "../place-of-path.ts";
+import type { Ineffective, NodeId } from "../../runtime/index.ts";
+import { linkOverrides, type LinkOverride } from "../compile/network.ts";
+import { valueAtPath } from "../parse/source-location.ts";
 import { isSystem, type Owner, type Topology } from "./topology.ts";
 
 type Link = LinkOverride["link"];

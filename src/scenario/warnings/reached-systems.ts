@@ -1,5 +1,5 @@
 import { programs } from "../programs.ts";
-import type { System } from "../systems.ts";
+import type { System } from "../topology/systems.ts";
 
 /** Options of the programs that pass a request on before they answer it. */
 interface PassingOn {

@@ -1,7 +1,7 @@
 import { addToGroup } from "../../base/index.ts";
-import { hasTimeout } from "../../calls/index.ts";
-import type { ContextField } from "../../cluster/index.ts";
-import type { ClientGroup, System } from "../systems.ts";
+import { hasTimeout } from "../../rpc/index.ts";
+import type { ContextField } from "../../runtime/index.ts";
+import type { ClientGroup, System } from "../topology/systems.ts";
 import { isSystem, settingsOf, type Edge, type RequestKind, type Topology } from "./topology.ts";
 
 /** Requests of one kind that arrive at a system, and the context that they still carry there. */

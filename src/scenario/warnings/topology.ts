@@ -1,11 +1,11 @@
-import type { CallPolicy } from "../../calls/index.ts";
-import { SELECTOR_WORDS, type SystemCall } from "../../cluster/index.ts";
-import { answersClients } from "../check-program.ts";
-import type { FaultEntry } from "../fault-schema.ts";
-import { formatPath, type Path } from "../place-of-path.ts";
+import type { CallPolicy } from "../../rpc/index.ts";
+import { SELECTOR_WORDS, type SystemCall } from "../../runtime/index.ts";
+import { answersClients } from "../validate/program.ts";
+import type { FaultEntry } from "../schema/fault-schema.ts";
+import { formatPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
-import { clientGroupsOf, systemsOf, type ClientGroup, type System } from "../systems.ts";
+import { clientGroupsOf, systemsOf, type ClientGroup, type System } from "../topology/systems.ts";
 
 export type RequestKind = "reads" | "writes";
 export type Owner = System | ClientGroup;

@@ -1,7 +1,7 @@
 /** A preset (`like`) is untriggered if all the settings that it supplies are. */
-import { findPreset, override, policyPresets } from "../../calls/index.ts";
-import type { Ineffective } from "../../cluster/index.ts";
-import { valueAtPath } from "../place-of-path.ts";
+import { findPreset, override, policyPresets } from "../../rpc/index.ts";
+import type { Ineffective } from "../../runtime/index.ts";
+import { valueAtPath } from "../parse/source-location.ts";
 import { optionPath } from "./ineffective-settings.ts";
 
 type Settings = Readonly<Record<string, unknown>>;

@@ -5,10 +5,10 @@ import {
   type Ineffective,
   type Node,
   type Saturation,
-} from "../../cluster/index.ts";
-import { formatPath, valueAtPath, type Path } from "../place-of-path.ts";
+} from "../../runtime/index.ts";
+import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import type { Scenario } from "../scenario.ts";
-import type { System } from "../systems.ts";
+import type { System } from "../topology/systems.ts";
 import { isNeutral, linksOf, optionPath, tokenReceiver } from "./ineffective-settings.ts";
 import { isService, isSystem, settingsOf, Topology, type Owner } from "./topology.ts";
 import { withPresets } from "./untriggered-presets.ts";

@@ -1,11 +1,11 @@
 import { counted, formatDuration, parseExactDuration } from "../../base/index.ts";
-import type { CallPolicy } from "../../calls/index.ts";
-import type { Distribution } from "../../cluster/index.ts";
-import { cyclesOf } from "../cycles.ts";
-import { formatPath, type Path } from "../place-of-path.ts";
+import type { CallPolicy } from "../../rpc/index.ts";
+import type { Distribution } from "../../runtime/index.ts";
+import { cyclesOf } from "../topology/cycles.ts";
+import { formatPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
-import { sparesOf, systemsOf, type ClientGroup, type System } from "../systems.ts";
+import { sparesOf, systemsOf, type ClientGroup, type System } from "../topology/systems.ts";
 import { ineffectiveFaults } from "./ineffective-faults.ts";
 import { ineffectiveSettings } from "./ineffective-settings.ts";
 import { metricWarningsOf } from "./metric-warnings.ts";

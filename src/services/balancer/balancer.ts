@@ -1,4 +1,4 @@
-import { limitCooldowns, limitReactions } from "../../calls/index.ts";
+import { limitCooldowns, limitReactions } from "../../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
   isLoad,
@@ -9,7 +9,7 @@ import {
   type NodeDescription,
   type NodeNames,
   type Program,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { burstInUse } from "../rate-limit.ts";
 import { check, drain, healthCountdowns, onReturn } from "./health.ts";
 import {

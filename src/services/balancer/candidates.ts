@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { choose, type Choice } from "./choose.ts";
 import type { Pending } from "./pending.ts";
 import { shardOf, type Shard } from "./shards.ts";

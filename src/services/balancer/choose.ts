@@ -1,5 +1,5 @@
 import { countLeading, hashText } from "../../base/index.ts";
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import type { BalancerOptions } from "./options.ts";
 import type { Server, Servers } from "./servers.ts";
 

@@ -1,4 +1,4 @@
-import type { Context, Countdown, NodeId } from "../../cluster/index.ts";
+import type { Context, Countdown, NodeId } from "../../runtime/index.ts";
 import type { Failure } from "./options.ts";
 import { refresh } from "./servers.ts";
 import type { BalancerState } from "./state.ts";

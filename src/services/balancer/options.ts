@@ -1,6 +1,6 @@
 import * as z from "zod";
-import type { RateLimit } from "../../calls/index.ts";
-import { duration, positiveDuration, wholeNumber, type Distribution } from "../../cluster/index.ts";
+import type { RateLimit } from "../../rpc/index.ts";
+import { duration, positiveDuration, wholeNumber, type Distribution } from "../../runtime/index.ts";
 
 export const RULES = [
   "round-robin",

@@ -1,5 +1,5 @@
-import { createTimeParts, type TimeParts } from "../../calls/index.ts";
-import { isLoad, type ClientRequest, type Context, type NodeId } from "../../cluster/index.ts";
+import { createTimeParts, type TimeParts } from "../../rpc/index.ts";
+import { isLoad, type ClientRequest, type Context, type NodeId } from "../../runtime/index.ts";
 import { attemptNumber } from "../attempt-number.ts";
 import type { BalancerState } from "./state.ts";
 

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { findPreset, type Versioned } from "../../calls/index.ts";
+import { findPreset, type Versioned } from "../../rpc/index.ts";
 import { balancerKnobs, type BalancerKnobs } from "./options.ts";
 
 /** The behaviour of a load balancer with its own defaults, in the words of a document. */

@@ -9,7 +9,7 @@ import {
   type Context,
   type DisconnectReason,
   type NodeId,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import {
   addAnswer,
   createRequest,
@@ -18,7 +18,7 @@ import {
   recordArrival,
   sessionAt,
   TIME_PART,
-} from "../../calls/index.ts";
+} from "../../rpc/index.ts";
 import { answer } from "../answer.ts";
 import { attemptNumber } from "../attempt-number.ts";
 import { deadlineOf } from "../deadline.ts";

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { counted } from "../../base/index.ts";
-import { override, rateLimit } from "../../calls/index.ts";
+import { override, rateLimit } from "../../rpc/index.ts";
 import {
   distribution,
   wholeNumber,
@@ -9,7 +9,7 @@ import {
   type OptionProblem,
   type SystemCall,
   type Usage,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { balancerKnobs, FAILURES, type BalancerOptions, type Ejection, type Failure } from "./options.ts";
 import { like } from "./presets.ts";
 

@@ -1,5 +1,5 @@
 import { hashText } from "../../base/index.ts";
-import type { NodeId } from "../../cluster/index.ts";
+import type { NodeId } from "../../runtime/index.ts";
 import type { BalancerOptions } from "./options.ts";
 
 /** The nodes that a balancer knows, and the turn among them. Plain data; a node is named by its place here. */

@@ -1,6 +1,6 @@
 import { createFifo, type Fifo } from "../../base/index.ts";
-import { callsBefore } from "../../calls/index.ts";
-import type { Context, NodeId, Saturation } from "../../cluster/index.ts";
+import { callsBefore } from "../../rpc/index.ts";
+import type { Context, NodeId, Saturation } from "../../runtime/index.ts";
 import type { RateLimiter } from "../rate-limit.ts";
 import type { BalancerOptions } from "./options.ts";
 import type { Pending } from "./pending.ts";

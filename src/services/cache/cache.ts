@@ -13,7 +13,7 @@ import {
   saturationOf,
   spentReserveOf,
   type Answered,
-} from "../../calls/index.ts";
+} from "../../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
   isProbe,
@@ -22,9 +22,9 @@ import {
   type Context,
   type NodeDescription,
   type Program,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { answer } from "../answer.ts";
-import { putIn, takeOut } from "../places.ts";
+import { putIn, takeOut } from "../slab.ts";
 import { purge } from "./entries.ts";
 import { cacheMeasures, countCrashLosses, measureCache, measureDownCache } from "./measures.ts";
 import { ineffectiveCacheOptions, type CacheOptions } from "./options.ts";

@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import type { CacheState, Entry } from "./state.ts";
 import { forgetKey, requestKey } from "./replacement.ts";
 

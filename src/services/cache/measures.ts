@@ -1,4 +1,4 @@
-import type { Measure } from "../../cluster/index.ts";
+import type { Measure } from "../../runtime/index.ts";
 import { callerOf, type CacheState, type CrashLosses } from "./state.ts";
 
 type Measured = Omit<Measure, "of"> & { of(state: CacheState, nowUs: number): number };

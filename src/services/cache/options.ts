@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { callPolicy, type CallPolicy } from "../../calls/index.ts";
+import { callPolicy, type CallPolicy } from "../../rpc/index.ts";
 import {
   distribution,
   duration,
@@ -11,7 +11,7 @@ import {
   type OptionProblem,
   type SystemCall,
   type Usage,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { POLICY_NAMES, type PolicyName } from "./policies.ts";
 
 export const WRITES = ["delete", "update", "behind", "around"] as const;

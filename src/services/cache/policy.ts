@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { releaseSlot, type CacheKey, type Slots } from "./slots.ts";
 
 /** The keys of a cache, and what its policy knows of them: plain data, which a checkpoint copies. */

@@ -1,7 +1,7 @@
-import { addCall, callFor, TIME_PART, type EndedCall } from "../../calls/index.ts";
-import type { Context } from "../../cluster/index.ts";
+import { addCall, callFor, TIME_PART, type EndedCall } from "../../rpc/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { answer, type Answer } from "../answer.ts";
-import { putIn } from "../places.ts";
+import { putIn } from "../slab.ts";
 import { begin, keep, lifetimeOption, use } from "./entries.ts";
 import { ownTime, type Asker, type CacheState, type Entry, type Task } from "./state.ts";
 

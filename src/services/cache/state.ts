@@ -5,9 +5,9 @@ import {
   TIME_PART,
   type Downstream,
   type TimeParts,
-} from "../../calls/index.ts";
-import type { ClientRequest, Context, NodeId, Value, WrittenValue } from "../../cluster/index.ts";
-import { createPlaces, type Places } from "../places.ts";
+} from "../../rpc/index.ts";
+import type { ClientRequest, Context, NodeId, Value, WrittenValue } from "../../runtime/index.ts";
+import { createPlaces, type Places } from "../slab.ts";
 import type { CacheOptions } from "./options.ts";
 import type { Replacement } from "./policy.ts";
 import { createReplacement } from "./replacement.ts";

@@ -1,7 +1,7 @@
-import { addCall, callFor, RESENT, type EndedCall } from "../../calls/index.ts";
-import type { ClientRequest, Context, Value } from "../../cluster/index.ts";
+import { addCall, callFor, RESENT, type EndedCall } from "../../rpc/index.ts";
+import type { ClientRequest, Context, Value } from "../../runtime/index.ts";
 import { answer } from "../answer.ts";
-import { putIn } from "../places.ts";
+import { putIn } from "../slab.ts";
 import { forget, keep } from "./entries.ts";
 import { originOf } from "./reads.ts";
 import { ownTime, type Asker, type CacheState, type Task } from "./state.ts";

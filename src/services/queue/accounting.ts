@@ -1,6 +1,6 @@
 /** What a crash leaves of a queue, for its measures. */
 import { countLeading } from "../../base/index.ts";
-import type { Durable } from "../../cluster/index.ts";
+import type { Durable } from "../../runtime/index.ts";
 import { deadLettersOnDisk } from "./dead-letters.ts";
 import { atMostOnceDeliveries } from "./deliveries.ts";
 import { queueMeasures } from "./measures.ts";

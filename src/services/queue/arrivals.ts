@@ -1,6 +1,6 @@
 import { dequeue, enqueue, fifoLength } from "../../base/index.ts";
-import { findOriginal, remember } from "../../calls/index.ts";
-import { followSync, isLoad, isProbe, isRetry, type Context } from "../../cluster/index.ts";
+import { findOriginal, remember } from "../../rpc/index.ts";
+import { followSync, isLoad, isProbe, isRetry, type Context } from "../../runtime/index.ts";
 import { answer } from "../answer.ts";
 import { drop, store } from "./messages.ts";
 import type { QueueState, Sender } from "./state.ts";

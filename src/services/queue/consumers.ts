@@ -1,5 +1,5 @@
-import { createRequest, isSessionOf, placeOf, sessionAt } from "../../calls/index.ts";
-import { HEARTBEAT, type ClientReply, type ClientRequest, type Context } from "../../cluster/index.ts";
+import { createRequest, isSessionOf, placeOf, sessionAt } from "../../rpc/index.ts";
+import { HEARTBEAT, type ClientReply, type ClientRequest, type Context } from "../../runtime/index.ts";
 import { endDelivery, expire } from "./failures.ts";
 import { releaseSlots } from "./free-slots.ts";
 import type { Delivery, QueueState } from "./state.ts";

@@ -1,4 +1,4 @@
-import type { Context, Durable } from "../../cluster/index.ts";
+import type { Context, Durable } from "../../runtime/index.ts";
 import { remove, scheduleFlush, store, type Stored } from "./messages.ts";
 import type { QueueState } from "./state.ts";
 

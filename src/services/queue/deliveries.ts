@@ -1,7 +1,7 @@
-import { createRequest, placeOf, sessionAt } from "../../calls/index.ts";
-import type { ClientReply, ClientRequest, Context, Cooldown, NodeId } from "../../cluster/index.ts";
+import { createRequest, placeOf, sessionAt } from "../../rpc/index.ts";
+import type { ClientReply, ClientRequest, Context, Cooldown, NodeId } from "../../runtime/index.ts";
 import { isFinalAnswer } from "../answer.ts";
-import { putIn, sizeOf } from "../places.ts";
+import { putIn, sizeOf } from "../slab.ts";
 import { CHECK_US, doubt, endAll } from "./consumers.ts";
 import { doubtStore, findLeader } from "./failover.ts";
 import { endDelivery, expire, putBackOrBury } from "./failures.ts";

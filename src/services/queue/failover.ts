@@ -1,5 +1,5 @@
 // A store with roles counts as one consumer. The queue finds the node that accepts writes from redirects and from heartbeats.
-import type { Context, HeartbeatReply, NodeId } from "../../cluster/index.ts";
+import type { Context, HeartbeatReply, NodeId } from "../../runtime/index.ts";
 import { doubt, orphan, trust } from "./consumers.ts";
 import type { Consumer, Delivery, QueueState } from "./state.ts";
 

@@ -1,5 +1,5 @@
-import type { Context } from "../../cluster/index.ts";
-import { sizeOf, takeOut } from "../places.ts";
+import type { Context } from "../../runtime/index.ts";
+import { sizeOf, takeOut } from "../slab.ts";
 import { bury } from "./dead-letters.ts";
 import { releaseSlots } from "./free-slots.ts";
 import { putBack } from "./messages.ts";

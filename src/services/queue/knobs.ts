@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { positiveDuration, wholeNumber } from "../../cluster/index.ts";
+import { positiveDuration, wholeNumber } from "../../runtime/index.ts";
 
 const backTo = z.enum(["place", "front", "end"]);
 export type BackTo = z.output<typeof backTo>;

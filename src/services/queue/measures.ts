@@ -1,5 +1,5 @@
 import { fifoLength } from "../../base/index.ts";
-import type { Measure } from "../../cluster/index.ts";
+import type { Measure } from "../../runtime/index.ts";
 import type { QueueState } from "./state.ts";
 
 type Measured = Omit<Measure, "of"> & { of(state: QueueState, nowUs: number): number };
@@ -23,9 +23,8 @@ export const queueMeasures = {
     ({ counts }) => counts.processed,
   ),
   finished: {
-    ...total(
-      "messages that were both processed and acknowledged, each counted once",
-      ({ options, counts }) => (options.acknowledges === "before" ? counts.processed : counts.acknowledged),
+    ...total("messages that were both processed and acknowledged, each counted once", ({ options, counts }) =>
+      options.acknowledges === "before" ? counts.processed : counts.acknowledged,
     ),
     role: "completed",
   },

@@ -1,7 +1,7 @@
 import { createFifo, dequeue, enqueue, popFromHeap, pushOnHeap, type Fifo } from "../../base/index.ts";
-import { recordArrival } from "../../calls/index.ts";
-import type { Context, Durable, Operation } from "../../cluster/index.ts";
-import { putIn, sizeOf, takeOut } from "../places.ts";
+import { recordArrival } from "../../rpc/index.ts";
+import type { Context, Durable, Operation } from "../../runtime/index.ts";
+import { putIn, sizeOf, takeOut } from "../slab.ts";
 import type { BackTo } from "./knobs.ts";
 import type { Message, QueueState } from "./state.ts";
 

@@ -1,13 +1,13 @@
 import * as z from "zod";
 import { formatDuration } from "../../base/index.ts";
-import { override } from "../../calls/index.ts";
+import { override } from "../../rpc/index.ts";
 import {
   duration,
   positiveDuration,
   wholeNumber,
   type OptionProblem,
   type SystemCall,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { like } from "./presets.ts";
 import { queueKnobs, type Back, type BackTo } from "./knobs.ts";
 

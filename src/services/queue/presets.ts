@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { findPreset, type Versioned } from "../../calls/index.ts";
+import { findPreset, type Versioned } from "../../rpc/index.ts";
 import { queueKnobs, type QueueKnobs } from "./knobs.ts";
 
 /** The behaviour of a queue with its own defaults, in the words of a document. */

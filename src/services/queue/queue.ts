@@ -10,7 +10,7 @@ import {
   type NodeNames,
   type Operation,
   type Program,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { measureDownQueue, saveAccounting, type QueueAccounting } from "./accounting.ts";
 import { admit, onSend, tell } from "./arrivals.ts";
 import { check, checkAll, isAboutConsumer, onThere, onSlowDelivery, probe, resume } from "./consumers.ts";

@@ -7,9 +7,9 @@ import type {
   Operation,
   SyncedSteps,
   Saturation,
-} from "../../cluster/index.ts";
-import { callsBefore, createWindow, type DeduplicationWindow } from "../../calls/index.ts";
-import { createPlaces, type Places } from "../places.ts";
+} from "../../runtime/index.ts";
+import { callsBefore, createWindow, type DeduplicationWindow } from "../../rpc/index.ts";
+import { createPlaces, type Places } from "../slab.ts";
 import { createFreeSlots, type FreeSlots } from "./free-slots.ts";
 import type { Stored } from "./messages.ts";
 import { completeQueue, type QueueOptions, type WrittenQueue } from "./options.ts";

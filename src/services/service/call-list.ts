@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { callPolicy, MOST_SYSTEMS, type CallPolicy } from "../../calls/index.ts";
-import { probability } from "../../cluster/index.ts";
+import { callPolicy, MOST_SYSTEMS, type CallPolicy } from "../../rpc/index.ts";
+import { probability } from "../../runtime/index.ts";
 
 /** A call to another system. */
 export interface CallTo {

@@ -1,8 +1,8 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { changeOccupancy } from "../occupancy.ts";
 import { remainingWaitUs } from "./jobs.ts";
 import type { ServiceOptions } from "./options.ts";
-import { hasSharedWork } from "./progress.ts";
+import { hasSharedWork } from "./processor-sharing.ts";
 import { startWaiting } from "./requests.ts";
 import type { ServiceState } from "./state.ts";
 import { reorderQueue, waitingPlaces } from "./waiting-queue.ts";

@@ -1,5 +1,5 @@
 import { meanValue, quantileValue } from "../../base/index.ts";
-import type { NodeDescription } from "../../cluster/index.ts";
+import type { NodeDescription } from "../../runtime/index.ts";
 import type { ServiceState } from "./state.ts";
 
 export function describeService(state: ServiceState): NodeDescription {

@@ -1,6 +1,6 @@
-import type { TimeParts } from "../../calls/index.ts";
-import type { ClientRequest, NodeId, Value } from "../../cluster/index.ts";
-import type { Places } from "../places.ts";
+import type { TimeParts } from "../../rpc/index.ts";
+import type { ClientRequest, NodeId, Value } from "../../runtime/index.ts";
+import type { Places } from "../slab.ts";
 
 /** A request inside a service, and how far it has come. */
 export interface Job {

@@ -1,5 +1,5 @@
-import { callerBurst } from "../../calls/index.ts";
-import type { Measure } from "../../cluster/index.ts";
+import { callerBurst } from "../../rpc/index.ts";
+import type { Measure } from "../../runtime/index.ts";
 import { areaUntil } from "../occupancy.ts";
 import { burstInUse } from "../rate-limit.ts";
 import { roomOf, type ServiceState } from "./state.ts";

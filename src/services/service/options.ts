@@ -13,10 +13,10 @@ import {
   type OptionProblem,
   type SystemCall,
   type Usage,
-} from "../../cluster/index.ts";
-import { callPolicy, rateLimit, type CallPolicy, type RateLimit } from "../../calls/index.ts";
+} from "../../runtime/index.ts";
+import { callPolicy, rateLimit, type CallPolicy, type RateLimit } from "../../rpc/index.ts";
 import type { Weights } from "../tenant.ts";
-import { adaptiveRoom, type AdaptiveRoom } from "./adaptive-room.ts";
+import { adaptiveRoom, type AdaptiveRoom } from "./adaptive-limit.ts";
 import { callList, type CallStep } from "./call-list.ts";
 import { shedding, type Shedding } from "./shedding.ts";
 

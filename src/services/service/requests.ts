@@ -7,7 +7,7 @@ import {
   TIME_PART,
   type Answered,
   type Origin,
-} from "../../calls/index.ts";
+} from "../../rpc/index.ts";
 import {
   isProbe,
   isRetry,
@@ -15,19 +15,19 @@ import {
   type ClientRequest,
   type Context,
   type NodeId,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { attemptNumber } from "../attempt-number.ts";
 import type { Answer } from "../answer.ts";
 import { deadlineOf } from "../deadline.ts";
 import { changeOccupancy } from "../occupancy.ts";
-import { putIn, takeOut } from "../places.ts";
+import { putIn, takeOut } from "../slab.ts";
 import { checkRate } from "../rate-limit.ts";
-import { adaptRoom } from "./adaptive-room.ts";
+import { adaptRoom } from "./adaptive-limit.ts";
 import { isShed, onEmptyQueue } from "./codel.ts";
 import type { CallStep, CallTo } from "./call-list.ts";
 import { remainingWaitUs, waitOf, type Job } from "./jobs.ts";
 import type { ServiceOptions } from "./options.ts";
-import { isRepeat, reply } from "./repeats.ts";
+import { isRepeat, reply } from "./deduplication.ts";
 import { trackCpuBacklog, type Shedding } from "./shedding.ts";
 import { countsOf, roomInUse, roomOf, type ServiceState } from "./state.ts";
 import { joinQueue, leaveQueue, takeNext } from "./waiting-queue.ts";

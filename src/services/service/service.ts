@@ -14,7 +14,7 @@ import {
   reactionsOf,
   saturationOf,
   spentReserveOf,
-} from "../../calls/index.ts";
+} from "../../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
   type Cancel,
@@ -24,13 +24,13 @@ import {
   type Ineffective,
   type PendingUpdate,
   type Program,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { describeService } from "./describe.ts";
 import type { Job } from "./jobs.ts";
 import { littlesLaw } from "./littles-law.ts";
 import { measureService, serviceMeasures } from "./measures.ts";
 import { ineffectiveServiceOptions, serviceHonors, type ServiceOptions } from "./options.ts";
-import { takeDone } from "./progress.ts";
+import { takeDone } from "./processor-sharing.ts";
 import { onServiceChange, SERVICE_CHANGES } from "./change.ts";
 import { onCallEnded, onCancel, onPatience, onRequest, onWorkDone } from "./requests.ts";
 import { createService, type ServiceState } from "./state.ts";

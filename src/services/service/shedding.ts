@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { positiveDuration, type ClientRequest } from "../../cluster/index.ts";
+import { positiveDuration, type ClientRequest } from "../../runtime/index.ts";
 import type { CodelPolicy } from "./codel.ts";
 
 /**

@@ -1,15 +1,15 @@
 import { createHistogram, type Histogram } from "../../base/index.ts";
-import { createDownstream, type Downstream } from "../../calls/index.ts";
-import { isProbe, type ClientRequest, type Context } from "../../cluster/index.ts";
+import { createDownstream, type Downstream } from "../../rpc/index.ts";
+import { isProbe, type ClientRequest, type Context } from "../../runtime/index.ts";
 import { createOccupancy, type Occupancy } from "../occupancy.ts";
-import { createPlaces } from "../places.ts";
+import { createPlaces } from "../slab.ts";
 import type { RateLimiter } from "../rate-limit.ts";
-import { createRoom, type RoomNow } from "./adaptive-room.ts";
+import { createRoom, type RoomNow } from "./adaptive-limit.ts";
 import { createCodel, type Codel } from "./codel.ts";
 import type { Jobs } from "./jobs.ts";
 import type { ServiceOptions } from "./options.ts";
-import { createProgress, hasSharedWork, type Progress } from "./progress.ts";
-import type { Taken } from "./repeats.ts";
+import { createProgress, hasSharedWork, type Progress } from "./processor-sharing.ts";
+import type { Taken } from "./deduplication.ts";
 import type { CpuBacklog } from "./shedding.ts";
 import { createQueue, type WaitingQueue } from "./waiting-queue.ts";
 

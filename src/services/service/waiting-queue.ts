@@ -1,7 +1,7 @@
 import { createFifo, dequeue, enqueue, type Fifo } from "../../base/index.ts";
-import { isProbe } from "../../cluster/index.ts";
+import { isProbe } from "../../runtime/index.ts";
 import { tenantOf, weightOf, type Weights } from "../tenant.ts";
-import { takeOut } from "../places.ts";
+import { takeOut } from "../slab.ts";
 import type { Job, Jobs } from "./jobs.ts";
 import type { QueueOrder } from "./options.ts";
 

@@ -1,8 +1,8 @@
 // A request's own service time: a `work` timer while requests are independent, and `Progress` once they are not.
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import { tenantOf, weightOf } from "../tenant.ts";
 import type { Job } from "./jobs.ts";
-import { addWork, cancelWork, createProgress, stallUntil, type Progress } from "./progress.ts";
+import { addWork, cancelWork, createProgress, stallUntil, type Progress } from "./processor-sharing.ts";
 import type { ServiceState } from "./state.ts";
 
 /** Draws the service time of a request that has got a slot, and starts it. */

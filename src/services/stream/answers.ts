@@ -1,5 +1,5 @@
-import type { ClientReply, Context } from "../../cluster/index.ts";
-import { MOST_SYSTEMS, placeOf } from "../../calls/index.ts";
+import type { ClientReply, Context } from "../../runtime/index.ts";
+import { MOST_SYSTEMS, placeOf } from "../../rpc/index.ts";
 import { isFinalAnswer } from "../answer.ts";
 import { commit, commitLater, keepPosition } from "./commits.ts";
 import {

@@ -1,4 +1,4 @@
-import { followSync, type Context } from "../../cluster/index.ts";
+import { followSync, type Context } from "../../runtime/index.ts";
 import type { ConsumerGroup } from "./consumer-group.ts";
 import { cells } from "./kept.ts";
 import { syncToken, type StreamState } from "./state.ts";

@@ -1,6 +1,6 @@
 import { DenseMap } from "../../base/index.ts";
-import type { ClientRequest, Context, NodeId, Saturation } from "../../cluster/index.ts";
-import { createPlaces, type Places } from "../places.ts";
+import type { ClientRequest, Context, NodeId, Saturation } from "../../runtime/index.ts";
+import { createPlaces, type Places } from "../slab.ts";
 import type { Kept } from "./kept.ts";
 import type { GroupOptions } from "./options.ts";
 

@@ -1,7 +1,7 @@
 import { valueAt } from "../../base/index.ts";
-import { createRequest, MOST_SYSTEMS, sessionAt } from "../../calls/index.ts";
-import type { ClientRequest, Context } from "../../cluster/index.ts";
-import { putIn, takeOut } from "../places.ts";
+import { createRequest, MOST_SYSTEMS, sessionAt } from "../../rpc/index.ts";
+import type { ClientRequest, Context } from "../../runtime/index.ts";
+import { putIn, takeOut } from "../slab.ts";
 import { commit } from "./commits.ts";
 import { countUnsettled, goTo, setDone, type ConsumerGroup, type Delivery } from "./consumer-group.ts";
 import { dropOld } from "./partition-log.ts";

@@ -1,4 +1,4 @@
-import type { NodeDescription, NodeNames } from "../../cluster/index.ts";
+import type { NodeDescription, NodeNames } from "../../runtime/index.ts";
 import type { ConsumerGroup } from "./consumer-group.ts";
 import { countFrom, countLost, type StreamState } from "./state.ts";
 

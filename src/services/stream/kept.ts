@@ -1,4 +1,4 @@
-import type { Durable, NodeId } from "../../cluster/index.ts";
+import type { Durable, NodeId } from "../../runtime/index.ts";
 
 /**
  * What the disk of a stream has of a group, by cell. Kafka's consumers know their positions themselves; here the stream keeps them, so

@@ -1,5 +1,5 @@
 import { valueAt } from "../../base/index.ts";
-import type { Measure } from "../../cluster/index.ts";
+import type { Measure } from "../../runtime/index.ts";
 import { busyIn, type ConsumerGroup } from "./consumer-group.ts";
 import { countFrom, countLost, countAbandoned, retainedOffsets, type StreamState } from "./state.ts";
 

@@ -1,5 +1,5 @@
-import { createRequest, isSessionOf, sessionAt } from "../../calls/index.ts";
-import { followSync, HEARTBEAT, type ClientRequest, type Context } from "../../cluster/index.ts";
+import { createRequest, isSessionOf, sessionAt } from "../../rpc/index.ts";
+import { followSync, HEARTBEAT, type ClientRequest, type Context } from "../../runtime/index.ts";
 import { commit, commitOf, keepPosition } from "./commits.ts";
 import {
   addUnconfirmed,

@@ -6,8 +6,8 @@ import {
   wholeNumber,
   type OptionProblem,
   type SystemCall,
-} from "../../cluster/index.ts";
-import { MOST_SYSTEMS } from "../../calls/index.ts";
+} from "../../runtime/index.ts";
+import { MOST_SYSTEMS } from "../../rpc/index.ts";
 import { assignors } from "./assignors.ts";
 
 /** Consumers that share the messages of a stream: the nodes of one system. */

@@ -6,7 +6,7 @@ import {
   valueAt,
   type AppendList,
 } from "../../base/index.ts";
-import type { ClientRequest, Context } from "../../cluster/index.ts";
+import type { ClientRequest, Context } from "../../runtime/index.ts";
 import type { Retention } from "./options.ts";
 
 /** A message as it lies in a partition, with the request that brought it. */

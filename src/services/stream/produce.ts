@@ -1,5 +1,5 @@
 import { hashText } from "../../base/index.ts";
-import { recordArrival } from "../../calls/index.ts";
+import { recordArrival } from "../../rpc/index.ts";
 import {
   followSync,
   isLoad,
@@ -9,7 +9,7 @@ import {
   type ClientRequest,
   type Context,
   type NodeId,
-} from "../../cluster/index.ts";
+} from "../../runtime/index.ts";
 import { answer } from "../answer.ts";
 import { deliver } from "./deliveries.ts";
 import { addMessage } from "./partition-log.ts";

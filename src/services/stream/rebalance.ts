@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context } from "../../runtime/index.ts";
 import type { TopicPartition } from "./assignment.ts";
 import { assignors } from "./assignors.ts";
 import { commitAll } from "./commits.ts";

@@ -1,6 +1,6 @@
 import { PersistentMap, valueAt, valuesOf, type AppendList } from "../../base/index.ts";
-import { callsBefore } from "../../calls/index.ts";
-import type { ClientRequest, Context, Durable, NodeId, SyncedSteps } from "../../cluster/index.ts";
+import { callsBefore } from "../../rpc/index.ts";
+import type { ClientRequest, Context, Durable, NodeId, SyncedSteps } from "../../runtime/index.ts";
 import { addUnconfirmed, countUnsettled, createGroup, settle, type ConsumerGroup } from "./consumer-group.ts";
 import type { StreamOptions } from "./options.ts";
 import { keptOf } from "./kept.ts";

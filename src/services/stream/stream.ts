@@ -6,8 +6,8 @@ import {
   type Context,
   type PendingUpdate,
   type Program,
-} from "../../cluster/index.ts";
-import { MOST_SYSTEMS } from "../../calls/index.ts";
+} from "../../runtime/index.ts";
+import { MOST_SYSTEMS } from "../../rpc/index.ts";
 import { onPoll, onReply, onRetry, replay } from "./answers.ts";
 import { setCommitTimer } from "./commits.ts";
 import { describeStream } from "./describe.ts";

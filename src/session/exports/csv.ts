@@ -1,5 +1,5 @@
 import { csvLine } from "../../base/index.ts";
-import { EventKind } from "../../cluster/index.ts";
+import { EventKind } from "../../runtime/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
 import { eventText, messageText } from "../words.ts";
 import { nodeName, type ExportFacts } from "./facts.ts";

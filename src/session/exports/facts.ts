@@ -1,5 +1,5 @@
 import { forkList } from "../../base/index.ts";
-import type { Cluster, PendingMessage } from "../../cluster/index.ts";
+import type { Cluster, PendingMessage } from "../../runtime/index.ts";
 import { NO_NODE, type Trace } from "../../kernel/index.ts";
 import type { Scenario } from "../../scenario/index.ts";
 import type { FaultSpan, SavedRun } from "../api.ts";

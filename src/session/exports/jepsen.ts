@@ -1,5 +1,5 @@
 import { addToGroup, counted, valuesOf } from "../../base/index.ts";
-import type { NodeId, Note, RecordedEntry } from "../../cluster/index.ts";
+import type { NodeId, Note, RecordedEntry } from "../../runtime/index.ts";
 import { microOperationsOf, toOperations, TRANSACTION, writeEdn, type Value } from "../../history/index.ts";
 import {
   clientsOfStores,

@@ -1,4 +1,4 @@
-import { EventKind, type PendingMessage } from "../../cluster/index.ts";
+import { EventKind, type PendingMessage } from "../../runtime/index.ts";
 
 const NAMES = new Map<number, string>(Object.entries(EventKind).map(([name, kind]) => [kind, name]));
 

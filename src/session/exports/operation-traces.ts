@@ -1,5 +1,5 @@
 import { valuesOf } from "../../base/index.ts";
-import { EventKind, type RecordedEntry } from "../../cluster/index.ts";
+import { EventKind, type RecordedEntry } from "../../runtime/index.ts";
 import { toOperations, type Operation } from "../../history/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
 import type { ExportFacts } from "./facts.ts";

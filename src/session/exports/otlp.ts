@@ -1,5 +1,5 @@
 import { createDigest, formatDigest, mixString } from "../../base/index.ts";
-import { EventKind, isDrop, type PendingMessage } from "../../cluster/index.ts";
+import { EventKind, isDrop, type PendingMessage } from "../../runtime/index.ts";
 import { valueText } from "../../history/index.ts";
 import { NO_CAUSE, NO_NODE } from "../../kernel/index.ts";
 import { eventText } from "../words.ts";

@@ -1,4 +1,4 @@
-import { EventKind, isDrop, type FaultPayload } from "../../cluster/index.ts";
+import { EventKind, isDrop, type FaultPayload } from "../../runtime/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
 import { eventText, messageText } from "../words.ts";
 import { CARRIED_NAME } from "./carried-run.ts";

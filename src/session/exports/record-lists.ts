@@ -1,4 +1,4 @@
-import { EventKind, isDrop } from "../../cluster/index.ts";
+import { EventKind, isDrop } from "../../runtime/index.ts";
 import { NO_CAUSE, type Trace } from "../../kernel/index.ts";
 
 /** Records in groups, each in the trace's order; 4 bytes a record and a group. */

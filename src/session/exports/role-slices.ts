@@ -1,5 +1,5 @@
 import { valuesOf } from "../../base/index.ts";
-import type { Note } from "../../cluster/index.ts";
+import type { Note } from "../../runtime/index.ts";
 import type { ExportFacts } from "./facts.ts";
 import { LANE, line, processOf, type SliceLine } from "./trace-event.ts";
 

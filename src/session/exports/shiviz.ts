@@ -1,4 +1,4 @@
-import { isDrop } from "../../cluster/index.ts";
+import { isDrop } from "../../runtime/index.ts";
 import { eventText } from "../words.ts";
 import { carriedLine } from "./carried-run.ts";
 import type { ExportFacts } from "./facts.ts";

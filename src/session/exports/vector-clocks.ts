@@ -1,4 +1,4 @@
-import { isDrop } from "../../cluster/index.ts";
+import { isDrop } from "../../runtime/index.ts";
 import { NO_CAUSE, NO_NODE, type Trace } from "../../kernel/index.ts";
 
 /**

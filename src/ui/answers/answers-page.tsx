@@ -1,8 +1,8 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { counted } from "../../base/index.ts";
-import { PageHead } from "../laboratory/page-head.tsx";
-import { CopyButton } from "../parts/copy-button.tsx";
-import { CloseIcon, DoneIcon } from "../parts/icons.tsx";
+import { PageHead } from "../worker-pool/page-head.tsx";
+import { CopyButton } from "../components/copy-button.tsx";
+import { CloseIcon, DoneIcon } from "../components/icons.tsx";
 import { isFile } from "../route/is-file.ts";
 import { toText } from "./answer-text.ts";
 import { questionKey, setAnswers, useAnswers, type Answers, type GivenAnswer } from "./answers-store.ts";

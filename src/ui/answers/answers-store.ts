@@ -1,5 +1,5 @@
 import type { Prediction } from "../gallery/scenarios.ts";
-import { createKept } from "../parts/create-kept.ts";
+import { createKept } from "../components/create-kept.ts";
 
 /** The part of a question that is needed to count its answers. */
 export type Question = Pick<Prediction, "ask" | "choices" | "answer">;

@@ -1,13 +1,13 @@
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import { counted } from "../../base/index.ts";
-import { PageHead } from "../laboratory/page-head.tsx";
-import { DoneIcon } from "../parts/icons.tsx";
+import { PageHead } from "../worker-pool/page-head.tsx";
+import { DoneIcon } from "../components/icons.tsx";
 import { questionKey } from "./answers-store.ts";
 import { forgetClass, takeIn, useClass, type Taken } from "./class-store.ts";
 import { ExportButtons } from "./export-buttons.tsx";
 import { inWords } from "./question-of.ts";
 import { tallies, type Tally } from "./tally.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 import "./answers.css";
 
 /** A teacher's page: what students hand in is counted here, without a server. `added` came with the address. */

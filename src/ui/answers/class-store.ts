@@ -1,4 +1,4 @@
-import { createKept } from "../parts/create-kept.ts";
+import { createKept } from "../components/create-kept.ts";
 import { firstReadable, textsIn } from "./answer-text.ts";
 import type { Answers } from "./answers-store.ts";
 

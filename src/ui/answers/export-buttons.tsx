@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { DownloadButton } from "../parts/download-button.tsx";
+import { DownloadButton } from "../components/download-button.tsx";
 import type { Answers } from "./answers-store.ts";
 import { toCsv, toJson } from "./export-answers.ts";
 

@@ -1,7 +1,7 @@
 import { details } from "virtual:gallery-details";
 import { findScenario } from "../gallery/scenarios.ts";
-import { findExercise } from "../mistakes/exercise.ts";
-import { exerciseHash } from "../mistakes/sealed.ts";
+import { findExercise } from "../exercises/exercise.ts";
+import { exerciseHash } from "../exercises/sealed.ts";
 import { runHash } from "../route/route.ts";
 import type { GivenAnswer, Question } from "./answers-store.ts";
 

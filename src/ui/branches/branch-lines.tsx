@@ -3,8 +3,8 @@ import type { BranchInfo } from "../../session/index.ts";
 import { runOf } from "../engine/branch-runs.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useCompared } from "../state/run-store.ts";
-import { groupMoments } from "../transport/moment-groups.ts";
-import type { TimelineRows, TimeScale } from "../transport/timeline-scale.ts";
+import { groupMoments } from "../playback/moment-groups.ts";
+import type { TimelineRows, TimeScale } from "../playback/timeline-scale.ts";
 import type { BranchRow } from "./branch-tree.ts";
 
 interface Props {

@@ -3,7 +3,7 @@ import { useState, type FormEvent, type ReactNode } from "react";
 import type { BranchInfo } from "../../session/index.ts";
 import { compareWith, removeBranch, renameBranch, showBranch } from "../engine/run-controller.ts";
 import { secondsText } from "../format/time.ts";
-import { announce } from "../parts/announcer.tsx";
+import { announce } from "../components/announcer.tsx";
 import { useCompared, useRun } from "../state/run-store.ts";
 import { inTreeOrder } from "./branch-depths.ts";
 import { setBranchList } from "./branch-list-store.ts";

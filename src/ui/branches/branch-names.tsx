@@ -1,10 +1,10 @@
 import { Suspense, type ReactNode } from "react";
 import { showBranch } from "../engine/run-controller.ts";
 import { secondsText } from "../format/time.ts";
-import { announce } from "../parts/announcer.tsx";
-import { MoreIcon } from "../parts/icons.tsx";
+import { announce } from "../components/announcer.tsx";
+import { MoreIcon } from "../components/icons.tsx";
 import { useRun } from "../state/run-store.ts";
-import type { TimelineRows } from "../transport/timeline-scale.ts";
+import type { TimelineRows } from "../playback/timeline-scale.ts";
 import { setBranchList, useBranchList } from "./branch-list-store.ts";
 import { BranchList } from "./on-demand.ts";
 import type { BranchRows } from "./use-branch-rows.ts";

@@ -1,6 +1,6 @@
 import { useMemo } from "react";
 import type { BranchInfo } from "../../session/index.ts";
-import { useIsTall } from "../parts/use-media.ts";
+import { useIsTall } from "../components/use-media.ts";
 import { useCompared, useRun } from "../state/run-store.ts";
 import { branchRows, visibleBranches, type BranchRow } from "./branch-tree.ts";
 

@@ -1,7 +1,7 @@
 import { create } from "zustand";
 import { dataOf, editData, type RunInfo } from "../../session/index.ts";
 import { edit } from "../engine/run-controller.ts";
-import { announce } from "../parts/announcer.tsx";
+import { announce } from "../components/announcer.tsx";
 import { play, seek } from "../state/player.ts";
 import { runNow, useRun } from "../state/run-store.ts";
 import { prefersReducedMotion } from "../theme/theme-store.ts";

@@ -2,7 +2,7 @@ import { useMemo, useState, type ReactNode } from "react";
 import { formatRecovery, type Recovery } from "../../metrics/index.ts";
 import { dataOf } from "../../session/index.ts";
 import { secondsText } from "../format/time.ts";
-import { VerdictShape } from "../parts/verdict-mark.tsx";
+import { VerdictShape } from "../components/verdict-mark.tsx";
 import { playheadNow } from "../state/playhead-store.ts";
 import { runNow, useRun } from "../state/run-store.ts";
 import { useSelection } from "../state/selection-store.ts";

@@ -1,6 +1,6 @@
 import { useState, type KeyboardEvent, type ReactNode } from "react";
 import { secondsText } from "../format/time.ts";
-import { announce } from "../parts/announcer.tsx";
+import { announce } from "../components/announcer.tsx";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
 import type { Chart } from "./chart.ts";

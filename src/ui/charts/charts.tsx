@@ -3,7 +3,7 @@ import { formatPercent } from "../../base/index.ts";
 import { ChartTable } from "./chart-table.tsx";
 import { ChartView } from "./chart-view.tsx";
 import { chartsOf } from "./chart.ts";
-import { soonOnDemand } from "../parts/on-demand.tsx";
+import { soonOnDemand } from "../components/on-demand.tsx";
 import { useRun } from "../state/run-store.ts";
 import { useRunBins } from "./use-run-bins.ts";
 import "./charts.css";

@@ -1,7 +1,7 @@
 import { line, curveStepAfter, scaleLinear } from "d3";
 import { memo, useEffect, useMemo, useRef, type MouseEvent, type ReactNode } from "react";
 import { axisDigits, secondsText } from "../format/time.ts";
-import { useSize } from "../parts/use-size.ts";
+import { useSize } from "../components/use-size.ts";
 import { playheadNow, usePlayhead } from "../state/playhead-store.ts";
 import { useTheme } from "../theme/theme-store.ts";
 import type { Chart, Series } from "./chart.ts";

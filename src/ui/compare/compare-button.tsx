@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { compareWith } from "../engine/run-controller.ts";
-import { CompareIcon } from "../parts/icons.tsx";
+import { CompareIcon } from "../components/icons.tsx";
 import { useCompared, useRun } from "../state/run-store.ts";
 import { setCompareChooser } from "./compare-store.ts";
 

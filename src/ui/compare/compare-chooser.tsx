@@ -9,7 +9,7 @@ import { seek } from "../state/player.ts";
 import { runNow, useRun } from "../state/run-store.ts";
 import { setCompareChooser } from "./compare-store.ts";
 import { likelyOther } from "./likely-other.ts";
-import "../parts/dialog.css";
+import "../components/dialog.css";
 import "./compare.css";
 
 /** With what the run on the page is to be compared: a branch that is there, another seed, another value. */

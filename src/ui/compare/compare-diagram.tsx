@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { ConeLine } from "../diagram/cone-line.tsx";
 import { DiagramFilter, SpaceTimePlot } from "../diagram/space-time.tsx";
 import { ZoomTools } from "../diagram/zoom-tools.tsx";
-import { useIsPhone } from "../parts/use-media.ts";
+import { useIsPhone } from "../components/use-media.ts";
 import { OtherSide, useIsOtherMeant } from "./other-side.tsx";
 import "./compare.css";
 

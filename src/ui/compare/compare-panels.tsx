@@ -3,11 +3,11 @@ import { formatCoverage } from "../../metrics/index.ts";
 import type { CheckView, Judgement } from "../../session/index.ts";
 import { metricText } from "../format/metric.ts";
 import { commitPrediction, isWithheld, useLesson } from "../lesson/lesson-store.ts";
-import { CheckMark } from "../parts/check-mark.tsx";
-import { VerdictMark } from "../parts/verdict-mark.tsx";
+import { CheckMark } from "../components/check-mark.tsx";
+import { VerdictMark } from "../components/verdict-mark.tsx";
 import { useCompared, useRun } from "../state/run-store.ts";
 import { differingRows } from "./differing-nodes.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 import "./compare.css";
 
 /** Differences of a node's state between the two runs, at the playhead. */

@@ -1,12 +1,12 @@
 import { useEffect, useMemo, type ReactNode } from "react";
 import { compareWith, showBranch } from "../engine/run-controller.ts";
 import { secondsText } from "../format/time.ts";
-import { RunResult } from "../lab/run-result.tsx";
+import { RunResult } from "../run-page/run-result.tsx";
 import { isWithheld, useLesson } from "../lesson/lesson-store.ts";
-import { announce } from "../parts/announcer.tsx";
-import { CloseIcon } from "../parts/icons.tsx";
-import { StageDrawing } from "../stage/stage.tsx";
-import { StageWords } from "../stage/stage-words.tsx";
+import { announce } from "../components/announcer.tsx";
+import { CloseIcon } from "../components/icons.tsx";
+import { StageDrawing } from "../topology/stage.tsx";
+import { StageWords } from "../topology/stage-words.tsx";
 import { useDifference } from "../state/difference-store.ts";
 import { pause, seekEvent } from "../state/player.ts";
 import { runNow, useCompared, useRun } from "../state/run-store.ts";

@@ -1,6 +1,6 @@
 import { Suspense, type ReactNode } from "react";
-import { onDemand, soonOnDemand } from "../parts/on-demand.tsx";
-import { Stage } from "../stage/stage.tsx";
+import { onDemand, soonOnDemand } from "../components/on-demand.tsx";
+import { Stage } from "../topology/stage.tsx";
 import { useCompared } from "../state/run-store.ts";
 import { useCompareChooser } from "./compare-store.ts";
 

@@ -3,10 +3,10 @@ import type { TagInfo } from "../../session/index.ts";
 import { countText } from "../format/time.ts";
 import { useReadout } from "./readout.ts";
 import { namedVector, useLogicalTimes } from "./use-logical-times.ts";
-import { crossPath, glyphPath, type Family } from "../parts/glyphs.ts";
+import { crossPath, glyphPath, type Family } from "../components/glyphs.ts";
 import { useRun } from "../state/run-store.ts";
 import { useSelection } from "../state/selection-store.ts";
-import { EventWords } from "../parts/event-words.tsx";
+import { EventWords } from "../components/event-words.tsx";
 
 /** Under the diagram: what is selected or pointed at, and which glyph is what. */
 export function ConeLine(): ReactNode {

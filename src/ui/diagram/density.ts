@@ -1,5 +1,5 @@
 import type { RunInfo } from "../../session/index.ts";
-import type { Family } from "../parts/glyphs.ts";
+import type { Family } from "../components/glyphs.ts";
 import type { EventClass, EventClasses } from "../run/event-classes.ts";
 import { isDrop, isMessage } from "../run/kinds.ts";
 import type { LightCone } from "../run/light-cone.ts";

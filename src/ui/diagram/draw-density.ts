@@ -1,4 +1,4 @@
-import type { Family } from "../parts/glyphs.ts";
+import type { Family } from "../components/glyphs.ts";
 import { densityNow } from "./density-now.ts";
 import type { Density } from "./density.ts";
 import { drawLosses } from "./draw-losses.ts";

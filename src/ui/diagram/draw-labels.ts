@@ -1,6 +1,6 @@
 import { axisDigits, secondsText } from "../format/time.ts";
-import { lookOfRole, phaseText } from "../parts/role-look.ts";
-import { shortName } from "../parts/short-name.ts";
+import { lookOfRole, phaseText } from "../components/role-look.ts";
+import { shortName } from "../components/short-name.ts";
 import { Operations, outcomeAt } from "../run/operations.ts";
 import { visibleFaults } from "./draw-faults.ts";
 import type { Lane } from "./lanes.ts";

@@ -1,4 +1,4 @@
-import { lookOfRole } from "../parts/role-look.ts";
+import { lookOfRole } from "../components/role-look.ts";
 import type { NodePhase } from "../run/node-history.ts";
 import { drawTerms } from "./draw-terms.ts";
 import type { Lane } from "./lanes.ts";

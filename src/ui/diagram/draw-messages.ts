@@ -1,4 +1,4 @@
-import type { Family } from "../parts/glyphs.ts";
+import type { Family } from "../components/glyphs.ts";
 import { flightOf, flightsAt, type Flight } from "../run/in-flight.ts";
 import { EventKind, isDrop, isMessage } from "../run/kinds.ts";
 import { isFlightInCone } from "../run/light-cone.ts";

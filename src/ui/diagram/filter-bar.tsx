@@ -1,7 +1,7 @@
 import type { KeyboardEvent, ReactNode } from "react";
 import { countText } from "../format/time.ts";
-import { useRetry } from "../parts/use-retry.ts";
-import { announce } from "../parts/announcer.tsx";
+import { useRetry } from "../components/use-retry.ts";
+import { announce } from "../components/announcer.tsx";
 import { eventWords } from "../run/event-words.ts";
 import { filterNow, setFilter, useFilter, type DiagramFilter } from "../state/filter-store.ts";
 import { playheadNow, usePlayhead } from "../state/playhead-store.ts";

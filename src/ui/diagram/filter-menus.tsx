@@ -1,7 +1,7 @@
 import { Popover } from "radix-ui";
 import type { ReactNode } from "react";
 import type { TagInfo } from "../../session/index.ts";
-import { glyphPath } from "../parts/glyphs.ts";
+import { glyphPath } from "../components/glyphs.ts";
 import { setFilter, toggled, useFilter } from "../state/filter-store.ts";
 import { useRun } from "../state/run-store.ts";
 

@@ -1,5 +1,5 @@
 import type { NodeInfo } from "../../session/index.ts";
-import { LETTER } from "../parts/short-name.ts";
+import { LETTER } from "../components/short-name.ts";
 import { groupsOf, nameInGroup } from "../run/groups.ts";
 
 /** Left of a name, and between it and the lanes, px. */

@@ -1,5 +1,5 @@
 import type { RunInfo } from "../../session/index.ts";
-import { linearScale } from "../parts/linear-scale.ts";
+import { linearScale } from "../components/linear-scale.ts";
 import { coneOf, extendCone, extendPast, type LightCone } from "../run/light-cone.ts";
 import type { LogicalTime } from "../run/logical-time.ts";
 import type { FaultSpan } from "../run/fault-spans.ts";

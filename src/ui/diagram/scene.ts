@@ -1,5 +1,5 @@
 import type { RunInfo } from "../../session/index.ts";
-import type { LinearScale } from "../parts/linear-scale.ts";
+import type { LinearScale } from "../components/linear-scale.ts";
 import type { LightCone } from "../run/light-cone.ts";
 import type { RunData } from "../run/run-data.ts";
 import type { OutOfSight } from "./lane-window.ts";

@@ -1,4 +1,4 @@
-import { useRetry } from "../parts/use-retry.ts";
+import { useRetry } from "../components/use-retry.ts";
 import { useFilter } from "../state/filter-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { timesNow } from "./times-now.ts";

@@ -1,8 +1,8 @@
 import { create } from "zustand";
 import type { InputError } from "../../base/index.ts";
 import { checkText, edit } from "../engine/run-controller.ts";
-import { openCorrected } from "../lab/opened-file.ts";
-import { announce } from "../parts/announcer.tsx";
+import { openCorrected } from "../run-page/opened-file.ts";
+import { announce } from "../components/announcer.tsx";
 import { runNow, useRun, type RunState } from "../state/run-store.ts";
 import { setView } from "../state/view-store.ts";
 

@@ -1,5 +1,5 @@
 import { Suspense, useState, type ReactNode } from "react";
-import { onDemand, soonOnDemand } from "../parts/on-demand.tsx";
+import { onDemand, soonOnDemand } from "../components/on-demand.tsx";
 import "./seed.css";
 
 const Editor = soonOnDemand(

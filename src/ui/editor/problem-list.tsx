@@ -3,7 +3,7 @@ import type { ReactNode } from "react";
 import type { InputError } from "../../base/index.ts";
 import { useDraft } from "./draft.ts";
 import { rangeOf, toDiagnostics } from "./problems.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 /** Every problem as a line: a button that goes there, what is accepted, and the nearest name to take instead. */
 export function ProblemList({ frame }: { readonly frame: HTMLElement | null }): ReactNode {

@@ -1,5 +1,5 @@
 import { edit } from "../engine/run-controller.ts";
-import { announce } from "../parts/announcer.tsx";
+import { announce } from "../components/announcer.tsx";
 
 /** Larger numbers are hard to read aloud. */
 const SEEDS = 100_000;

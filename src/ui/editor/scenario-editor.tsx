@@ -1,7 +1,7 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { hasLesson, startWriting, useLesson } from "../lesson/lesson-store.ts";
-import { useIsSealed } from "../mistakes/sealed.ts";
-import { DownloadButton } from "../parts/download-button.tsx";
+import { useIsSealed } from "../exercises/sealed.ts";
+import { DownloadButton } from "../components/download-button.tsx";
 import { useRun } from "../state/run-store.ts";
 import { setView } from "../state/view-store.ts";
 import { AtCursor } from "./at-cursor.tsx";

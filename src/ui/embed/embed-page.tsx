@@ -1,19 +1,19 @@
 import { useEffect, type ReactNode } from "react";
 import { SpaceTime } from "../diagram/space-time.tsx";
 import { findScenario, firstScenario } from "../gallery/scenarios.ts";
-import { EngineStopped } from "../lab/engine-stopped.tsx";
-import { InputErrors } from "../lab/input-errors-on-demand.tsx";
-import { RunResult } from "../lab/run-result.tsx";
-import { Logo } from "../parts/icons.tsx";
-import { useIsPhone } from "../parts/use-media.ts";
+import { EngineStopped } from "../run-page/engine-stopped.tsx";
+import { InputErrors } from "../run-page/input-errors-on-demand.tsx";
+import { RunResult } from "../run-page/run-result.tsx";
+import { Logo } from "../components/icons.tsx";
+import { useIsPhone } from "../components/use-media.ts";
 import { useVisit } from "../route/address.ts";
 import { useRefusal } from "../route/refusal-store.ts";
 import { isLabRoute, parseRoute, type LabRoute } from "../route/route.ts";
 import { useOpened } from "../route/use-opened.ts";
-import { Stage } from "../stage/stage.tsx";
+import { Stage } from "../topology/stage.tsx";
 import { useRun } from "../state/run-store.ts";
-import { useKeys } from "../transport/keys.ts";
-import { Transport } from "../transport/transport.tsx";
+import { useKeys } from "../playback/keys.ts";
+import { Transport } from "../playback/transport.tsx";
 import { talkToHost } from "./host-page.ts";
 import "./embed-page.css";
 

@@ -1,13 +1,13 @@
 import { useEffect, useState, type ReactNode } from "react";
 import type { Wanted } from "../../experiments/index.ts";
-import { PageHead } from "../laboratory/page-head.tsx";
-import { WitnessDrawing } from "../map/witness-drawing.tsx";
+import { PageHead } from "../worker-pool/page-head.tsx";
+import { WitnessDrawing } from "../consistency-map/witness-drawing.tsx";
 import { EXAM_PAIRS, sheetOf } from "./exam-pairs.ts";
 import { callerOf, toPageWitness } from "./found-witness.ts";
 import { questionText } from "./question-text.ts";
 import { useSearch } from "./use-search.ts";
 import { WhySo } from "./why-so.tsx";
-import "../map/map.css";
+import "../consistency-map/map.css";
 import "./find.css";
 import "../handout/handout.css";
 

@@ -2,15 +2,15 @@ import type { ReactNode } from "react";
 import { levelsOf, type Family } from "../../checkers/index.ts";
 import type { Found } from "../../experiments/index.ts";
 import { countText } from "../format/time.ts";
-import { PageHead } from "../laboratory/page-head.tsx";
-import { WitnessDrawing } from "../map/witness-drawing.tsx";
-import { CopyButton } from "../parts/copy-button.tsx";
+import { PageHead } from "../worker-pool/page-head.tsx";
+import { WitnessDrawing } from "../consistency-map/witness-drawing.tsx";
+import { CopyButton } from "../components/copy-button.tsx";
 import { findHash, openQuestion, questionHash, type FindAddress } from "../route/route.ts";
 import { callerOf, historyLines, operationLines, toPageWitness } from "./found-witness.ts";
 import { questionText, wordsIn } from "./question-text.ts";
 import { useSearch, type Search } from "./use-search.ts";
 import { WhySo } from "./why-so.tsx";
-import "../map/map.css";
+import "../consistency-map/map.css";
 import "./find.css";
 
 const FAMILIES = [

@@ -1,6 +1,6 @@
 import { valueText, writeJsonLines, type HistoryEntry, type Value } from "../../history/index.ts";
 import type { Found } from "../../experiments/index.ts";
-import type { PageWitness } from "../map/witness-of.ts";
+import type { PageWitness } from "../consistency-map/witness-of.ts";
 import type { Operation } from "../run/operations.ts";
 
 type FoundHistory = Extract<Found, { kind: "found" }>;

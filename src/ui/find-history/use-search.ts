@@ -1,7 +1,7 @@
 import { proxy } from "comlink";
 import { useEffect, useState } from "react";
 import type { Found, SearchProgress, Wanted } from "../../experiments/index.ts";
-import { startLaboratory } from "../laboratory/laboratory-worker.ts";
+import { startLaboratory } from "../worker-pool/laboratory-worker.ts";
 
 /** Progress of a search. */
 export type Search =

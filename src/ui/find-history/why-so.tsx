@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { levelsOf, weakerThan, type Family } from "../../checkers/index.ts";
 import type { Found } from "../../experiments/index.ts";
-import { VerdictMark } from "../parts/verdict-mark.tsx";
+import { VerdictMark } from "../components/verdict-mark.tsx";
 import { titleIn, wordsIn } from "./question-text.ts";
 
 interface Props {

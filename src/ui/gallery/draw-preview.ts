@@ -8,7 +8,7 @@ import { layoutLanes } from "../diagram/lanes.ts";
 import { paletteFor } from "../diagram/palette.ts";
 import { nameRoom } from "../diagram/name-room.ts";
 import type { Scene } from "../diagram/scene.ts";
-import { linearScale } from "../parts/linear-scale.ts";
+import { linearScale } from "../components/linear-scale.ts";
 import { groupsOf } from "../run/groups.ts";
 import type { PreviewRun } from "./preview-engine.ts";
 

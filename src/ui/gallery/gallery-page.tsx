@@ -1,15 +1,15 @@
 import { Suspense, useEffect, useLayoutEffect, useState, type ReactNode } from "react";
 import { counted, formatTime, parseDuration } from "../../base/index.ts";
-import { ThemeToggles } from "../lab/lab-header.tsx";
-import { DropFile } from "../lab/drop-file.tsx";
-import { OpenFile } from "../lab/open-file.tsx";
-import { onDemand } from "../parts/on-demand.tsx";
-import { DoneIcon, Logo, PlayIcon } from "../parts/icons.tsx";
-import { ExerciseList } from "../mistakes/exercise-list.tsx";
-import { PathSection } from "../paths/path-section.tsx";
-import { forgetPath, useOwnPaths } from "../paths/own-paths.ts";
-import { START } from "../paths/paths.ts";
-import { useRead } from "../paths/progress.ts";
+import { ThemeToggles } from "../run-page/lab-header.tsx";
+import { DropFile } from "../run-page/drop-file.tsx";
+import { OpenFile } from "../run-page/open-file.tsx";
+import { onDemand } from "../components/on-demand.tsx";
+import { DoneIcon, Logo, PlayIcon } from "../components/icons.tsx";
+import { ExerciseList } from "../exercises/exercise-list.tsx";
+import { PathSection } from "../courses/path-section.tsx";
+import { forgetPath, useOwnPaths } from "../courses/own-paths.ts";
+import { START } from "../courses/paths.ts";
+import { useRead } from "../courses/progress.ts";
 import { runHash } from "../route/route.ts";
 import { Preview } from "./preview.tsx";
 import { byTopic, entryOf, knownBad, matches, shownEntries, type GalleryEntry } from "./entries.ts";
@@ -20,7 +20,7 @@ import { topicText } from "./topics.ts";
 import "./gallery.css";
 
 // Kept runs are looked up once the gallery is on screen.
-const KeptSection = onDemand(async () => (await import("../library/kept-section.tsx")).KeptSection);
+const KeptSection = onDemand(async () => (await import("../saved-runs/kept-section.tsx")).KeptSection);
 
 const SideBySide = onDemand(async () => (await import("./side-by-side.tsx")).SideBySide);
 

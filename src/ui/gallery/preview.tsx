@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState, type ReactNode } from "react";
-import { fitCanvas } from "../parts/fit-canvas.ts";
-import { useSize } from "../parts/use-size.ts";
+import { fitCanvas } from "../components/fit-canvas.ts";
+import { useSize } from "../components/use-size.ts";
 import { themeKey, useTheme } from "../theme/theme-store.ts";
 import { drawPreview } from "./draw-preview.ts";
 import { previewOf, holdPreviewEngine, type PreviewRun } from "./preview-engine.ts";

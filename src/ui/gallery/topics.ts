@@ -1,4 +1,4 @@
-import { findPath } from "../paths/paths.ts";
+import { findPath } from "../courses/paths.ts";
 
 /**
  * Topics are folders of `scenarios/`, in the order of the gallery. `paths/` has the title of each and the order of its

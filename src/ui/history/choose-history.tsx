@@ -1,5 +1,5 @@
 import { useState, type ReactNode } from "react";
-import { OpenFile } from "../lab/open-file.tsx";
+import { OpenFile } from "../run-page/open-file.tsx";
 import { openHistory } from "./opened-history.ts";
 
 /** Two clients of a register: the second read is stale. */

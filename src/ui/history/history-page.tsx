@@ -1,6 +1,6 @@
 import { useEffect, useState, type ReactNode } from "react";
-import { DropFile } from "../lab/drop-file.tsx";
-import { PageHead } from "../laboratory/page-head.tsx";
+import { DropFile } from "../run-page/drop-file.tsx";
+import { PageHead } from "../worker-pool/page-head.tsx";
 import { ChooseHistory } from "./choose-history.tsx";
 import { readHistoryLink, type LinkedHistory } from "./history-link.ts";
 import { JudgedPage } from "./judged-page.tsx";

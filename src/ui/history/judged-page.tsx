@@ -1,16 +1,16 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { writeReport, type Judgement } from "../../judge/index.ts";
-import { JudgedHistory } from "../judgement/judged-history.tsx";
-import { ErrorLine } from "../lab/error-line.tsx";
-import { CopyButton } from "../parts/copy-button.tsx";
-import { saveFile } from "../parts/save-file.ts";
+import { JudgedHistory } from "../check-report/judged-history.tsx";
+import { ErrorLine } from "../run-page/error-line.tsx";
+import { CopyButton } from "../components/copy-button.tsx";
+import { saveFile } from "../components/save-file.ts";
 import { replaceAddress } from "../route/address.ts";
 import { isFile } from "../route/is-file.ts";
 import { historyHash, type LinkedHistory } from "./history-link.ts";
 import { JudgingStatus } from "./judging-status.tsx";
 import { QuestionForm } from "./question-form.tsx";
 import { useJudgement } from "./use-judgement.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 /** One history: the question, and the answer under it. */
 export function JudgedPage({ opened }: { readonly opened: LinkedHistory }): ReactNode {

@@ -2,7 +2,7 @@ import { useState, type ReactNode } from "react";
 import { levelsOf, modelNames, parseInitial } from "../../checkers/index.ts";
 import type { Value } from "../../history/index.ts";
 import type { Judgement, Question } from "../../judge/index.ts";
-import { useIsPhone } from "../parts/use-media.ts";
+import { useIsPhone } from "../components/use-media.ts";
 
 interface Props {
   readonly question: Question;

@@ -1,4 +1,4 @@
-import { lookOfRole } from "../parts/role-look.ts";
+import { lookOfRole } from "../components/role-look.ts";
 import { groupsOf } from "../run/groups.ts";
 import { playheadNow } from "../state/playhead-store.ts";
 import { runNow } from "../state/run-store.ts";

@@ -1,6 +1,6 @@
 import { edit } from "../engine/run-controller.ts";
 import { secondsText } from "../format/time.ts";
-import { announce } from "../parts/announcer.tsx";
+import { announce } from "../components/announcer.tsx";
 import { playheadNow } from "../state/playhead-store.ts";
 import { wholeLabel, type FaultChoice } from "./fault-entries.ts";
 import { openFaultForm } from "./fault-menu-store.ts";

@@ -1,7 +1,7 @@
 import { Popover } from "radix-ui";
 import { useId, useState, type FormEvent, type ReactNode } from "react";
 import { edit } from "../engine/run-controller.ts";
-import { announce } from "../parts/announcer.tsx";
+import { announce } from "../components/announcer.tsx";
 import type { FaultForm, FormField, Values } from "./fault-forms.ts";
 import { closeFaultForm, useFaultMenu } from "./fault-menu-store.ts";
 

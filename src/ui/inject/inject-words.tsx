@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { FaultIcon } from "../parts/icons.tsx";
+import { FaultIcon } from "../components/icons.tsx";
 
 /** Words on the button that lists all faults; on a phone the first is visible, the rest is for screen readers. */
 export function InjectWords(): ReactNode {

@@ -1,4 +1,4 @@
-import { onDemand } from "../parts/on-demand.tsx";
+import { onDemand } from "../components/on-demand.tsx";
 
 /** Menus and their library come after the first picture: on the first wish, or when the page has been idle for a while. */
 const loadFaultMenu = (): Promise<typeof import("./fault-menu.tsx")> => import("./fault-menu.tsx");

@@ -3,13 +3,13 @@ import { useState, type FormEvent, type ReactNode } from "react";
 import type { RunInfo } from "../../session/index.ts";
 import { edit } from "../engine/run-controller.ts";
 import { secondsText } from "../format/time.ts";
-import { announce } from "../parts/announcer.tsx";
+import { announce } from "../components/announcer.tsx";
 import { groupsOf, type NodeGroup } from "../run/groups.ts";
 import { playheadNow } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { isPartition, partitionYaml, sidesText, type Sides } from "./partition-sides.ts";
 import { endPartition, usePartitioning } from "./partition-store.ts";
-import "../parts/dialog.css";
+import "../components/dialog.css";
 import "./partition.css";
 
 /** Chooses the sides of a partition without a pointer. */

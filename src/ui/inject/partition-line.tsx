@@ -1,9 +1,9 @@
 import { useEffect, useRef, useState, type PointerEvent, type ReactNode } from "react";
 import { inject } from "../engine/run-controller.ts";
-import { announce } from "../parts/announcer.tsx";
-import { holdText } from "../parts/hold-text.ts";
+import { announce } from "../components/announcer.tsx";
+import { holdText } from "../components/hold-text.ts";
 import type { NodeGroup } from "../run/groups.ts";
-import type { Point } from "../stage/stage-layout.ts";
+import type { Point } from "../topology/stage-layout.ts";
 import {
   across,
   isLine,

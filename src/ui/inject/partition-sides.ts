@@ -1,5 +1,5 @@
 import type { NodeGroup } from "../run/groups.ts";
-import type { Point } from "../stage/stage-layout.ts";
+import type { Point } from "../topology/stage-layout.ts";
 
 /** A line as it was dragged; what it parts is on the two sides of its endless extension. */
 export interface DrawnLine {

@@ -1,5 +1,5 @@
 import { create } from "zustand";
-import type { Point } from "../stage/stage-layout.ts";
+import type { Point } from "../topology/stage-layout.ts";
 
 interface Partitioning {
   /** `line`: the next drag across the stage partitions its nodes. `list`: a dialog asks for the sides. */

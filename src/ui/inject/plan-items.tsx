@@ -4,7 +4,7 @@ import { faultWords } from "../../base/index.ts";
 import type { Change } from "../../session/index.ts";
 import { edit } from "../engine/run-controller.ts";
 import { secondsText } from "../format/time.ts";
-import { announce } from "../parts/announcer.tsx";
+import { announce } from "../components/announcer.tsx";
 import { recordOfFault } from "../run/find-record.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { playheadNow } from "../state/playhead-store.ts";

@@ -1,11 +1,11 @@
 import type { ReactNode } from "react";
 import type { Judgement, Verdict } from "../../session/index.ts";
-import { VerdictMark } from "../parts/verdict-mark.tsx";
+import { VerdictMark } from "../components/verdict-mark.tsx";
 import { isExplained, useLesson } from "../lesson/lesson-store.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { Tries } from "./tries.tsx";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 /** The lesson's sentences, held against the run as it is now. One that a reader's change undid was never wrong. */
 export function Claims({ claims }: Pick<Judgement, "claims">): ReactNode {

@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { isLeadingRole } from "../../base/index.ts";
-import { phaseText } from "../parts/role-look.ts";
-import { shortName } from "../parts/short-name.ts";
+import { phaseText } from "../components/role-look.ts";
+import { shortName } from "../components/short-name.ts";
 import { groupsOf, nameInGroup, spokenName, type NodeGroup } from "../run/groups.ts";
 import { playheadNow, usePlayhead } from "../state/playhead-store.ts";
 import { select, useSelection } from "../state/selection-store.ts";

@@ -1,6 +1,6 @@
 import { create } from "zustand";
 import { frameAt } from "../engine/frame-at.ts";
-import { announce } from "../parts/announcer.tsx";
+import { announce } from "../components/announcer.tsx";
 import { whenEntry, type EntryState, type LogEntry } from "../run/entry-search.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { playheadNow } from "../state/playhead-store.ts";

@@ -1,7 +1,7 @@
 import { useEffect, useState, type ReactNode } from "react";
 import type { InFlight } from "../../session/index.ts";
 import { frameAt } from "../engine/frame-at.ts";
-import { BecomesIcon } from "../parts/icons.tsx";
+import { BecomesIcon } from "../components/icons.tsx";
 import { frameChanges, type NodeChanges } from "../run/frame-changes.ts";
 import { useRun } from "../state/run-store.ts";
 import { MessageList } from "./message-list.tsx";

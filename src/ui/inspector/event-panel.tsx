@@ -6,8 +6,8 @@ import { eventDetail } from "../engine/run-controller.ts";
 import { listed } from "../format/listed.ts";
 import { countText, secondsText } from "../format/time.ts";
 import { isWithheld, useLesson } from "../lesson/lesson-store.ts";
-import { onDemand } from "../parts/on-demand.tsx";
-import { useRetry } from "../parts/use-retry.ts";
+import { onDemand } from "../components/on-demand.tsx";
+import { useRetry } from "../components/use-retry.ts";
 import { coneCounts } from "../run/cone-counts.ts";
 import { isMessage, NO_CAUSE } from "../run/kinds.ts";
 import { playheadNow, usePlayhead } from "../state/playhead-store.ts";
@@ -17,7 +17,7 @@ import { EntryTrailNote } from "./entry-trail-note.tsx";
 import { EventChange } from "./event-change.tsx";
 import { FlightPanel } from "./flight-panel.tsx";
 import { NodeSteps } from "./node-steps.tsx";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);
 

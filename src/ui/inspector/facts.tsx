@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 export interface Fact {
   readonly label: string;

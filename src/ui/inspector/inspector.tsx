@@ -1,7 +1,7 @@
 import { Suspense, useEffect, useRef, type ReactNode } from "react";
 import { NodeDifference, OrBothVerdicts } from "../compare/on-demand.tsx";
-import { useMarks } from "../marks/marks-store.ts";
-import { onDemand, soonOnDemand } from "../parts/on-demand.tsx";
+import { useMarks } from "../bookmarks/marks-store.ts";
+import { onDemand, soonOnDemand } from "../components/on-demand.tsx";
 import { useRun } from "../state/run-store.ts";
 import { useView } from "../state/view-store.ts";
 import { useSelection } from "../state/selection-store.ts";
@@ -24,7 +24,7 @@ const GroupPanel = soonOnDemand(async () => (await import("../services/group-pan
 const ComponentPanel = soonOnDemand(
   async () => (await import("../build/component-panel.tsx")).ComponentPanel,
 );
-const MarksList = onDemand(async () => (await import("../marks/marks-list.tsx")).MarksList);
+const MarksList = onDemand(async () => (await import("../bookmarks/marks-list.tsx")).MarksList);
 
 /** Selection, verdicts and parameters. */
 export function Inspector(): ReactNode {

@@ -9,7 +9,7 @@ import { goToEvent } from "../state/go-to.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { select } from "../state/selection-store.ts";
-import { StaleNote } from "../parts/stale-frame.tsx";
+import { StaleNote } from "../components/stale-frame.tsx";
 import { Facts, type Fact } from "./facts.tsx";
 import { MessageList } from "./message-list.tsx";
 

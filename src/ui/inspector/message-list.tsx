@@ -5,7 +5,7 @@ import { recordOfFlight } from "../run/find-record.ts";
 import { playheadNow, usePlayhead } from "../state/playhead-store.ts";
 import { runNow, useRun } from "../state/run-store.ts";
 import { select } from "../state/selection-store.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 const MOST_SHOWN = 8;
 

@@ -2,13 +2,13 @@ import type { ReactNode } from "react";
 import { formatTime } from "../../base/index.ts";
 import type { NodeFrame } from "../../session/index.ts";
 import { clockText, countText, secondsText } from "../format/time.ts";
-import { announce } from "../parts/announcer.tsx";
+import { announce } from "../components/announcer.tsx";
 import { recordOfTimer } from "../run/find-record.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { pause, seek } from "../state/player.ts";
 import { runNow, useRun } from "../state/run-store.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 const MOST_TIMERS = 8;
 

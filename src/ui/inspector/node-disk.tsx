@@ -1,7 +1,7 @@
 import { counted } from "../../base/index.ts";
 import type { ReactNode } from "react";
 import type { NodeFrame } from "../../session/index.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 /** The durable state that a restart would find, and writes that it might lose. */
 export function NodeDisk({ disk }: { readonly disk: NodeFrame["disk"] }): ReactNode {

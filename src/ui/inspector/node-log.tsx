@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import type { NodeFrame } from "../../session/index.ts";
 import { countText } from "../format/time.ts";
-import { termColor } from "../parts/term-color.ts";
+import { termColor } from "../components/term-color.ts";
 import { useRun } from "../state/run-store.ts";
 import { goToEntry } from "./entry-trail.ts";
 

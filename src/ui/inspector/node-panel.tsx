@@ -1,11 +1,11 @@
 import type { ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
-import { lookOfRole, phaseText } from "../parts/role-look.ts";
+import { lookOfRole, phaseText } from "../components/role-look.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { select } from "../state/selection-store.ts";
 import { useSide } from "../state/sides.ts";
-import { StaleNote } from "../parts/stale-frame.tsx";
+import { StaleNote } from "../components/stale-frame.tsx";
 import { RowFacts } from "./facts.tsx";
 import { MessageList } from "./message-list.tsx";
 import { NodeClock } from "./node-clock.tsx";

@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
-import { stepAndSay } from "../transport/step-and-say.ts";
+import { stepAndSay } from "../playback/step-and-say.ts";
 
 /** Steps along one node, as Shift and the arrow keys do. */
 export function NodeSteps({ node }: { readonly node: number }): ReactNode {

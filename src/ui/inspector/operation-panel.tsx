@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { formatTime } from "../../base/index.ts";
 import { secondsText } from "../format/time.ts";
-import { soonOnDemand } from "../parts/on-demand.tsx";
+import { soonOnDemand } from "../components/on-demand.tsx";
 import { operationText, outcomeAt } from "../run/operations.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { usePlayhead } from "../state/playhead-store.ts";

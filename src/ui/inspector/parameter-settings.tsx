@@ -2,7 +2,7 @@ import { useEffect, useMemo, type ReactNode } from "react";
 import { parse } from "yaml";
 import { counted } from "../../base/index.ts";
 import { loadFormat, useFormat } from "../editor/format.ts";
-import { TELLING_SETTINGS, useIsSealed } from "../mistakes/sealed.ts";
+import { TELLING_SETTINGS, useIsSealed } from "../exercises/sealed.ts";
 import { useRun } from "../state/run-store.ts";
 import { baselineOf } from "./baseline.ts";
 import { ParameterField } from "./parameter-field.tsx";

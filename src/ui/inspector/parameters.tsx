@@ -1,5 +1,5 @@
 import { Suspense, useState, type ReactNode } from "react";
-import { onDemand } from "../parts/on-demand.tsx";
+import { onDemand } from "../components/on-demand.tsx";
 import { useRun } from "../state/run-store.ts";
 import { baselineOf } from "./baseline.ts";
 import { ParameterField } from "./parameter-field.tsx";

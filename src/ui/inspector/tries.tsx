@@ -8,7 +8,7 @@ import { openingNow } from "../route/opened.ts";
 import { runAddress, runHash } from "../route/route.ts";
 import { runNow, useRun } from "../state/run-store.ts";
 import { useIsHidden } from "../state/view-store.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 import { hasOtherChanges } from "./changed-things.ts";
 
 /** Items of a list: what the lesson says of runs with other settings, each with a button that makes such a run. */

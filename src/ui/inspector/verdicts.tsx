@@ -6,21 +6,23 @@ import { isEmbedded } from "../embed/is-embedded.ts";
 import { listed } from "../format/listed.ts";
 import { metricText } from "../format/metric.ts";
 import { countText, secondsText } from "../format/time.ts";
-import { openFailures } from "../laboratory/open-experiment.ts";
+import { openFailures } from "../worker-pool/open-experiment.ts";
 import { commitPrediction, isWithheld, useLesson } from "../lesson/lesson-store.ts";
-import { onDemand } from "../parts/on-demand.tsx";
-import { CheckMark } from "../parts/check-mark.tsx";
-import { ResultMark } from "../parts/result-mark.tsx";
+import { onDemand } from "../components/on-demand.tsx";
+import { CheckMark } from "../components/check-mark.tsx";
+import { ResultMark } from "../components/result-mark.tsx";
 import { operationText, type Operation } from "../run/operations.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { useRun } from "../state/run-store.ts";
 import { setView, useView } from "../state/view-store.ts";
 import { useChanged } from "./use-changed.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);
 const Claims = onDemand(async () => (await import("./claims.tsx")).Claims);
-const StrongestLine = onDemand(async () => (await import("../map/strongest-line.tsx")).StrongestLine);
+const StrongestLine = onDemand(
+  async () => (await import("../consistency-map/strongest-line.tsx")).StrongestLine,
+);
 
 /** Verdicts over the whole run, each violation with the way to its evidence. */
 export function Verdicts(): ReactNode {

@@ -3,7 +3,7 @@ import type { CheckView, StoryLine } from "../../session/index.ts";
 import { storyOf } from "../engine/run-controller.ts";
 import { secondsText } from "../format/time.ts";
 import { goToEvent } from "../state/go-to.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 /** The causes of a violation in order of time: calls, faults, leaders, and what the replicas held. */
 export function ViolationStory({ check }: { readonly check: CheckView }): ReactNode {

@@ -1,6 +1,6 @@
 import { lazy, Suspense, type ReactNode } from "react";
-import { useExerciseName } from "../mistakes/sealed.ts";
-import { soonOnDemand } from "../parts/on-demand.tsx";
+import { useExerciseName } from "../exercises/sealed.ts";
+import { soonOnDemand } from "../components/on-demand.tsx";
 import { setView } from "../state/view-store.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { isExplained, useLesson } from "./lesson-store.ts";
@@ -16,7 +16,7 @@ const Reading = soonOnDemand(
 const WriteLesson = lazy(async () => ({ default: (await import("./write-lesson.tsx")).WriteLesson }));
 
 const ExercisePanel = lazy(async () => ({
-  default: (await import("../mistakes/exercise-panel.tsx")).ExercisePanel,
+  default: (await import("../exercises/exercise-panel.tsx")).ExercisePanel,
 }));
 
 export function LessonPanel(): ReactNode {

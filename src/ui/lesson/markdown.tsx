@@ -1,9 +1,9 @@
 import { marked, type Token, type Tokens } from "marked";
 import { scenarioTitled } from "../gallery/scenarios.ts";
 import { runHash } from "../route/route.ts";
-import { findTerms, termNamed } from "../terms/find-terms.ts";
-import { TermWord } from "../terms/term-word.tsx";
-import type { Term } from "../terms/terms.ts";
+import { findTerms, termNamed } from "../glossary/find-terms.ts";
+import { TermWord } from "../glossary/term-word.tsx";
+import type { Term } from "../glossary/terms.ts";
 import { createElement, Fragment, type ReactNode } from "react";
 
 interface Props {

@@ -1,5 +1,5 @@
 import type { ComponentType } from "react";
-import { soonOnDemand } from "../parts/on-demand.tsx";
+import { soonOnDemand } from "../components/on-demand.tsx";
 
 const load = (): Promise<typeof import("./lesson-panel.tsx")> => import("./lesson-panel.tsx");
 const before = (

@@ -5,7 +5,7 @@ import { prefersReducedMotion } from "../theme/theme-store.ts";
 import { endOpening } from "./begin-run.ts";
 import { useLesson } from "./lesson-store.ts";
 import { loadLesson } from "./on-demand.tsx";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 import "./opening.css";
 
 /** Over the stage, while it is shown alone: first a line that says what this is, then the question. */

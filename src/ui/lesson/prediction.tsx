@@ -1,15 +1,15 @@
 import { useState, type FormEvent, type ReactNode } from "react";
 import { momentText } from "../format/time.ts";
-import { CloseIcon, DoneIcon } from "../parts/icons.tsx";
+import { CloseIcon, DoneIcon } from "../components/icons.tsx";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { play } from "../state/player.ts";
 import { useRun } from "../state/run-store.ts";
 import type { Prediction } from "../gallery/scenarios.ts";
-import { WAITS } from "../transport/play-or-ask.ts";
+import { WAITS } from "../playback/play-or-ask.ts";
 import { keepAnswer } from "./keep-answer.ts";
 import { askedAtUs, commitPrediction, isExplained, useLesson } from "./lesson-store.ts";
 import { SoFar } from "./so-far.tsx";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 /** Predict, see, explain: the question comes at its moment, the explanation once the run has shown the answer. */
 export function PredictionForm(): ReactNode {

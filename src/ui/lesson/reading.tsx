@@ -1,15 +1,15 @@
 import { useEffect, type ReactNode } from "react";
-import { findPath, following, placeIn, placeOfAddress } from "../paths/paths.ts";
-import { markRead } from "../paths/progress.ts";
+import { findPath, following, placeIn, placeOfAddress } from "../courses/paths.ts";
+import { markRead } from "../courses/progress.ts";
 import { visitNow } from "../route/address.ts";
 import { openingNow } from "../route/opened.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { useView } from "../state/view-store.ts";
-import { TermPanel } from "../terms/term-word.tsx";
+import { TermPanel } from "../glossary/term-word.tsx";
 import { Markdown } from "./markdown.tsx";
 import { ThingsToTry, valueToTry } from "./things-to-try.tsx";
-import "../paths/paths.css";
+import "../courses/paths.css";
 
 /** The lesson's text, and the way on from it. */
 export function Reading({ text }: { readonly text: string }): ReactNode {

@@ -4,7 +4,7 @@ import { newest, storyKinds } from "../run/story-so-far.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { playheadNow, usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 /** The run's story up to the playhead, to read while a question is still to come: the newest lines. */
 export function SoFar(): ReactNode {

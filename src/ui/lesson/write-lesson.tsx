@@ -1,6 +1,6 @@
 import { useState, type FormEvent, type ReactNode } from "react";
 import { edit } from "../engine/run-controller.ts";
-import { saveFile } from "../parts/save-file.ts";
+import { saveFile } from "../components/save-file.ts";
 import { openingNow, setOpening } from "../route/opened.ts";
 import { playheadNow } from "../state/playhead-store.ts";
 import { runNow, useRun } from "../state/run-store.ts";

@@ -1,7 +1,7 @@
 import { firstScenario } from "../gallery/scenarios.ts";
 import { useLesson } from "../lesson/lesson-store.ts";
-import { keepUnsaved } from "../library/autosave.ts";
-import { useMarks } from "../marks/marks-store.ts";
+import { keepUnsaved } from "../saved-runs/autosave.ts";
+import { useMarks } from "../bookmarks/marks-store.ts";
 import { entryNote, isAtOwnAddress, replaceAddress, visitNow, type EntryNote } from "../route/address.ts";
 import { keptHash, parseRoute, runHash } from "../route/route.ts";
 import { useFilter } from "../state/filter-store.ts";

@@ -1,5 +1,5 @@
 import { compareWith, stateHash } from "../engine/run-controller.ts";
-import { setMarks, useMarks } from "../marks/marks-store.ts";
+import { setMarks, useMarks } from "../bookmarks/marks-store.ts";
 import { notify } from "../notice/notice-store.ts";
 import { tellingEvent } from "../run/telling-moment.ts";
 import { filterNow, noFilter, setFilter, type DiagramFilter } from "../state/filter-store.ts";

@@ -1,7 +1,7 @@
 import { useState, type ReactNode } from "react";
 import { choiceOf, MATRIX_FAULTS, MATRIX_STORES, type MatrixCell } from "../../experiments/index.ts";
 import { seedProblem } from "../../base/index.ts";
-import { PageHead } from "../laboratory/page-head.tsx";
+import { PageHead } from "../worker-pool/page-head.tsx";
 import { cellWords } from "./cell-words.ts";
 import { cellHash } from "./open-cell.ts";
 import { cellId, CELLS, useMatrix, type Matrix } from "./use-matrix.ts";

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "react";
 import { MATRIX_FAULTS, MATRIX_STORES, type MatrixCell } from "../../experiments/index.ts";
-import { startCrew } from "../laboratory/crew.ts";
+import { startCrew } from "../worker-pool/crew.ts";
 
 /** The computed part of the matrix. */
 export interface Matrix {

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { CloseIcon } from "../parts/icons.tsx";
+import { CloseIcon } from "../components/icons.tsx";
 import { dismiss, useNotices, type Notice } from "./notice-store.ts";
 import "./notices.css";
 

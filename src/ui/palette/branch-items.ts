@@ -1,6 +1,6 @@
 import { compareWith, showBranch } from "../engine/run-controller.ts";
 import { secondsText } from "../format/time.ts";
-import { announce } from "../parts/announcer.tsx";
+import { announce } from "../components/announcer.tsx";
 import { runNow } from "../state/run-store.ts";
 import type { PaletteItem } from "./item.ts";
 

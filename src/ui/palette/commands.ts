@@ -3,18 +3,18 @@ import { setCompareChooser } from "../compare/compare-store.ts";
 import { fit, follow, zoomBy } from "../diagram/view.ts";
 import { redo, undo } from "../engine/run-controller.ts";
 import { beginPartition } from "../inject/partition-store.ts";
-import { openFailures, openSweep } from "../laboratory/open-experiment.ts";
-import { openMap } from "../map/open-map.ts";
-import { markAndSay } from "../marks/mark-here.ts";
+import { openFailures, openSweep } from "../worker-pool/open-experiment.ts";
+import { openMap } from "../consistency-map/open-map.ts";
+import { markAndSay } from "../bookmarks/mark-here.ts";
 import { setShareOpen } from "../share/share-store.ts";
-import { setEditing } from "../stage/edit-store.ts";
+import { setEditing } from "../topology/edit-store.ts";
 import { pause, toEnd, toStart } from "../state/player.ts";
 import { runNow } from "../state/run-store.ts";
 import { select } from "../state/selection-store.ts";
 import { setView, useView } from "../state/view-store.ts";
 import { toggleDark, toggleProjector } from "../theme/theme-store.ts";
-import { playBack, playOn } from "../transport/play-or-ask.ts";
-import { stepAndSay, stepMomentAndSay } from "../transport/step-and-say.ts";
+import { playBack, playOn } from "../playback/play-or-ask.ts";
+import { stepAndSay, stepMomentAndSay } from "../playback/step-and-say.ts";
 import type { PaletteItem } from "./item.ts";
 
 /** Commands of the page, with their keys. */

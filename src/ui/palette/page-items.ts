@@ -1,5 +1,5 @@
 import { shownScenarios } from "../gallery/scenarios.ts";
-import { VIEWS } from "../lab/views.ts";
+import { VIEWS } from "../run-page/views.ts";
 import { runHash } from "../route/route.ts";
 import { setView } from "../state/view-store.ts";
 import type { PaletteItem } from "./item.ts";

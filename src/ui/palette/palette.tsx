@@ -1,6 +1,6 @@
 import { Dialog } from "radix-ui";
 import { useEffect, useId, useMemo, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
-import { useIsPhone } from "../parts/use-media.ts";
+import { useIsPhone } from "../components/use-media.ts";
 import { setView } from "../state/view-store.ts";
 import { branchItems } from "./branch-items.ts";
 import { commandItems } from "./commands.ts";
@@ -9,7 +9,7 @@ import { itemsFor, type PaletteItem } from "./item.ts";
 import { pageItems } from "./page-items.ts";
 import { placeItems, runItems } from "./run-items.ts";
 import { shareItems } from "./share-items.ts";
-import "../parts/dialog.css";
+import "../components/dialog.css";
 import "./palette.css";
 
 /** Everything that can be done or gone to, found by a few letters. */

@@ -1,8 +1,8 @@
 import type { RunInfo } from "../../session/index.ts";
 import { countText, secondsText } from "../format/time.ts";
-import { phaseText } from "../parts/role-look.ts";
-import { goToMark } from "../marks/go-to-mark.ts";
-import { useMarks } from "../marks/marks-store.ts";
+import { phaseText } from "../components/role-look.ts";
+import { goToMark } from "../bookmarks/go-to-mark.ts";
+import { useMarks } from "../bookmarks/marks-store.ts";
 import { MOMENT_KINDS, STORY_KINDS, type Moment, type MomentKind, type Moments } from "../run/moments.ts";
 import { Operations, operationText, outcomeAt, type Operation } from "../run/operations.ts";
 import { goToEvent } from "../state/go-to.ts";

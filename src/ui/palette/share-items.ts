@@ -1,12 +1,12 @@
 import type { RunInfo } from "../../session/index.ts";
 import { anotherSeed, runWithSeed } from "../editor/run-with-seed.ts";
-import { chooseFiles } from "../lab/opened-file.ts";
+import { chooseFiles } from "../run-page/opened-file.ts";
 import { runFileName, runFileText } from "../link/run-file.ts";
 import { addressOf, stateNow } from "../link/state-now.ts";
 import { LONGEST_LINK } from "../link/write-link.ts";
-import { announce } from "../parts/announcer.tsx";
-import { copyText } from "../parts/copy-text.ts";
-import { saveFile } from "../parts/save-file.ts";
+import { announce } from "../components/announcer.tsx";
+import { copyText } from "../components/copy-text.ts";
+import { saveFile } from "../components/save-file.ts";
 import { isFile } from "../route/is-file.ts";
 import { saveScenario } from "../share/save-scenario.ts";
 import { setShareOpen } from "../share/share-store.ts";

@@ -1,10 +1,10 @@
 import { useState, type ReactNode } from "react";
 import type { Judgement } from "../../judge/index.ts";
-import { JudgedHistory } from "../judgement/judged-history.tsx";
-import { CopyByHand } from "../parts/copy-by-hand.tsx";
-import { useRefusedCopy } from "../parts/copy-text.ts";
-import { Hatches } from "../parts/hatches.tsx";
-import { VerdictShape } from "../parts/verdict-mark.tsx";
+import { JudgedHistory } from "../check-report/judged-history.tsx";
+import { CopyByHand } from "../components/copy-by-hand.tsx";
+import { useRefusedCopy } from "../components/copy-text.ts";
+import { Hatches } from "../components/hatches.tsx";
+import { VerdictShape } from "../components/verdict-mark.tsx";
 import "./report.css";
 
 /** A report: one history, or a list of them with the first violation open. */

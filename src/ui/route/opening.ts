@@ -7,7 +7,7 @@ import {
   scenarioName,
   type GalleryHead,
 } from "../gallery/scenarios.ts";
-import { openedFile } from "../lab/opened-file.ts";
+import { openedFile } from "../run-page/opened-file.ts";
 import type { LinkState, Place } from "../link/link-state.ts";
 import type { ReadLink } from "../link/read-link.ts";
 import type { LabRoute, RunAddress } from "./route.ts";
@@ -48,11 +48,11 @@ export async function openingOf(route: LabRoute): Promise<Result<Opening, string
       return ofState(await readLink(route.packed, galleryText));
     }
     case "kept": {
-      const { readKept } = await import("../library/read-kept.ts");
+      const { readKept } = await import("../saved-runs/read-kept.ts");
       return ofState(await readKept(route.id), route.id);
     }
     case "mistake":
-      return (await import("../mistakes/open-exercise.ts")).openingOfExercise(route.id);
+      return (await import("../exercises/open-exercise.ts")).openingOfExercise(route.id);
   }
 }
 

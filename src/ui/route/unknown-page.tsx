@@ -1,8 +1,8 @@
 import type { ReactNode } from "react";
 import { nearestName } from "../../base/index.ts";
 import { shownScenarios } from "../gallery/scenarios.ts";
-import { OpenFile } from "../lab/open-file.tsx";
-import { Logo } from "../parts/icons.tsx";
+import { OpenFile } from "../run-page/open-file.tsx";
+import { Logo } from "../components/icons.tsx";
 import { runHash } from "./route.ts";
 import "./unknown-page.css";
 

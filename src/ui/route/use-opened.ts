@@ -33,6 +33,6 @@ export function useOpened(route: LabRoute, visit: number): void {
 
 /** Without an address the reader may have lost a tab: offers its run. */
 async function offerUnsaved(): Promise<void> {
-  const offer = await import("../library/offer-unsaved.ts").catch(() => undefined);
+  const offer = await import("../saved-runs/offer-unsaved.ts").catch(() => undefined);
   await offer?.offerUnsaved();
 }

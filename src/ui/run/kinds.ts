@@ -1,5 +1,5 @@
 /**
- * Kinds of records in the trace. The numbers are the engine's (`src/cluster/event-kind.ts`), which never change
+ * Kinds of records in the trace. The numbers are the engine's (`src/runtime/event-kind.ts`), which never change
  * once they stood in a fingerprint; written out here, for importing them would load the engine into the page. A
  * test holds both equal.
  */

@@ -5,10 +5,10 @@ import { pause, seek } from "../state/player.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { useTheme } from "../theme/theme-store.ts";
-import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../transport/timeline-scale.ts";
+import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../playback/timeline-scale.ts";
 import { alertText } from "./alerts.ts";
 import { loadOf } from "./run-load.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 interface Props {
   readonly x: TimeScale;

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { countText } from "../format/time.ts";
-import { LETTER, shortName } from "../parts/short-name.ts";
+import { LETTER, shortName } from "../components/short-name.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { GroupButton } from "./group-button.tsx";
 import type { RunLoad } from "./run-load.ts";

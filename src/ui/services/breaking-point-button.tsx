@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { isEmbedded } from "../embed/is-embedded.ts";
-import { openExperiment } from "../laboratory/open-experiment.ts";
+import { openExperiment } from "../worker-pool/open-experiment.ts";
 
 /** Leads to the page that searches for the load up to which this run comes back. A frame has no other pages. */
 export function BreakingPointButton(): ReactNode {
@@ -11,7 +11,7 @@ export function BreakingPointButton(): ReactNode {
       className="textual"
       title="Up to which load does it come back by itself?"
       onClick={() =>
-        openExperiment(async () => (await import("../boundary/open-boundary.ts")).openBoundary())
+        openExperiment(async () => (await import("../threshold/open-boundary.ts")).openBoundary())
       }
     >
       Breaking point

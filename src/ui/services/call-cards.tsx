@@ -4,7 +4,7 @@ import { GroupCard } from "./group-card.tsx";
 import { queueLoad } from "./queue-load.ts";
 import type { RunLoad } from "./run-load.ts";
 import type { LoadNow } from "./use-load.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 interface Props extends LoadNow {
   readonly places: CardPlaces;

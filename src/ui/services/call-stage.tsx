@@ -1,7 +1,7 @@
 import { useMemo, useRef, type ReactNode } from "react";
 import { countText, formatMean, secondsText } from "../format/time.ts";
-import { useSize } from "../parts/use-size.ts";
-import { useIsPhone } from "../parts/use-media.ts";
+import { useSize } from "../components/use-size.ts";
+import { useIsPhone } from "../components/use-media.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useSelection } from "../state/selection-store.ts";
 import { useTheme } from "../theme/theme-store.ts";

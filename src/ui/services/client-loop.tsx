@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { countText, formatMean } from "../format/time.ts";
-import { LETTER, shortName } from "../parts/short-name.ts";
+import { LETTER, shortName } from "../components/short-name.ts";
 import { balancerX } from "./balancers.tsx";
 import { GroupButton } from "./group-button.tsx";
 import { loopPaths, type Flow, type LoopPaths, type LoopWidths } from "./loop-paths.ts";

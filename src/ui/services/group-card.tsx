@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { countText, formatMean } from "../format/time.ts";
-import { LETTER, shortName } from "../parts/short-name.ts";
+import { LETTER, shortName } from "../components/short-name.ts";
 import { useRun } from "../state/run-store.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { LINE, type Card } from "./card-places.ts";
@@ -16,7 +16,7 @@ import { ServiceRows } from "./service-rows.tsx";
 import { SystemDrawing } from "./system-drawing.tsx";
 import { systemWords } from "./system-words.ts";
 import type { LoadNow } from "./use-load.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 interface Props extends LoadNow {
   readonly card: Card;

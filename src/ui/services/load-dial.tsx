@@ -2,7 +2,7 @@ import { useMemo, useRef, useState, type ReactNode } from "react";
 import type { FaultInfo } from "../../session/index.ts";
 import { edit } from "../engine/run-controller.ts";
 import { countText, formatMean, secondsText } from "../format/time.ts";
-import { announce } from "../parts/announcer.tsx";
+import { announce } from "../components/announcer.tsx";
 import { playheadNow } from "../state/playhead-store.ts";
 import { runNow } from "../state/run-store.ts";
 import { useSide } from "../state/sides.ts";

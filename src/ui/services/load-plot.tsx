@@ -4,7 +4,7 @@ import { isolatedBins, type TimeBins } from "../charts/time-bins.ts";
 import type { RowValues } from "./chart-of.ts";
 import { topOf, type LoadRow, type Shape } from "./load-rows.ts";
 import type { PlotRoom, Scale } from "./plot-frame.tsx";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 interface Props extends PlotRoom {
   readonly rows: readonly LoadRow[];

@@ -9,7 +9,7 @@ import { answerTimes, loadStory } from "./load-story.ts";
 import { outcomeAt } from "./outcome-at.ts";
 import { clientsOf } from "./service-point.ts";
 import type { LoadNow } from "./use-load.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 interface Props extends LoadNow {
   readonly service: string;

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { crossPath } from "../parts/glyphs.ts";
+import { crossPath } from "../components/glyphs.ts";
 import { CallStart } from "./call-start.tsx";
 import type { Box } from "./stage-places.ts";
 

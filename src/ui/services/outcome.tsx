@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { formatRecovery } from "../../metrics/index.ts";
 import { secondsText } from "../format/time.ts";
 import { isWithheld, useLesson } from "../lesson/lesson-store.ts";
-import { VerdictShape } from "../parts/verdict-mark.tsx";
+import { VerdictShape } from "../components/verdict-mark.tsx";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { useIsHidden } from "../state/view-store.ts";

@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { countText } from "../format/time.ts";
 import { useRun } from "../state/run-store.ts";
-import { StaleNote } from "../parts/stale-frame.tsx";
+import { StaleNote } from "../components/stale-frame.tsx";
 import type { CallGroup } from "./call-graph.ts";
 
 /** A stream's partitions by group of consumers: the offset from which each would go on, the end, and who reads it. */

@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { counted } from "../../base/index.ts";
 import { countText, formatMean } from "../format/time.ts";
-import { LETTER, shortName } from "../parts/short-name.ts";
+import { LETTER, shortName } from "../components/short-name.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { GroupButton } from "./group-button.tsx";
 import { OPEN, OpenButton } from "./open-button.tsx";

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
-import { crossPath } from "../parts/glyphs.ts";
-import { shortName } from "../parts/short-name.ts";
+import { crossPath } from "../components/glyphs.ts";
+import { shortName } from "../components/short-name.ts";
 import type { NodePhase } from "../run/node-history.ts";
 import { useRun } from "../state/run-store.ts";
 import { useSide } from "../state/sides.ts";

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { useStaleNote } from "../parts/stale-frame.tsx";
+import { useStaleNote } from "../components/stale-frame.tsx";
 import { useRun } from "../state/run-store.ts";
 import { cacheLoad, hitRatio } from "./cache-load.ts";
 import { CacheRing } from "./cache-ring.tsx";

@@ -4,7 +4,7 @@ import { linkWithoutPlace } from "../link/without-place.ts";
 import type { LinkState } from "../link/link-state.ts";
 import { addressOf } from "../link/state-now.ts";
 import { LONGEST_LINK } from "../link/write-link.ts";
-import { CopyButton } from "../parts/copy-button.tsx";
+import { CopyButton } from "../components/copy-button.tsx";
 import { isFile } from "../route/is-file.ts";
 import { openingNow } from "../route/opened.ts";
 import { runNow } from "../state/run-store.ts";

@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import type { LinkState } from "../link/link-state.ts";
 import { runFileName, runFileText } from "../link/run-file.ts";
-import { DownloadButton } from "../parts/download-button.tsx";
+import { DownloadButton } from "../components/download-button.tsx";
 import { useRun } from "../state/run-store.ts";
 
 interface Props {

@@ -1,5 +1,5 @@
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
-import { freeName, keepAs, listKept } from "../library/library.ts";
+import { freeName, keepAs, listKept } from "../saved-runs/library.ts";
 import type { LinkState } from "../link/link-state.ts";
 import { entryNote } from "../route/address.ts";
 import { useRun } from "../state/run-store.ts";

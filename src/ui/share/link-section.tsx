@@ -1,7 +1,7 @@
 import { useState, type ReactNode } from "react";
 import { countText, secondsText } from "../format/time.ts";
 import { LONGEST_LINK } from "../link/write-link.ts";
-import { CopyButton } from "../parts/copy-button.tsx";
+import { CopyButton } from "../components/copy-button.tsx";
 import { isFile } from "../route/is-file.ts";
 import { useRun } from "../state/run-store.ts";
 import { DownloadRun } from "./download-run.tsx";

@@ -1,6 +1,6 @@
 import type { RunInfo } from "../../session/index.ts";
 import { exportRun } from "../engine/run-controller.ts";
-import { saveFile } from "../parts/save-file.ts";
+import { saveFile } from "../components/save-file.ts";
 
 /** Saves the shown run's scenario as a file. */
 export async function saveScenario({ fileName, text }: RunInfo): Promise<void> {

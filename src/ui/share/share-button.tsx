@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { ShareIcon } from "../parts/icons.tsx";
+import { ShareIcon } from "../components/icons.tsx";
 import { useRun } from "../state/run-store.ts";
 import { setShareOpen } from "./share-store.ts";
 

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
-import { CopyButton } from "../parts/copy-button.tsx";
-import { Dialog } from "../parts/dialog.tsx";
+import { CopyButton } from "../components/copy-button.tsx";
+import { Dialog } from "../components/dialog.tsx";
 import { secondsText } from "../format/time.ts";
 import { useRun } from "../state/run-store.ts";
 import { ClassSection } from "./class-section.tsx";

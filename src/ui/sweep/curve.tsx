@@ -1,7 +1,7 @@
 import { useRef, type ReactNode } from "react";
 import type { PreparedSweep, Variations } from "../../experiments/index.ts";
-import { linearScale, type LinearScale } from "../parts/linear-scale.ts";
-import { useSize } from "../parts/use-size.ts";
+import { linearScale, type LinearScale } from "../components/linear-scale.ts";
+import { useSize } from "../components/use-size.ts";
 import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./margins.ts";
 import { isPartial, tellCell, worstTenth, type Measure, type Told } from "./measure.ts";
 import {

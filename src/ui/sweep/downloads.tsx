@@ -8,8 +8,8 @@ import {
   rowObject,
   unitsOf,
 } from "../../experiments/index.ts";
-import { DownloadButton } from "../parts/download-button.tsx";
-import { saveFile } from "../parts/save-file.ts";
+import { DownloadButton } from "../components/download-button.tsx";
+import { saveFile } from "../components/save-file.ts";
 import type { SweptDocument } from "./use-document.ts";
 import type { Sweep } from "./use-sweep.ts";
 

@@ -6,7 +6,7 @@ import { tellCell, type Measure } from "./measure.ts";
 import { measureTitle, shortPaths, shortValue } from "./measure-words.ts";
 import { cellAt, placesOf } from "./places.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 interface Props {
   readonly vary: Variations;

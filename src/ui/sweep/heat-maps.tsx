@@ -5,7 +5,7 @@ import { HeatMap } from "./heat-map.tsx";
 import { isPartial, tellCell } from "./measure.ts";
 import { figureText, isShare, measureTitle, setText } from "./measure-words.ts";
 import { placesOf } from "./places.ts";
-import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { createUniqueKeys } from "../components/unique-keys.ts";
 
 type MapProps = Parameters<typeof HeatMap>[0];
 

@@ -1,4 +1,4 @@
-import { LETTER } from "../parts/short-name.ts";
+import { LETTER } from "../components/short-name.ts";
 import { useTheme } from "../theme/theme-store.ts";
 
 /** Gap between a y-axis label and the plot, in pixels. */

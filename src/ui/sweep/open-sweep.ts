@@ -1,5 +1,5 @@
-import { documentNow } from "../laboratory/document-now.ts";
-import { isSealedNow } from "../mistakes/sealed.ts";
+import { documentNow } from "../worker-pool/document-now.ts";
+import { isSealedNow } from "../exercises/sealed.ts";
 import { notify } from "../notice/notice-store.ts";
 import { goTo } from "../route/address.ts";
 import { sweepHash } from "./sweep-address.ts";

@@ -1,5 +1,5 @@
 import type { SweepRow, SweepSource } from "../../experiments/index.ts";
-import type { Crew } from "../laboratory/crew.ts";
+import type { Crew } from "../worker-pool/crew.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
 
 /** Wall time after which a worker reports what it has, ms. */

@@ -1,4 +1,4 @@
-import type { DocumentAddress } from "../laboratory/run-source.ts";
+import type { DocumentAddress } from "../worker-pool/run-source.ts";
 import { runAddress, type Settings } from "../route/route.ts";
 
 /** A document, what varies in it, and what is looked at. */

@@ -1,6 +1,6 @@
 import { shellWord } from "../../base/index.ts";
 import { heldSettings, type Sweepable, type SweepSource } from "../../experiments/index.ts";
-import { toFactorTexts } from "./matter/factor-text.ts";
+import { toFactorTexts } from "./sensitivity/factor-text.ts";
 import type { SweepAddress } from "./sweep-address.ts";
 
 /** The command that makes the same runs; `vary` holds the values as they were typed. */

@@ -1,10 +1,10 @@
 import { Fragment, type ReactNode } from "react";
 import { formatTime } from "../../base/index.ts";
 import { countText } from "../format/time.ts";
-import { CopyButton } from "../parts/copy-button.tsx";
+import { CopyButton } from "../components/copy-button.tsx";
 import type { Settings } from "../route/route.ts";
 import { Downloads } from "./downloads.tsx";
-import { toFactorTexts } from "./matter/factor-text.ts";
+import { toFactorTexts } from "./sensitivity/factor-text.ts";
 import { RunLength } from "./run-length.tsx";
 import { METHOD_WORDS } from "./sample/choose-sample.tsx";
 import { readSample } from "./sample/read-sample.ts";

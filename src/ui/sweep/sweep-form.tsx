@@ -1,10 +1,10 @@
 import { useId, type ReactNode } from "react";
 import { countCombinations, type Variations } from "../../experiments/index.ts";
-import { crewSize } from "../laboratory/crew.ts";
+import { crewSize } from "../worker-pool/crew.ts";
 import { countText } from "../format/time.ts";
 import type { Settings } from "../route/route.ts";
 import { forecastText } from "./time-left.ts";
-import { AskCheapest } from "./cheapest/ask-cheapest.tsx";
+import { AskCheapest } from "./optimize/ask-cheapest.tsx";
 import { canVaryMore, MOST_RUNS, MOST_VARIED, readVary } from "./read-plan.ts";
 import { ChooseSample } from "./sample/choose-sample.tsx";
 import { readFactors, readSample, valuesOfFactor } from "./sample/read-sample.ts";

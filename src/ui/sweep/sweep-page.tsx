@@ -7,10 +7,10 @@ import {
   type ReactNode,
   type SetStateAction,
 } from "react";
-import { PageHead } from "../laboratory/page-head.tsx";
+import { PageHead } from "../worker-pool/page-head.tsx";
 import { entryNote, goTo, replaceAddress } from "../route/address.ts";
-import { CheapestView } from "./cheapest/cheapest-view.tsx";
-import { MatterView } from "./matter/matter-view.tsx";
+import { CheapestView } from "./optimize/cheapest-view.tsx";
+import { MatterView } from "./sensitivity/matter-view.tsx";
 import { readPlan } from "./read-plan.ts";
 import { Results } from "./results.tsx";
 import { useVariations } from "./sample/use-variations.ts";

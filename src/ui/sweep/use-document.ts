@@ -1,8 +1,8 @@
 import { useEffect, useState } from "react";
 import { formatInputError } from "../../base/index.ts";
 import type { Sweepable } from "../../experiments/index.ts";
-import { startCrew } from "../laboratory/crew.ts";
-import { runSource, type DocumentAddress, type RunSource } from "../laboratory/run-source.ts";
+import { startCrew } from "../worker-pool/crew.ts";
+import { runSource, type DocumentAddress, type RunSource } from "../worker-pool/run-source.ts";
 
 /** A document that can be swept. */
 export interface SweptDocument extends Sweepable {

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "react";
 import type { SweepRow, SweepSource } from "../../experiments/index.ts";
 import type { RunMoment } from "../../scenario/index.ts";
-import { startCrew } from "../laboratory/crew.ts";
+import { startCrew } from "../worker-pool/crew.ts";
 import { goTo } from "../route/address.ts";
 import type { SweptDocument } from "./use-document.ts";
 

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "react";
 import type { Result } from "../../base/index.ts";
 import type { PreparedSweep, RefusedSweep, SweepSource, Variations } from "../../experiments/index.ts";
-import { startCrew } from "../laboratory/crew.ts";
+import { startCrew } from "../worker-pool/crew.ts";
 import { timeRuns } from "./run-sweep.ts";
 import { SweepRuns } from "./sweep-runs.ts";
 

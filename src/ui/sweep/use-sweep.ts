@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "react";
 import { hashValue } from "../../base/index.ts";
 import { countCombinations, type PreparedSweep, type SweepRow } from "../../experiments/index.ts";
-import { startCrew } from "../laboratory/crew.ts";
+import { startCrew } from "../worker-pool/crew.ts";
 import { runSweep } from "./run-sweep.ts";
 import { forgetOldRows, keepRows, keptRows } from "./sweep-store.ts";
 import { SweepRuns, type SweepPlan } from "./sweep-runs.ts";

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "react";
 import type { SweepJob, SweepRow, SweepSource } from "../../experiments/index.ts";
-import { startCrew, type Crew } from "../laboratory/crew.ts";
+import { startCrew, type Crew } from "../worker-pool/crew.ts";
 
 /** An experiment that a page carries out once, from when it is shown. */
 export interface Work<Found> {

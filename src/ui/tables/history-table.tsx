@@ -2,8 +2,8 @@ import { useEffect, useMemo, useRef, useState, type MouseEvent, type ReactNode }
 import { counted, formatTime } from "../../base/index.ts";
 import { secondsText } from "../format/time.ts";
 import { isWithheld, useLesson } from "../lesson/lesson-store.ts";
-import { CloseIcon, DoneIcon } from "../parts/icons.tsx";
-import { CheckMark } from "../parts/check-mark.tsx";
+import { CloseIcon, DoneIcon } from "../components/icons.tsx";
+import { CheckMark } from "../components/check-mark.tsx";
 import { operationText, Operations, outcomeAt, type Operation, type Outcome } from "../run/operations.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { usePlayhead } from "../state/playhead-store.ts";

@@ -1,5 +1,5 @@
 import { useEffect, useState, type RefObject } from "react";
-import { useSize } from "../parts/use-size.ts";
+import { useSize } from "../components/use-size.ts";
 
 export interface VirtualRows {
   readonly first: number;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { FirstAnswers } from "../../../src/cli/redis/first-answers.ts";
-import type { Answer } from "../../../src/cli/executor.ts";
+import type { Answer } from "../../../src/cli/execution/executor.ts";
 
 const answer = (...events: number[]): Answer =>
   ({ ok: true, value: events.map((count, index) => ({ index, events: count })) }) as unknown as Answer;

@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { Redis } from "ioredis";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { withEnding } from "../../../src/cli/ending.ts";
+import { withEnding } from "../../../src/cli/cancellation.ts";
 import { connectPool } from "../../../src/cli/redis/pool.ts";
 import { Refusals } from "../../../src/cli/redis/refusals.ts";
 import { planSweep, runJobs, type SweepTask } from "../../../src/experiments/index.ts";

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { pursue } from "../../../src/experiments/fuzz/campaign.ts";
 import { kindsFor } from "../../../src/experiments/fuzz/draw-faults.ts";
 import { branchTrial, drawCampaign, drawTrial } from "../../../src/experiments/fuzz/draw-trial.ts";
-import { Luck } from "../../../src/experiments/fuzz/luck.ts";
+import { Luck } from "../../../src/experiments/fuzz/random.ts";
 import { RareMoments } from "../../../src/experiments/fuzz/rare-moments.ts";
 import { subjectOf, TrialRunner } from "../../../src/experiments/index.ts";
 import { open } from "../../scenario/open.ts";

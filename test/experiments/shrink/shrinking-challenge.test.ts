@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Luck } from "../../../src/experiments/fuzz/luck.ts";
+import { Luck } from "../../../src/experiments/fuzz/random.ts";
 import { plainPasses, type Plain } from "../../../src/experiments/shrink/plain-passes.ts";
 import { shrink } from "../../../src/experiments/shrink/shrink.ts";
 

@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { checkLevels, findModel } from "../../../src/checkers/index.ts";
-import type { Cluster } from "../../../src/cluster/index.ts";
+import type { Cluster } from "../../../src/runtime/index.ts";
 import { operationsOf } from "../store-cluster.ts";
 import { badPatternOf } from "./bad-patterns.ts";
 

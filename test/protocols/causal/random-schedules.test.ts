@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Cluster } from "../../../src/cluster/index.ts";
+import type { Cluster } from "../../../src/runtime/index.ts";
 import { plans } from "../raft/random-faults.ts";
 import { contentsOf, MS, runStore, SECOND, type StoreSetup } from "../store-cluster.ts";
 import { homes, judge, workload } from "./judge.ts";

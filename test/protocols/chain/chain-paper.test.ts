@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Cluster, Fault } from "../../../src/cluster/index.ts";
+import type { Cluster, Fault } from "../../../src/runtime/index.ts";
 import type { ServerState } from "../../../src/protocols/chain/state.ts";
 import {
   checkHistory,

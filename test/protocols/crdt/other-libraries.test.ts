@@ -2,7 +2,7 @@ import createType from "delta-crdts";
 import fc from "fast-check";
 import { LoroDoc } from "loro-crdt";
 import { expect, it } from "vitest";
-import type { Value } from "../../../src/cluster/index.ts";
+import type { Value } from "../../../src/runtime/index.ts";
 import { DATA_TYPES, type DataName } from "../../../src/protocols/multi-leader/data-types.ts";
 import { Replicas, stepsOf, type Step } from "./replicas.ts";
 

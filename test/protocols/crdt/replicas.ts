@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import type { ClientRequest, Value } from "../../../src/cluster/index.ts";
+import type { ClientRequest, Value } from "../../../src/runtime/index.ts";
 import type { DataType } from "../../../src/protocols/multi-leader/data-type.ts";
 import { DATA_TYPES, type DataName } from "../../../src/protocols/multi-leader/data-types.ts";
 import { includes } from "../../../src/protocols/timestamps/vector.ts";

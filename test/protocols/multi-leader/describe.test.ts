@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { NodeDescription } from "../../../src/cluster/index.ts";
+import type { NodeDescription } from "../../../src/runtime/index.ts";
 import { multiLeader } from "../../../src/protocols/multi-leader/index.ts";
 import type { MultiLeaderState } from "../../../src/protocols/multi-leader/state.ts";
 import { runStore, stateOf } from "../store-cluster.ts";

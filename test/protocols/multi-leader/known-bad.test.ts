@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { valueText } from "../../../src/cluster/index.ts";
+import { valueText } from "../../../src/runtime/index.ts";
 import { dataTypeOf, type Bug } from "../../../src/protocols/multi-leader/bugs.ts";
 import type { DataType } from "../../../src/protocols/multi-leader/data-type.ts";
 import type { DataName } from "../../../src/protocols/multi-leader/data-types.ts";

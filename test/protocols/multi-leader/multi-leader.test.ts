@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valueAt } from "../../../src/base/index.ts";
-import { Cluster } from "../../../src/cluster/index.ts";
+import { Cluster } from "../../../src/runtime/index.ts";
 import { multiLeaderOptions, multiLeaderProblems } from "../../../src/protocols/multi-leader/options.ts";
 import type { MultiLeaderState } from "../../../src/protocols/multi-leader/state.ts";
 import {

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { plans } from "../raft/random-faults.ts";
-import type { Cluster } from "../../../src/cluster/index.ts";
+import type { Cluster } from "../../../src/runtime/index.ts";
 import type { MultiLeaderState } from "../../../src/protocols/multi-leader/state.ts";
-import { lostUpdates } from "../../../src/scenario/metrics/lost-updates.ts";
+import { lostUpdates } from "../../../src/scenario/metrics/stores/lost-updates.ts";
 import { contentsOf, operationsOf, runStore, SECOND, stateOf } from "../store-cluster.ts";
 import { tries } from "../../thorough.ts";
 

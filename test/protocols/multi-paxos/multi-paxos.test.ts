@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
-import type { Context } from "../../../src/cluster/index.ts";
+import type { Context } from "../../../src/runtime/index.ts";
 import { onPromise } from "../../../src/protocols/multi-paxos/proposer.ts";
 import type { PaxosState } from "../../../src/protocols/multi-paxos/state.ts";
 import { createRun, parseScenario, type Run } from "../../../src/scenario/index.ts";

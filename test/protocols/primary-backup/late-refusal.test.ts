@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createRun } from "../../../src/scenario/index.ts";
-import { openText } from "../../experiments/explore/open-text.ts";
+import { openText } from "../../experiments/model-check/open-text.ts";
 
 // n1 leads epoch 1, crashes, and leads epoch 4. n2 refuses what n1 sent in epoch 1 only then, and in the name of epoch 4.
 const text = `lightcone: 1

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Fault } from "../../../src/cluster/index.ts";
+import type { Fault } from "../../../src/runtime/index.ts";
 import {
   contentsOf,
   MS,

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Cluster, type Fault } from "../../../src/cluster/index.ts";
+import { Cluster, type Fault } from "../../../src/runtime/index.ts";
 import { Trace } from "../../../src/kernel/index.ts";
 import { plans } from "../raft/random-faults.ts";
 import {

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { checkLevels, findModel } from "../../../src/checkers/index.ts";
-import { Cluster } from "../../../src/cluster/index.ts";
+import { Cluster } from "../../../src/runtime/index.ts";
 import { Trace } from "../../../src/kernel/index.ts";
 import { plans } from "../raft/random-faults.ts";
 import {

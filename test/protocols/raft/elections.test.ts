@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Cluster } from "../../../src/cluster/index.ts";
+import { Cluster } from "../../../src/runtime/index.ts";
 import { isThorough } from "../../thorough.ts";
 import { MS, notesOf, runOf, SECOND, specOf, stateOf, type Setup } from "./raft-cluster.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
-import type { Fault } from "../../../src/cluster/index.ts";
+import type { Fault } from "../../../src/runtime/index.ts";
 import { runOf, MS, SECOND, type Setup } from "./raft-cluster.ts";
 
 const link = { connections: { silenceUs: 15 * SECOND, resendUs: 200 * MS } };

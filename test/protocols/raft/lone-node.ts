@@ -1,5 +1,5 @@
 import * as z from "zod";
-import type { ClientRequest, ClientResponse, Context, Durable, NodeId } from "../../../src/cluster/index.ts";
+import type { ClientRequest, ClientResponse, Context, Durable, NodeId } from "../../../src/runtime/index.ts";
 import { raft, raftOptions } from "../../../src/protocols/raft/index.ts";
 import type { Entry } from "../../../src/protocols/raft/log.ts";
 import type { AnyMessage, RaftMessage } from "../../../src/protocols/raft/messages.ts";

@@ -8,7 +8,7 @@ import {
   type Note,
   type PlannedFault,
   type Program,
-} from "../../../src/cluster/index.ts";
+} from "../../../src/runtime/index.ts";
 import { valuesOf } from "../../../src/base/index.ts";
 import { toOperations } from "../../../src/history/index.ts";
 import { parseDistribution, type Distribution } from "../../../src/kernel/index.ts";

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import type { Fault } from "../../../src/cluster/index.ts";
+import type { Fault } from "../../../src/runtime/index.ts";
 import { MS, SECOND } from "./raft-cluster.ts";
 
 /** Faults that Raft must bear: everything but a disk that lies and clocks under leases. */

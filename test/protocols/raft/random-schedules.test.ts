@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Cluster } from "../../../src/cluster/index.ts";
+import { Cluster } from "../../../src/runtime/index.ts";
 import { Trace } from "../../../src/kernel/index.ts";
 import { plans, plansWithTrueClocks } from "./random-faults.ts";
 import { checkHistory, leadersOf, runOf, SECOND, specOf, statesOf, type Setup } from "./raft-cluster.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ClientRequest, Value } from "../../../src/cluster/index.ts";
+import type { ClientRequest, Value } from "../../../src/runtime/index.ts";
 import {
   createKeyValue,
   describeRequest,

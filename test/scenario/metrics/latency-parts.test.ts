@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { TIME_PART } from "../../../src/calls/index.ts";
+import { TIME_PART } from "../../../src/rpc/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 

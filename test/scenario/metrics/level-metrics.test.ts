@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { next } from "../../../src/cluster/dispatch.ts";
-import { measureNode, type Node } from "../../../src/cluster/index.ts";
+import { next } from "../../../src/runtime/dispatch.ts";
+import { measureNode, type Node } from "../../../src/runtime/index.ts";
 import { createRun, divergeUs, parseScenario, type Scenario } from "../../../src/scenario/index.ts";
 
 function scenarioOf(body: string, metrics: readonly string[], until = "1s"): Scenario {

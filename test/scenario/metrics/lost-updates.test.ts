@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { createAppendList } from "../../../src/base/index.ts";
-import type { Cluster } from "../../../src/cluster/index.ts";
+import type { Cluster } from "../../../src/runtime/index.ts";
 import { toOperations, type HistoryEntry, type Value } from "../../../src/history/index.ts";
-import { lostUpdates } from "../../../src/scenario/metrics/lost-updates.ts";
+import { lostUpdates } from "../../../src/scenario/metrics/stores/lost-updates.ts";
 
 /** `f`, input, how it ended and with what; those in one list overlap, the next begin after all of them. */
 type Call = readonly [f: string, input: Value, type?: "ok" | "fail" | "info", output?: Value];

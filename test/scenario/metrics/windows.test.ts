@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { TIME_PART } from "../../../src/calls/index.ts";
+import { TIME_PART } from "../../../src/rpc/index.ts";
 import { createRun, metrics } from "../../../src/scenario/index.ts";
 import { tries } from "../../thorough.ts";
 import { open } from "../open.ts";

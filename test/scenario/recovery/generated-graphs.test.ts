@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { analyzeRecovery } from "../../../src/metrics/index.ts";
 import type { RunResult } from "../../../src/scenario/index.ts";
-import { findSubgraphs } from "../../../src/scenario/metrics/outages.ts";
-import { recoveryEvidence } from "../../../src/scenario/metrics/recovery-evidence.ts";
+import { findSubgraphs } from "../../../src/scenario/metrics/recovery/outages.ts";
+import { recoveryEvidence } from "../../../src/scenario/metrics/recovery/recovery-evidence.ts";
 import { tries } from "../../thorough.ts";
 import { generateAdversarialGraph, generateGraph, RUN_SECONDS } from "./graphs.ts";
 import { findContradiction, runOf } from "./oracle.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createRun } from "../../../src/scenario/index.ts";
-import { sampledSystems } from "../../../src/scenario/metrics/recovery-evidence.ts";
+import { sampledSystems } from "../../../src/scenario/metrics/recovery/recovery-evidence.ts";
 import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 

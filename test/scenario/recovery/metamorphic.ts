@@ -1,7 +1,7 @@
 /** Relations between the recovery verdicts of a generated scenario and of its variants. Each returns a violation, if any. */
 import { formatRecovery, type Recovery } from "../../../src/metrics/index.ts";
-import { findSubgraphs } from "../../../src/scenario/metrics/outages.ts";
-import { recoveryEvidence } from "../../../src/scenario/metrics/recovery-evidence.ts";
+import { findSubgraphs } from "../../../src/scenario/metrics/recovery/outages.ts";
+import { recoveryEvidence } from "../../../src/scenario/metrics/recovery/recovery-evidence.ts";
 import { generateAdversarialGraph, generateGraph, RUN_SECONDS } from "./graphs.ts";
 import { runOf } from "./oracle.ts";
 

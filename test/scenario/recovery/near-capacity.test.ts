@@ -2,9 +2,12 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { formatRecovery } from "../../../src/metrics/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
-import { compareWithControl } from "../../../src/scenario/metrics/control-run.ts";
-import { findSubgraphs } from "../../../src/scenario/metrics/outages.ts";
-import { recoveryEvidence, sampledSystems } from "../../../src/scenario/metrics/recovery-evidence.ts";
+import { compareWithControl } from "../../../src/scenario/metrics/recovery/control-run.ts";
+import { findSubgraphs } from "../../../src/scenario/metrics/recovery/outages.ts";
+import {
+  recoveryEvidence,
+  sampledSystems,
+} from "../../../src/scenario/metrics/recovery/recovery-evidence.ts";
 import { open } from "../open.ts";
 
 const FAULT_END_US = 40_000_000;

@@ -1,6 +1,6 @@
 /** Checks a recovery verdict against the histories of two runs ten times as long, with and without the faults. */
 import { valuesOf } from "../../../src/base/index.ts";
-import { Cluster } from "../../../src/cluster/index.ts";
+import { Cluster } from "../../../src/runtime/index.ts";
 import type { Recovery } from "../../../src/metrics/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";

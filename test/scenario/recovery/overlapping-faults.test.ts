@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { Cluster } from "../../../src/cluster/index.ts";
+import { Cluster } from "../../../src/runtime/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
-import { disturbancesOf, withoutDisturbances } from "../../../src/scenario/metrics/disturbances.ts";
+import { disturbancesOf, withoutDisturbances } from "../../../src/scenario/metrics/recovery/disturbances.ts";
 import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 

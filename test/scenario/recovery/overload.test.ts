@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { analyzeRecovery, formatRecovery } from "../../../src/metrics/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
-import { recoveryEvidence } from "../../../src/scenario/metrics/recovery-evidence.ts";
+import { recoveryEvidence } from "../../../src/scenario/metrics/recovery/recovery-evidence.ts";
 import { open } from "../open.ts";
 
 const PAUSE = "{ at: 10s, pause: api1, for: 1s }";

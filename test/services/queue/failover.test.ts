@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Context, HeartbeatReply, NodeId } from "../../../src/cluster/index.ts";
+import type { Context, HeartbeatReply, NodeId } from "../../../src/runtime/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { findLeader, onStoreHeartbeat } from "../../../src/services/queue/failover.ts";
 import type { QueueState } from "../../../src/services/queue/state.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { measureNode } from "../../../src/cluster/index.ts";
+import { measureNode } from "../../../src/runtime/index.ts";
 import type { QueueState } from "../../../src/services/queue/state.ts";
 import { open, resultOf } from "../../scenario/open.ts";
 import { runOf } from "../answers-of.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { createCodel, isShed, onEmptyQueue } from "../../../src/services/service/codel.ts";
-import { Drawn } from "../../calls/policy/library-clock.ts";
+import { Drawn } from "../../rpc/policy/library-clock.ts";
 import { runOf } from "../answers-of.ts";
 
 const policy = { targetUs: 5_000, intervalUs: 100_000 };

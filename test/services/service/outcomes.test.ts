@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { Cluster, type ClientReply } from "../../../src/cluster/index.ts";
+import { Cluster, type ClientReply } from "../../../src/runtime/index.ts";
 import { answersOf, metricsOf, outcomesOf, runOf, script } from "../answers-of.ts";
 
 const DB = "db: { program: single-node, nodes: 1 }";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
-import { adaptRoom, createRoom, type AdaptiveRoom } from "../../../src/services/service/adaptive-room.ts";
+import { adaptRoom, createRoom, type AdaptiveRoom } from "../../../src/services/service/adaptive-limit.ts";
 import { runOf } from "../answers-of.ts";
 import { problemsOf } from "../problems-of.ts";
 

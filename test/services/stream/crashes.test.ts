@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
-import type { Value } from "../../../src/cluster/index.ts";
+import type { Value } from "../../../src/runtime/index.ts";
 import type { Run } from "../../../src/scenario/index.ts";
 import { measureAt } from "../../../src/scenario/metrics/service-metrics.ts";
 import { countUnsettled } from "../../../src/services/stream/consumer-group.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
-import { measureNode } from "../../../src/cluster/index.ts";
+import { measureNode } from "../../../src/runtime/index.ts";
 import type { Run } from "../../../src/scenario/index.ts";
 import { answersOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts";
 

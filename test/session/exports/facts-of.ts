@@ -1,4 +1,4 @@
-import { pendingMessages } from "../../../src/cluster/index.ts";
+import { pendingMessages } from "../../../src/runtime/index.ts";
 import { createRun, ENGINE, parseScenario } from "../../../src/scenario/index.ts";
 import { exportParts, type ExportFacts, type ExportFormat } from "../../../src/session/exports/index.ts";
 import { faultSpansOf } from "../../../src/session/index.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { EventKind, isDrop } from "../../../src/cluster/index.ts";
+import { EventKind, isDrop } from "../../../src/runtime/index.ts";
 import type { ExportFacts } from "../../../src/session/exports/index.ts";
 import { exportText, factsOf, smallScenario } from "./facts-of.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { EventKind, isDrop } from "../../../src/cluster/index.ts";
+import { EventKind, isDrop } from "../../../src/runtime/index.ts";
 import { savedRunOf } from "../../../src/session/exports/facts.ts";
 import { exportText, factsOf } from "./facts-of.ts";
 

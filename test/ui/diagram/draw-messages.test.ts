@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { drawMessages } from "../../../src/ui/diagram/draw-messages.ts";
-import { SvgPath } from "../../../src/ui/pictures/svg-path.ts";
+import { SvgPath } from "../../../src/ui/image-export/svg-path.ts";
 import { EventKind } from "../../../src/ui/run/kinds.ts";
 import { RunData } from "../../../src/ui/run/run-data.ts";
 import { infoOf } from "../run/infos.ts";

@@ -1,7 +1,7 @@
 import type { Palette } from "../../../src/ui/diagram/palette.ts";
 import type { Scene } from "../../../src/ui/diagram/scene.ts";
-import { SvgContext } from "../../../src/ui/pictures/svg-context.ts";
-import { linearScale } from "../../../src/ui/parts/linear-scale.ts";
+import { SvgContext } from "../../../src/ui/image-export/svg-context.ts";
+import { linearScale } from "../../../src/ui/components/linear-scale.ts";
 
 /** Every colour is its own name; whatever has a size has one pixel. */
 const palette = new Proxy({ line: 1, lane: 1, fade: 1 } as unknown as Palette, {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { linearScale } from "../../../src/ui/parts/linear-scale.ts";
+import { linearScale } from "../../../src/ui/components/linear-scale.ts";
 import { phasesInSight } from "../../../src/ui/diagram/phases-in-sight.ts";
 import type { Scene } from "../../../src/ui/diagram/scene.ts";
 import { NodeHistory } from "../../../src/ui/run/node-history.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { SELECTOR_WORDS } from "../../../src/cluster/index.ts";
+import { SELECTOR_WORDS } from "../../../src/runtime/index.ts";
 import { scenarioJsonSchema } from "../../../src/scenario/index.ts";
 import { explain } from "../../../src/ui/editor/explain.ts";
 import { SELECTORS } from "../../../src/ui/editor/names.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import * as engine from "../../../src/cluster/index.ts";
+import * as engine from "../../../src/runtime/index.ts";
 import * as kernel from "../../../src/kernel/index.ts";
 import { EventKind, isDrop, NO_CAUSE, NO_NODE } from "../../../src/ui/run/kinds.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { FaultNote } from "../../../src/cluster/index.ts";
+import type { FaultNote } from "../../../src/runtime/index.ts";
 import type { Progress } from "../../../src/session/index.ts";
 import { faultsAt, partitionsAt } from "../../../src/ui/run/partitions.ts";
 import { STORY_KINDS } from "../../../src/ui/run/moments.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { EventKind } from "../../../src/cluster/index.ts";
+import { EventKind } from "../../../src/runtime/index.ts";
 import { createSession, type RunInfo, type SessionApi } from "../../../src/session/index.ts";
 import { RunData } from "../../../src/ui/run/run-data.ts";
 import { CallLoop } from "../../../src/ui/services/call-loop.tsx";

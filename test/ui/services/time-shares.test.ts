@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { RunData } from "../../../src/ui/run/run-data.ts";
 import { RunLoad } from "../../../src/ui/services/run-load.ts";
 import { answerShares, insideShares, PARTS } from "../../../src/ui/services/time-shares.ts";
-import { TIME_PART } from "../../../src/calls/index.ts";
+import { TIME_PART } from "../../../src/rpc/index.ts";
 import { loadInfo, samplesOf } from "./load-infos.ts";
 
 const info = loadInfo([

@@ -1,5 +1,5 @@
 import { createLaboratory } from "../../../src/experiments/index.ts";
-import type { Crew } from "../../../src/ui/laboratory/crew.ts";
+import type { Crew } from "../../../src/ui/worker-pool/crew.ts";
 
 /** Does the work of a page's workers in the test itself. */
 export function crewOfOne(): Crew {

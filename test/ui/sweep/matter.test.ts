@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { readFactor } from "../../../src/experiments/index.ts";
-import { toFactorTexts } from "../../../src/ui/sweep/matter/factor-text.ts";
+import { toFactorTexts } from "../../../src/ui/sweep/sensitivity/factor-text.ts";
 
 const vary = [
   ["loss", "linear(0..0.3, 7)"],

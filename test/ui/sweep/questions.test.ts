@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { formatCheapest } from "../../../src/experiments/index.ts";
 import { setText } from "../../../src/ui/sweep/measure-words.ts";
-import { findCheapest, NOTHING_TRIED, type Cheapest } from "../../../src/ui/sweep/cheapest/find-cheapest.ts";
-import { findMatter, NOTHING_YET, type Matter } from "../../../src/ui/sweep/matter/find-matter.ts";
+import { findCheapest, NOTHING_TRIED, type Cheapest } from "../../../src/ui/sweep/optimize/find-cheapest.ts";
+import { findMatter, NOTHING_YET, type Matter } from "../../../src/ui/sweep/sensitivity/find-matter.ts";
 import { crewOfOne } from "./crew-of-one.ts";
 
 const text = `lightcone: 1

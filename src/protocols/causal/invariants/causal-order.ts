@@ -1,5 +1,5 @@
 import { valueAt } from "../../../base/index.ts";
-import type { Invariant } from "../../../cluster/index.ts";
+import type { Invariant } from "../../../runtime/index.ts";
 import { describeWrite } from "../describe-write.ts";
 import type { CausalState } from "../state.ts";
 import { firstMissing } from "../visibility.ts";

@@ -1,5 +1,5 @@
 import { createAppendList, pushTo, truncate, valueAt, type AppendList } from "../../../base/index.ts";
-import type { Invariant, NodeNames } from "../../../cluster/index.ts";
+import type { Invariant, NodeNames } from "../../../runtime/index.ts";
 import {
   beginScan,
   createLogScan,

@@ -1,4 +1,4 @@
-import type { Invariant, NodeNames } from "../../../cluster/index.ts";
+import type { Invariant, NodeNames } from "../../../runtime/index.ts";
 import { CLOCKS } from "../clock.ts";
 import type { ClocksState } from "../state.ts";
 

@@ -1,4 +1,4 @@
-import type { Invariant } from "../../../cluster/index.ts";
+import type { Invariant } from "../../../runtime/index.ts";
 import { millisecondsText } from "../clock.ts";
 import type { ClocksState } from "../state.ts";
 import type { HybridStamp } from "../../timestamps/hybrid.ts";

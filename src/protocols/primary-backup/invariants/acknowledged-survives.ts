@@ -1,5 +1,5 @@
 import { createAppendList, pushTo, valueAt, type AppendList } from "../../../base/index.ts";
-import type { Invariant, NodeNames } from "../../../cluster/index.ts";
+import type { Invariant, NodeNames } from "../../../runtime/index.ts";
 import { acksOf } from "../acknowledge.ts";
 import { epochAt } from "../../replicated-log/log.ts";
 import type { PrimaryBackupOptions } from "../options.ts";

@@ -1,4 +1,4 @@
-import type { Invariant } from "../../../cluster/index.ts";
+import type { Invariant } from "../../../runtime/index.ts";
 import { acknowledgedSurvives } from "./acknowledged-survives.ts";
 import { logMatching } from "./log-matching.ts";
 import { onePrimaryAnEpoch } from "./one-primary-an-epoch.ts";

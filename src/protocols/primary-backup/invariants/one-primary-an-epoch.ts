@@ -1,4 +1,4 @@
-import type { Invariant } from "../../../cluster/index.ts";
+import type { Invariant } from "../../../runtime/index.ts";
 import type { PrimaryBackupState } from "../state.ts";
 
 interface Ghost {

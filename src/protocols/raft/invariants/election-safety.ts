@@ -6,7 +6,7 @@ import {
   valuesOf,
   type AppendList,
 } from "../../../base/index.ts";
-import type { Invariant } from "../../../cluster/index.ts";
+import type { Invariant } from "../../../runtime/index.ts";
 import { NOBODY, type RaftState } from "../state.ts";
 
 interface Ghost {

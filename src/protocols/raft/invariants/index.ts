@@ -1,4 +1,4 @@
-import type { Invariant, NodeId, NodeNames } from "../../../cluster/index.ts";
+import type { Invariant, NodeId, NodeNames } from "../../../runtime/index.ts";
 import type { RaftState } from "../state.ts";
 import { electionSafety } from "./election-safety.ts";
 import { leaderAppendOnly } from "./leader-append-only.ts";

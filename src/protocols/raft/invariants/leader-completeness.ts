@@ -1,5 +1,5 @@
 import { createAppendList, pushTo, valueAt, type AppendList } from "../../../base/index.ts";
-import type { Invariant } from "../../../cluster/index.ts";
+import type { Invariant } from "../../../runtime/index.ts";
 import { termAt } from "../log.ts";
 import type { RaftState } from "../state.ts";
 

@@ -1,5 +1,5 @@
 import { createAppendList, pushTo, valueAt, type AppendList } from "../../../base/index.ts";
-import type { Invariant } from "../../../cluster/index.ts";
+import type { Invariant } from "../../../runtime/index.ts";
 import { entryAt, type Entry } from "../log.ts";
 import type { RaftState } from "../state.ts";
 import { isSameEntry } from "./same-entry.ts";

@@ -1,4 +1,4 @@
-import type { Invariant } from "../../../cluster/index.ts";
+import type { Invariant } from "../../../runtime/index.ts";
 import type { RaftState } from "../state.ts";
 
 /** By node: the last vote that left it. */

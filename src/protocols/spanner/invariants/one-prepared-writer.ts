@@ -1,4 +1,4 @@
-import type { Invariant } from "../../../cluster/index.ts";
+import type { Invariant } from "../../../runtime/index.ts";
 import type { SpannerState } from "../state.ts";
 
 /** By node, the last timestamp that was given at the last check: each prepare takes a new one. */

@@ -1,4 +1,4 @@
-import type { Invariant } from "../../../cluster/index.ts";
+import type { Invariant } from "../../../runtime/index.ts";
 import type { SpannerState } from "../state.ts";
 
 /** By node: the highest timestamp of a read that it has allowed, and the last prepare timestamp it had given then. */

@@ -1,5 +1,5 @@
 import { PersistentMap } from "../../../base/index.ts";
-import type { Invariant } from "../../../cluster/index.ts";
+import type { Invariant } from "../../../runtime/index.ts";
 import type { SpannerState } from "../state.ts";
 
 /** By node and key, the timestamp of the newest version seen; and the commit that was looked at last. */

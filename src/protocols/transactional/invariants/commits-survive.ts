@@ -1,4 +1,4 @@
-import type { Invariant } from "../../../cluster/index.ts";
+import type { Invariant } from "../../../runtime/index.ts";
 import type { TransactionalState } from "../state.ts";
 
 /** The newest commit that was seen. */

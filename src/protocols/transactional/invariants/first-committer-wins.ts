@@ -1,5 +1,5 @@
 import { PersistentMap } from "../../../base/index.ts";
-import type { Invariant } from "../../../cluster/index.ts";
+import type { Invariant } from "../../../runtime/index.ts";
 import type { TransactionalOptions } from "../options.ts";
 import type { TransactionalState } from "../state.ts";
 

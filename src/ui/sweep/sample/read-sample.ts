@@ -8,7 +8,7 @@ import {
 } from "../../../experiments/index.ts";
 import { ok, type Result } from "../../../base/index.ts";
 import type { Settings } from "../../route/route.ts";
-import { toFactorTexts } from "../matter/factor-text.ts";
+import { toFactorTexts } from "../sensitivity/factor-text.ts";
 import { readEach } from "../read-plan.ts";
 
 export const USUAL_SAMPLE: SamplePlan = { method: "sobol", points: 64 };

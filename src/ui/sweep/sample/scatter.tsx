@@ -1,6 +1,6 @@
 import { useRef, type ReactNode } from "react";
 import type { PreparedSweep, Variations } from "../../../experiments/index.ts";
-import { useSize } from "../../parts/use-size.ts";
+import { useSize } from "../../components/use-size.ts";
 import { AxisValues, scaleOver } from "../curve.tsx";
 import { bottomMargin, LABEL_GAP, labelOffset, leftMargin, useTextSize } from "../margins.ts";
 import { isPartial, tellCell, type Measure } from "../measure.ts";

@@ -6,9 +6,9 @@ import {
   type SweepSource,
   type Variations,
 } from "../../../experiments/index.ts";
-import { startCrew } from "../../laboratory/crew.ts";
+import { startCrew } from "../../worker-pool/crew.ts";
 import type { Settings } from "../../route/route.ts";
-import { inWords } from "../matter/find-matter.ts";
+import { inWords } from "../sensitivity/find-matter.ts";
 import { MOST_RUNS, readPlan } from "../read-plan.ts";
 import { readFactors, readSample } from "./read-sample.ts";
 

@@ -3,7 +3,7 @@ import { alea } from "seedrandom/lib/alea.js"; // caught: kernel may not import 
 import { number } from "../base/index.ts";
 import { number as inner } from "../base/number.ts"; // caught: outside of base only its index.ts may be imported
 import { spelt } from "./event"; // caught: ./event is not a file: spell its extension
-import type { Node } from "../cluster/index.ts"; // caught: kernel may not import cluster
-export type Link = import("../cluster/index.ts").Node; // caught: kernel may not import cluster
-export const later = () => import("../cluster/index.ts"); // caught: kernel may not import cluster
+import type { Node } from "../runtime/index.ts"; // caught: kernel may not import runtime
+export type Link = import("../runtime/index.ts").Node; // caught: kernel may not import runtime
+export const later = () => import("../runtime/index.ts"); // caught: kernel may not import runtime
 export const event = [seedrandom, alea, number, inner, spelt] as unknown as Node;

@@ -1,4 +1,4 @@
-import { Node } from "../cluster/index.ts";
+import { Node } from "../runtime/index.ts";
 import { event } from "../kernel/index.ts";
 import { document } from "../scenario/index.ts";
 import { Lab } from "../../workers/lab.ts"; // caught: session may not import workers

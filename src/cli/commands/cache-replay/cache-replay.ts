@@ -1,0 +1,191 @@
+import { InvalidArgumentError, Option, type Command } from "commander";
+import { counted, nearestName, parseRate, seedProblem, toPercent } from "../../../base/index.ts";
+import { POLICY_NAMES, readTrace, type KeyTrace, type PolicyName } from "../../../services/index.ts";
+import { ENDED_TEXT, startUp } from "../../cancellation.ts";
+import { EXIT, type ExitCode } from "../../exit-code.ts";
+import { readInput } from "../../files.ts";
+import { hitRatioChart } from "./hit-ratio-chart.ts";
+import { table } from "../../output/format-interval.ts";
+import { wholeNumber } from "../../options/precision-options.ts";
+import { printInputErrors, printJson, tell, thousands } from "../../output/print.ts";
+import { Progress } from "../../output/progress.ts";
+import { Target } from "../../output/atomic-file.ts";
+import { withTaskThread } from "../../tasks/thread.ts";
+
+interface CacheOptions {
+  readonly entries?: readonly number[];
+  readonly policy: readonly PolicyName[];
+  readonly column?: number | string;
+  readonly rate: number;
+  readonly seed: string;
+  readonly svg?: string;
+  readonly json?: boolean;
+}
+
+/** The hits of one policy, by size of the cache. */
+interface Row {
+  readonly policy: PolicyName;
+  readonly hits: readonly number[];
+}
+
+/** A cache with more entries than this holds every trace that can be read. */
+const MOST_ENTRIES = 100_000_000;
+const MOST_COLUMNS = 1_000;
+/** Sizes of caches when none are given, each half of the next one. */
+const SIZES = 8;
+/** Numbers of hits stand beside the ratios for so many sizes at most. */
+const SIZES_WITH_HITS = 3;
+
+export function addCache(program: Command, exit: (code: ExitCode) => void): void {
+  program
+    .command("cache")
+    .description(
+      "replay a trace of keys, one a line, through a cache of each size and policy; count the hits",
+    )
+    .argument("<trace>", "a text file")
+    .option(
+      "--entries <list>",
+      "entries that the cache has room for, such as 100,1000: up to all keys unless given",
+      parseEntries,
+    )
+    .option("--policy <list>", `some of ${POLICY_NAMES.join(", ")}`, parsePolicies, POLICY_NAMES)
+    .option(
+      "--column <column>",
+      "the column of a table that has the keys: its name in the first line, or its number; 0 for whole lines",
+      parseColumn,
+    )
+    .addOption(
+      new Option("--rate <rate>", "how fast requests come, which Redis and Memcached notice")
+        .argParser(parseArrivals)
+        .default(0.001, "1000/s"),
+    )
+    .option("--seed <seed>", "for policies that draw keys at random", parseSeed, "1")
+    .option("--svg <file>", "write a chart of hit ratio over cache size")
+    .option("--json", "print one JSON object")
+    .action(async (file: string, options: CacheOptions) => exit(await replay(file, options)));
+}
+
+async function replay(file: string, options: CacheOptions): Promise<ExitCode> {
+  const { column, svg, json = false } = options;
+  const trace = await startUp(() => {
+    const bytes = readInput(file);
+    return bytes.ok ? readTrace(bytes.value, file, column) : bytes;
+  });
+  if (!trace.ok) return printInputErrors(trace.error, json);
+  const unwritable = svg === undefined ? undefined : Target.check("--svg", svg);
+  if (unwritable !== undefined) return printInputErrors([unwritable], json);
+  const entries = options.entries ?? sizesUpTo(trace.value.distinct);
+  const rows = await replayAll(trace.value, entries, options);
+  const finished = rows.filter(({ hits }) => hits.length === entries.length);
+  if (svg !== undefined && finished.length > 0)
+    Target.save("--svg", svg, chartOf(file, trace.value, entries, finished));
+  for (const remark of remarksOn(trace.value, column)) tell(remark, json);
+  const requests = trace.value.keys.length;
+  if (json) printJson({ file, requests, keys: trace.value.distinct, entries, policies: rows });
+  else tell(report(file, trace.value, entries, rows), false);
+  if (finished.length === rows.length) return EXIT.valid;
+  tell(`Stopped ${ENDED_TEXT.interrupted}: only the finished replays are shown.`, true);
+  return EXIT.unknown;
+}
+
+/** What counts as a request in a table, and what does not. */
+function remarksOn({ first, passedOver }: KeyTrace, column: string | number = 0): readonly string[] {
+  const remarks: string[] = [];
+  if (typeof column === "number" && column > 0)
+    remarks.push(
+      `The first request is for "${first}". Where that is the name of the column, \`--column "${first}"\` leaves it out.`,
+    );
+  if (passedOver > 0)
+    remarks.push(`Passed over: ${counted(passedOver, "line")} without a key in column ${column}.`);
+  return remarks;
+}
+
+/** The number of keys, its half, and so on. */
+function sizesUpTo(distinct: number): readonly number[] {
+  const sizes = Array.from({ length: SIZES }, (_, index) => Math.ceil(distinct / 2 ** (SIZES - 1 - index)));
+  return [...new Set(sizes)];
+}
+
+/** After Ctrl+C, a row has the hits of only the first sizes, or none. */
+async function replayAll(
+  trace: KeyTrace,
+  entries: readonly number[],
+  { policy: policies, rate, seed }: CacheOptions,
+): Promise<readonly Row[]> {
+  const progress = new Progress();
+  const rows = policies.map((policy) => ({ policy, hits: [] as number[] }));
+  let done = 0;
+  await withTaskThread((runTask) =>
+    runTask("cache", { trace, policies, entries, rate, seed }, (hits) => {
+      rows[Math.floor(done / entries.length)]!.hits.push(hits);
+      progress.update(++done, policies.length * entries.length, "replays", done);
+    }),
+  );
+  progress.end();
+  return rows;
+}
+
+function chartOf(file: string, { keys }: KeyTrace, entries: readonly number[], rows: readonly Row[]): string {
+  const order = entries.map((_, at) => at).sort((one, other) => entries[one]! - entries[other]!);
+  return hitRatioChart(
+    file,
+    order.map((at) => entries[at]!),
+    rows.map(({ policy, hits }) => ({ name: policy, ratios: order.map((at) => hits[at]! / keys.length) })),
+  );
+}
+
+function report(
+  file: string,
+  { keys, distinct }: KeyTrace,
+  entries: readonly number[],
+  rows: readonly Row[],
+): string {
+  const cell = (hits: number): string => {
+    const ratio = `${toPercent(hits / keys.length).toFixed(2)}%`;
+    return entries.length > SIZES_WITH_HITS ? ratio : `${ratio} (${thousands(hits)})`;
+  };
+  return [
+    `${file}: ${counted(keys.length, "request")} for ${counted(distinct, "key")}`,
+    "",
+    ...table([
+      ["entries", ...entries.map(thousands)],
+      ...rows.map(({ policy, hits }) => [
+        policy,
+        ...entries.map((_, at) => (at < hits.length ? cell(hits[at]!) : "–")),
+      ]),
+    ]),
+  ].join("\n");
+}
+
+function parseEntries(text: string): readonly number[] {
+  return text.split(",").map((one) => wholeNumber(MOST_ENTRIES)(one.trim()));
+}
+
+function parseColumn(text: string): number | string {
+  if (!/^\d+$/.test(text)) return text;
+  return text === "0" ? 0 : wholeNumber(MOST_COLUMNS)(text);
+}
+
+function parsePolicies(text: string): readonly PolicyName[] {
+  return text.split(",").map((one) => {
+    const name = one.trim().toLowerCase();
+    const known = POLICY_NAMES.find((policy) => policy === name);
+    if (known !== undefined) return known;
+    const nearest = nearestName(name, POLICY_NAMES);
+    throw new InvalidArgumentError(
+      `there is no policy ${one.trim()}${nearest === undefined ? "" : `; did you mean ${nearest}?`} There are ${POLICY_NAMES.join(", ")}`,
+    );
+  });
+}
+
+function parseArrivals(text: string): number {
+  const rate = parseRate(text);
+  if (rate.ok && rate.value > 0) return rate.value;
+  throw new InvalidArgumentError("expected a rate above zero, such as 24000/s");
+}
+
+function parseSeed(text: string): string {
+  const problem = seedProblem(text);
+  if (problem === undefined) return text;
+  throw new InvalidArgumentError(problem);
+}

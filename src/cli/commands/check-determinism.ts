@@ -1,0 +1,64 @@
+import type { Command } from "commander";
+import type { Verification } from "../../scenario/index.ts";
+import { ENDED_TEXT, StoppedAtStartup } from "../cancellation.ts";
+import { EXIT, exitCodeOf, type ExitCode } from "../exit-code.ts";
+import { RunProgress } from "../output/progress.ts";
+import { printInputErrors, printJson, tell, thousands, verdictMark } from "../output/print.ts";
+import { addRunFlags, type RunFlags } from "../input/open-run.ts";
+import type { Comparison } from "../input/saved-fingerprint.ts";
+import { withTaskThread } from "../tasks/thread.ts";
+import type { Verified } from "../tasks/verify.ts";
+
+interface VerifyOptions extends RunFlags {
+  readonly json?: boolean;
+}
+
+export function addVerify(program: Command, exit: (code: ExitCode) => void): void {
+  const command = program
+    .command("verify")
+    .description("run a scenario twice, compare event by event, and print the fingerprint");
+  addRunFlags(command, "wall time it may take before the answer is unknown; without end unless given")
+    .option("--json", "print one JSON object")
+    .action(async (file: string, options: VerifyOptions) => exit(await verifyFile(file, options)));
+}
+
+async function verifyFile(file: string, options: VerifyOptions): Promise<ExitCode> {
+  const json = options.json === true;
+  let progress: RunProgress | undefined;
+  let partial: Verified | undefined;
+  const finished = await withTaskThread((runTask) =>
+    runTask("verify", { file, flags: options }, ({ result, maxEvents, position }) => {
+      partial = { result };
+      progress ??= new RunProgress(maxEvents);
+      if (position !== undefined) progress.update(position);
+    }),
+  );
+  progress?.end();
+  if (finished?.ok === false) return printInputErrors(finished.error, json);
+  const verified = finished?.value ?? partial;
+  if (verified === undefined) throw new StoppedAtStartup("interrupted");
+  const { result, comparison } = verified;
+  if (json) printJson({ ...result, ...toldOf(comparison) });
+  else tell([describeVerification(result), ...describeComparison(comparison)].join("\n"), false);
+  if (result.same === null) return EXIT.unknown;
+  if (!result.same) return EXIT.bug;
+  return comparison === undefined ? EXIT.valid : exitCodeOf(comparison.verdict);
+}
+
+function toldOf(comparison: Comparison | undefined): { readonly saved?: object } {
+  if (comparison === undefined) return {};
+  const { saved, verdict } = comparison;
+  return { saved: { ...saved, verdict } };
+}
+
+function describeComparison(comparison: Comparison | undefined): string[] {
+  return comparison === undefined ? [] : [`${verdictMark(comparison.verdict)}  ${comparison.text}`];
+}
+
+function describeVerification({ same, events, fingerprint, difference, budget }: Verification): string {
+  const why =
+    budget === "interrupted" ? `stopped ${ENDED_TEXT.interrupted}` : `the budget of ${budget} ran out`;
+  if (same === null) return `? unknown  ${why}; no difference in the ${thousands(events)} events until then`;
+  if (same) return `✓ same  ${thousands(events)} events, fingerprint ${fingerprint}`;
+  return `✗ differs at event ${thousands(events)}: ${difference}`;
+}

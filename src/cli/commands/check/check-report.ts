@@ -1,0 +1,21 @@
+import { writeFileSync } from "node:fs";
+import { writeReport, type Judgement } from "../../../judge/index.ts";
+import { EXIT, type ExitCode } from "../../exit-code.ts";
+import { fileProblem } from "../../files.ts";
+import { printInputErrors } from "../../output/print.ts";
+
+/** Writes the page that shows these judgements by itself. */
+export async function writeReportFile(
+  file: string,
+  judgements: readonly Judgement[],
+  json: boolean,
+): Promise<ExitCode> {
+  const { default: template } = await import("virtual:report");
+  try {
+    writeFileSync(file, writeReport(template, judgements));
+    return EXIT.valid;
+  } catch (error) {
+    const problem = fileProblem(error as NodeJS.ErrnoException, "written");
+    return printInputErrors([{ file, line: 0, column: 0, problem }], json);
+  }
+}

@@ -1,0 +1,30 @@
+import { counted, formatDuration, parseDuration, type InputError, type Result } from "../../../base/index.ts";
+import type { StalenessBound } from "../../../checkers/index.ts";
+import type { StalenessReport } from "../../../judge/index.ts";
+import { thousands } from "../../output/print.ts";
+
+/** For people: one line. */
+export function describeStaleness({ reads, stale, versions, us }: StalenessReport): string {
+  if (stale === 0) return `  staleness: none of ${counted(reads, "read")} certainly stale`;
+  const late = us === undefined ? "" : ` and ${formatDuration(Math.round(us.max))}`;
+  const behind = counted(versions.max, "version");
+  return `  staleness: ${thousands(stale)} of ${counted(reads, "read")} certainly stale, by up to ${behind}${late}`;
+}
+
+/** `2` is versions, `50ms` time. */
+export function readBound(text: string): Result<StalenessBound, InputError> {
+  if (/^\d{1,9}$/.test(text)) return { ok: true, value: { versions: Number(text) } };
+  const us = parseDuration(text);
+  if (us.ok) return { ok: true, value: { us: us.value } };
+  return {
+    ok: false,
+    error: {
+      file: "--stale-by",
+      line: 0,
+      column: 0,
+      problem: "a bound is a number of versions or a duration",
+      found: text,
+      accepted: ["2", "50ms"],
+    },
+  };
+}

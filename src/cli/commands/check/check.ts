@@ -1,0 +1,263 @@
+import { counted, shorten, type InputError, type Result } from "../../../base/index.ts";
+import type { Command } from "commander";
+import { levelsOf, modelNames, parseInitial } from "../../../checkers/index.ts";
+import { compareJudgements, findMistakes, type Judgement, type Question } from "../../../judge/index.ts";
+import { describeComparison } from "./describe-comparison.ts";
+import { readBound } from "./check-staleness.ts";
+import { describeCheck } from "./describe-check.ts";
+import { ENDED_TEXT, GRACE_MS, isStopped } from "../../cancellation.ts";
+import { EXIT, exitCodeOf, worse, type ExitCode } from "../../exit-code.ts";
+import { readHistoryStream } from "../../input/history-input.ts";
+import { readPositive } from "../../options/limits.ts";
+import { writeReportFile } from "./check-report.ts";
+import { openPipe } from "../../input/pipes.ts";
+import { printInputErrors, printJson, tell, verdictMark } from "../../output/print.ts";
+import { Progress } from "../../output/progress.ts";
+import type { CheckResult } from "../../tasks/check.ts";
+import { withTaskThread } from "../../tasks/thread.ts";
+import { wrap } from "../../output/wrap.ts";
+
+interface CheckOptions {
+  readonly model?: string;
+  readonly level?: string;
+  readonly staleBy?: string;
+  readonly initial?: string;
+  readonly independent?: boolean;
+  readonly time: string;
+  readonly compare?: boolean;
+  readonly json?: boolean;
+  readonly report?: string;
+}
+
+/** Operations in all drawings of a report. */
+const MOST_DRAWN = 20_000;
+
+const PROGRESS_MS = 250;
+
+const LEVELS_HELP = `names with commas between them, or all; for single operations ${namesOf("objects")}; for transactions ${namesOf("transactions")}`;
+
+export function addCheck(program: Command, exit: (code: ExitCode) => void): void {
+  program
+    .command("check")
+    .description("hold recorded histories against a model; the format of a file is found by its content")
+    .argument(
+      "<histories...>",
+      "history files, or the result folders of test tools such as Jepsen; - is standard input",
+    )
+    .option("--model <name>", `what the store promises to be, guessed if left out: ${modelNames.join(", ")}`)
+    .option("--level <names>", `how consistent: ${LEVELS_HELP}`)
+    .option("--stale-by <bound>", "how old reads may be at most: a number of versions, or a duration")
+    .option(
+      "--initial <value>",
+      "what every object holds at first, as JSON or text; x=1,y=2 for each key its own, * for the others",
+    )
+    .option("--independent", "values are pairs [key value], as jepsen.independent writes them")
+    .option("--time <duration>", "wall time a file may take before its verdict is unknown", "60s")
+    .option("--compare", "tell whether two histories violate the same: 0 the same, 1 not, 2 unknown")
+    .option(
+      "--report <file.html>",
+      "write one page that shows what was found; it opens in any browser, offline",
+    )
+    .option("--json", "print one JSON object a file")
+    .action(async (files: string[], options: CheckOptions) =>
+      exit(await withChecker((check) => checkAll(files, options, check))),
+    );
+}
+
+/** Checks one history. Resolves to undefined after a termination signal, unless a violation has been found by then. */
+type Checker = (file: string, question: Question) => Promise<CheckResult | undefined>;
+
+/** Calls `work` with a checker that runs in a worker thread, which a termination signal stops at any point. */
+function withChecker(work: (check: Checker) => Promise<ExitCode>): Promise<ExitCode> {
+  return withTaskThread((runTask, ending) => {
+    const { stopFlag } = ending;
+    return work(async (file, question) => {
+      const stream = file === "-" ? process.stdin : openPipe(file);
+      const chunks = stream && (await ending.race(readHistoryStream(stream)));
+      if (ending.why !== undefined) {
+        stream?.destroy();
+        return undefined;
+      }
+      const progress = new Progress();
+      const timer = setInterval(
+        () => progress.wait(`checking ${shorten(file)}`, question.timeUs! / 1e6),
+        PROGRESS_MS,
+      );
+      try {
+        const result = await runTask("check", { file, question, chunks, stopFlag }, undefined, GRACE_MS);
+        if (!isStopped(stopFlag)) return result;
+        if (result?.ok !== true || result.value.verdict !== "invalid") return undefined;
+        tell(`Stopped ${ENDED_TEXT.interrupted}: the result for ${file} may be incomplete.`, true);
+        return result;
+      } finally {
+        clearInterval(timer);
+        progress.end();
+      }
+    });
+  });
+}
+
+function namesOf(family: "objects" | "transactions"): string {
+  return levelsOf(family)
+    .map(({ name }) => name)
+    .join(", ");
+}
+
+async function checkAll(files: readonly string[], options: CheckOptions, check: Checker): Promise<ExitCode> {
+  const question = readQuestion(options);
+  const json = options.json === true;
+  if (!question.ok) return printInputErrors(question.error, json);
+  const judged: Judgement[] = [];
+  const asked = options.report === undefined ? question.value : drawn(question.value, files.length);
+  const code =
+    options.compare === true
+      ? await compare(files, { level: "all", ...asked }, json, judged, check)
+      : await checkFiles(files, asked, json, judged, check);
+  if (options.report === undefined || judged.length === 0) return code;
+  return worse(code, await writeReportFile(options.report, judged, json));
+}
+
+/** Checks each file and prints a tally if there are several. A violation decides the exit code even if another file is unreadable. */
+async function checkFiles(
+  files: readonly string[],
+  question: Question,
+  json: boolean,
+  all: Judgement[],
+  check: Checker,
+): Promise<ExitCode> {
+  const codes: ExitCode[] = files.map(() => EXIT.unknown);
+  for (const [index, file] of files.entries()) {
+    const code = await checkFile(file, question, json, all, check);
+    if (code === undefined) {
+      reportSkipped(files.slice(index + 1), json);
+      break;
+    }
+    codes[index] = code;
+  }
+  if (files.length > 1 && !json) tell(formatTally(codes), false);
+  return codes.includes(EXIT.invalid) ? EXIT.invalid : codes.reduce(worse);
+}
+
+function formatTally(codes: readonly ExitCode[]): string {
+  const count = (wanted: ExitCode): number => codes.filter((code) => code === wanted).length;
+  return `${counted(codes.length, "file")}: ${count(EXIT.valid)} valid, ${count(EXIT.invalid)} invalid, ${count(EXIT.unknown)} unknown, ${counted(count(EXIT.input), "input error")}`;
+}
+
+function reportSkipped(files: readonly string[], json: boolean): void {
+  const why = `not checked: stopped ${ENDED_TEXT.interrupted}`;
+  if (json) for (const file of files) printJson({ file, verdict: "unknown", why });
+  else if (files.length > 0)
+    tell(`${verdictMark("unknown")}  ${counted(files.length, "more file")} ${why}`, false);
+}
+
+/** A report draws its histories: each has a share of what a browser opens quickly. */
+function drawn(question: Question, files: number): Question {
+  return { ...question, operations: Math.floor(MOST_DRAWN / Math.max(4, files)) };
+}
+
+function readQuestion({
+  model,
+  level,
+  staleBy,
+  initial,
+  independent,
+  time,
+}: CheckOptions): Result<Question, InputError[]> {
+  const timeUs = readPositive("--time", time);
+  const bound = staleBy === undefined ? undefined : readBound(staleBy);
+  const held = initial === undefined ? undefined : parseInitial(initial);
+  const question: Question = {
+    ...(model === undefined ? {} : { model }),
+    ...(level === undefined ? {} : { level }),
+    ...(held?.ok === true ? { initial: held.value } : {}),
+    ...(independent === undefined ? {} : { independent }),
+    ...(bound?.ok === true ? { staleBy: bound.value } : {}),
+    ...(timeUs.ok ? { timeUs: timeUs.value } : {}),
+  };
+  const errors = findMistakes(question);
+  if (!timeUs.ok) errors.push(timeUs.error);
+  if (bound?.ok === false) errors.push(bound.error);
+  if (held?.ok === false) errors.push(held.error);
+  return errors.length > 0 ? { ok: false, error: errors } : { ok: true, value: question };
+}
+
+/** `all` gains the judgement, for a report. Returns undefined after Ctrl+C. */
+async function checkFile(
+  file: string,
+  question: Question,
+  json: boolean,
+  all: Judgement[],
+  check: Checker,
+): Promise<ExitCode | undefined> {
+  const judged = await judge(file, question, json, check);
+  if (judged === undefined) return undefined;
+  if (!judged.ok) return refuse(file, judged.error, json);
+  all.push(judged.value);
+  if (json) printJson(toJson(judged.value));
+  else tellPeople(describeCheck(judged.value));
+  return exitCodeOf(judged.value.verdict);
+}
+
+/** After Ctrl+C, reports the verdict of the file as unknown and returns undefined. */
+async function judge(
+  file: string,
+  question: Question,
+  json: boolean,
+  check: Checker,
+): Promise<CheckResult | undefined> {
+  const judged = await check(file, question);
+  if (judged !== undefined) return judged;
+  const why = `stopped ${ENDED_TEXT.interrupted}`;
+  if (json) printJson({ file, verdict: "unknown", why });
+  else tell(`${verdictMark("unknown")}  ${file}: ${why}`, false);
+  return undefined;
+}
+
+/** With linearizability asked for alone, what was found of it stands on top. The list of operations is for reports. */
+function toJson({ linearization, ...judgement }: Judgement): object {
+  return { ...linearization, ...judgement, operations: linearization?.operations };
+}
+
+async function compare(
+  files: readonly string[],
+  question: Question,
+  json: boolean,
+  all: Judgement[],
+  check: Checker,
+): Promise<ExitCode> {
+  const [a, b, ...more] = files;
+  if (a === undefined || b === undefined || more.length > 0) return printInputErrors([NOT_TWO], json);
+  const one = await judge(a, question, json, check);
+  if (one === undefined) {
+    reportSkipped([b], json);
+    return EXIT.unknown;
+  }
+  if (!one.ok) return refuse(a, one.error, json);
+  const other = await judge(b, question, json, check);
+  if (other === undefined) return EXIT.unknown;
+  if (!other.ok) return refuse(b, other.error, json);
+  all.push(one.value, other.value);
+  const comparison = compareJudgements(one.value, other.value);
+  if (json) printJson({ files: [a, b], ...comparison });
+  else tellPeople(describeComparison([one.value, other.value], comparison));
+  return { same: EXIT.valid, different: EXIT.invalid, unknown: EXIT.unknown }[comparison.verdict];
+}
+
+/** In a terminal no line is longer than it is wide; elsewhere lines stay whole, for `grep`. */
+function tellPeople(text: string): void {
+  const { isTTY, columns } = process.stdout;
+  tell(isTTY && columns > 0 ? wrap(text, columns) : text, false);
+}
+
+const NOT_TWO: InputError = {
+  file: "--compare",
+  line: 0,
+  column: 0,
+  problem: "two histories are compared, no more and no less",
+};
+
+function refuse(file: string, errors: readonly InputError[], json: boolean): ExitCode {
+  printInputErrors(errors, false);
+  if (json) printJson({ file, errors });
+  return EXIT.input;
+}

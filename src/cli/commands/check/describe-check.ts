@@ -1,0 +1,90 @@
+import {
+  patternText,
+  type JudgedLevel,
+  type JudgedWitness,
+  type Judgement,
+  type RightAnswer,
+  type WitnessOperation,
+} from "../../../judge/index.ts";
+import { describeFacts } from "./describe-facts.ts";
+import { placeOf, type StartUs } from "./describe-location.ts";
+import { describeReading } from "./describe-reading.ts";
+import { verdictMark } from "../../output/print.ts";
+
+/** Operations of a witness that are shown to people, the last ones; JSON has them all. */
+const MOST_SHOWN = 12;
+/** Right answers that are shown for a read; JSON has them all. */
+const MOST_ANSWERS = 3;
+
+/** For people: the verdict, the reading of the file, a line for each level, and a witness for each that does not hold. */
+export function describeCheck(judgement: Judgement): string {
+  const { file, verdict, levels, guess, hints, read } = judgement;
+  const results = Object.entries(levels);
+  const only = results.length === 1 ? `  ${results[0]![0]}` : "";
+  const lines = [`${verdictMark(verdict)}  ${file}${only}`, ...describeReading(read)];
+  if (guess !== undefined) lines.push(`  note: ${guess} --model names another.`);
+  if (only === "") lines.push(...listLevels(results));
+  lines.push(...describeFacts(judgement));
+  for (const [names, result] of groupByReason(levels))
+    lines.push(...explainLevels(names, result, read.startUs));
+  return [...lines, ...hints.map((hint) => `  hint: ${hint}`)].join("\n");
+}
+
+function listLevels(results: readonly [string, JudgedLevel][]): string[] {
+  const width = results.reduce((most, [name]) => Math.max(most, name.length), 0);
+  return results.map(([name, { verdict, follows }]) => {
+    const because = follows === undefined ? "" : `  (follows from ${follows})`;
+    return `  ${verdictMark(verdict)}  ${name.padEnd(because === "" ? 0 : width)}${because}`;
+  });
+}
+
+/** The levels that have a reason of their own not to be valid; those with the same one together. */
+function groupByReason(levels: Judgement["levels"]): (readonly [names: string[], result: JudgedLevel])[] {
+  const groups = new Map<string, readonly [names: string[], result: JudgedLevel]>();
+  for (const [name, result] of Object.entries(levels)) {
+    const { verdict, why, follows } = result;
+    if (verdict === "valid" || (follows !== undefined && levels[follows] !== undefined)) continue;
+    const same = groups.get(why);
+    if (same === undefined) groups.set(why, [[name], result]);
+    else same[0].push(name);
+  }
+  return Array.from(groups.values());
+}
+
+function explainLevels(
+  names: readonly string[],
+  { why, witness, budget }: JudgedLevel,
+  startUs: StartUs,
+): string[] {
+  const more = budget?.kind === "stopped" ? " --time gives more." : "";
+  return [
+    `  ${names.join(", ")}: ${why}${more}`,
+    ...(witness === undefined ? [] : describeWitness(witness, startUs)),
+  ];
+}
+
+function describeWitness({ operations, pattern }: JudgedWitness, startUs: StartUs): string[] {
+  const lines = pattern === undefined ? [] : [`    pattern: ${patternText(pattern)}`];
+  const earlier = operations.length - MOST_SHOWN;
+  if (earlier > 0) lines.push(`    … ${earlier} earlier ${earlier === 1 ? "operation" : "operations"}`);
+  for (const operation of operations.slice(-MOST_SHOWN)) {
+    lines.push(`    ${operation.caller}: ${operation.text}  (${placeOf(operation, startUs)})`);
+    lines.push(...describeAnswers(operation));
+  }
+  return lines;
+}
+
+/** A read whose own answer was possible is not what went wrong. */
+function describeAnswers({ expected = [] }: WitnessOperation): string[] {
+  if (expected.some(({ isGiven }) => isGiven)) return [];
+  const lines = expected.slice(0, MOST_ANSWERS).map(describeAnswer);
+  return lines.map((line, index) => `      ${index === 0 ? "right would be" : "           or"} ${line}`);
+}
+
+function describeAnswer({ key, text, after, isRule }: RightAnswer): string {
+  const answer = key === undefined ? text : `${key} = ${text}`;
+  if (isRule) return answer;
+  return after === undefined
+    ? `${answer}, the initial value`
+    : `${answer}, after ${after.text} by ${after.caller} (line ${after.completeLine ?? after.invokeLine})`;
+}

@@ -1,0 +1,28 @@
+import type { Comparison, Judgement } from "../../../judge/index.ts";
+
+const VERDICTS: Readonly<Record<Comparison["verdict"], string>> = {
+  same: "✓ the same",
+  different: "✗ different",
+  unknown: "? unknown",
+};
+
+/** For people: whether two histories violate the same, and what only one of them violates. */
+export function describeComparison(
+  [a, b]: readonly [Judgement, Judgement],
+  { verdict, levels, anomalies }: Comparison,
+): string {
+  const violated = Object.keys(a.verdicts).filter((name) => a.verdicts[name] === "invalid");
+  const both = violated.filter((name) => b.verdicts[name] === "invalid");
+  return [
+    `${VERDICTS[verdict]}  ${a.file} and ${b.file}`,
+    both.length === 0 ? "  no violation was found in both" : `  both violate: ${both.join(", ")}`,
+    ...levels.map(({ name, verdicts }) => {
+      const [one, other] = verdicts.map((found) => found ?? "no such level");
+      return `  ${name}: ${one} in ${a.file}, ${other} in ${b.file}`;
+    }),
+    ...[a, b].flatMap(({ file }, index) => {
+      const only = anomalies[index]!;
+      return only.length === 0 ? [] : [`  anomalies found only in ${file}: ${only.join(", ")}`];
+    }),
+  ].join("\n");
+}

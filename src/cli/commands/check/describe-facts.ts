@@ -1,0 +1,114 @@
+import type {
+  ConvergenceReport,
+  Fault,
+  JudgedElement,
+  JudgedElements,
+  JudgedOccurrence,
+  JudgedOperation,
+  Judgement,
+} from "../../../judge/index.ts";
+import { describeStaleness } from "./check-staleness.ts";
+import { endOf, lineAt, type StartUs } from "./describe-location.ts";
+import { thousands } from "../../output/print.ts";
+
+/** Lines on each kind of fact at most; JSON has more. */
+const MOST_LINES = 5;
+
+/** For people: how often something went wrong and since when, what became of elements, and the faults meanwhile. */
+export function describeFacts(judgement: Judgement): string[] {
+  const { anomalies = [], occurrences, staleness, elements, convergence, read } = judgement;
+  const { startUs } = read;
+  const stale = occurrences.find(({ name }) => name === "stale read");
+  const since = stale === undefined ? "" : `, ${spanOf(stale, startUs)}`;
+  return [
+    ...(anomalies.length === 0 ? [] : [`  anomalies: ${anomalies.join(", ")}`]),
+    ...occurrences
+      .filter((one) => one !== stale)
+      .slice(0, 2 * MOST_LINES)
+      .map((one) => `${anomalies.includes(one.name) ? "  " : ""}  ${describeOccurrence(one, startUs)}`),
+    ...(staleness === undefined ? [] : [`${describeStaleness(staleness)}${since}`]),
+    ...(elements === undefined ? [] : describeElements(elements, startUs)),
+    ...(convergence === undefined ? [] : describeConvergence(convergence)),
+    ...describeFaults(judgement, startUs),
+  ];
+}
+
+function describeOccurrence(occurrence: JudgedOccurrence, startUs: StartUs): string {
+  const { name, count, of } = occurrence;
+  const times = of === undefined ? thousands(count) : `${thousands(count)} of ${thousands(of)}`;
+  return `${name}: ${times}, ${spanOf(occurrence, startUs)}`;
+}
+
+function spanOf({ first, last }: JudgedOccurrence, startUs: StartUs): string {
+  return last === undefined
+    ? `in ${endOf(first, startUs)}`
+    : `from ${endOf(first, startUs)} to ${endOf(last, startUs)}`;
+}
+
+function describeElements(report: JudgedElements, startUs: StartUs): string[] {
+  const counts = [
+    [report.stable, "stable"],
+    [report.taken, "taken"],
+    [report.lost, "lost"],
+    [report.unexpected, "unexpected"],
+    [report.duplicated, "duplicated"],
+    [report.returned, "came back"],
+    [report.stale, "seen late"],
+    [report.neverRead, "never read"],
+  ] as const;
+  const told = counts.filter(([count]) => count > 0).map(([count, what]) => `${thousands(count)} ${what}`);
+  const wrong = report.elements.filter(({ outcome }) => outcome === "lost" || outcome === "unexpected");
+  return [
+    `  elements: ${thousands(report.attempted)} added${told.length === 0 ? "" : `: ${told.join(", ")}`}`,
+    ...wrong.slice(0, MOST_LINES).map((one) => `    ${describeElement(one, startUs)}`),
+    ...(wrong.length > MOST_LINES
+      ? [`    and ${thousands(report.lost + report.unexpected - MOST_LINES)} more`]
+      : []),
+  ];
+}
+
+function describeElement(
+  { key, text, outcome, add, firstRead, lastRead, lastMissing }: JudgedElement,
+  startUs: StartUs,
+): string {
+  const places: readonly (readonly [string, JudgedOperation | undefined])[] =
+    outcome === "lost"
+      ? [
+          ["added in", add],
+          ["last read in", lastRead],
+          ["missing in", lastMissing],
+        ]
+      : [["read in", firstRead]];
+  const told = places.flatMap(([what, one]) => (one === undefined ? [] : [`${what} ${endOf(one, startUs)}`]));
+  return `${outcome}: ${key === undefined ? "" : `${key} `}${text}, ${told.join(", ")}`;
+}
+
+function describeConvergence({ keys, agreeing, disagreements }: ConvergenceReport): string[] {
+  const objects = keys === 1 ? "" : ` of ${thousands(agreeing)} of ${thousands(keys)} keys`;
+  if (disagreements.length === 0)
+    return [`  last reads${keys === 1 ? "" : ` of ${thousands(keys)} keys`}: agree`];
+  return [
+    `  last reads${objects === "" ? ": do not agree" : `: those${objects} agree`}`,
+    ...disagreements.slice(0, MOST_LINES).map(({ key, answers }) => {
+      const told = answers.slice(0, MOST_LINES).map(({ text, reads }) => `${text} to ${reads[0]!.caller}`);
+      return `    ${key === undefined ? "" : `${key}: `}${told.join(", ")}`;
+    }),
+  ];
+}
+
+/** The faults that were there while the first witness was made. */
+function describeFaults({ levels, faults }: Judgement, startUs: StartUs): string[] {
+  const witness = Object.values(levels).find((level) => level.witness !== undefined)?.witness;
+  if (witness === undefined) return [];
+  const lines = witness.operations.flatMap((one) => [one.invokeLine, one.completeLine ?? one.invokeLine]);
+  const [from, to] = [Math.min(...lines), Math.max(...lines)];
+  return faults
+    .filter(({ fromLine, toLine }) => fromLine <= to && (toLine ?? Infinity) >= from)
+    .slice(0, MOST_LINES)
+    .map((fault) => describeFault(fault, startUs));
+}
+
+function describeFault({ name, text, fromLine, fromUs, toLine, toUs }: Fault, startUs: StartUs): string {
+  const end = toLine === undefined ? "to the end" : `to ${lineAt(toLine, toUs, startUs)}`;
+  return `  fault: ${name}${text === undefined ? "" : ` ${text}`}, from ${lineAt(fromLine, fromUs, startUs)} ${end}`;
+}

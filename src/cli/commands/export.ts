@@ -1,0 +1,69 @@
+import type { Command } from "commander";
+import { counted, formatDuration, unknownName, type InputError } from "../../base/index.ts";
+import { createRun } from "../../scenario/index.ts";
+import { EXPORT_FORMATS, exportParts, jepsenOmission } from "../../session/index.ts";
+import { withEnding, type Ending } from "../cancellation.ts";
+import { EXIT, type ExitCode } from "../exit-code.ts";
+import { PREFIX_EVENTS } from "../output/interrupted-run.ts";
+import { addRunFlags, openRun, type RunFlags } from "../input/open-run.ts";
+import { printInputErrors, tell } from "../output/print.ts";
+import { complete, stoppedText } from "./run/run.ts";
+import { warnOfOther } from "../input/saved-fingerprint.ts";
+import { Target } from "../output/atomic-file.ts";
+import { factsOf, writeExport } from "../output/write-export.ts";
+
+interface ExportOptions extends RunFlags {
+  readonly to: string;
+  readonly out?: string;
+}
+
+export function addExport(program: Command, exit: (code: ExitCode) => void): void {
+  const command = program
+    .command("export")
+    .description("run a scenario and write what happened in the format of another tool");
+  addRunFlags(command, "wall time the run may take; what was computed until then is written")
+    .requiredOption("--to <format>", EXPORT_FORMATS.join(", "))
+    .option("--out <file>", "write to this file instead of stdout")
+    .action(async (file: string, options: ExportOptions) =>
+      exit(await withEnding((ending) => exportFile(file, options, ending))),
+    );
+}
+
+async function exportFile(name: string, options: ExportOptions, ending: Ending): Promise<ExitCode> {
+  const format = EXPORT_FORMATS.find((known) => known === options.to);
+  if (format === undefined) return printInputErrors([unknownFormat(options.to)], false);
+  const opened = await ending.startUp(() => openRun(name, options));
+  if (!opened.ok) return printInputErrors(opened.error, false);
+  const { scenario, limits, saved } = opened.value;
+  const target = options.out === undefined ? undefined : Target.open("--out", options.out);
+  if (target?.ok === false) return printInputErrors([target.error], false);
+  try {
+    const run = createRun(scenario, { ...limits, record: "full", trace: "full" });
+    const { outcome } = await complete(run, limits.shouldStop, ending);
+    const facts = factsOf(run, outcome);
+    await writeExport(target?.value, (some) => exportParts(format, some), { run, outcome }, ending);
+    if (saved !== undefined && facts.fingerprint !== undefined) warnOfOther(saved, facts.fingerprint);
+    if (ending.why !== undefined) {
+      // For a larger run, `writeExport` has said which events the file covers.
+      const { events, nowUs } = run.cluster;
+      const extent =
+        events <= PREFIX_EVENTS && outcome !== "done"
+          ? ` The run stopped after ${counted(events, "event")}; --until ${formatDuration(nowUs)} reproduces all of them.`
+          : "";
+      tell(`Interrupted: the export is incomplete.${extent}`, true);
+      return EXIT.unknown;
+    }
+    const omission = format === "jepsen" ? jepsenOmission(run.cluster) : undefined;
+    if (omission !== undefined) tell(`Warning: ${omission}`, true);
+    if (run.budget === undefined) return EXIT.valid;
+    tell(`The export is incomplete: ${stoppedText(run.budget)}.`, true);
+    return EXIT.unknown;
+  } catch (error) {
+    target?.value.abandon();
+    throw error;
+  }
+}
+
+function unknownFormat(found: string): InputError {
+  return unknownName({ file: "--to", line: 0, column: 0 }, "format", found, EXPORT_FORMATS);
+}

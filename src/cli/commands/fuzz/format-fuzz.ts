@@ -1,0 +1,77 @@
+import { counted, formatDuration, toPercent } from "../../../base/index.ts";
+import { documentText, type Failure, type FuzzResult, type Subject } from "../../../experiments/index.ts";
+import type { Ended } from "../../cancellation.ts";
+import { thousands } from "../../output/print.ts";
+
+interface Circumstances {
+  readonly title: string;
+  readonly seed: string;
+  readonly judged: readonly string[];
+  readonly spared: Subject["spared"];
+  readonly ended: Ended | undefined;
+  readonly wallMs: number;
+}
+
+export function describeFuzz(result: FuzzResult, circumstances: Circumstances): string {
+  const { title, seed, judged, spared, ended, wallMs } = circumstances;
+  const { runs, events, failures, unfinished } = result;
+  const seconds = Math.round(wallMs / 100) / 10;
+  const cut = ended === "interrupted" ? "; interrupted" : "";
+  const inconclusive = whyInconclusive(result, judged);
+  const nothingFound =
+    ended === "interrupted"
+      ? `Interrupted: no failure in the ${counted(runs, "run")} that finished, but the search is incomplete.`
+      : "Nothing found.";
+  return [
+    title,
+    "",
+    `  ${counted(runs, "run")}, ${thousands(events)} events in ${seconds} s with the seed ${seed}${cut}`,
+    ...describeTried(result),
+    `  judged       ${judged.join(", ")}`,
+    ...Object.entries(result.tried.undecided)
+      .filter(([name]) => judged.includes(name))
+      .map(([name, count]) => `  ${name} gave no verdict in ${counted(count, "run")}`),
+    ...spared.map(([name, why]) => `  ${name} is not judged: ${why}`),
+    ...failures.flatMap(describeFailure),
+    ...(unfinished === undefined
+      ? []
+      : describeFailure({ ...unfinished, properties: [unfinished.property], isSmallest: false })),
+    ...(failures.length === 0 && unfinished === undefined
+      ? ["", inconclusive === undefined ? nothingFound : `Inconclusive: ${inconclusive}.`]
+      : []),
+  ].join("\n");
+}
+
+/** Returns why a search that found no failure says nothing about some property; undefined if each got a verdict. */
+export function whyInconclusive({ runs, tried }: FuzzResult, judged: readonly string[]): string | undefined {
+  if (runs === 0) return "no run finished";
+  const unchecked = judged.filter((name) => tried.undecided[name] === runs);
+  // A program's invariants (`program/name`) are judged by default, even those that its options turn off.
+  const isMissing = unchecked.length === judged.length || unchecked.some((name) => !name.includes("/"));
+  return isMissing ? `no run gave a verdict on ${unchecked.join(", ")}` : undefined;
+}
+
+export function describeFailure({ properties, why, atUs, data, isSmallest }: Failure): string[] {
+  return [
+    "",
+    `✗ ${properties.join(", ")} at ${formatDuration(atUs)}: ${why}`,
+    ...(isSmallest ? [] : ["  Shrinking did not finish, so a smaller scenario may also fail."]),
+    "",
+    documentText(data).trimEnd(),
+  ];
+}
+
+/** What the search has met: without it, that nothing was found says nothing. */
+function describeTried({ tried, meetings, states }: FuzzResult): string[] {
+  const { faults, leaders, operations } = tried;
+  const counts = Object.entries(faults).sort(([, a], [, b]) => b - a);
+  const { invoke = 0, ok = 0 } = operations;
+  const late = states.count === 0 ? 0 : toPercent(states.late / states.count, 0);
+  return [
+    `  faults       ${counts.map(([kind, count]) => `${thousands(count)} ${kind}`).join(", ") || "none"}`,
+    `  operations   ${thousands(invoke)}, of which ${thousands(ok)} succeeded`,
+    ...(leaders === 0 ? [] : [`  leaders      ${thousands(leaders)}`]),
+    `  meetings     ${counted(meetings.length, "pair")} of a kind of fault and a kind of message`,
+    `  states       ${thousands(states.count)}, ${late}% of them first seen in the last ${counted(states.lateRuns, "run")}`,
+  ];
+}

@@ -1,0 +1,54 @@
+import type { Command } from "commander";
+import { documentText } from "../../../experiments/index.ts";
+import { ENDED_TEXT } from "../../cancellation.ts";
+import { EXIT, type ExitCode } from "../../exit-code.ts";
+import { describeFailure } from "./format-fuzz.ts";
+import { MOST_RUNS, wholeNumber } from "../../options/precision-options.ts";
+import { printInputErrors, printJson, tell } from "../../output/print.ts";
+import { settingsOption, type Settings } from "../../options/settings.ts";
+import { Target } from "../../output/atomic-file.ts";
+import type { Shrunk } from "../../tasks/shrink.ts";
+import { withTaskThread } from "../../tasks/thread.ts";
+
+interface ShrinkOptions {
+  readonly runs: number;
+  readonly set: Settings;
+  readonly out?: string;
+  readonly json?: boolean;
+}
+
+export function addShrink(program: Command, exit: (code: ExitCode) => void): void {
+  program
+    .command("shrink")
+    .description("reduce a scenario that violates a check to a smaller one that still violates it")
+    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
+    .addOption(settingsOption())
+    .option("--runs <n>", "maximum number of candidates", wholeNumber(MOST_RUNS), 20_000)
+    .option("--out <file>", "write the small scenario to a .yaml file; it is a regression test")
+    .option("--json", "print one JSON object")
+    .action(async (file: string, options: ShrinkOptions) => exit(await shrinkFile(file, options)));
+}
+
+async function shrinkFile(file: string, { set, runs, out, json = false }: ShrinkOptions): Promise<ExitCode> {
+  const unwritable = out === undefined ? undefined : Target.check("--out", out);
+  if (unwritable !== undefined) return printInputErrors([unwritable], json);
+  let smallest: Shrunk | undefined;
+  const finished = await withTaskThread((runTask) =>
+    runTask("shrink", { file, set, runs }, (smaller) => (smallest = smaller)),
+  );
+  if (finished?.ok === false) return printInputErrors(finished.error, json);
+  const ended = finished === undefined ? "interrupted" : undefined;
+  const shrunk = finished?.value ?? smallest;
+  if (shrunk === undefined) {
+    if (json) printJson({ verdict: "unknown", ended });
+    tell(`Stopped ${ENDED_TEXT.interrupted} before the violation was reproduced; nothing was written.`, json);
+    return EXIT.unknown;
+  }
+  const { title, failure } = shrunk;
+  if (out !== undefined) Target.save("--out", out, documentText(failure.data));
+  if (json) printJson({ ...failure, ended });
+  else tell([title, ...describeFailure(failure)].join("\n"), false);
+  if (ended !== undefined)
+    tell(`Stopped ${ENDED_TEXT.interrupted}: this is the smallest failing scenario so far.`, true);
+  return failure.isSmallest ? EXIT.valid : EXIT.unknown;
+}

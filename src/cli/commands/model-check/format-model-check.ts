@@ -1,0 +1,58 @@
+import { counted } from "../../../base/index.ts";
+import type { ExplorationEnd, ExplorationResult, Property } from "../../../experiments/index.ts";
+import type { Scenario } from "../../../scenario/index.ts";
+import { thousands } from "../../output/print.ts";
+
+interface Surroundings {
+  readonly wallMs: number;
+  readonly counterExample: string | undefined;
+  readonly out: string | undefined;
+}
+
+const ENDS: Readonly<Record<ExplorationEnd, string>> = {
+  complete: "every state within the bounds was seen",
+  violation: "the search ends at the first violation",
+  states: "the number of states ran out (--states)",
+  memory: "the memory ran out (run.budget.memory)",
+  time: "the time ran out (--time)",
+  interrupted: "the search was interrupted",
+};
+
+/** An exploration for people. */
+export function describeExploration(
+  { title }: Scenario,
+  result: ExplorationResult,
+  { wallMs, counterExample, out }: Surroundings,
+): string {
+  const { states, transitions, depth, bytes, ended, reached, properties, lucky, ignored } = result;
+  const perSecond = thousands((1_000 * states) / Math.max(1, wallMs));
+  return [
+    title,
+    "",
+    `  states       ${thousands(states)}, ${perSecond} a second, ${thousands(bytes / states)} bytes each`,
+    `  transitions  ${thousands(transitions)}`,
+    `  depth        ${depth}`,
+    `  ended        ${ENDS[ended]}`,
+    ...(reached.length === 0
+      ? []
+      : [`  bounds met   ${reached.join(", ")}: more would lead to other states`]),
+    ...lucky.map((name) => `  luck         ${name} chooses at random what it does; one choice was explored`),
+    ...(ignored.length === 0 ? [] : [`  ignored      ${ignored.join(", ")} (for runs only)`]),
+    "",
+    ...(properties.length === 0 ? ["  There is no property to check."] : properties.map(describeProperty)),
+    ...describeCounterExample(counterExample, out),
+  ].join("\n");
+}
+
+function describeProperty({ kind, name, finding, why, steps }: Property): string {
+  const mark = { holds: "✓ holds   ", violated: "✗ violated", unknown: "? unknown " }[finding];
+  const after = steps === undefined ? "" : `, after ${counted(steps, "step")}`;
+  return `  ${mark}  ${kind === "invariant" ? "" : `${kind} `}${name}${why === undefined ? "" : `: ${why}`}${after}`;
+}
+
+function describeCounterExample(text: string | undefined, out: string | undefined): string[] {
+  if (text === undefined)
+    return out === undefined ? [] : ["", `There is no counter-example, so ${out} was not written.`];
+  if (out !== undefined) return ["", `The counter-example is a scenario: lightcone run ${out}`];
+  return ["", "The counter-example, as a scenario (--out writes it to a file):", "", text.trimEnd()];
+}

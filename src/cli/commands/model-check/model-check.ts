@@ -1,0 +1,162 @@
+import { Option, type Command } from "commander";
+import {
+  countOrders,
+  Exploration,
+  type ExplorationEnd,
+  type ExplorationResult,
+} from "../../../experiments/index.ts";
+import type { Scenario } from "../../../scenario/index.ts";
+import { startUp, ENDED_TEXT, Ending, withEnding } from "../../cancellation.ts";
+import { EXIT, type ExitCode } from "../../exit-code.ts";
+import { describeExploration } from "./format-model-check.ts";
+import { readPositive } from "../../options/limits.ts";
+import { openScenario } from "../../input/open-scenario.ts";
+import { wholeNumber } from "../../options/precision-options.ts";
+import { printInputErrors, printJson, tell, thousands } from "../../output/print.ts";
+import { Progress } from "../../output/progress.ts";
+import { settingsOption, type Settings } from "../../options/settings.ts";
+import { Target } from "../../output/atomic-file.ts";
+
+interface ExploreOptions {
+  readonly set: Settings;
+  readonly time?: string;
+  readonly states: number;
+  readonly out?: string;
+  readonly orders?: boolean;
+  readonly json?: boolean;
+}
+
+/** States between two looks at the clock. */
+const SLICE = 500;
+
+export function addExplore(program: Command, exit: (code: ExitCode) => void): void {
+  program
+    .command("explore")
+    .description(
+      "take every order of messages, time-outs and crashes within the bounds of the scenario's section `explore`, and find the shortest way to a violation",
+    )
+    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
+    .addOption(settingsOption())
+    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
+    .option(
+      "--states <n>",
+      "states at most; memory is limited by `run.budget.memory`",
+      wholeNumber(2 ** 30),
+      2 ** 30,
+    )
+    .addOption(
+      new Option(
+        "--orders",
+        "only count the orders that differ in what some node sees; for small clusters",
+      ).conflicts(["states", "out"]),
+    )
+    .option("--out <file>", "write the counter-example as a scenario")
+    .option("--json", "print one JSON object")
+    .action(async (file: string, options: ExploreOptions) => exit(await explore(file, options)));
+}
+
+async function explore(name: string, options: ExploreOptions): Promise<ExitCode> {
+  const { json = false, out, set, time } = options;
+  const opened = await startUp(() => openScenario(name, set));
+  if (!opened.ok) return printInputErrors(opened.error, json);
+  const timeUs = time === undefined ? undefined : readPositive("--time", time);
+  if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
+  const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
+  if (options.orders === true) return printOrders(opened.value.scenario, forMs ?? Infinity, json);
+  const unwritable = out === undefined ? undefined : Target.check("--out", out);
+  if (unwritable !== undefined) return printInputErrors([unwritable], json);
+  const { scenario } = opened.value;
+  const startMs = performance.now();
+  const exploration = new Exploration(scenario);
+  const most = { states: options.states, bytes: scenario.budget.memoryBytes };
+  const ended = await goOn(exploration, most, forMs);
+  const result =
+    (await withEnding((ending) => ending.attempt(() => exploration.finish(ended)))) ??
+    exploration.finish("interrupted");
+  const wallMs = Math.round(performance.now() - startMs);
+  const { counterExample } = exploration;
+  if (out !== undefined && counterExample !== undefined) Target.save("--out", out, counterExample);
+  if (json)
+    printJson({
+      title: scenario.title,
+      ...result,
+      wallMs,
+      ...(counterExample === undefined ? {} : { counterExample }),
+    });
+  else tell(describeExploration(scenario, result, { wallMs, counterExample, out }), false);
+  return codeOf(result);
+}
+
+/** Steps after which orders are not counted any further: some seconds. */
+const MOST_STEPS = 2_000_000;
+
+async function printOrders(scenario: Scenario, forMs: number, json: boolean): Promise<ExitCode> {
+  const { orders, why } = await withEnding(async (ending) => {
+    const found = await ending.attempt(() => countAllOrders(scenario), performance.now() + forMs);
+    return (
+      found ?? {
+        orders: null,
+        why: ending.why === "time" ? ENDED_TEXT.time : `stopped ${ENDED_TEXT.interrupted}`,
+      }
+    );
+  });
+  if (json) printJson({ title: scenario.title, orders, why });
+  else if (orders === null) tell(`The number of orders is unknown: ${why!}`, false);
+  else
+    tell(
+      `${thousands(orders)} ${orders === 1 ? "order" : "orders"} of the events at each node, within the bounds of \`explore\`. Operations and timers that change nothing, such as local reads, are not counted.`,
+      false,
+    );
+  return orders === null ? EXIT.unknown : EXIT.valid;
+}
+
+function countAllOrders(scenario: Scenario): { readonly orders: number | null; readonly why?: string } {
+  const { search } = new Exploration(scenario);
+  const orders = countOrders(search, MOST_STEPS);
+  if (orders < 0)
+    return {
+      orders: null,
+      why: `too many orders to count: more than ${thousands(MOST_STEPS)} steps, or a run that need not end`,
+    };
+  return search.locals.lucky.size > 0
+    ? { orders: null, why: "a program makes random choices, and only one of them is explored" }
+    : { orders };
+}
+
+/** Explores until there is nothing left or something runs out. */
+async function goOn(
+  exploration: Exploration,
+  most: { readonly states: number; readonly bytes: number },
+  forMs: number | undefined,
+): Promise<ExplorationEnd> {
+  const ending = new Ending(forMs);
+  const progress = new Progress();
+  try {
+    // A state leads to several others, so the steps become small near the limit.
+    const steps = (): number =>
+      Math.max(1, Math.min(SLICE, Math.floor((most.states - exploration.search.table.count) / 16)));
+    while (exploration.advance(steps())) {
+      const { table, expanded } = exploration.search;
+      progress.say(
+        `${thousands(table.count)} states, ${thousands(table.count - expanded)} of them to go on from`,
+      );
+      if (table.count >= most.states) return "states";
+      if (exploration.bytes >= most.bytes) return "memory";
+      // Timers and signals are heard between two slices only.
+      await new Promise((resolve) => {
+        setImmediate(resolve);
+      });
+      if (ending.why !== undefined) return ending.why;
+    }
+    return "complete";
+  } finally {
+    progress.end();
+    ending.forget();
+  }
+}
+
+function codeOf({ properties }: ExplorationResult): ExitCode {
+  const findings = properties.map(({ finding }) => finding);
+  if (findings.includes("violated")) return EXIT.invalid;
+  return findings.length === 0 || findings.includes("unknown") ? EXIT.unknown : EXIT.valid;
+}

@@ -1,0 +1,273 @@
+import { Option, type Command } from "commander";
+import { err, formatPercent, ok, type InputError, type Result } from "../../base/index.ts";
+import {
+  CheapestSearch,
+  combinationsOf,
+  conditionSettings,
+  countCombinations,
+  COUNTING_NOTE,
+  formatCheapest,
+  formatCostNote,
+  formatHeld,
+  metricsSetting,
+  provenanceOf,
+  readCombination,
+  readCondition,
+  readCost,
+  RESERVED_BY_CONDITION,
+  type CheapestPlan,
+  type CheapestResult,
+  type SweepSet,
+  type SweepSource,
+  type TriedSetting,
+  type Variations,
+} from "../../experiments/index.ts";
+import { isYesOrNo, unitOfMetric } from "../../scenario/index.ts";
+import { conduct, type Conducted } from "../execution/run-experiment.ts";
+import { startUp, ENDED_TEXT } from "../cancellation.ts";
+import { EXIT, type ExitCode } from "../exit-code.ts";
+import { readWallTime } from "../options/experiment-options.ts";
+import { table } from "../output/format-interval.ts";
+import {
+  CONFIDENCE,
+  confidenceOption,
+  MOST_RUNS,
+  parseShare,
+  wholeNumber,
+  workersOption,
+} from "../options/precision-options.ts";
+import { printInputErrors, printJson, tell, thousands } from "../output/print.ts";
+import { parseVariation, settingsOption, type Settings } from "../options/settings.ts";
+import { placeOf } from "./sweep/prepare-sweep.ts";
+import { readSource } from "../input/sweep-source.ts";
+
+interface CheapestOptions {
+  readonly vary: Variations;
+  readonly keep: string;
+  readonly cost: string;
+  readonly share: number;
+  readonly set: Settings;
+  readonly runs: number;
+  readonly confidence?: number;
+  readonly time?: string;
+  readonly workers: number;
+  readonly json?: boolean;
+}
+
+/** More settings than this are refused: each is tried. */
+const MOST_SETTINGS = 100_000;
+
+export function addCheapest(program: Command, exit: (code: ExitCode) => void): void {
+  program
+    .command("cheapest")
+    .description(
+      "find the cheapest combination of values that meets an objective in a given fraction of runs",
+    )
+    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
+    .addOption(
+      new Option(
+        "--vary <name=a,b,c>",
+        "values to try for a parameter or scenario path: a list or linear(1..9, 9); repeatable",
+      )
+        .argParser<Variations>((text, before) => [...(before ?? []), parseVariation(text)])
+        .makeOptionMandatory(),
+    )
+    .requiredOption(
+      "--keep <condition>",
+      'the objective: a claim expression, such as "metric(latency p99) < 50ms", or a boolean metric',
+    )
+    .requiredOption(
+      "--cost <formula>",
+      "the cost to minimize: a formula, such as `3*replicas + slots`, or a metric",
+    )
+    .addOption(settingsOption())
+    .addOption(
+      new Option("--share <percent>", "fraction of runs that must meet the objective")
+        .argParser(parseShare)
+        .default(0.95, "95%"),
+    )
+    .addOption(confidenceOption())
+    .option("--runs <n>", "maximum number of runs per combination", wholeNumber(MOST_RUNS), 1_000)
+    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
+    .addOption(workersOption())
+    .option("--json", "print one JSON object")
+    .action(async (file: string, options: CheapestOptions) => exit(await cheapest(file, options)));
+}
+
+async function cheapest(name: string, options: CheapestOptions): Promise<ExitCode> {
+  const { json = false, set, workers } = options;
+  const asked = await startUp(() =>
+    readSource(name, set, {
+      varied: options.vary.map(([path]) => path),
+      reserved: RESERVED_BY_CONDITION,
+    }),
+  );
+  if (!asked.ok) return printInputErrors(asked.error, json);
+  const forMs = readWallTime(options.time);
+  if (!forMs.ok) return printInputErrors([forMs.error], json);
+  const deadlineMs = forMs.value && performance.now() + forMs.value;
+  const planned = await startUp(() => planOf(asked.value, options), deadlineMs);
+  if (!planned.ok) return printInputErrors(planned.error, json);
+  const { plan, source, title } = planned.value;
+  const search = new CheapestSearch(plan);
+  const conducted = await conduct(search, source, {
+    workers,
+    forMs: deadlineMs && Math.max(0, deadlineMs - performance.now()),
+  });
+  if (conducted.errors !== undefined) return printInputErrors(conducted.errors, json);
+  const result = search.result();
+  const { ended, wallMs, missedFaultRuns } = conducted;
+  if (json)
+    printJson({
+      title,
+      ...provenanceOf(asked.value),
+      ...toJson(options, result),
+      missedFaultRuns,
+      ...(ended === undefined ? {} : { ended }),
+      wallMs,
+    });
+  else
+    tell(
+      describe(
+        title,
+        options,
+        result,
+        conducted,
+        plan.cost.kind === "metric" ? unitOfMetric(plan.cost.metric) : "",
+      ),
+      false,
+    );
+  return { found: EXIT.valid, none: EXIT.invalid, inconclusive: EXIT.unknown }[result.kind];
+}
+
+interface Planned {
+  readonly plan: CheapestPlan;
+  readonly source: SweepSource;
+  readonly title: string;
+}
+
+function planOf(asked: SweepSource, options: CheapestOptions): Result<Planned, readonly InputError[]> {
+  const { vary, keep, share, confidence = CONFIDENCE, runs: mostRuns } = options;
+  if (countCombinations(vary) > MOST_SETTINGS)
+    return err([
+      problemOf("--vary", `that would be ${countCombinations(vary)} combinations; at most ${MOST_SETTINGS}`),
+    ]);
+  const cost = readCost(
+    options.cost,
+    vary.map(([path]) => path),
+  );
+  if (!cost.ok) return err([problemOf("--cost", cost.error)]);
+  const points = combinationsOf(vary);
+  const { value: price } = cost;
+  const odd = price.kind === "known" ? points.find((point) => Number.isNaN(price.of(point))) : undefined;
+  if (odd !== undefined)
+    return err([problemOf("--cost", `the cost is not a number for ${settingText(odd)}`)]);
+  const condition = readCondition(keep);
+  if (condition.kind === "metric" && !isYesOrNo(condition.text))
+    return err([
+      problemOf("--keep", `"${keep}" is a metric, not a condition; compare it, as in "metric(${keep}) < 50"`),
+    ]);
+  const settings = conditionSettings(condition);
+  const source = { ...asked, set: [...asked.set, ...settings] };
+  const first = readCombination(source, points[0]!);
+  if (!first.ok)
+    return err(
+      first.error.map((error) => ({
+        ...error,
+        file: placeOf(error.file.replace(/^--set (claims|metrics)=.*/, "--keep"), options),
+      })),
+    );
+  const measured =
+    price.kind === "known"
+      ? source
+      : { ...source, set: [...source.set, metricsSetting(first.value, [price.metric])] };
+  const last = readCombination(measured, points.at(-1)!);
+  if (!last.ok)
+    return err(
+      last.error.map((error) => ({
+        ...error,
+        file: placeOf(error.file.replace(/^--set metrics=.*/, "--cost"), options),
+      })),
+    );
+  const plan = { points, cost: price, condition, share, confidence, mostRuns };
+  return ok({ plan, source: measured, title: first.value.title });
+}
+
+function problemOf(file: string, problem: string): InputError {
+  return { file, line: 0, column: 0, problem };
+}
+
+function toJson(
+  { keep, cost, share }: CheapestOptions,
+  { kind, best, tried, runs, rivals, untilUs, extendedToUs }: CheapestResult,
+): object {
+  const plain = ({ set, ...rest }: TriedSetting): object => ({
+    parameters: Object.fromEntries(set),
+    ...rest,
+    // JSON has no infinity, so the cost itself is null.
+    ...(rest.cost === Infinity ? { isCostUnbounded: true } : {}),
+  });
+  return {
+    kind,
+    keep,
+    cost,
+    share,
+    runs,
+    ...(untilUs === undefined ? {} : { untilUs }),
+    ...(extendedToUs === undefined ? {} : { extendedToUs }),
+    ...(best === undefined ? {} : { best: plain(best), rivals }),
+    tried: tried.filter((one) => one.runs > 0).map(plain),
+  };
+}
+
+/** Rows that are printed: the best one and those around it. */
+const MOST_ROWS = 12;
+
+function describe(
+  title: string,
+  { keep, cost, share }: CheapestOptions,
+  result: CheapestResult,
+  { ended, wallMs }: Conducted,
+  costUnit: string,
+): string {
+  const { best, tried, runs } = result;
+  const measured = tried.filter((one) => one.runs > 0);
+  const centered = best === undefined ? 0 : measured.indexOf(best) - MOST_ROWS / 2;
+  const at = Math.max(0, Math.min(centered, measured.length - MOST_ROWS));
+  const rows = measured
+    .slice(at, at + MOST_ROWS)
+    .map((one) => [
+      one === best ? "▸" : "",
+      settingText(one.set),
+      formatCost(one),
+      formatHeld(one),
+      one.evidence ?? "",
+    ]);
+  return [
+    title,
+    "",
+    `  ${formatCheapest(result, settingText)}`,
+    "",
+    `  objective  ${keep}, in ${formatPercent(share)} of the runs`,
+    `  cost       ${cost}${costUnit === "" ? "" : ` (${costUnit})`}`,
+    `  runs       ${thousands(runs)} in ${Math.round(wallMs / 100) / 10} s`,
+    ...(readCondition(keep).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
+    ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}`]),
+    ...(rows.length === 0 ? [] : ["", ...table([["", "setting", "cost", "held", "example run"], ...rows])]),
+    ...(rows.length < measured.length
+      ? [
+          `  The table shows ${rows.length} of the ${thousands(measured.length)} combinations tried; --json lists all of them.`,
+        ]
+      : []),
+  ].join("\n");
+}
+
+function formatCost(setting: TriedSetting): string {
+  const { cost } = setting;
+  if (Number.isNaN(cost)) return "–";
+  return `${cost === Infinity ? "unbounded" : Number(cost.toPrecision(6))}${formatCostNote(setting)}`;
+}
+
+function settingText(set: SweepSet): string {
+  return set.map(([path, value]) => `${path}=${value}`).join("  ");
+}

@@ -1,0 +1,214 @@
+import { Option, type Command } from "commander";
+import { counted, formatInstant, formatPercent, seedProblem, type InputError } from "../../base/index.ts";
+import {
+  prepareRare,
+  provenanceOf,
+  rareDocument,
+  RareSearch,
+  RESERVED_BY_RARE,
+  type RareQuestion,
+  type RareResult,
+} from "../../experiments/index.ts";
+import { startUp, ENDED_TEXT, Ending, GRACE_MS, type Ended } from "../cancellation.ts";
+import { EXIT, type ExitCode } from "../exit-code.ts";
+import { readWallTime } from "../options/experiment-options.ts";
+import {
+  CONFIDENCE,
+  confidenceOption,
+  parsePrecision,
+  wholeNumber,
+  workersOption,
+} from "../options/precision-options.ts";
+import { printInputErrors, printJson, tell, thousands } from "../output/print.ts";
+import { Progress } from "../output/progress.ts";
+import { searchOnThreads } from "../execution/search-on-threads.ts";
+import { settingsOption, type Settings } from "../options/settings.ts";
+import { readSource } from "../input/sweep-source.ts";
+import { Target } from "../output/atomic-file.ts";
+
+interface RareOptions extends RareQuestion {
+  readonly set: Settings;
+  readonly precision: number;
+  readonly runs: number;
+  readonly confidence?: number;
+  readonly time?: string;
+  readonly workers: number;
+  readonly out?: string;
+  readonly json?: boolean;
+}
+
+export function addRare(program: Command, exit: (code: ExitCode) => void): void {
+  program
+    .command("rare")
+    .description("estimate how long it takes until a queue reaches a length that it hardly ever reaches")
+    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
+    .requiredOption("--watch <level>", 'a number of services over time, such as "waiting + busy of orders"')
+    .requiredOption("--reach <n>", "the rare value", wholeNumber(1_000_000_000))
+    .addOption(
+      new Option("--calm <n>", "at or below this value the system has recovered")
+        .argParser((text) => (text === "0" ? 0 : wholeNumber(1_000_000_000)(text)))
+        .default(0),
+    )
+    .addOption(settingsOption())
+    .option("--seed <seed>", "seed from which all others are derived; default: the scenario's")
+    .option("--effort <n>", "branches tried from each level on", wholeNumber(1_000_000), 200)
+    .addOption(
+      new Option("--precision <percent>", "half of the interval's width, relative to the result")
+        .argParser(parsePrecision)
+        .default(0.25, "25%"),
+    )
+    .addOption(confidenceOption())
+    .option("--runs <n>", "independent estimates at most", wholeNumber(1_000_000), 1_000)
+    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
+    .addOption(workersOption())
+    .option("--out <file>", "write a scenario in which it happens to a .yaml file")
+    .option("--json", "print one JSON object")
+    .action(async (file: string, options: RareOptions) => exit(await rare(file, options)));
+}
+
+async function rare(name: string, options: RareOptions): Promise<ExitCode> {
+  const {
+    json = false,
+    watch,
+    calm,
+    reach,
+    effort,
+    precision,
+    runs,
+    confidence = CONFIDENCE,
+    workers,
+    out,
+    seed,
+  } = options;
+  const wrongSeed = seed === undefined ? undefined : seedProblem(seed);
+  if (wrongSeed !== undefined) return printInputErrors([flagError("--seed", wrongSeed)], json);
+  const reserved = { ...RESERVED_BY_RARE, seed: "use --seed" };
+  const source = await startUp(() => readSource(name, options.set, { reserved }));
+  if (!source.ok) return printInputErrors(source.error, json);
+  const question = { watch, calm, reach, effort, ...(seed === undefined ? {} : { seed }) };
+  const prepared = await startUp(() => prepareRare(source.value, question));
+  if (!prepared.ok) return printInputErrors(prepared.error, json);
+  if (reach <= calm)
+    return printInputErrors([flagError("--reach", `${reach} is not above --calm ${calm}`)], json);
+  const forMs = readWallTime(options.time);
+  if (!forMs.ok) return printInputErrors([forMs.error], json);
+  const unwritable = out === undefined ? undefined : Target.check("--out", out);
+  if (unwritable !== undefined) return printInputErrors([unwritable], json);
+
+  const search = new RareSearch(prepared.value, { confidence, precision, most: runs });
+  const startMs = performance.now();
+  const ended = await carryOut(search, workers, forMs.value);
+  const wallMs = Math.round(performance.now() - startMs);
+  const result = search.result();
+  const { path } = result;
+  if (out !== undefined && path !== undefined) Target.save("--out", out, rareDocument(prepared.value, path));
+  const { title } = prepared.value.scenario;
+  if (json)
+    printJson({
+      title,
+      ...provenanceOf(source.value),
+      ...question,
+      seed: prepared.value.seed,
+      ...result,
+      ended,
+      wallMs,
+    });
+  else tell(describe(title, options, result, { ended, wallMs }), false);
+  return result.isPrecise && ended === undefined ? EXIT.valid : EXIT.unknown;
+}
+
+async function carryOut(
+  search: RareSearch,
+  workers: number,
+  forMs: number | undefined,
+): Promise<Ended | undefined> {
+  const ending = new Ending(forMs);
+  const progress = new Progress();
+  const worker = new URL("./rare.js", import.meta.url);
+  try {
+    await searchOnThreads(
+      search,
+      worker,
+      workers,
+      () => {
+        const { estimates } = search.result();
+        progress.update(estimates, estimates + 1, "estimates", estimates);
+      },
+      ending,
+      GRACE_MS,
+    );
+    return search.isOver ? undefined : ending.why;
+  } finally {
+    progress.end();
+    ending.forget();
+  }
+}
+
+function describe(
+  title: string,
+  { watch, reach, calm, confidence = CONFIDENCE, precision, out }: RareOptions,
+  result: RareResult,
+  { ended, wallMs }: { readonly ended: Ended | undefined; readonly wallMs: number },
+): string {
+  const { method, inapplicable, observed, estimates, probability, everyS, isPrecise, path } = result;
+  const details = {
+    between:
+      everyS &&
+      `${spanText(everyS.low, Math.floor)} and ${spanText(everyS.high, Math.ceil)}, with ${formatPercent(confidence)} confidence`,
+    precision: everyS === undefined || isPrecise ? undefined : `worse than ±${formatPercent(precision)}`,
+    probability: probability && `${probability.value.toPrecision(3)} each time that it rises above ${calm}`,
+    "direct run": observed && formatObserved(observed),
+    splitting:
+      inapplicable === undefined
+        ? method === "direct" && isPrecise
+          ? "not needed: the direct run is precise enough"
+          : counted(estimates, "independent estimate")
+        : `not applicable: ${inapplicable}`,
+    "wall time": `${Math.round(wallMs / 100) / 10} s`,
+    "cut short": ended && ENDED_TEXT[ended],
+    scenario: out && (path ? `${out}: it happens at ${formatInstant(path.reachedUs)}` : "none was written"),
+  };
+  return [
+    title,
+    "",
+    everyS === undefined
+      ? `  Inconclusive: ${result.inconclusive!}.`
+      : `  ${watch} first reaches ${reach} after about ${spanText(everyS.value)} on average${method === "direct" ? ", as observed in direct runs" : ""}.`,
+    "",
+    ...Object.entries(details).flatMap(([name, text]) =>
+      text === undefined ? [] : `  ${name.padEnd(13)}${text}`,
+    ),
+  ].join("\n");
+}
+
+function formatObserved({
+  durationUs,
+  hits,
+  firstHitUs,
+  maxLevel,
+}: NonNullable<RareResult["observed"]>): string {
+  const span = spanText(durationUs / 1e6);
+  return firstHitUs === undefined
+    ? `not reached in ${span}; the maximum was ${maxLevel}`
+    : `reached ${counted(hits, "time")} in ${span}, first at ${formatInstant(firstHitUs)}`;
+}
+
+const SPANS = [
+  [365.25 * 86_400, "years"],
+  [86_400, "days"],
+  [3_600, "hours"],
+  [60, "minutes"],
+  [1, "s"],
+] as const;
+
+/** `3.2 years`, `41 s`. */
+function spanText(seconds: number, round = Math.round): string {
+  const [length, unit] = SPANS.find(([one]) => seconds >= 2 * one) ?? SPANS.at(-1)!;
+  const [mantissa, exponent] = (seconds / length).toExponential(12).split("e");
+  const rounded = Number(`${round(Number(`${mantissa}e1`))}e${Number(exponent) - 1}`);
+  return `${rounded < 10 ? rounded : thousands(rounded)} ${unit}`;
+}
+
+function flagError(file: string, problem: string): InputError {
+  return { file, line: 0, column: 0, problem };
+}

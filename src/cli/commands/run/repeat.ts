@@ -1,0 +1,151 @@
+import { formatPercent } from "../../../base/index.ts";
+import {
+  isPassingSelfCheck,
+  provenanceOf,
+  readCombination,
+  Replication,
+  sweepColumns,
+  type ReplicationResult,
+  unitsOf,
+  withMetrics,
+} from "../../../experiments/index.ts";
+import type { Scenario } from "../../../scenario/index.ts";
+import { conduct, type Conducted } from "../../execution/run-experiment.ts";
+import { startUp, ENDED_TEXT } from "../../cancellation.ts";
+import { EXIT, worse, type ExitCode } from "../../exit-code.ts";
+import { readLessonBeside } from "../../files.ts";
+import {
+  formatPrecision,
+  metricText,
+  shareText,
+  stoppedEarlyText,
+  table,
+  unattainableText,
+} from "../../output/format-interval.ts";
+import { readPositive } from "../../options/limits.ts";
+import { asMetricErrors } from "../../options/metric-option.ts";
+import { CONFIDENCE, type Repeat } from "../../options/precision-options.ts";
+import { formatCondition, printInputErrors, printJson, tell, thousands } from "../../output/print.ts";
+import type { Settings } from "../../options/settings.ts";
+import { readSource } from "../../input/sweep-source.ts";
+import { explainExitCode } from "../sweep/format-sweep.ts";
+
+export interface RepeatOptions {
+  readonly repeat: Repeat;
+  readonly confidence?: number;
+  readonly runs: number;
+  readonly workers: number;
+  readonly set: Settings;
+  readonly metric: readonly string[];
+  readonly time?: string;
+  readonly json?: boolean;
+}
+
+/** Runs a scenario with one seed after another, and tells the mean of each metric with its interval. */
+export async function repeatRun(name: string, options: RepeatOptions): Promise<ExitCode> {
+  const { repeat, confidence = CONFIDENCE, metric, time, workers, json = false } = options;
+  const asked = await startUp(() => withMetrics(readSource(name, options.set), metric));
+  if (!asked.ok) return printInputErrors(asMetricErrors(asked.error, metric), json);
+  const { file } = asked.value;
+  const scenario = await startUp(() =>
+    readCombination(asked.value, [], { readLesson: readLessonBeside(file) }),
+  );
+  if (!scenario.ok) return printInputErrors(asMetricErrors(scenario.error, metric), json);
+  const timeUs = time === undefined ? undefined : readPositive("--time", time);
+  if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
+  const columns = sweepColumns([], [scenario.value]);
+  const replication = new Replication(columns.results, {
+    confidence,
+    ...("runs" in repeat
+      ? { mostRuns: repeat.runs }
+      : { precision: repeat.precision, mostRuns: options.runs }),
+    ...(metric.length === 0 ? {} : { metrics: metric }),
+  });
+  const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
+  const conducted = await conduct(replication, asked.value, { workers, forMs });
+  if (conducted.errors !== undefined) return printInputErrors(conducted.errors, json);
+  const result = replication.result();
+  if (json) {
+    const { ended, wallMs, missedFaultRuns } = conducted;
+    printJson({
+      title: scenario.value.title,
+      ...provenanceOf(asked.value, options.set),
+      seeds: seedsOf(result),
+      units: unitsOf(columns),
+      ...result,
+      missedFaultRuns,
+      ...(ended === undefined ? {} : { ended }),
+      wallMs,
+    });
+  } else tell(describe(scenario.value, result, conducted, options.runs), false);
+  const isComplete = conducted.ended === undefined && result.isPrecise !== false;
+  return worse(conducted.code, isComplete ? EXIT.valid : EXIT.unknown);
+}
+
+function seedsOf({ runs }: ReplicationResult): string {
+  return runs === 0 ? "none" : `1 to ${runs}`;
+}
+
+function describe(
+  { title, violations, claims: written }: Scenario,
+  result: ReplicationResult,
+  { ended, wallMs }: Conducted,
+  maxRuns: number,
+): string {
+  const { runs, metrics, checks, claims, confidence } = result;
+  if (runs === 0) {
+    const why = ended === undefined ? "" : ` (${ENDED_TEXT[ended]})`;
+    return [
+      title,
+      "",
+      `  No run was over in ${Math.round(wallMs / 100) / 10} s${why}: there is nothing to tell.`,
+    ].join("\n");
+  }
+  const conditions = new Map(
+    written
+      .filter(({ isForOtherSettings }) => isForOtherSettings)
+      .map(({ say, expect }) => [say, formatCondition(expect, say)]),
+  );
+  const shares = (all: ReplicationResult["checks"]): string[][] =>
+    Object.entries(all)
+      .filter(([name, share]) => !isPassingSelfCheck(name, [share]))
+      .map(([name, share]) => [conditions.get(name) ?? name, ...shareText(share, runs)]);
+  const interval = `${formatPercent(confidence)} interval`;
+  return [
+    title,
+    "",
+    `  runs         ${thousands(runs)}, with the seeds ${seedsOf(result)}, in ${Math.round(wallMs / 100) / 10} s`,
+    ...(result.stoppedEarly === 0 ? [] : [`  incomplete   ${stoppedEarlyText(result.stoppedEarly, runs)}`]),
+    `  precision    ${precisionText(result, ended, maxRuns)}`,
+    ...section(
+      `Metrics: mean over the runs, ${interval}`,
+      Object.entries(metrics).map(([name, mean]) => [name, ...metricText(name, mean, runs)]),
+    ),
+    ...section(`Checks: share of runs in which they are valid, ${interval}`, shares(checks)),
+    ...section(`Claims: share of runs in which they hold, ${interval}`, shares(claims)),
+    ...explainExitCode(violations, [result]),
+  ].join("\n");
+}
+
+function precisionText(result: ReplicationResult, ended: Conducted["ended"], maxRuns: number): string {
+  const { precision, isPrecise, slowest } = result;
+  const cut = ended === undefined ? "" : `cut short: ${ENDED_TEXT[ended]}`;
+  if (precision === undefined) return cut === "" ? "as many runs as asked" : cut;
+  if (Object.keys(result.metrics).length === 0)
+    return `not applicable: the scenario names no metrics (see --metric)${cut === "" ? "" : `; ${cut}`}`;
+  const wanted = formatPrecision(precision, Object.keys(result.metrics));
+  const most = slowest === undefined ? "" : `; ${slowest} needs the most runs`;
+  if (isPrecise === true) return `${wanted} reached${most}`;
+  const stopped =
+    cut !== "" ? `, ${cut}${most}` : result.runs >= maxRuns ? `, all runs of --runs are used up${most}` : "";
+  const reasons = unattainableText(result);
+  const unattainable =
+    reasons.length === 0
+      ? ""
+      : `${stopped === "" ? ":" : ";"} ${reasons.join(", ")}; --metric selects the metrics that must be precise`;
+  return `${wanted} not reached${stopped}${unattainable}`;
+}
+
+function section(heading: string, rows: readonly (readonly string[])[]): string[] {
+  return rows.length === 0 ? [] : ["", heading, ...table(rows).map((line) => `  ${line}`)];
+}

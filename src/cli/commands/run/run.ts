@@ -1,0 +1,438 @@
+import { setImmediate } from "node:timers/promises";
+import { Option, type Command } from "commander";
+import { formatDuration, toPercent } from "../../../base/index.ts";
+import { metricsSetting, steadyLatencies } from "../../../experiments/index.ts";
+import {
+  countOperations,
+  createRun,
+  missedFaults,
+  formatCoverage,
+  reportedChecks,
+  STANDSTILL,
+  summarizeRun,
+  unitOfMetric,
+  untriggeredSettings,
+  WALL_TIME,
+  warningsOf,
+  type Advance,
+  type CheckResult,
+  type JudgeOptions,
+  type MissedFault,
+  type Run,
+  type RunOptions as RunSettings,
+  type RunResult,
+  type Scenario,
+  type UntriggeredSetting,
+} from "../../../scenario/index.ts";
+import { abridge, formatWarnings } from "../../output/abridge.ts";
+import { causesOf } from "./causes.ts";
+import { ENDED_TEXT, withEnding, type Ending } from "../../cancellation.ts";
+import { checkHeap } from "../../heap-limit.ts";
+import { advanceSlice } from "../../output/interrupted-run.ts";
+import { EXIT, exitCodeOf, worse, type ExitCode } from "../../exit-code.ts";
+import { digits } from "../../output/format-interval.ts";
+import { asMetricErrors, metricOption } from "../../options/metric-option.ts";
+import {
+  checkMark,
+  formatSummary,
+  printInputErrors,
+  printJson,
+  tell,
+  thousands,
+  formatClaim,
+} from "../../output/print.ts";
+import { addRunFlags, openRun, type RunFlags } from "../../input/open-run.ts";
+import { Progress, RunProgress } from "../../output/progress.ts";
+import { describeSteady } from "./steady-state.ts";
+import {
+  CONFIDENCE,
+  confidenceOption,
+  MOST_RUNS,
+  parseRepeat,
+  wholeNumber,
+  workersOption,
+  type Repeat,
+} from "../../options/precision-options.ts";
+import { repeatRun } from "./repeat.ts";
+import { warnOfOther } from "../../input/saved-fingerprint.ts";
+import { checkTraceFile, writeTrace } from "./trace-file.ts";
+import { unusedFlags } from "../../options/unused-flags.ts";
+
+interface RunOptions extends RunFlags {
+  readonly metric: readonly string[];
+  readonly record?: string;
+  readonly json?: boolean;
+  readonly trace?: string;
+  readonly why?: boolean;
+  readonly steady?: boolean;
+  readonly repeat?: Repeat;
+  readonly confidence?: number;
+  readonly runs: number;
+  readonly workers: number;
+}
+
+/** Events between two checks for a signal. */
+const SLICE = 4_000;
+/** Wall time after which a slice ends early, ms. */
+const SLICE_MS = 50;
+
+/** The `budget` of a result whose run was stopped by a signal. */
+const INTERRUPTED = "interrupted";
+
+export function addRun(program: Command, exit: (code: ExitCode) => void): void {
+  const command = program
+    .command("run")
+    .description(
+      "run a scenario once; print its fingerprint, verdicts, claims and metrics. With --repeat: many times, and print means with their intervals",
+    );
+  addRunFlags(command, "wall time it may take before the verdict is unknown; without end unless given")
+    .addOption(metricOption())
+    .addOption(
+      new Option(
+        "--record <level>",
+        "metrics: count operations instead of keeping them, for runs of millions; as `run.record` in the scenario",
+      ).choices(["full", "metrics"]),
+    )
+    .option("--json", "print one JSON object")
+    .option("--why", "print the causes of each violated check, in order of time")
+    .option(
+      "--steady",
+      "estimate the steady-state mean latency with a confidence interval (batch means); adds a pilot run",
+    )
+    .option("--trace <file>", "write every event to a .ndjson file, or a .json file for Perfetto")
+    .option(
+      "--repeat <precision|runs>",
+      "run with the seeds 1, 2, 3, … until the mean of every metric (with --metric: of those) is known to ±2%; or 200 times",
+      parseRepeat,
+    )
+    .addOption(confidenceOption())
+    .option("--runs <n>", "with --repeat 2%: runs at most", wholeNumber(MOST_RUNS), 10_000)
+    .addOption(workersOption())
+    .action(async (file: string, options: RunOptions) => exit(await runOrRepeat(file, options, command)));
+}
+
+async function runOrRepeat(name: string, options: RunOptions, command: Command): Promise<ExitCode> {
+  const { repeat, record, set, steady } = options;
+  const isRepeated = repeat !== undefined;
+  const unused = unusedFlags(command, {
+    confidence:
+      !isRepeated &&
+      steady !== true &&
+      "a single run has no confidence interval; use --repeat, or --steady for the mean latency",
+    workers: !isRepeated && "a single run uses one thread; --repeat runs many in parallel",
+    runs:
+      (!isRepeated || "runs" in repeat) &&
+      "only limits the runs of a precision target, such as --repeat 2%; for a fixed number of runs, use --repeat N",
+    seed: isRepeated && "the seeds are 1, 2, 3, … with --repeat",
+    until: isRepeated && "with --repeat the end is set in the scenario: --set run.until=DURATION",
+    trace: isRepeated && "a trace file holds a single run, and --repeat has many",
+    steady: isRepeated && "a steady mean is that of a single long run; --repeat has its own intervals",
+    why: isRepeated && "causes are those of a single run, and --repeat has many",
+  });
+  if (unused.length > 0) return printInputErrors(unused, options.json === true);
+  if (!isRepeated) return withEnding((ending) => run(name, options, ending));
+  const recorded = record === undefined ? set : [...set, ["run.record", record] as const];
+  return repeatRun(name, { ...options, repeat, set: recorded });
+}
+
+async function run(name: string, options: RunOptions, ending: Ending): Promise<ExitCode> {
+  const json = options.json === true;
+  const opened = await ending.startUp(() => openMeasured(name, options));
+  if (!opened.ok) return printInputErrors(opened.error, json);
+  const { scenario, limits, saved } = opened.value;
+  const traceProblem = options.trace === undefined ? undefined : checkTraceFile(options.trace);
+  if (traceProblem !== undefined) return printInputErrors([traceProblem], json);
+  // The warnings of a large scenario take too long to compute after a signal.
+  const { warnings, simulation } = await ending.startUp(() => ({
+    warnings: warningsOf(scenario),
+    simulation: createRun(scenario, {
+      ...limits,
+      ...recordingFor(scenario, options),
+      trace: options.trace === undefined && options.why !== true ? "off" : "full",
+    }),
+  }));
+  const { wallMs, outcome } = await complete(simulation, limits.shouldStop, ending);
+  // An analysis that `--time` cuts short need not affect any check or claim.
+  let isCutShort = false;
+  const shouldStop = (): boolean => (isCutShort ||= limits.shouldStop());
+  const evaluationStartMs = performance.now();
+  const evaluated = await evaluate(simulation, { ...limits, shouldStop, countsDiscarded: true }, ending);
+  const evaluationMs = wallMsSince(evaluationStartMs);
+  const result = evaluated ?? totalsOf(simulation, outcome === "done");
+  const coversWholeRun = outcome === "done" && evaluated !== undefined;
+  const unwritten =
+    options.trace === undefined ? undefined : await writeTrace(options.trace, simulation, outcome, ending);
+  if (unwritten !== undefined) return printInputErrors([unwritten], json);
+  for (const line of formatWarnings(warnings)) tell(line, true);
+  const untriggered = coversWholeRun ? untriggeredSettings(scenario, simulation.cluster, warnings) : [];
+  const confidence = options.confidence ?? CONFIDENCE;
+  const steady =
+    options.steady === true
+      ? await steadyLatencies(simulation, confidence, (pilot) => complete(pilot, limits.shouldStop, ending))
+      : undefined;
+  if (json)
+    printJson({ ...result, warnings, untriggered, ...(steady === undefined ? {} : { steady }), wallMs });
+  else {
+    const causes = (check: CheckResult): string[] =>
+      options.why === true && check.verdict === "invalid" ? causesOf(simulation, check) : [];
+    const settled = steady === undefined ? [] : describeSteady(steady, confidence);
+    tell(
+      [
+        describeResult(scenario, result, untriggered, { wallMs, evaluationMs, outcome }, causes),
+        ...settled,
+      ].join("\n"),
+      false,
+    );
+  }
+  if (saved !== undefined && coversWholeRun) warnOfOther(saved, result.fingerprint);
+  const isInconclusive = Object.values(steady ?? {}).some(({ kind }) => kind === "inconclusive");
+  return worse(
+    exitCodeOf(result.verdict),
+    isInconclusive || isCutShort || ending.why !== undefined ? EXIT.unknown : EXIT.valid,
+  );
+}
+
+/** Returns the totals and the violated invariants of an interrupted run whose history is too large to evaluate within a second. */
+function totalsOf({ scenario, seed, cluster }: Run, isSimulated: boolean): RunResult {
+  const reachedUs = isSimulated ? cluster.spec.untilUs : cluster.nowUs;
+  const hint = isSimulated ? "" : `; --until ${formatDuration(reachedUs)} reproduces the run`;
+  const why = `not evaluated after the interruption${hint}`;
+  // A run without events lists the checks, claims and metrics of the scenario.
+  const empty = createRun(scenario, { seed, untilUs: cluster.spec.untilUs }).result({
+    shouldStop: () => true,
+  });
+  const checks = empty.checks.map((check): CheckResult => {
+    const found = cluster.violations.find(({ invariant }) => invariant === check.name);
+    const expected = scenario.violations.includes(check.name) && { expected: "invalid" as const };
+    if (found !== undefined)
+      return { ...check, ...expected, verdict: "invalid", why: found.message, event: found.event };
+    // Invariants are checked during the run.
+    return check.name.includes("/") ? check : { ...check, verdict: "unknown", why };
+  });
+  const isViolated = checks.some(({ verdict, expected }) => verdict === "invalid" && expected === undefined);
+  const names = Object.keys(empty.metrics);
+  return {
+    summary: summarizeRun({
+      checks,
+      claims: [],
+      requests: { started: 0, succeeded: 0, failed: 0 },
+      stoppedEarly: isSimulated
+        ? `the simulation reached its end at ${reachedUs / 1e6} s`
+        : `at ${reachedUs / 1e6} s of ${cluster.spec.untilUs / 1e6} s`,
+      isSimulated,
+      isAboutChecks: true,
+    }),
+    fingerprint: cluster.fingerprint(),
+    seed,
+    engine: empty.engine,
+    events: cluster.events,
+    virtualTimeUs: reachedUs,
+    operations: countOperations(cluster),
+    checks,
+    claims: empty.claims.map((claim) => ({ ...claim, found: "no value after the interruption" })),
+    metrics: Object.fromEntries(names.map((name) => [name, null])),
+    whyUnknown: Object.fromEntries(names.map((name) => [name, why])),
+    coverage: {},
+    missedFaults: missedFaults(scenario, seed, cluster),
+    verdict: isViolated ? "invalid" : "unknown",
+    budget: INTERRUPTED,
+  };
+}
+
+/** What is printed, and nothing else, decides how much the run has to keep. */
+function recordingFor(
+  { document }: Scenario,
+  { trace, steady }: RunOptions,
+): Pick<RunSettings, "record" | "analyzesRecovery"> {
+  // A trace file and a steady mean are made of single operations.
+  if (trace !== undefined || steady === true) return { record: "full" };
+  // Numbers over time are for the page.
+  return document.run.record === "metrics" ? { record: "least", analyzesRecovery: true } : {};
+}
+
+/** The run as `--record` has it, with the metrics of `--metric` beside its own. */
+function openMeasured(name: string, { record, ...others }: RunOptions): ReturnType<typeof openRun> {
+  const options =
+    record === undefined ? others : { ...others, set: [...others.set, ["run.record", record] as const] };
+  const opened = openRun(name, options);
+  if (!opened.ok || options.metric.length === 0) return opened;
+  const measured = openRun(name, options, [metricsSetting(opened.value.scenario, options.metric)]);
+  return measured.ok ? measured : { ok: false, error: asMetricErrors(measured.error, options.metric) };
+}
+
+/**
+ * Runs to the end, the end of its budget or a signal, and shows progress. `wallMs` is the wall time that it took.
+ *
+ * @throws HeapLimitError if the run does not fit in the heap.
+ */
+export async function complete(
+  simulation: Run,
+  shouldStop: () => boolean,
+  ending: Ending,
+): Promise<{ readonly wallMs: number; readonly outcome: Advance }> {
+  const progress = new RunProgress(simulation.scenario.budget.events);
+  const startMs = performance.now();
+  let outcome: Advance = "running";
+  const { cluster } = simulation;
+  while (outcome === "running" && ending.why === undefined) {
+    checkHeap();
+    const { events } = cluster;
+    const maxEvents = events - (events % SLICE) + SLICE;
+    outcome = advanceSlice(simulation, maxEvents, performance.now() + SLICE_MS, shouldStop);
+    if (cluster.events > events) progress.update(cluster);
+    await setImmediate();
+  }
+  if (outcome === "running" && cluster.events > 0) {
+    // Finish the events of this instant, so that `--until` can reproduce the run.
+    outcome = advanceSlice(
+      simulation,
+      cluster.events + 5 * SLICE,
+      performance.now() + 2 * SLICE_MS,
+      shouldStop,
+      cluster.nowUs,
+    );
+  }
+  progress.end();
+  return { wallMs: wallMsSince(startMs), outcome };
+}
+
+function wallMsSince(startMs: number): number {
+  return Math.round((performance.now() - startMs) * 10) / 10;
+}
+
+/** Computes a run's checks and metrics. After a signal, costly checks are `unknown`; undefined if even that takes too long. */
+export async function evaluate(
+  simulation: Run,
+  options: JudgeOptions,
+  ending: Ending,
+): Promise<RunResult | undefined> {
+  const progress = new Progress();
+  const onProgress: JudgeOptions["onProgress"] = (name, { nowUs, events }, untilUs) =>
+    progress.say(
+      `${name}  ${Math.floor(nowUs / 1e6)} s of ${Math.ceil(untilUs / 1e6)} s  ${thousands(events)} events`,
+    );
+  const shouldStop = (): boolean => {
+    checkHeap();
+    return options.shouldStop?.() === true;
+  };
+  const full =
+    ending.why === undefined
+      ? await ending.attempt(() => simulation.result({ ...options, shouldStop, onProgress }))
+      : undefined;
+  progress.end();
+  if (full !== undefined) return full;
+  const partial = await ending.attempt(() => simulation.result({ shouldStop: () => true }));
+  return partial && { ...partial, budget: INTERRUPTED };
+}
+
+/** `! a.yaml:7: crash leader for 3s, at 1ms: nobody leads` */
+function describeMissed({ line, text, timeUs, why, count }: MissedFault, file: string): string {
+  const times = count === 1 ? "" : ` (${count} times)`;
+  return `! ${file}:${line}: ${text}, at ${formatDuration(timeUs)}: ${why}${times}`;
+}
+
+function describeResult(
+  { title, file, claimsElsewhere }: Scenario,
+  result: RunResult,
+  untriggered: readonly UntriggeredSetting[],
+  {
+    wallMs,
+    evaluationMs,
+    outcome,
+  }: { readonly wallMs: number; readonly evaluationMs: number; readonly outcome: Advance },
+  causes: (check: CheckResult) => string[],
+): string {
+  const { invoke, ok, fail, info, inFlight } = result.operations;
+  const checks = [...reportedChecks(result.checks), ...(result.skippedChecks ?? [])];
+  const marks = checks.map((check) =>
+    result.skippedChecks?.includes(check) === true ? "– not checked" : checkMark(check),
+  );
+  const width = marks.reduce((most, mark) => Math.max(most, mark.length), 0);
+  const settings = abridge(
+    untriggered,
+    ({ setting, evidence }) => `${setting} (${evidence})`,
+    ({ evidence }) => evidence,
+  );
+  return [
+    title,
+    ...formatSummary(result.summary),
+    "",
+    `  seed         ${result.seed}`,
+    `  fingerprint  ${result.fingerprint}`,
+    `  events       ${thousands(result.events)} in ${result.virtualTimeUs / 1e6} s of virtual time, simulated in ${wallMs} ms, evaluated in ${evaluationMs} ms`,
+    `  operations   ${thousands(invoke)} invoked: ${thousands(ok)} ok, ${thousands(fail)} fail, ${thousands(info)} info${inFlight === 0 ? "" : ` (${thousands(inFlight)} still in flight)`}`,
+    ...(result.discarded === undefined
+      ? []
+      : [
+          `  discarded    ${thousands(result.discarded)} acknowledged ${result.discarded === 1 ? "update" : "updates"}, including any that later writes replaced`,
+        ]),
+    ...(settings.length === 0 ? [] : [`  untriggered  ${settings.map((text) => text.trim()).join(", ")}`]),
+    ...(result.budget === undefined
+      ? []
+      : [
+          `  stopped      ${stoppedText(result.budget)}${outcome === "done" ? " during the evaluation; the simulation was complete" : ""}`,
+        ]),
+    ...section(
+      "Faults without effect",
+      abridge(
+        result.missedFaults,
+        (fault) => describeMissed(fault, file),
+        ({ why }) => why,
+      ),
+    ),
+    ...section(
+      "Checks",
+      checks.flatMap((check, index) => [
+        `${marks[index]!.padEnd(width)}  ${check.name}${check.why === "" ? "" : `: ${check.why}`}`,
+        ...causes(check).map((line) => `    ${line}`),
+      ]),
+    ),
+    ...section("Claims", result.claims.map(formatClaim)),
+    ...hintAtExpectation(result),
+    ...(claimsElsewhere.length === 0
+      ? []
+      : [`  ${claimsElsewhere.length} more, with other settings: lightcone claims ${file}`]),
+    ...section(
+      "Metrics",
+      Object.entries(result.metrics).map(([name, value]) => {
+        const note = [
+          formatCoverage(result.coverage[name]),
+          result.whyUnknown?.[name] ?? result.metricNotes?.[name] ?? "",
+        ]
+          .filter((text) => text !== "")
+          .join("; ");
+        return `${name.padEnd(24)} ${value === null ? "–" : metricText(name, value)}${note === "" ? "" : ` (${note})`}`;
+      }),
+    ),
+  ].join("\n");
+}
+
+/** Says which budget or signal stopped a run. */
+export function stoppedText(budget: string): string {
+  if (budget === INTERRUPTED) return ENDED_TEXT.interrupted;
+  if (budget === STANDSTILL)
+    return `virtual time stands still: ${budget}. Something that repeats itself needs a delay above 0`;
+  return `the budget of ${budget} ran out (${budget === WALL_TIME ? "--time" : "run.budget"})`;
+}
+
+/** A replayed outage whose claims hold is a regression test as soon as its document expects the violation. */
+function hintAtExpectation({ checks, claims }: RunResult): string[] {
+  const violated = checks.find(({ verdict, expected }) => verdict === "invalid" && expected === undefined);
+  if (violated === undefined || claims.length === 0 || claims.some(({ verdict }) => verdict !== "valid"))
+    return [];
+  return [`  Is the violation expected? Then write { ${violated.name}: invalid } under checks.`];
+}
+
+export function metricText(name: string, value: number): string {
+  const rounded = Math.round(value * 1000) / 1000;
+  // The summary rounds an availability down, and both must show the same digits.
+  const short = /^answered\b/.test(name) ? Math.round(10 * toPercent(value, 1, Math.floor)) / 1000 : rounded;
+  // An availability of 0.9999 is not 1, and 0.00078 is not 0.001.
+  const text =
+    (Number.isInteger(rounded) || Math.abs(value) < 0.01) && rounded !== value ? digits(value, 0) : short;
+  return `${text} ${unitOfMetric(name)}`.trimEnd();
+}
+
+function section(heading: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : ["", heading, ...lines.map((line) => `  ${line}`)];
+}

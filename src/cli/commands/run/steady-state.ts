@@ -1,0 +1,30 @@
+import { formatPercent } from "../../../base/index.ts";
+import type { SteadyLatency } from "../../../experiments/index.ts";
+import { digits, endsText, table } from "../../output/format-interval.ts";
+import { thousands } from "../../output/print.ts";
+
+/** Formats the result of `run --steady`, one line per client group. */
+export function describeSteady(
+  latencies: Readonly<Record<string, SteadyLatency>>,
+  confidence: number,
+): readonly string[] {
+  const rows = Object.entries(latencies).map(([group, latency]) => [group, formatLatency(latency)]);
+  const lines = rows.length === 0 ? ["inconclusive: the scenario has no clients"] : table(rows);
+  const caveats = new Set(
+    Object.values(latencies).flatMap((one) => (one.kind === "found" ? (one.caveat ?? []) : [])),
+  );
+  return [
+    "",
+    `Steady-state mean latency, ${formatPercent(confidence)} confidence interval`,
+    ...[...lines, ...caveats].map((line) => `  ${line}`),
+  ];
+}
+
+function formatLatency(latency: SteadyLatency): string {
+  if (latency.kind === "inconclusive") return `inconclusive: ${latency.reason}`;
+  const { value, low, high, values, warmUp, successRatio } = latency;
+  const half = (high - low) / 2;
+  const failed =
+    successRatio === 1 ? "" : `; ${formatPercent(1 - successRatio, 2, Math.ceil)} failed or did not complete`;
+  return `${digits(value, half)} ms  ${endsText(low, high)}  ${thousands(values)} requests, the first ${thousands(warmUp)} discarded as warm-up${failed}`;
+}

@@ -1,0 +1,71 @@
+import type { InputError } from "../../../base/index.ts";
+import { EventKind } from "../../../runtime/index.ts";
+import { NO_CAUSE, NO_NODE } from "../../../kernel/index.ts";
+import type { Advance, Run } from "../../../scenario/index.ts";
+import { exportParts, joinedParts, type ExportFacts } from "../../../session/index.ts";
+import type { Ending } from "../../cancellation.ts";
+import { Target } from "../../output/atomic-file.ts";
+import { writeExport } from "../../output/write-export.ts";
+
+const KIND_NAMES = new Map<number, string>(Object.entries(EventKind).map(([name, kind]) => [kind, name]));
+
+/** Why a trace cannot be written under this name, by its ending or for want of a folder; undefined when it can. */
+export function checkTraceFile(file: string): InputError | undefined {
+  if (file.endsWith(".json") || file.endsWith(".ndjson")) return Target.check("--trace", file);
+  const accepted = [
+    "a name that ends in .ndjson: one event a line",
+    "a name that ends in .json: for Perfetto",
+  ];
+  return {
+    file: "--trace",
+    line: 0,
+    column: 0,
+    problem: "the ending of its name decides the format of a trace",
+    found: file,
+    accepted,
+  };
+}
+
+/** Writes every event of a run; the file appears only when it is valid. */
+export async function writeTrace(
+  file: string,
+  run: Run,
+  outcome: Advance,
+  ending: Ending,
+): Promise<InputError | undefined> {
+  const target = Target.open("--trace", file);
+  if (!target.ok) return target.error;
+  const partsOf = (facts: ExportFacts): Generator<string> =>
+    file.endsWith(".json") ? exportParts("perfetto", facts) : joinedParts(traceLines(facts));
+  await writeExport(target.value, partsOf, { run, outcome }, ending);
+  return undefined;
+}
+
+function* traceLines(facts: ExportFacts): Generator<string> {
+  const { trace } = facts;
+  for (let index = 0; index < trace.length; index++) {
+    const cause = trace.cause(index);
+    const line = {
+      event: index,
+      timeUs: trace.timeUs(index),
+      kind: KIND_NAMES.get(trace.kind(index)),
+      node: nameOf(facts, trace.node(index)),
+      from: nameOf(facts, trace.peer(index)),
+      what: wordFor(facts, index),
+      cause: cause === NO_CAUSE ? null : cause,
+      payload: trace.payload(index) ?? null,
+    };
+    yield `${JSON.stringify(line)}\n`;
+  }
+}
+
+function wordFor({ cluster, trace }: ExportFacts, index: number): string {
+  const kind = trace.kind(index);
+  if (kind === EventKind.fault)
+    return (trace.payload(index) as { text: string } | undefined)?.text ?? "fault";
+  return cluster.tagNames[trace.tag(index)] || (KIND_NAMES.get(kind) ?? "");
+}
+
+function nameOf({ cluster }: ExportFacts, node: number): string | null {
+  return node === NO_NODE ? null : cluster.nameOf(node);
+}

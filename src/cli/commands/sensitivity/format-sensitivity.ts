@@ -1,0 +1,92 @@
+import { formatPercent, toPercent } from "../../../base/index.ts";
+import {
+  detectedPairs,
+  halfWidth,
+  fixedDurationUs,
+  rankFactors,
+  sensitivityNotes,
+  type Estimate,
+  type SensitivityPlan,
+  type SensitivityResult,
+} from "../../../experiments/index.ts";
+import { unitOfMetric, type Scenario } from "../../../scenario/index.ts";
+import type { Conducted } from "../../execution/run-experiment.ts";
+import { ENDED_TEXT } from "../../cancellation.ts";
+import { digits, durationLines, endsText, table } from "../../output/format-interval.ts";
+import { thousands } from "../../output/print.ts";
+
+export function describeSensitivity(
+  scenario: Scenario,
+  plan: SensitivityPlan,
+  result: SensitivityResult,
+  { ended, wallMs }: Conducted,
+): string {
+  return [
+    scenario.title,
+    "",
+    `  runs       ${thousands(result.runs)} in ${Math.round(wallMs / 100) / 10} s; each walk and base point has its own seeds`,
+    ...durationLines(
+      fixedDurationUs(
+        scenario,
+        plan.factors.map(({ path }) => path),
+      ),
+    ),
+    ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}; this is what is known so far`]),
+    ...Object.keys(result.metrics).flatMap((metric) => describeMetric(metric, plan, result)),
+  ].join("\n");
+}
+
+function describeMetric(
+  metric: string,
+  { factors, confidence }: SensitivityPlan,
+  result: SensitivityResult,
+): string[] {
+  const withUnit = (number: string): string => `${number} ${unitOfMetric(metric)}`.trimEnd();
+  const format = (value: number): string => withUnit(String(Number(value.toPrecision(3))));
+  const ranked = rankFactors(factors, result, metric, format);
+  const effects = ranked.map(({ name, size, finding }) => {
+    if (size === undefined) return [name, "–", "", finding];
+    // Floating-point error is not worth digits.
+    const half = halfWidth(size) > 1e-9 * size.value ? halfWidth(size) : 0;
+    return [name, withUnit(digits(size.value, half)), endsText(size.low, size.high), finding];
+  });
+  const shares = ranked.flatMap(({ name, effect, alone, total }) =>
+    alone && total
+      ? [
+          [
+            name,
+            ...shareCells(alone),
+            ...shareCells(total),
+            effect.verdict === "not-detected" ? "not detected" : "",
+          ],
+        ]
+      : [],
+  );
+  const pairs = detectedPairs(factors, result, metric).map(({ name, share }) => [
+    name,
+    "",
+    "",
+    ...shareCells(share),
+  ]);
+  const notes = sensitivityNotes(factors, result, metric, format);
+  const section = (heading: string, rows: readonly (readonly string[])[]): string[] => [
+    "",
+    `${metric}: ${heading}, ${formatPercent(confidence)} intervals`,
+    ...table(rows).map((line) => `  ${line}`),
+  ];
+  return [
+    ...section("largest change over the values of each setting (Morris screening)", effects),
+    ...(shares.length === 0
+      ? []
+      : section("share of its variance (Sobol indices)", [
+          ["", "alone", "", "with others"],
+          ...shares,
+          ...pairs,
+        ])),
+    ...(notes.length === 0 ? [] : ["", ...notes.map((note) => `  ${note}`)]),
+  ];
+}
+
+function shareCells({ value, low, high }: Estimate): string[] {
+  return [formatPercent(value, 0), `${toPercent(low, 0, Math.floor)} to ${toPercent(high, 0, Math.ceil)}`];
+}

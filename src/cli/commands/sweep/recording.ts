@@ -1,0 +1,154 @@
+import { existsSync, renameSync, rmSync } from "node:fs";
+import { counted, err, ok, type InputError, type Result } from "../../../base/index.ts";
+import { ROWS_PER_BATCH, type SweepRow } from "../../../experiments/index.ts";
+import { ENDED_TEXT, Ending } from "../../cancellation.ts";
+import { markPartial, refusePartial, unmarkPartial } from "../../output/partial-result.ts";
+import type { ReadySweep } from "./prepare-sweep.ts";
+import { isCutInHeader, isWrittenToEnd, RowsReader, RowsWriter } from "../../results/rows-file.ts";
+import { differencesOf, type RowsHead } from "../../results/rows-head.ts";
+import { writeTable } from "../../results/write-table.ts";
+import { OutsideError } from "../../io-error.ts";
+import { Target, unwritable } from "../../output/atomic-file.ts";
+
+/**
+ * The rows of a sweep while it runs, in `NAME.resume` beside the file that it shall write. Whatever ends the sweep, they stay, and
+ * `--resume` goes on after them.
+ */
+export class Recording {
+  readonly #out: string;
+  readonly #head: RowsHead;
+  readonly #before: RowsReader | undefined;
+  #writer: RowsWriter | undefined;
+
+  private constructor(out: string, head: RowsHead, before?: RowsReader) {
+    this.#out = out;
+    this.#head = head;
+    this.#before = before;
+  }
+
+  /** `resume`: to go on where an earlier sweep ended, if one did. */
+  static open(out: string, head: RowsHead, resume: boolean): Result<Recording, readonly InputError[]> {
+    const problem = Target.check("--out", out);
+    if (problem !== undefined) return err([problem]);
+    const file = fileOf(out);
+    if (resume && existsSync(file) && isCutInHeader(file)) rmSync(file);
+    if (!existsSync(file)) return ok(new Recording(out, head));
+    if (!resume) return isWrittenToEnd(file) ? ok(new Recording(out, head)) : err([unfinished(file)]);
+    const before = RowsReader.open(file);
+    if (!before.ok) return err([before.error]);
+    const differences = differencesOf(before.value.head, head);
+    const { number } = before.value.head.shard;
+    if (number !== head.shard.number) differences.push(`shard ${number} instead of ${head.shard.number}`);
+    if (differences.length > 0) return err([foreign(file, differences)]);
+    return ok(new Recording(out, head, before.value));
+  }
+
+  /** The rows of the earlier sweep. */
+  get known(): RowsReader | undefined {
+    return this.#before;
+  }
+
+  write(rows: readonly SweepRow[]): void {
+    this.#try(() => this.#open().write(rows));
+  }
+
+  /** All rows that were asked for are there: the file itself is a shard's result. */
+  finish(): void {
+    this.#try(() => {
+      this.#open().close(true);
+      renameSync(fileOf(this.#out), this.#out);
+    });
+  }
+
+  /** The sweep had no more time, as was asked: its rows are there for --resume, and in nobody's way. */
+  end(): void {
+    if (this.runs > 0) this.#try(() => this.#open().close(true));
+  }
+
+  /**
+   * Writes all recorded rows as a table. After a signal, a table with several batches is abandoned when the grace period ends.
+   *
+   * @returns A message if the table was abandoned; undefined if it was written.
+   * @throws DamagedRowsError if the file has lost rows, which leaves the table unchanged.
+   */
+  async tabulate(sweep: ReadySweep): Promise<string | undefined> {
+    const file = fileOf(this.#out);
+    const rows = this.runs === 0 ? undefined : RowsReader.open(file, this.runs);
+    if (rows?.ok === false) throw new OutsideError(rows.error);
+    const shouldStop = (batchSize: number): boolean =>
+      batchSize === ROWS_PER_BATCH && Ending.abandonIfOverdue();
+    if (await writeTable(this.#out, sweep, rows?.value, shouldStop)) return undefined;
+    return `Stopped ${ENDED_TEXT.interrupted}: ${this.#out} was not written, because the table is too large to finish in time.`;
+  }
+
+  /**
+   * Writes the rows of an unfinished sweep as a table, and marks it with `NAME.incomplete`. An existing file is replaced only if it
+   * has that mark, because any other may be a complete result.
+   *
+   * @returns A message that says what the file holds.
+   */
+  async tabulatePartial(sweep: ReadySweep): Promise<string> {
+    const out = this.#out;
+    if (this.runs === 0) return `No run finished; ${out} was not written.`;
+    const refusal = refusePartial(out) ?? (await this.tabulate(sweep));
+    if (refusal !== undefined) return refusal;
+    markPartial(out);
+    return `${out} has the rows of the ${counted(this.runs, "run")} that finished.`;
+  }
+
+  /** Removes the recorded rows. Files that this sweep has neither written nor resumed belong to another one, and stay. */
+  remove(): void {
+    if (this.#writer === undefined && this.#before === undefined) return;
+    rmSync(fileOf(this.#out), { force: true });
+    unmarkPartial(this.#out);
+  }
+
+  /** Says what there is to go on with after a sweep that ended early. */
+  get left(): string | undefined {
+    const rows = this.runs;
+    if (rows === 0) return undefined;
+    return `${fileOf(this.#out)} keeps ${counted(rows, "run")}: the same command with --resume goes on after them`;
+  }
+
+  /** The number of rows that are there. */
+  get runs(): number {
+    return this.#writer?.rows ?? this.#before?.rows ?? 0;
+  }
+
+  #open(): RowsWriter {
+    this.#writer ??= new RowsWriter(fileOf(this.#out), this.#head, this.#before);
+    return this.#writer;
+  }
+
+  #try(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      if (error instanceof OutsideError) throw error;
+      const problem = unwritable("--out", fileOf(this.#out), error as NodeJS.ErrnoException);
+      const accepted = [
+        "the same command with --resume, once it can be written: it goes on after the last row",
+      ];
+      throw new OutsideError({ ...problem, accepted });
+    }
+  }
+}
+
+function fileOf(out: string): string {
+  return `${out}.resume`;
+}
+
+function unfinished(file: string): InputError {
+  const accepted = [
+    "--resume, to go on after its last row",
+    "another name",
+    "the same name without that file",
+  ];
+  const problem = "another sweep to this file did not come to its end, or is still at work";
+  return { file: "--out", line: 0, column: 0, problem, found: file, accepted };
+}
+
+function foreign(file: string, differences: readonly string[]): InputError {
+  const problem = `${file} is of another sweep: ${differences.join(", ")}`;
+  return { file: "--resume", line: 0, column: 0, problem };
+}

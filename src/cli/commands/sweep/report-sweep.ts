@@ -1,0 +1,54 @@
+import {
+  provenanceOf,
+  quantitiesOf,
+  unitsOf,
+  type CellResult,
+  type SweepColumns,
+} from "../../../experiments/index.ts";
+import type { SweepQuestion } from "./check-sweep.ts";
+import { EXIT, worse, type ExitCode } from "../../exit-code.ts";
+import type { ReadySweep } from "./prepare-sweep.ts";
+import { printJson, tell } from "../../output/print.ts";
+import { explainExitCode, describeSweep, type SweepCourse } from "./format-sweep.ts";
+
+/** Tells what a sweep found: for people, as JSON, or not at all where its rows were printed; and gives its exit code. */
+export function reportSweep(
+  { title, untilUs, violations, source, cells, columns }: ReadySweep,
+  question: SweepQuestion,
+  course: SweepCourse,
+  as: { readonly json?: boolean; readonly rows?: boolean },
+): ExitCode {
+  const results = cells.result();
+  if (as.rows !== true && as.json === true)
+    printJson({
+      title,
+      ...provenanceOf(source, question.set),
+      ...toJson(question, columns, results, course),
+    });
+  else if (as.rows !== true) tell(describeSweep({ title, untilUs }, question, results, course), false);
+  for (const line of explainExitCode(violations, results)) tell(line, as.rows === true || as.json === true);
+  const isComplete = course.ended === undefined && results.every(({ isPrecise }) => isPrecise !== false);
+  return worse(course.code, isComplete ? EXIT.valid : EXIT.unknown);
+}
+
+function toJson(
+  { vary, against }: SweepQuestion,
+  columns: SweepColumns,
+  cells: readonly CellResult[],
+  { ended, wallMs, missedFaultRuns }: SweepCourse,
+): object {
+  return {
+    vary: Object.fromEntries(vary),
+    ...(against === undefined ? {} : { against: Object.fromEntries([against]) }),
+    units: unitsOf(columns),
+    stoppedEarly: cells.reduce((sum, cell) => sum + cell.stoppedEarly, 0),
+    missedFaultRuns,
+    cells: cells.map(({ set, ...cell }) => ({
+      parameters: Object.fromEntries(set),
+      quantities: quantitiesOf(columns, set),
+      ...cell,
+    })),
+    ...(ended === undefined ? {} : { ended }),
+    wallMs,
+  };
+}

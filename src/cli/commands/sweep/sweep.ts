@@ -1,0 +1,190 @@
+import { Option, type Command } from "commander";
+import { counted, type InputError } from "../../../base/index.ts";
+import { ShardRuns } from "../../../experiments/index.ts";
+import type { SweepOptions } from "./check-sweep.ts";
+import { conduct, type Conducted, type Means } from "../../execution/run-experiment.ts";
+import { startUp, withEnding } from "../../cancellation.ts";
+import { EXIT, type ExitCode } from "../../exit-code.ts";
+import { readLessonBeside } from "../../files.ts";
+import { readPositive } from "../../options/limits.ts";
+import { metricOption } from "../../options/metric-option.ts";
+import {
+  confidenceOption,
+  MOST_RUNS,
+  parsePrecision,
+  wholeNumber,
+  workersOption,
+} from "../../options/precision-options.ts";
+import { readySweep, type ReadySweep } from "./prepare-sweep.ts";
+import { printInputErrors, printJson, tell } from "../../output/print.ts";
+import { Recording } from "./recording.ts";
+import { connectPool } from "../../redis/pool.ts";
+import { redisOption } from "../../redis/redis-option.ts";
+import { reportSweep } from "./report-sweep.ts";
+import { DamagedRowsError } from "../../results/rows-file.ts";
+import { headOf } from "../../results/rows-head.ts";
+import { RowSink } from "../../results/row-sink.ts";
+import { parseSetting, settingsOption } from "../../options/settings.ts";
+import { shardOption } from "../../options/shard-option.ts";
+import { readSource } from "../../input/sweep-source.ts";
+import { unusedFlags } from "../../options/unused-flags.ts";
+import { readVaried, sampleOption, varyOption, type VariedText } from "../../options/vary-option.ts";
+import { checkTableName } from "../../results/write-table.ts";
+
+export function addSweep(program: Command, exit: (code: ExitCode) => void): void {
+  program
+    .command("sweep")
+    .description(
+      "run a scenario for every combination of values and many seeds; tell each one's means with intervals",
+    )
+    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
+    .addOption(varyOption())
+    .addOption(sampleOption())
+    .addOption(settingsOption())
+    .addOption(metricOption())
+    .option("--seeds <n>", "run each combination with the seeds 1 to n", wholeNumber(MOST_RUNS), 10)
+    .addOption(
+      new Option(
+        "--precision <percent>",
+        "run each combination until its means are as precise as that, such as 5%",
+      )
+        .argParser(parsePrecision)
+        .conflicts("seeds"),
+    )
+    .option("--runs <n>", "with --precision: runs of a combination at most", wholeNumber(MOST_RUNS), 10_000)
+    .addOption(confidenceOption())
+    .addOption(
+      new Option(
+        "--against <name=value>",
+        "a value that varies: tell by how much the others differ from it, with the same seeds",
+      ).argParser(parseSetting),
+    )
+    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
+    .addOption(workersOption())
+    .addOption(
+      redisOption("have `lightcone worker` processes compute, on any machines that this Redis joins"),
+    )
+    .option("--out <file>", "write one row a run to a .csv, .json or .parquet file")
+    .option("--resume", "with --out: go on where the same sweep was interrupted")
+    .addOption(shardOption())
+    .addOption(new Option("--rows", "print one row a run, as CSV or with --json as JSON").conflicts("out"))
+    .option("--json", "print one JSON object")
+    .action(async (file: string, flags: SweepFlags, command: Command) =>
+      exit(await sweep(file, flags, command)),
+    );
+}
+
+/** `vary` as it was written: what its words mean depends on `sample`. */
+type SweepFlags = Omit<SweepOptions, "vary"> & VariedText;
+
+async function sweep(name: string, flags: SweepFlags, command: Command): Promise<ExitCode> {
+  const { json = false, set, time, shard, out, resume = false, redis } = flags;
+  const unused = unusedFlags(command, {
+    runs:
+      flags.precision === undefined &&
+      "only limits the runs of --precision; for a fixed number of runs, use --seeds",
+    workers: redis !== undefined && "with --redis, each `lightcone worker` sets its own number of threads",
+    against: flags.rows === true && "--rows prints runs, not comparisons",
+    confidence: flags.rows === true && flags.precision === undefined && "--rows prints runs, not intervals",
+  });
+  if (unused.length > 0) return printInputErrors(unused, json);
+  const timeUs = time === undefined ? undefined : readPositive("--time", time);
+  if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
+  const deadlineMs = timeUs && performance.now() + timeUs.value / 1000;
+  const source = await startUp(
+    () => readSource(name, set, { varied: flags.vary.map(([path]) => path) }),
+    deadlineMs,
+  );
+  if (!source.ok) return printInputErrors(source.error, json);
+  const vary = await startUp(() => readVaried(source.value, flags), deadlineMs);
+  if (!vary.ok) return printInputErrors(vary.error, json);
+  const options: SweepOptions = { ...flags, vary: vary.value };
+  const misused = checkOut(options);
+  if (misused !== undefined) return printInputErrors([misused], json);
+  const prepared = await startUp(
+    () => readySweep(source.value, options, readLessonBeside(source.value.file)),
+    deadlineMs,
+  );
+  if (!prepared.ok) return printInputErrors(prepared.error, json);
+  const recording =
+    out === undefined ? undefined : Recording.open(out, headOf(source.value, options, shard), resume);
+  if (recording?.ok === false) return printInputErrors(recording.error, json);
+  const leftMs = (): number | undefined => deadlineMs && Math.max(0, deadlineMs - performance.now());
+  const executor =
+    redis === undefined ? undefined : await withEnding((ending) => connectPool(redis, ending), leftMs());
+  if (executor?.ok === false) return printInputErrors([executor.error], json);
+  try {
+    return await carryOut(prepared.value, options, recording?.value, {
+      executor: executor?.value,
+      forMs: leftMs(),
+    });
+  } catch (error) {
+    if (!(error instanceof DamagedRowsError)) throw error;
+    return printInputErrors([error.problem], json);
+  }
+}
+
+async function carryOut(
+  prepared: ReadySweep,
+  options: SweepOptions,
+  recording: Recording | undefined,
+  means: Pick<Means, "executor" | "forMs">,
+): Promise<ExitCode> {
+  const { json = false, rows, shard, vary, seeds, workers } = options;
+  const { cells, columns, source } = prepared;
+  const sink = rows === true ? new RowSink(columns, json) : undefined;
+  const conducted = await conduct(shard === undefined ? cells : new ShardRuns(vary, seeds, shard), source, {
+    ...means,
+    workers,
+    known: recording?.known,
+    onRows: (more) => (recording ?? sink)?.write(more),
+  });
+  const { errors } = conducted;
+  if (errors !== undefined) {
+    if (recording !== undefined && recording.runs > 0 && shard === undefined)
+      tell(await recording.tabulatePartial(prepared), true);
+    recording?.remove();
+    const isTold = sink?.fail(errors) ?? false;
+    return printInputErrors(errors, json && !isTold);
+  }
+  sink?.close();
+  if (shard !== undefined) return endShard(options, conducted, recording!);
+  const notice = await (conducted.ended === undefined
+    ? recording?.tabulate(prepared)
+    : recording?.tabulatePartial(prepared));
+  if (notice !== undefined) tell(notice, true);
+  const ended = conducted.ended ?? (notice === undefined ? undefined : "interrupted");
+  if (ended === undefined) recording?.remove();
+  if (ended === "time") recording?.end();
+  if (ended !== undefined && recording?.left !== undefined) tell(recording.left, true);
+  return reportSweep(prepared, options, ended === undefined ? conducted : { ...conducted, ended }, options);
+}
+
+/** The exit code of a shard says whether it is complete; `merge` gives that of the runs. */
+function endShard(
+  { shard, out, json = false }: SweepOptions,
+  { ended, wallMs }: Conducted,
+  recording: Recording,
+): ExitCode {
+  const { runs } = recording;
+  if (ended === undefined) recording.finish();
+  const what = `part ${shard!.number} of ${shard!.of}`;
+  if (json) printJson({ shard, runs, ...(ended === undefined ? { out } : { ended }), wallMs });
+  else if (ended === undefined) tell(`${out!}: ${what}, ${counted(runs, "run")}`, false);
+  if (ended === undefined) return EXIT.valid;
+  tell(recording.left ?? `${what} has no runs yet`, true);
+  return EXIT.unknown;
+}
+
+/** What the name of --out must be for the other options. */
+function checkOut({ out, shard, resume }: SweepOptions): InputError | undefined {
+  const place = { file: "--out", line: 0, column: 0 };
+  if (out === undefined && (shard !== undefined || resume === true)) {
+    const flag = shard === undefined ? "--resume" : "--shard";
+    return { ...place, problem: `${flag} needs a file`, accepted: [`${flag} with --out and its name`] };
+  }
+  if (out === undefined || shard === undefined) return out === undefined ? undefined : checkTableName(out);
+  if (out.endsWith(".json")) return undefined;
+  const problem = "a part of a sweep is written as JSON, for `lightcone merge`";
+  return { ...place, problem, found: out, accepted: ["a name that ends in .json"] };
+}

@@ -1,0 +1,198 @@
+import { counted, formatPercent } from "../../../base/index.ts";
+import {
+  COUNTING_NOTE,
+  formatBacklogWarning,
+  formatConfirmation,
+  formatContradiction,
+  formatFailedRequests,
+  formatPassed,
+  formatScope,
+  rangeValue,
+  readCondition,
+  safeProbability,
+  USUAL_SHARE,
+  type BoundaryResult,
+  type Trials,
+} from "../../../experiments/index.ts";
+import type { Scenario } from "../../../scenario/index.ts";
+import type { BoundaryOptions } from "./threshold.ts";
+import { ENDED_TEXT, type Ended } from "../../cancellation.ts";
+import { table } from "../../output/format-interval.ts";
+import { thousands } from "../../output/print.ts";
+
+interface Circumstances {
+  readonly scenario: Pick<Scenario, "title">;
+  /** True if the parameter takes whole numbers only. */
+  readonly isWhole: boolean;
+  readonly ended: Ended | undefined;
+  readonly wallMs: number;
+  readonly command: string;
+}
+
+export function describeBoundary(
+  options: BoundaryOptions,
+  result: BoundaryResult,
+  { scenario, isWhole, ended, wallMs, command }: Circumstances,
+): string {
+  const { trials, runs, undecided, undecidedReason, extended } = result;
+  return [
+    scenario.title,
+    "",
+    ...[
+      ...safeFinding(options, result),
+      ...findings(options, result, isWhole),
+      ...contradictions(options, result),
+      ...backlogWarning(options, result),
+      ...(result.longRunsSkipped === undefined
+        ? []
+        : [`Some long runs were skipped: ${result.longRunsSkipped}.`]),
+    ].map((line) => `  ${line}`),
+    "",
+    `  condition  ${options.until}`,
+    `  runs       ${thousands(runs)}, each with a seed of its own, in ${Math.round(wallMs / 100) / 10} s`,
+    ...(readCondition(options.until).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
+    ...(undecided === 0
+      ? []
+      : [
+          `  undecided  ${thousands(undecided)} ${undecided === 1 ? "run counts" : "runs count"} as neither passed nor failed: ${undecidedReason}`,
+        ]),
+    ...(extended === 0
+      ? []
+      : [
+          `  extended   ${counted(extended, "run")} repeated with a later end, because recovery was still in progress or the run ended in a transient`,
+        ]),
+    ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}; this is what is known so far`]),
+    "",
+    `${options.vary[0]}: runs in which it held`,
+    ...trialLines(options, trials).map((line) => `  ${line}`),
+    "",
+    command,
+  ].join("\n");
+}
+
+function safeFinding(
+  { vary: [parameter, range], share = USUAL_SHARE }: BoundaryOptions,
+  result: BoundaryResult,
+): string[] {
+  const { safe, noSafeValue, holds, confidence, untilUs } = result;
+  const often = `at least ${formatPercent(safeProbability(share))} of runs`;
+  if (noSafeValue === "unreliable")
+    return [`No safe value: no value in the range could be shown to hold in ${often}.`];
+  if (noSafeValue === "too-few-runs") return ["No safe value yet: confirming one needs more runs."];
+  if (safe === undefined) return [];
+  const setting = `${parameter} = ${rangeValue(range, safe.value)}`;
+  // If no run failed, the direction in which the condition gets worse is unknown.
+  const hasDirection = result.trials.some(({ held, runs }) => held < runs);
+  const side = !hasDirection ? "at" : holds === "up-to" ? "up to" : "from";
+  const failures = formatFailedRequests(setting, result.requestsAtSafe);
+  return [
+    `Safe ${side} ${setting}${formatScope(result)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${safe.held} of ${safe.runs}).`,
+    ...(untilUs === undefined ? [] : [formatConfirmation(safe.longRuns)]),
+    ...(failures === undefined ? [] : [failures]),
+  ];
+}
+
+function backlogWarning(
+  { vary: [parameter, range] }: BoundaryOptions,
+  { growingBacklog }: BoundaryResult,
+): string[] {
+  if (growingBacklog === undefined) return [];
+  const { at, description } = growingBacklog;
+  return [formatBacklogWarning(`${parameter} = ${rangeValue(range, at)}`, description)];
+}
+
+function contradictions({ vary: [parameter, range] }: BoundaryOptions, result: BoundaryResult): string[] {
+  // Of several rejected safe values, the one nearest to the safe side says the most.
+  const fromSafeSide = result.holds === "up-to" ? result.contradictions : result.contradictions.toReversed();
+  const shown = ["fails-later", "fails-early"].flatMap(
+    (kind) => fromSafeSide.find(({ contradiction }) => contradiction === kind) ?? [],
+  );
+  return shown.map((one) => formatContradiction(`${parameter} = ${rangeValue(range, one.at)}`, one));
+}
+
+/** The answer, in a sentence or two. */
+function findings(
+  { vary, share = USUAL_SHARE, precision }: BoundaryOptions,
+  result: BoundaryResult,
+  isWhole: boolean,
+): string[] {
+  const [parameter, range] = vary;
+  const { kind, low, high, point, confidence, isPrecise, undecided, reversal } = result;
+  const show = (value: number): string => rangeValue(range, value);
+  // The ends of the interval are rounded outward.
+  const width = (high ?? range.high) - (low ?? range.low);
+  const step = 10 ** (Math.floor(Math.log10(Math.min(range.high - range.low, 100 * width || Infinity))) - 3);
+  const rounded = (value: number, round = Math.round): string =>
+    show(round(Number((value / step).toPrecision(12))) * step);
+  const isTemporary = result.contradictions.some(({ contradiction }) => contradiction === "fails-later");
+  const scope = `${formatScope(result)}${isTemporary ? " only" : ""}`;
+  const whole = `from ${show(range.low)} to ${show(range.high)}`;
+  switch (kind) {
+    case "everywhere":
+    case "nowhere":
+      return [
+        `There is no boundary ${whole}${scope}: it holds in ${kind === "everywhere" ? "at least" : "less than"} ${formatPercent(share)} of runs throughout (${formatPassed(result.trials)}).`,
+        "Look in another range, or ask for another condition.",
+      ];
+    case "undecided":
+      return [
+        undecided === 0
+          ? "The threshold is inconclusive: there are too few runs."
+          : "The threshold is inconclusive: too many runs could not tell whether the condition held.",
+      ];
+    case "not-monotone":
+      return [
+        `The condition is not monotonic: ${placeOf(reversal!.lower, show)} it held in ${formatPassed(reversal!.lower)} runs,`,
+        `${placeOf(reversal!.higher, show)} in ${formatPassed(reversal!.higher)}. Look for each in a part of the range.`,
+      ];
+    case "found": {
+      const from = low === undefined ? undefined : rounded(low, Math.floor);
+      const to = high === undefined ? undefined : rounded(high, Math.ceil);
+      const fraction = `${formatPercent(1 - share)} of runs`;
+      const interval = `${formatBounds(from, to)} with ${formatPercent(confidence)} confidence`;
+      // No run has a value between two whole numbers.
+      const place = isWhole ? interval : `at about ${rounded(point!)} (${interval})`;
+      const isOpen = low === undefined || high === undefined;
+      const threshold = `as ${parameter} ${result.holds === "up-to" ? "rises" : "falls"}, it starts to fail in more than ${fraction} ${place}`;
+      return [
+        `${share === USUAL_SHARE ? "Median threshold" : "Threshold"}${scope}: ${threshold}.`,
+        ...(isOpen ? ["The runs do not rule out that there is no threshold in the range."] : []),
+        ...(result.assumes === "logistic"
+          ? ["The interval assumes a logistic response near it, which the runs do not contradict."]
+          : []),
+        ...(isPrecise
+          ? []
+          : [
+              `That is wider than the ±${formatPercent(precision)} asked for: ${undecided === 0 ? "more runs would narrow it" : "the undecided runs widen it, because each could be a success or a failure"}.`,
+            ]),
+      ];
+    }
+  }
+}
+
+function placeOf(trials: readonly Trials[], show: (value: number) => string): string {
+  const [first, last] = [trials[0]!.at, trials.at(-1)!.at];
+  return first === last ? `at ${show(first)}` : `from ${show(first)} to ${show(last)}`;
+}
+
+function trialLines({ vary: [, range] }: BoundaryOptions, trials: readonly Trials[]): string[] {
+  return table(
+    trials.map(({ at, held, runs, undecided }) => {
+      const [full, open] = [held, held + undecided].map((count) =>
+        Math.round((20 * count) / (runs + undecided)),
+      );
+      const bar = "█".repeat(full!).padEnd(open!, "?").padEnd(20, "·");
+      return [
+        rangeValue(range, at),
+        bar,
+        `${held} of ${runs}${undecided === 0 ? "" : `, and ${undecided} undecided`}`,
+      ];
+    }),
+  );
+}
+
+/** Formats an interval whose ends may be open. */
+function formatBounds(from: string | undefined, to: string | undefined): string {
+  if (from === undefined) return to === undefined ? "at any value" : `at or below ${to}`;
+  return to === undefined ? `at or above ${from}` : `between ${from} and ${to}`;
+}

@@ -1,0 +1,211 @@
+import { InvalidArgumentError, Option, type Command } from "commander";
+import { err, ok, type InputError, type Result } from "../../../base/index.ts";
+import {
+  BoundarySearch,
+  boundaryCommand,
+  boundaryTable,
+  conditionSettings,
+  parseRange,
+  provenanceOf,
+  RANGE_FORMS,
+  rangeValue,
+  readCombination,
+  readCondition,
+  RESERVED_BY_CONDITION,
+  USUAL_PRECISION,
+  USUAL_RUNS,
+  USUAL_SHARE,
+  type BoundaryPlan,
+  type BoundaryQuestion,
+  type Condition,
+  type SweepSource,
+  type ValueRange,
+} from "../../../experiments/index.ts";
+import { isYesOrNo, type Scenario } from "../../../scenario/index.ts";
+import { describeBoundary } from "./format-threshold.ts";
+import { conduct } from "../../execution/run-experiment.ts";
+import { startUp } from "../../cancellation.ts";
+import { EXIT, type ExitCode } from "../../exit-code.ts";
+import { readPositive } from "../../options/limits.ts";
+import { markPartial, refusePartial, unmarkPartial } from "../../output/partial-result.ts";
+import {
+  CONFIDENCE,
+  confidenceOption,
+  MOST_RUNS,
+  parsePrecision,
+  parseShare,
+  wholeNumber,
+  workersOption,
+} from "../../options/precision-options.ts";
+import { printInputErrors, printJson, tell } from "../../output/print.ts";
+import { settingsOption } from "../../options/settings.ts";
+import { readSource } from "../../input/sweep-source.ts";
+import { Target } from "../../output/atomic-file.ts";
+
+export interface BoundaryOptions extends BoundaryQuestion {
+  readonly time?: string;
+  readonly workers: number;
+  readonly json?: boolean;
+  readonly out?: string;
+}
+
+export function addBoundary(program: Command, exit: (code: ExitCode) => void): void {
+  program
+    .command("boundary")
+    .description(
+      "find a safe value of a parameter, at which a condition holds in 95% of runs, and the threshold at which it holds in half of them",
+    )
+    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
+    .addOption(
+      new Option("--vary <name=from..to>", `a parameter or document path, such as load=${RANGE_FORMS[0]}`)
+        .argParser(parseVaried)
+        .makeOptionMandatory(),
+    )
+    .requiredOption(
+      "--until <condition>",
+      'what has to hold: an expression as in claims, "metric(operations ok, from=8s) > 100", or a metric that is 1 or 0',
+    )
+    .addOption(settingsOption())
+    .addOption(
+      new Option("--share <percent>", "fraction of runs in which it holds at the threshold")
+        .argParser(parseShare)
+        .default(USUAL_SHARE, "50%"),
+    )
+    .addOption(
+      new Option("--precision <percent>", "half of the interval's width at most, relative to the value found")
+        .argParser(parsePrecision)
+        .default(USUAL_PRECISION, "2%"),
+    )
+    .addOption(confidenceOption())
+    .option("--runs <n>", "runs at most", wholeNumber(MOST_RUNS), USUAL_RUNS)
+    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
+    .addOption(workersOption())
+    .option("--out <file>", "write the runs at each value to a .csv file")
+    .option("--json", "print one JSON object")
+    .action(async (file: string, options: BoundaryOptions) => exit(await boundary(file, options)));
+}
+
+async function boundary(name: string, options: BoundaryOptions): Promise<ExitCode> {
+  const { json = false, out, time, workers } = options;
+  const asked = await startUp(() =>
+    readSource(name, options.set, { varied: [options.vary[0]], reserved: RESERVED_BY_CONDITION }),
+  );
+  if (!asked.ok) return printInputErrors(asked.error, json);
+  const condition = readCondition(options.until);
+  const source = { ...asked.value, set: [...options.set, ...conditionSettings(condition)] };
+  const plan = await startUp(() => planOf(source, condition, options));
+  if (!plan.ok) return printInputErrors(asOptionErrors(plan.error, options, condition), json);
+  const timeUs = time === undefined ? undefined : readPositive("--time", time);
+  if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
+  const unwritable = out === undefined ? undefined : checkTable(out);
+  if (unwritable !== undefined) return printInputErrors([unwritable], json);
+  const search = new BoundarySearch(plan.value.plan);
+  const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
+  const { errors, ended, wallMs, missedFaultRuns } = await conduct(search, source, { workers, forMs });
+  if (errors !== undefined) return printInputErrors(asOptionErrors(errors, options, condition), json);
+  const result = search.result();
+  const command = boundaryCommand(name, options);
+  if (out !== undefined && result.runs === 0) tell(`No run finished; ${out} was not written.`, true);
+  else if (out !== undefined) saveTable(out, boundaryTable(options.vary, result), ended === undefined);
+  const { scenario } = plan.value;
+  if (json)
+    printJson({
+      title: scenario.title,
+      ...provenanceOf(asked.value),
+      parameter: options.vary[0],
+      range: options.vary[1],
+      condition: condition.text,
+      share: plan.value.plan.share,
+      ...result,
+      missedFaultRuns,
+      seeds: `1 to ${result.runs}, each used once`,
+      ...(ended === undefined ? {} : { ended }),
+      wallMs,
+      workers,
+      command,
+    });
+  else
+    tell(
+      describeBoundary(options, result, {
+        scenario,
+        isWhole: plan.value.plan.isWhole,
+        ended,
+        wallMs,
+        command,
+      }),
+      false,
+    );
+  const isKnown =
+    result.kind === "found" && result.isPrecise && result.safe !== undefined && ended === undefined;
+  return isKnown ? EXIT.valid : EXIT.unknown;
+}
+
+function saveTable(out: string, table: string, isComplete: boolean): void {
+  const refusal = isComplete ? undefined : refusePartial(out);
+  if (refusal !== undefined) return tell(refusal, true);
+  Target.save("--out", out, table);
+  if (isComplete) return unmarkPartial(out);
+  markPartial(out);
+  tell(`${out} has only the runs that finished.`, true);
+}
+
+/** Reads the scenario at both ends of the range. A parameter that refuses a fraction takes whole numbers only. */
+function planOf(
+  source: SweepSource,
+  condition: Condition,
+  {
+    vary: [parameter, range],
+    confidence = CONFIDENCE,
+    share = USUAL_SHARE,
+    precision,
+    runs,
+  }: BoundaryOptions,
+): Result<{ readonly plan: BoundaryPlan; readonly scenario: Scenario }, readonly InputError[]> {
+  const at = (value: number): Result<Scenario, readonly InputError[]> =>
+    readCombination(source, [[parameter, rangeValue(range, value)]]);
+  const scenario = at(range.low);
+  if (!scenario.ok) return scenario;
+  const last = at(range.high);
+  if (!last.ok) return last;
+  if (condition.kind === "metric" && !isYesOrNo(condition.text)) return err([noCondition(condition.text)]);
+  const isWhole = Number.isInteger(range.low) && Number.isInteger(range.high) && !at(range.low + 0.5).ok;
+  const plan = { parameter, range, isWhole, condition, share, confidence, precision, mostRuns: runs };
+  return ok({ plan, scenario: scenario.value });
+}
+
+function noCondition(metric: string): InputError {
+  const problem = `"${metric}" is a metric, not a condition`;
+  const accepted = [`a comparison such as "metric(${metric}) < 50"`, "a metric that is 1 or 0"];
+  return { file: "--until", line: 0, column: 0, problem, accepted };
+}
+
+/** Errors in the settings that stand for the varied parameter and the condition, under the names of their options. */
+function asOptionErrors(
+  errors: readonly InputError[],
+  { vary: [parameter] }: BoundaryOptions,
+  { kind }: Condition,
+): readonly InputError[] {
+  const condition = `--set ${kind === "metric" ? "metrics" : "claims"}=`;
+  return errors.map((error) => {
+    if (error.file.startsWith(condition)) return { ...error, file: "--until" };
+    return error.file.startsWith(`--set ${parameter}=`) ? { ...error, file: "--vary" } : error;
+  });
+}
+
+function checkTable(out: string): InputError | undefined {
+  if (!out.endsWith(".csv")) {
+    const problem = "the runs are written as CSV";
+    const accepted = ["a name that ends in .csv"];
+    return { file: "--out", line: 0, column: 0, problem, found: out, accepted };
+  }
+  return Target.check("--out", out);
+}
+
+function parseVaried(text: string): readonly [string, ValueRange] {
+  const equals = text.indexOf("=");
+  const range = parseRange(text.slice(equals + 1));
+  const forms = `expected name=from..to, such as ${RANGE_FORMS.map((form) => `load=${form}`).join(", ")}`;
+  if (equals < 1) throw new InvalidArgumentError(forms);
+  if (!range.ok) throw new InvalidArgumentError(`${range.error}: ${forms}`);
+  return [text.slice(0, equals).trim(), range.value];
+}

@@ -1,0 +1,46 @@
+import type { Command } from "commander";
+import { counted } from "../../base/index.ts";
+import { formatWarnings } from "../output/abridge.ts";
+import { ENDED_TEXT, type Ending } from "../cancellation.ts";
+import { EXIT, worse, type ExitCode } from "../exit-code.ts";
+import { printInputErrors, printJson, tell } from "../output/print.ts";
+import { withTaskThread, type RunTask } from "../tasks/thread.ts";
+import type { Validation } from "../tasks/validate.ts";
+
+export function addValidate(program: Command, exit: (code: ExitCode) => void): void {
+  program
+    .command("validate")
+    .description("check scenario files without running them")
+    .argument("<files...>", "scenario files, or names from `lightcone list`")
+    .option("--json", "print one JSON object a file")
+    .action(async (files: string[], options: { json?: boolean }) =>
+      exit(
+        await withTaskThread((runTask, ending) => validateAll(files, options.json === true, runTask, ending)),
+      ),
+    );
+}
+
+async function validateAll(
+  files: readonly string[],
+  json: boolean,
+  runTask: RunTask,
+  ending: Ending,
+): Promise<ExitCode> {
+  const results: Validation[] = [];
+  await runTask("validate", files, (result) => results.push(result));
+  for (const result of results) report(result, json);
+  const code = results.every(({ valid }) => valid) ? EXIT.valid : EXIT.input;
+  if (ending.why === undefined) return code;
+  const skipped = files.slice(results.length);
+  if (json) for (const file of skipped) printJson({ file, verdict: "unknown", ended: ending.why });
+  tell(`Stopped ${ENDED_TEXT.interrupted}: ${counted(skipped.length, "file")} not validated.`, true);
+  return skipped.length === 0 ? code : worse(code, EXIT.unknown);
+}
+
+function report(result: Validation, json: boolean): void {
+  const { file, valid, errors, warnings } = result;
+  printInputErrors(errors, false);
+  if (json) printJson(result);
+  else if (valid)
+    tell([`✓ ${file}`, ...formatWarnings(warnings).map((line) => `  ${line}`)].join("\n"), false);
+}

@@ -1,0 +1,61 @@
+import type { Command } from "commander";
+import { counted } from "../../base/index.ts";
+import { ENGINE } from "../../scenario/index.ts";
+import { GRACE_MS, withEnding, type Ending } from "../cancellation.ts";
+import { EXIT, type ExitCode } from "../exit-code.ts";
+import { workersOption } from "../options/precision-options.ts";
+import { printInputErrors, tell } from "../output/print.ts";
+import { connect, patient, placeOf, tellLosses } from "../redis/connect.ts";
+import { presenceName } from "../redis/presence.ts";
+import { Refusals } from "../redis/refusals.ts";
+import { redisOption } from "../redis/redis-option.ts";
+
+/** Between two looks for sweeps that it cannot serve, ms. */
+const LOOK_MS = 2_000;
+
+/** Task and lock: a worker that is killed is noticed within ten seconds, and its task goes to another one. */
+const recovery = { lockDuration: 8_000, stalledInterval: 2_000, maxStalledCount: 3 };
+
+interface WorkerOptions {
+  readonly redis: string;
+  readonly workers: number;
+}
+
+export function addWorker(program: Command, exit: (code: ExitCode) => void): void {
+  program
+    .command("worker")
+    .description("compute for sweeps of other machines, which reach this one by a Redis")
+    .addOption(redisOption("the Redis that `lightcone sweep --redis` is given, too").makeOptionMandatory())
+    .addOption(workersOption())
+    .action(async (options: WorkerOptions) => exit(await withEnding((ending) => serve(options, ending))));
+}
+
+async function serve({ redis: url, workers: count }: WorkerOptions, ending: Ending): Promise<ExitCode> {
+  const redis = await connect(url, presenceName("worker", count), ending);
+  if (!redis.ok) return printInputErrors([redis.error], false);
+  const { Worker } = await import("bullmq");
+  const workers = Array.from({ length: count }, () => {
+    const worker = new Worker(ENGINE, new URL("./pool.js", import.meta.url), {
+      ...recovery,
+      connection: { ...patient, url },
+      useWorkerThreads: true,
+      workerThreadsOptions: { workerData: { url } },
+    });
+    // A lost connection, or an answer that comes too late: BullMQ recovers from both.
+    worker.on("error", () => undefined);
+    worker.on("failed", (_, { message }) => tell(`a task failed: ${message}`, true));
+    return worker;
+  });
+  tellLosses(redis.value, url);
+  const refusals = new Refusals(redis.value);
+  const look = setInterval(() => void refusals.look(), LOOK_MS);
+  tell(`${counted(count, "worker")} of ${ENGINE} at ${placeOf(url)}; Ctrl+C stops them`, true);
+  await ending.reached;
+  clearInterval(look);
+  // A task that is still running by then is abandoned: its lock expires, and another worker takes it.
+  const deadline = setTimeout(() => process.exit(EXIT.valid), GRACE_MS);
+  await Promise.all(workers.map((worker) => worker.close()));
+  clearTimeout(deadline);
+  redis.value.removeAllListeners("close").disconnect();
+  return EXIT.valid;
+}

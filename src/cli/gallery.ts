@@ -1,0 +1,33 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { parseDocument } from "yaml";
+
+/** The package's scenarios. Both this file and its bundle in `dist/node` are two levels below the package root. */
+export const scenarioFolder = fileURLToPath(new URL("../../scenarios", import.meta.url));
+
+export interface ListedScenario {
+  /** The name that `run` takes: `consensus/first-election`. */
+  readonly name: string;
+  readonly title: string;
+  readonly summary: string;
+}
+
+/** The scenarios that come with Lightcone, sorted by name. */
+export function listScenarios(): ListedScenario[] {
+  if (!existsSync(scenarioFolder)) return [];
+  return readdirSync(scenarioFolder, { recursive: true, encoding: "utf8" })
+    .filter((file) => file.endsWith(".yaml"))
+    .map((file) => file.replaceAll("\\", "/"))
+    .sort()
+    .map(readHead);
+}
+
+function readHead(file: string): ListedScenario {
+  const document = parseDocument(readFileSync(`${scenarioFolder}/${file}`, "utf8"));
+  const name = file.slice(0, -".yaml".length);
+  const word = (key: string): string | undefined => {
+    const value: unknown = document.get(key);
+    return typeof value === "string" ? value : undefined;
+  };
+  return { name, title: word("title") ?? name, summary: word("summary") ?? "" };
+}

@@ -1,0 +1,50 @@
+import type { Command } from "commander";
+import type { InputError, Result } from "../../base/index.ts";
+import type { Scenario } from "../../scenario/index.ts";
+import { readLimits, type LimitOptions, type Limits } from "../options/limits.ts";
+import { openScenario } from "./open-scenario.ts";
+import type { SavedFingerprint } from "./saved-fingerprint.ts";
+import { settingsOption, type Settings } from "../options/settings.ts";
+
+/** Flags of every command that computes one run. */
+export interface RunFlags extends LimitOptions {
+  readonly set: Settings;
+}
+
+export interface OpenedRun {
+  readonly scenario: Scenario;
+  readonly limits: Limits;
+  /** The fingerprint that a saved run expects; none when flags ask for another run. */
+  readonly saved?: SavedFingerprint;
+}
+
+/** `time`: the help text of `--time`, whose meaning depends on the command. */
+export function addRunFlags(command: Command, time: string): Command {
+  return command
+    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
+    .option("--seed <seed>", "another seed than the scenario's")
+    .addOption(settingsOption())
+    .option(
+      "--until <time>",
+      "end the run early, at this virtual time; claims about later times are unknown. To extend it, use --set run.until=TIME",
+    )
+    .option("--time <duration>", time);
+}
+
+/** `overrides`: the command's own settings, which are applied last and may replace those of `--set`. */
+export function openRun(
+  name: string,
+  flags: RunFlags,
+  overrides: Settings = [],
+): Result<OpenedRun, readonly InputError[]> {
+  const reserved = flags.seed === undefined ? {} : { seed: "--seed overrides it" };
+  const opened = openScenario(name, flags.set, { reserved, overrides });
+  if (!opened.ok) return opened;
+  const { scenario, saved } = opened.value;
+  const limits = readLimits(flags, scenario);
+  if (!limits.ok) return limits;
+  const isOther =
+    flags.set.length + overrides.length > 0 || flags.seed !== undefined || flags.until !== undefined;
+  const value = { scenario, limits: limits.value };
+  return { ok: true, value: saved === undefined || isOther ? value : { ...value, saved } };
+}

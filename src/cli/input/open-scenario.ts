@@ -1,0 +1,111 @@
+import { decodeUtf8, err, ok, type InputError, type Result } from "../../base/index.ts";
+import type { SweepSource } from "../../experiments/index.ts";
+import {
+  decodeDocument,
+  findIgnoredParts,
+  findSettingConflicts,
+  parseScenario,
+  type LaterSettings,
+  type Scenario,
+} from "../../scenario/index.ts";
+import {
+  isRunFile,
+  isTraceTruncated,
+  readRunFile,
+  readTraceFile,
+  scenarioOf,
+  type SavedRun,
+} from "../../session/index.ts";
+import { formatWarnings } from "../output/abridge.ts";
+import { readLessonBeside, readScenarioFile } from "../files.ts";
+import { tell } from "../output/print.ts";
+import type { SavedFingerprint } from "./saved-fingerprint.ts";
+import type { Settings } from "../options/settings.ts";
+
+export interface Opened {
+  readonly scenario: Scenario;
+  /** Of a run that was saved with the fingerprint of its end, before settings. */
+  readonly saved?: SavedFingerprint;
+}
+
+interface OpenOptions extends Pick<LaterSettings, "reserved"> {
+  /** The command's own settings, which are applied last and may replace the user's. */
+  readonly overrides?: Settings;
+}
+
+/**
+ * Opens a scenario by file or gallery name, or the branch that a saved run or an exported trace shows. Conflicting `settings`
+ * are an input error.
+ */
+export function openScenario(
+  name: string,
+  settings: Settings,
+  { overrides = [], ...later }: OpenOptions = {},
+): Result<Opened, readonly InputError[]> {
+  const read = readScenarioFile(name);
+  if (!read.ok) return read;
+  const { bytes, file } = read.value;
+  const saved = readSaved(bytes, file);
+  // A command that opens the file again with overrides has already warned.
+  if (saved?.ok === true && overrides.length === 0 && isTraceTruncated(new TextDecoder().decode(bytes)))
+    tell(
+      `Warning: ${file} is truncated. The run is recomputed from its header; export it again for a complete file.`,
+      true,
+    );
+  const set = [...settings, ...overrides];
+  let opened: Result<Opened, readonly InputError[]>;
+  if (saved === undefined) {
+    const scenario = parseScenario(bytes, file, { set, readLesson: readLessonBeside(file) });
+    opened = scenario.ok ? ok({ scenario: scenario.value }) : scenario;
+  } else opened = saved.ok ? ofSaved(saved.value, set) : saved;
+  if (!opened.ok) return opened;
+  const conflicts = checkSettings({ file, text: opened.value.scenario.text, set: settings }, later);
+  return conflicts.length > 0 ? err(conflicts) : opened;
+}
+
+/** Returns the conflicts among the settings. If there are none, prints a warning for each part that the command ignores. */
+export function checkSettings(source: SweepSource, later: LaterSettings): InputError[] {
+  const conflicts = findSettingConflicts(source, later);
+  if (conflicts.length === 0)
+    for (const line of formatWarnings(findIgnoredParts(source, later))) tell(line, true);
+  return conflicts;
+}
+
+/** The text of the scenario that `openScenario` opens, and its file, before it is checked. */
+export function readScenarioText(
+  name: string,
+): Result<{ readonly file: string; readonly text: string }, readonly InputError[]> {
+  const read = readScenarioFile(name);
+  if (!read.ok) return read;
+  const { bytes, file } = read.value;
+  const saved = readSaved(bytes, file);
+  if (saved === undefined) {
+    const text = decodeDocument(bytes, file);
+    return text.ok ? { ok: true, value: { file, text: text.value } } : text;
+  }
+  const opened = saved.ok ? ofSaved(saved.value, []) : saved;
+  return opened.ok ? { ok: true, value: opened.value.scenario } : opened;
+}
+
+function readSaved(bytes: Uint8Array, file: string): Result<SavedRun, readonly InputError[]> | undefined {
+  const text = decodeUtf8(bytes);
+  if (!text.ok) return undefined;
+  return isRunFile(text.value) ? readRunFile(text.value, file) : readTraceFile(text.value, file);
+}
+
+function ofSaved(saved: SavedRun, settings: Settings): Result<Opened, readonly InputError[]> {
+  const shown = scenarioOf(saved);
+  if (!shown.ok) return shown;
+  const { scenario, notice } = shown.value;
+  const { fingerprint, engine } = saved;
+  const known = fingerprint === undefined ? {} : { saved: { fingerprint, engine } };
+  if (notice !== undefined) tell(notice, true);
+  if (settings.length === 0) return { ok: true, value: { scenario, ...known } };
+  const set = parseScenario(scenario.text, scenario.file, { set: settings, original: scenario.original });
+  if (!set.ok) return set;
+  // The saved seed applies unless a setting names another one.
+  const setsSeed = settings.some(
+    ([name]) => (scenario.params.find((param) => param.name === name)?.path ?? name) === "seed",
+  );
+  return ok({ scenario: setsSeed ? set.value : { ...set.value, seed: scenario.seed }, ...known });
+}

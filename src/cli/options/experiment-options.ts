@@ -1,0 +1,46 @@
+import { InvalidArgumentError, Option } from "commander";
+import { err, ok, type InputError, type Result } from "../../base/index.ts";
+import {
+  FACTOR_FORMS,
+  readFactor,
+  settleFactors,
+  type Factor,
+  type SweepSource,
+} from "../../experiments/index.ts";
+import { readPositive } from "./limits.ts";
+
+/** `--vary` for a command that chooses the values by itself. */
+export function factorsOption(): Option {
+  return new Option(
+    "--vary <name=from..to>",
+    `a parameter or document path with its range or its values, such as ${FACTOR_FORMS.map((form) => `load=${form}`).join(", ")}; may be repeated`,
+  )
+    .argParser<readonly Factor[]>((text, before) => [...(before ?? []), parseFactor(text)])
+    .makeOptionMandatory();
+}
+
+function parseFactor(text: string): Factor {
+  const equals = text.indexOf("=");
+  const read = readFactor(text.slice(0, equals).trim(), text.slice(equals + 1));
+  const forms = `expected ${FACTOR_FORMS.map((form) => `name=${form}`).join(", ")}`;
+  if (equals < 1) throw new InvalidArgumentError(forms);
+  if (!read.ok) throw new InvalidArgumentError(`${read.error}: ${forms}`);
+  return read.value;
+}
+
+/** Factors that the scenario takes; errors are under the name of the option. */
+export function factorsFor(
+  source: SweepSource,
+  factors: readonly Factor[],
+): Result<readonly Factor[], readonly InputError[]> {
+  const settled = settleFactors(source, factors);
+  if (settled.ok) return settled;
+  return err(settled.error.map((error) => ({ ...error, file: error.file.replace(/^--set /, "--vary ") })));
+}
+
+/** `--time` in ms; undefined where it was not given. */
+export function readWallTime(time: string | undefined): Result<number | undefined, InputError> {
+  if (time === undefined) return ok(undefined);
+  const us = readPositive("--time", time);
+  return us.ok ? ok(us.value / 1000) : us;
+}

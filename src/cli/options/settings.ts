@@ -1,0 +1,44 @@
+import { InvalidArgumentError, Option } from "commander";
+import { readValues, VALUES_FORMS } from "../../experiments/index.ts";
+
+/** `--set path=value`, in the order given. */
+export type Settings = readonly (readonly [path: string, value: string])[];
+
+export function settingsOption(): Option {
+  return new Option("--set <path=value>", "set a parameter or a document path; may be repeated")
+    .argParser<Settings>((text, before) => [...(before ?? []), parseSetting(text)])
+    .default([], "none");
+}
+
+/** `network.loss=0.1` → its two halves; the first `=` divides. */
+export function parseSetting(text: string): readonly [string, string] {
+  const [path, value] = divide(text);
+  if (path === "" || value === undefined)
+    throw new InvalidArgumentError("expected path=value, such as network.loss=0.1");
+  return [path, value];
+}
+
+/** `latency=1ms,2ms` or `latency=log(1ms..1s, 4)` → the path and its values. */
+export function parseVariation(text: string): readonly [string, readonly string[]] {
+  const [path, values] = parseVaried(text);
+  const read = readValues(values);
+  if (!read.ok) throw new InvalidArgumentError(`${read.error}; ${VARIED_FORMS}`);
+  return [path, read.value];
+}
+
+const VARIED_FORMS = `expected such as ${VALUES_FORMS.map((form) => `name=${form.replace(/ /g, "")}`).join(" ")}`;
+
+/** A parameter that varies, and its values as they were written. */
+export function parseVaried(text: string): readonly [path: string, values: string] {
+  const [path, values] = divide(text);
+  if (path === "" || values === undefined || values === "")
+    throw new InvalidArgumentError(
+      `${path === "" ? "no parameter is named" : "no values are given"}; ${VARIED_FORMS}`,
+    );
+  return [path, values];
+}
+
+function divide(text: string): readonly [string, string | undefined] {
+  const equals = text.indexOf("=");
+  return equals < 0 ? [text, undefined] : [text.slice(0, equals).trim(), text.slice(equals + 1).trim()];
+}

@@ -1,0 +1,23 @@
+import { InvalidArgumentError, Option } from "commander";
+import type { Shard } from "../../experiments/index.ts";
+
+/** More shards than this are refused: `merge` has all their files open at once. */
+const MOST_SHARDS = 1_000;
+
+export function shardOption(): Option {
+  return new Option(
+    "--shard <k/n>",
+    "run only the k-th of n equal parts, and write its rows to the .json file of --out for `lightcone merge`",
+  )
+    .argParser(parseShard)
+    .conflicts(["precision", "rows"]);
+}
+
+function parseShard(text: string): Shard {
+  const [, number, of] = (/^(\d+)\/(\d+)$/.exec(text.trim()) ?? []).map(Number);
+  if (number !== undefined && of !== undefined && number >= 1 && number <= of && of <= MOST_SHARDS)
+    return { number, of };
+  throw new InvalidArgumentError(
+    `expected a part of all, from 1/1 to ${MOST_SHARDS}/${MOST_SHARDS}, such as 3/10`,
+  );
+}

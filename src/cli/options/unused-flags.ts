@@ -1,0 +1,18 @@
+import type { Command } from "commander";
+import type { InputError } from "../../base/index.ts";
+
+/**
+ * Returns an input error for each flag that the user gave although it would have no effect.
+ *
+ * @param reasons By flag name without the dashes: why it has no effect, or false if it has one.
+ */
+export function unusedFlags(
+  command: Command,
+  reasons: Readonly<Record<string, string | false>>,
+): InputError[] {
+  return Object.entries(reasons).flatMap(([flag, problem]) =>
+    problem !== false && command.getOptionValueSource(flag) === "cli"
+      ? [{ file: `--${flag}`, line: 0, column: 0, problem }]
+      : [],
+  );
+}

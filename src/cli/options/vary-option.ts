@@ -1,0 +1,94 @@
+import { InvalidArgumentError, Option } from "commander";
+import { err, ok, type InputError, type Result } from "../../base/index.ts";
+import {
+  FACTOR_FORMS,
+  readFactor,
+  readValues,
+  SAMPLE_METHODS,
+  sampleVariations,
+  VALUES_FORMS,
+  type Factor,
+  type SampleMethod,
+  type SamplePlan,
+  type SweepSource,
+  type Variations,
+} from "../../experiments/index.ts";
+import { factorsFor } from "./experiment-options.ts";
+import { parseVaried } from "./settings.ts";
+
+/** What varies, as it was written: with `sample` a range means all values in it. */
+export interface VariedText {
+  readonly vary: readonly (readonly [path: string, values: string])[];
+  readonly sample?: SamplePlan;
+}
+
+export function varyOption(): Option {
+  return new Option(
+    "--vary <name=a,b,c>",
+    "values of a parameter or a document path, also linear(0..0.3, 7) or log(1ms..1s, 4); may be repeated",
+  )
+    .argParser<VariedText["vary"]>((text, before) => [...(before ?? []), parseVaried(text)])
+    .default([], "nothing");
+}
+
+/** More points than this are refused, as more combinations are. */
+const MOST_POINTS = 100_000;
+
+export function sampleOption(): Option {
+  return new Option(
+    "--sample <n>",
+    "not every combination but n points spread over all parameters; --vary takes ranges, such as loss=0..0.3. By the Sobol sequence, or latin:n, random:n",
+  )
+    .argParser(parseSample)
+    .conflicts("against");
+}
+
+function parseSample(text: string): SamplePlan {
+  const [, method = "sobol", count = ""] = /^(?:([a-z]+):)?(\d+)$/.exec(text.trim()) ?? [];
+  const points = Number(count);
+  if ((SAMPLE_METHODS as readonly string[]).includes(method) && points >= 2 && points <= MOST_POINTS)
+    return { method: method as SampleMethod, points };
+  throw new InvalidArgumentError(
+    `expected a number of points from 2 to ${MOST_POINTS}, such as 64, latin:64 or random:64`,
+  );
+}
+
+export function readVaried(
+  source: SweepSource,
+  { vary, sample }: VariedText,
+): Result<Variations, readonly InputError[]> {
+  if (sample === undefined)
+    return eachOf(vary, VALUES_FORMS, ([path, text]) => {
+      const values = readValues(text);
+      return values.ok ? ok([path, values.value] as const) : values;
+    });
+  if (vary.length === 0) return err([problemOf("--sample needs parameters that vary", FACTOR_FORMS)]);
+  const factors = eachOf<Factor>(vary, FACTOR_FORMS, ([path, text]) => readFactor(path, text));
+  if (!factors.ok) return factors;
+  const settled = factorsFor(source, factors.value);
+  return settled.ok ? ok(sampleVariations(settled.value, sample)) : settled;
+}
+
+function eachOf<T>(
+  vary: VariedText["vary"],
+  forms: readonly string[],
+  read: (one: VariedText["vary"][number]) => Result<T, string>,
+): Result<T[], readonly InputError[]> {
+  const all: T[] = [];
+  for (const one of vary) {
+    const value = read(one);
+    if (!value.ok) return err([problemOf(value.error, forms)]);
+    all.push(value.value);
+  }
+  return ok(all);
+}
+
+function problemOf(problem: string, forms: readonly string[]): InputError {
+  return {
+    file: "--vary",
+    line: 0,
+    column: 0,
+    problem,
+    accepted: forms.map((form) => `name=${form.replace(/ /g, "")}`),
+  };
+}

@@ -1,0 +1,140 @@
+import { formatDuration, formatPercent, toPercent } from "../../base/index.ts";
+import type { MeanOfRuns, ReplicationResult, ShareOfRuns } from "../../experiments/index.ts";
+import {
+  formatCensoring,
+  formatCoverage,
+  formatTooFew,
+  isYesOrNo,
+  unitOfMetric,
+} from "../../scenario/index.ts";
+import { thousands } from "./print.ts";
+
+/** Formats a number to two significant digits of its interval's half-width, or without an interval, so that no fraction is rounded away. */
+export function digits(value: number, half: number): string {
+  if (half > 0) return value.toFixed(placesOf(half));
+  const fraction = Math.abs(value - Math.round(value));
+  const places = Math.max(3, fraction <= 1e-9 * Math.abs(value) ? 0 : placesOf(fraction));
+  return value.toFixed(places).replace(/\.?0+$/, "");
+}
+
+/** Formats the ends of an interval to the same digits as `digits`, rounded outward. */
+export function endsText(low: number, high: number, format = (text: string): string => text): string {
+  // A smaller width is floating-point error.
+  const half = high - low > 1e-12 * Math.abs(high) ? (high - low) / 2 : 0;
+  const ends = half > 0 ? roundOutward(low, high, 10 ** -placesOf(half)) : [low, high];
+  return ends.map((end) => format(digits(end, half))).join(" to ");
+}
+
+/** Returns the nearest multiples of `step` that enclose an interval, ignoring floating-point error. */
+function roundOutward(low: number, high: number, step: number): [low: number, high: number] {
+  return [Math.floor(low / step + 1e-9) * step, Math.ceil(high / step - 1e-9) * step];
+}
+
+function placesOf(size: number): number {
+  return Math.min(12, Math.max(0, 1 - Math.floor(Math.log10(size))));
+}
+
+/** Returns the table cells for a mean over `all` runs: `234.1 ms  229.6 to 238.5  ±1.9%`, and a note on what it leaves out. */
+function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[] {
+  const { value, low, high, runs, tooFew, maxDifferingFraction } = mean;
+  if (tooFew !== undefined) return ["–", "", "", formatTooFew(tooFew, mean.coverage)];
+  const constant =
+    maxDifferingFraction === undefined
+      ? []
+      : [
+          `the same in ${thousands(runs)} runs; up to ${formatPercent(maxDifferingFraction)} of runs may differ`,
+        ];
+  const few = [
+    formatCoverage(mean.coverage),
+    ...(mean.bounded === undefined ? constant : []),
+    ...excludedText(mean, all),
+    ...(mean.bounded === undefined
+      ? []
+      : [
+          `${thousands(mean.bounded)} of ${thousands(all)} runs${mean.missing > 0 ? ", with or without a value," : ""} give only a bound`,
+        ]),
+    formatCensoring(mean.coverage),
+  ]
+    .filter((note) => note !== "")
+    .join("; ");
+  if (value === undefined) return ["–", "", "", few];
+  if (low === undefined || high === undefined) return [`${digits(value, 0)} ${unit}`.trimEnd(), "", "", few];
+  const half = (high - low) / 2;
+  // One side can be shorter, for example if it ends at the metric's limit.
+  const error = Math.max(high - value, value - low);
+  const relative = value === 0 || half === 0 ? "" : `±${formatPercent(error / Math.abs(value))}`;
+  return [`${digits(value, half)} ${unit}`.trimEnd(), endsText(low, high), relative, few];
+}
+
+/** Returns the table cells for a metric over `all` runs: a fraction of the runs if it is boolean, and a mean otherwise. */
+export function metricText(name: string, mean: MeanOfRuns, all: number): readonly string[] {
+  if (!isYesOrNo(name) || mean.value === undefined) return meanText(mean, unitOfMetric(name), all);
+  const held = Math.round(mean.value * mean.runs);
+  return [...shareText({ ...mean, held }, mean.runs), excludedText(mean, all).join("; ")];
+}
+
+/** Formats a requested precision. It is relative to the mean, except for a boolean metric. */
+export function formatPrecision(precision: number, metrics: readonly string[]): string {
+  const percent = `±${formatPercent(precision)}`;
+  const booleans = metrics.filter(isYesOrNo);
+  if (booleans.length === 0) return percent;
+  const points = percent.replace("%", precision === 0.01 ? " percentage point" : " percentage points");
+  return booleans.length === metrics.length ? points : `${percent} (${points} for ${booleans.join(", ")})`;
+}
+
+/** Describes the runs that a mean leaves out; empty if there are none. */
+function excludedText({ runs, missing }: MeanOfRuns, all: number): string[] {
+  const of = (count: number, what: string): string[] =>
+    count === 0 ? [] : [`${thousands(count)} of ${thousands(all)} runs ${what}`];
+  const excluded = [...of(missing, "gave no value"), ...of(all - runs - missing, "stopped early")];
+  if (excluded.length === 0) return [];
+  return [runs === 0 ? `no run gave a number: ${excluded.join(", ")}` : `left out: ${excluded.join(", ")}`];
+}
+
+/** The sentence for runs that exhausted a budget. */
+export function stoppedEarlyText(stoppedEarly: number, all: number): string {
+  return `${thousands(stoppedEarly)} of ${thousands(all)} runs stopped early and are left out, which can bias the results; raise run.budget`;
+}
+
+/** Explains why a precision was not reached for these metrics, whatever the number of runs. */
+export function unattainableText({ unattainable = [], metrics }: ReplicationResult): string[] {
+  return unattainable.map((name) => {
+    const { tooFew, runs, missing, bounded } = metrics[name]!;
+    if (bounded !== undefined && runs > 0) return `${name} is known only within wide bounds`;
+    const zero = `is 0 in every run${missing === 0 ? "" : " that gave a value"}`;
+    return `${name} ${tooFew ? "has too few successful requests" : runs === 0 ? "has no value" : zero}`;
+  });
+}
+
+/** `98.5%  94.2 to 99.8%  197 of 200`: the share of runs in which a check or claim held. */
+export function shareText({ value, low, high, held, runs }: ShareOfRuns, all: number): readonly string[] {
+  if (value === undefined) return ["–", "", "no run could decide it"];
+  const points = (share: number): string => String(toPercent(share, 1));
+  // 0% and 100% mean no run and every run.
+  const isRoundedAway = held > 0 && held < runs && ["0", "100"].includes(points(value));
+  return [
+    `${isRoundedAway ? (value < 0.5 ? "<0.1" : ">99.9") : points(value)}%`,
+    `${roundOutward(Math.min(low!, 0.999), Math.max(high!, 0.001), 0.001).map(points).join(" to ")}%`,
+    `${thousands(held)} of ${thousands(runs)} runs${runs < all ? `; ${thousands(all - runs)} more could not decide it` : ""}`,
+  ];
+}
+
+/** Lines of cells, each column as wide as its widest cell. */
+export function table(rows: readonly (readonly string[])[]): string[] {
+  const widths: number[] = [];
+  for (const row of rows)
+    for (const [at, cell] of row.entries()) widths[at] = Math.max(widths[at] ?? 0, cell.length);
+  return rows.map((row) =>
+    row
+      .map((cell, at) => cell.padEnd(widths[at]!))
+      .join("  ")
+      .trimEnd(),
+  );
+}
+
+/** Returns the line that says which time span the results of an experiment cover; none if the duration is varied. */
+export function durationLines(untilUs: number | undefined): string[] {
+  return untilUs === undefined
+    ? []
+    : [`  covers     runs of ${formatDuration(untilUs)}, including any warm-up; longer runs can differ`];
+}

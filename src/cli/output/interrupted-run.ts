@@ -1,0 +1,54 @@
+import { formatDuration } from "../../base/index.ts";
+import { createRun, type Advance, type Run } from "../../scenario/index.ts";
+import { ENDED_TEXT } from "../cancellation.ts";
+import { tell, thousands } from "./print.ts";
+
+/** Number of events that can be replayed, evaluated and exported in a fraction of a second. */
+export const PREFIX_EVENTS = 5_000;
+
+/** Wall time after which the replay of a prefix ends early, ms. */
+const PREFIX_MS = 300;
+
+/** Number of events between two readings of the clock. An event can take milliseconds if a metric is updated after each one. */
+const STEP_EVENTS = 16;
+
+/**
+ * Advances a run until it has `maxEvents` in total, has reached `untilUs` (its next sample by default), or `performance.now()` has passed `endMs`.
+ * Where slices end does not affect the result of the run.
+ */
+export function advanceSlice(
+  run: Run,
+  maxEvents: number,
+  endMs: number,
+  shouldStop = (): boolean => false,
+  untilUs = run.cluster.samples.nextUs,
+): Advance {
+  const { cluster } = run;
+  for (;;) {
+    const stepEnd = Math.min(maxEvents, cluster.events + STEP_EVENTS);
+    const outcome = run.advance({ maxEvents: stepEnd, untilUs, shouldStop });
+    const isAtLimit = cluster.events < stepEnd || stepEnd === maxEvents;
+    if (outcome !== "running" || isAtLimit || performance.now() > endMs) return outcome;
+  }
+}
+
+/**
+ * Replays the start of an interrupted run that is too large to process within a second, and tells the user how to get all of it.
+ *
+ * @param what - What will be made from the replay, such as "The export".
+ * @param isSimulated - Whether the simulation reached its end, so that `--until` would only repeat it.
+ */
+export function replayPrefix({ scenario, seed, cluster }: Run, what: string, isSimulated: boolean): Run {
+  const prefix = createRun(scenario, { seed, untilUs: cluster.spec.untilUs, record: "full", trace: "full" });
+  const maxEvents = Math.min(PREFIX_EVENTS, cluster.events);
+  const endMs = performance.now() + PREFIX_MS;
+  let outcome: Advance = "running";
+  while (outcome === "running" && prefix.cluster.events < maxEvents && performance.now() < endMs)
+    outcome = advanceSlice(prefix, maxEvents, endMs);
+  const hint = isSimulated ? "" : `; --until ${formatDuration(cluster.nowUs)} reproduces all of them`;
+  tell(
+    `Stopped ${ENDED_TEXT.interrupted} after ${thousands(cluster.events)} events. ${what} covers only the first ${thousands(prefix.cluster.events)} events${hint}.`,
+    true,
+  );
+  return prefix;
+}

@@ -1,0 +1,123 @@
+import type { Command } from "commander";
+import {
+  combinationAt,
+  conditionSettings,
+  countCombinations,
+  factorValue,
+  metricsSetting,
+  readCondition,
+  readCost,
+  readFactor,
+  readValues,
+} from "../../experiments/index.ts";
+import { metricWarningsOf, parseScenario, warningsOf, type WarningOptions } from "../../scenario/index.ts";
+import { formatWarnings, withoutNumbers } from "./abridge.ts";
+import { startUp } from "../cancellation.ts";
+import { readScenarioText } from "../input/open-scenario.ts";
+import { tell } from "./print.ts";
+import { parseVaried, type Settings } from "../options/settings.ts";
+
+/** Commands that inject faults of their own. */
+const FAULT_SEARCHES = ["fuzz", "explore"];
+const COMMANDS = [
+  ...FAULT_SEARCHES,
+  "run",
+  "claims",
+  "sweep",
+  "boundary",
+  "sensitivity",
+  "cheapest",
+  "rare",
+  "export",
+  "verify",
+];
+const MAX_VARIANTS = 64;
+
+/**
+ * Makes every experiment command print the scenario's warnings to stderr before it starts. With `--vary`, a warning is printed only
+ * if it applies to all variants, because a varied setting may be what gives another one its effect. A warning about a metric
+ * is printed if it applies to any variant.
+ */
+export function addWarnings(program: Command): void {
+  for (const command of program.commands.filter((one) => COMMANDS.includes(one.name()))) {
+    const varied: string[] = [];
+    command.on("option:vary", (text: string) => varied.push(text));
+    command.hook("preAction", async () => {
+      const {
+        set = [],
+        repeat,
+        metric = [],
+        keep,
+        cost,
+        until,
+      } = command.opts<{
+        set?: Settings;
+        repeat?: unknown;
+        metric?: string[];
+        keep?: string;
+        cost?: string;
+        until?: string;
+      }>();
+      // The metrics in the condition of a search can give a setting its effect.
+      const condition = command.name() === "boundary" ? until : keep;
+      const measured = condition === undefined ? [] : conditionSettings(readCondition(condition));
+      const file = command.args[0]!;
+      // A single run prints its own warnings.
+      if (command.name() === "run" && repeat === undefined) return;
+      const warnings = await startUp(() => {
+        const variants = variantsOf(varied).map((variant) => [...set, ...variant, ...measured]);
+        const paths = varied.map((text) => parseVaried(text)[0]);
+        const price = cost === undefined ? undefined : readCost(cost, paths);
+        const metrics = price?.ok && price.value.kind === "metric" ? [price.value.metric] : metric;
+        return warningsOfVariants(file, variants, metrics, {
+          addsFaults: FAULT_SEARCHES.includes(command.name()),
+          isEndless: command.name() === "rare",
+        });
+      });
+      for (const line of formatWarnings(warnings)) tell(line, true);
+    });
+  }
+}
+
+/** Returns combinations of the varied values: all of them if there are few, otherwise a sample that includes both extremes. */
+function variantsOf(varied: readonly string[]): Settings[] {
+  const choices = varied.map(parseVaried).map(([path, text]) => {
+    const [factor, list] = [readFactor(path, text), readValues(text)];
+    const ends =
+      factor.ok && factor.value.kind === "range"
+        ? [0, 1].map((end) => factorValue(factor.value, end))
+        : undefined;
+    return [path, ends ?? (list.ok ? list.value : [text])] as const;
+  });
+  const total = countCombinations(choices);
+  const count = Math.min(total, MAX_VARIANTS);
+  return Array.from({ length: count }, (_, index) =>
+    combinationAt(choices, count === 1 ? 0 : Math.round((index * (total - 1)) / (count - 1))),
+  );
+}
+
+/** Invalid variants are skipped: the command reports them. */
+function warningsOfVariants(
+  name: string,
+  variants: readonly Settings[],
+  metrics: readonly string[],
+  options: WarningOptions,
+): readonly string[] {
+  const source = readScenarioText(name);
+  if (!source.ok) return [];
+  let common: readonly string[] | undefined;
+  const ofMetrics: string[] = [];
+  for (const set of variants) {
+    const parse = (all: Settings) => parseScenario(source.value.text, source.value.file, { set: all });
+    const plain = parse(set);
+    const scenario =
+      plain.ok && metrics.length > 0 ? parse([...set, metricsSetting(plain.value, metrics)]) : plain;
+    if (!scenario.ok) continue;
+    ofMetrics.push(...metricWarningsOf(scenario.value));
+    if (common?.length === 0) continue;
+    const own = warningsOf(scenario.value, options);
+    const shapes = new Set(own.map(withoutNumbers));
+    common = common?.filter((warning) => shapes.has(withoutNumbers(warning))) ?? own;
+  }
+  return Array.from(new Set([...(common ?? []), ...ofMetrics]));
+}

@@ -1,0 +1,86 @@
+import { once } from "node:events";
+import { basename } from "node:path";
+import { pendingMessages } from "../../runtime/index.ts";
+import { ENGINE, type Advance, type Run } from "../../scenario/index.ts";
+import { faultSpansOf, type ExportFacts } from "../../session/index.ts";
+import { pollSignals, type Ending } from "../cancellation.ts";
+import { PREFIX_EVENTS, replayPrefix } from "./interrupted-run.ts";
+import { markPartial, refusePartial, unmarkPartial } from "./partial-result.ts";
+import { tell } from "./print.ts";
+import type { Target } from "./atomic-file.ts";
+
+/**
+ * The facts that an export is made from. A run that a budget or `--until` ended before its document did gets no fingerprint:
+ * a program that reopens it goes on to the document's end. The scenario's file is named without its folders, so that the
+ * same run gives the same bytes wherever the file lies.
+ */
+export function factsOf({ cluster, scenario: opened, seed }: Run, outcome: Advance): ExportFacts {
+  const scenario = { ...opened, file: basename(opened.file) };
+  const isWhole = outcome === "done" && cluster.spec.untilUs === scenario.untilUs;
+  const fingerprint = isWhole ? { fingerprint: cluster.fingerprint() } : {};
+  return {
+    cluster,
+    trace: cluster.kernel.trace,
+    pending: pendingMessages(cluster),
+    faults: faultSpansOf(cluster, cluster.kernel.trace),
+    scenario,
+    seed,
+    engine: ENGINE,
+    ...fingerprint,
+  };
+}
+
+/**
+ * Writes the parts of a file to the target, or to stdout at the pace of its reader. After a signal, a large run is replaced by its
+ * first events, so that the file is still valid. Output that cannot be taken back ends after the current part.
+ * The file of an unfinished run is marked as partial, and does not replace a complete one.
+ */
+export async function writeExport(
+  target: Target | undefined,
+  partsOf: (facts: ExportFacts) => Generator<string>,
+  { run, outcome }: { readonly run: Run; readonly outcome: Advance },
+  ending: Ending,
+): Promise<void> {
+  const file = target?.regularFile;
+  const keepsEarlierFile = (): boolean => {
+    const refusal = file === undefined ? undefined : refusePartial(file);
+    if (refusal === undefined) return false;
+    target!.abandon();
+    tell(refusal, true);
+    return true;
+  };
+  let isPartial = outcome !== "done";
+  if (isPartial && keepsEarlierFile()) return;
+  let hasStarted = false;
+  const write = async (text: string): Promise<void> => {
+    hasStarted = true;
+    if (target !== undefined) target.write(text);
+    else if (!process.stdout.write(text)) await Promise.race([once(process.stdout, "drain"), ending.reached]);
+  };
+  const writeUntilSignal = async (parts: Generator<string>): Promise<boolean> => {
+    // The first part includes the format's setup, which can be slow. Later parts are short steps.
+    let part = ending.why === undefined ? await ending.attempt(() => parts.next()) : undefined;
+    while (part !== undefined) {
+      if (part.done === true) return true;
+      await write(part.value);
+      await pollSignals();
+      part = ending.why === undefined ? parts.next() : undefined;
+    }
+    return false;
+  };
+  // Collecting the facts scans the whole trace, so it belongs to the first part, which a signal skips or aborts.
+  const parts = (function* () {
+    yield* partsOf(factsOf(run, outcome));
+  })();
+  if (run.cluster.events <= PREFIX_EVENTS) for (const part of parts) await write(part);
+  else if (!(await writeUntilSignal(parts))) {
+    if (keepsEarlierFile()) return;
+    isPartial = true;
+    if (!hasStarted || target?.rewind() === true)
+      for (const part of partsOf(factsOf(replayPrefix(run, "The file", outcome === "done"), "running")))
+        await write(part);
+    else tell("The output was cut off while it was being written, so it may not be a valid file.", true);
+  }
+  target?.finish();
+  if (file !== undefined) (isPartial ? markPartial : unmarkPartial)(file);
+}

@@ -1,0 +1,46 @@
+import type { Redis } from "ioredis";
+import { counted } from "../../base/index.ts";
+import { ENGINE } from "../../scenario/index.ts";
+import { tell } from "../output/print.ts";
+import { countPresent } from "./presence.ts";
+
+/** The workers that serve a sweep. Says when there are none, and who takes no part. */
+export class Staff {
+  readonly #redis: Redis;
+  readonly #place: string;
+  #count = 0;
+  /** At the last look. */
+  #seen: string | undefined;
+  #told = "";
+
+  constructor(redis: Redis, place: string) {
+    this.#redis = redis;
+    this.#place = place;
+  }
+
+  /** Worker threads of this engine at the last look. */
+  get count(): number {
+    return this.#count;
+  }
+
+  async look(): Promise<void> {
+    const workers = await countPresent(this.#redis, "worker");
+    this.#count = workers.get(ENGINE) ?? 0;
+    const others = Array.from(workers).filter(([engine]) => engine !== ENGINE);
+    const text = [
+      ...others.map(
+        ([engine, count]) =>
+          `${counted(count, "worker")} of ${engine} cannot take part: this sweep is of ${ENGINE}`,
+      ),
+      ...(this.#count > 0
+        ? []
+        : [`no worker of ${ENGINE} is there yet; start some: npx lightcone worker --redis ${this.#place}`]),
+    ].join("\n");
+    // Workers that Redis has lost with everybody else are back a moment later.
+    if ((this.#seen ?? text) === text && text !== this.#told) {
+      if (text !== "") tell(text, true);
+      this.#told = text;
+    }
+    this.#seen = text;
+  }
+}

@@ -1,0 +1,58 @@
+import type { InputError } from "../../base/index.ts";
+import {
+  csvHeader,
+  csvRows,
+  rowObject,
+  unitsOf,
+  type SweepColumns,
+  type SweepRow,
+} from "../../experiments/index.ts";
+import type { Target } from "../output/atomic-file.ts";
+
+/** The rows of a sweep, written as CSV or as one JSON object while they come. Without a target they go to stdout. */
+export class RowSink {
+  readonly #columns: SweepColumns;
+  readonly #json: boolean;
+  readonly #target: Target | undefined;
+  #isFirst = true;
+
+  constructor(columns: SweepColumns, json: boolean, target?: Target) {
+    this.#columns = columns;
+    this.#json = json;
+    this.#target = target;
+  }
+
+  write(rows: readonly SweepRow[]): void {
+    const lines = this.#json
+      ? rows.map((row) => JSON.stringify(rowObject(this.#columns, row)))
+      : csvRows(this.#columns, rows).map((line) => `${line}\n`);
+    const text = lines.map((line) => this.#before() + line).join("");
+    if (text !== "") this.#put(text);
+  }
+
+  /** All rows are written. */
+  close(): void {
+    if (this.#isFirst) this.#put(this.#before());
+    if (this.#json) this.#put("]}\n");
+    this.#target?.finish();
+  }
+
+  /** An input error ends the sweep. True when JSON that was begun was ended with the errors. */
+  fail(errors: readonly InputError[]): boolean {
+    if (!this.#json || this.#isFirst) return false;
+    this.#put(`],"errors":${JSON.stringify(errors)}}\n`);
+    return true;
+  }
+
+  #before(): string {
+    const isFirst = this.#isFirst;
+    this.#isFirst = false;
+    if (this.#json) return isFirst ? `{"units":${JSON.stringify(unitsOf(this.#columns))},"rows":[` : ",";
+    return isFirst ? `${csvHeader(this.#columns)}\n` : "";
+  }
+
+  #put(text: string): void {
+    if (this.#target === undefined) process.stdout.write(text);
+    else this.#target.write(text);
+  }
+}

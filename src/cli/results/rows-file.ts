@@ -1,0 +1,254 @@
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  openSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
+import { counted, err, ok, type InputError, type Result } from "../../base/index.ts";
+import { formatRun, type SweepJob, type SweepRow } from "../../experiments/index.ts";
+import { fileProblem } from "../files.ts";
+import { OutsideError } from "../io-error.ts";
+import type { RowsHead } from "./rows-head.ts";
+import { wholeLines, type Line } from "./whole-lines.ts";
+
+/*
+ * A file of rows is one JSON object with a row on each line, in the order of the runs:
+ *
+ *   {"lightcone":"rows","engine":…,"shard":…,"source":…,"question":…,"rows":[
+ *   {"index":0,"seed":"1",…}
+ *   ,{"index":1,"seed":"2",…}
+ *   ]}
+ *
+ * One that was cut off at any byte still has its first rows.
+ */
+const BEGINNING = '{"lightcone":"rows",';
+const END = "]}";
+
+/** A row that is unreadable or out of place. */
+export class DamagedRowsError extends OutsideError {}
+
+/** Reads the rows of a shard, or of an interrupted sweep. */
+export class RowsReader {
+  readonly file: string;
+  readonly head: RowsHead;
+  /** The size of the file when it was opened. */
+  readonly bytes: number;
+  readonly #lines: Generator<Line, undefined>;
+  readonly #minRows: number;
+  #rows = 0;
+  #wholeBytes: number;
+  #isComplete = false;
+
+  private constructor(
+    file: string,
+    first: Line,
+    lines: Generator<Line, undefined>,
+    bytes: number,
+    minRows: number,
+  ) {
+    this.file = file;
+    this.bytes = bytes;
+    this.#minRows = minRows;
+    this.head = JSON.parse(first.text + END) as RowsHead;
+    this.#lines = lines;
+    this.#wholeBytes = first.endByte;
+  }
+
+  /** @param minRows - Number of rows that the file is known to have had. An earlier end is an error. */
+  static open(file: string, minRows = 0): Result<RowsReader, InputError> {
+    const place = { file, line: 0, column: 0 };
+    try {
+      const stats = statSync(file);
+      if (stats.isFIFO() || stats.isCharacterDevice())
+        return err({
+          ...place,
+          problem: "a shard is read more than once, so it cannot be a pipe or device",
+          accepted: ["a regular file"],
+        });
+      const lines = wholeLines(file);
+      const first = lines.next().value;
+      if (first?.text.startsWith(BEGINNING) === true)
+        return ok(new RowsReader(file, first, lines, stats.size, minRows));
+      const accepted = ["a file that `lightcone sweep --shard 1/4 --out part-1.json` wrote"];
+      const problem = isCutInHeader(file)
+        ? "the file ends before its header line is complete, so it may be truncated"
+        : "this file is not a shard of a sweep";
+      return err({ ...place, problem, accepted });
+    } catch (error) {
+      return err({ ...place, problem: fileProblem(error as NodeJS.ErrnoException) });
+    }
+  }
+
+  /** The number of rows that were read. */
+  get rows(): number {
+    return this.#rows;
+  }
+
+  /** The size of the file up to the last row that was read. */
+  get wholeBytes(): number {
+    return this.#wholeBytes;
+  }
+
+  /** True when the end was reached, and the file was written to its end. */
+  get isComplete(): boolean {
+    return this.#isComplete;
+  }
+
+  /**
+   * Returns the next row; undefined after the last whole one.
+   *
+   * @throws DamagedRowsError if the line is not a row, if its index is not the next one of the shard, or if the file ends before `minRows`.
+   */
+  next(): SweepRow | undefined {
+    const line = this.#lines.next().value;
+    if (line === undefined || line.text === END) {
+      if (this.#rows < this.#minRows)
+        throw this.#damaged(`it had ${counted(this.#minRows, "row")}, but now ends after this line`);
+      this.#isComplete ||= line !== undefined;
+      this.#lines.return(undefined);
+      return undefined;
+    }
+    const { number, of } = this.head.shard;
+    const index = this.#rows++ * of + number - 1;
+    this.#wholeBytes = line.endByte;
+    const row = parseRow(line.text);
+    if (row === undefined) throw this.#damaged("this line is not a row of a sweep");
+    if (row.index !== index)
+      throw this.#damaged(`expected the row with index ${index}, but found index ${row.index}`);
+    return row;
+  }
+
+  /**
+   * Returns the rows of the next jobs, or fewer at the end of the file.
+   *
+   * @throws DamagedRowsError if a row is not that of its job.
+   */
+  take(jobs: readonly SweepJob[]): SweepRow[] {
+    const rows: SweepRow[] = [];
+    for (const job of jobs) {
+      const row = this.next();
+      if (row === undefined) break;
+      if (formatRun(row) !== formatRun(job))
+        throw this.#damaged(`expected the run with ${formatRun(job)}, but found ${formatRun(row)}`);
+      rows.push(row);
+    }
+    return rows;
+  }
+
+  /** Reads the end of the file, after the row of the last job. @throws DamagedRowsError if another row follows. */
+  expectEnd(): void {
+    if (this.next() !== undefined) throw this.#damaged("this row follows the last run of the sweep");
+  }
+
+  /** Returns an error at the line that was read last. */
+  #damaged(problem: string): DamagedRowsError {
+    this.#lines.return(undefined);
+    return new DamagedRowsError({
+      file: this.file,
+      line: this.#rows + 1,
+      column: 1,
+      problem: `the file is damaged: ${problem}`,
+      accepted: ["the file as `lightcone sweep` wrote it; otherwise, delete it and repeat that command"],
+    });
+  }
+}
+
+/** Returns undefined if the line is not JSON or lacks a part that every row has. */
+function parseRow(line: string): SweepRow | undefined {
+  try {
+    const row = JSON.parse(line.replace(/^,/, "")) as SweepRow;
+    const parts: unknown[] = [row.index, row.seed, row.metrics, row.verdicts, row.claims, row.verdict];
+    return row.set.every(Array.isArray) && !parts.includes(undefined) ? row : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Whether the writer of a file has come to its end; false where it was killed or is at work. */
+export function isWrittenToEnd(file: string): boolean {
+  const tail = Buffer.alloc(END.length);
+  const input = openSync(file, "r");
+  readSync(input, tail, 0, tail.length, Math.max(0, fstatSync(input).size - tail.length - 1));
+  closeSync(input);
+  return tail.toString() === END;
+}
+
+/** Returns true if the writer of a file stopped before the end of the header line, which includes an empty file. */
+export function isCutInHeader(file: string): boolean {
+  if (!statSync(file).isFile()) return false;
+  const [first] = wholeLines(file);
+  return first === undefined && BEGINNING.startsWith(readFileSync(file, "utf8").slice(0, BEGINNING.length));
+}
+
+/** Writes rows to a file as they come. Throws if another process has written, replaced or removed the file. */
+export class RowsWriter {
+  readonly #file: string;
+  readonly #out: number;
+  #rows: number;
+  #bytes: number;
+
+  /** @param after - A reader of the same file. Writing continues after the file's last whole row. */
+  constructor(file: string, head: RowsHead, after?: RowsReader) {
+    this.#file = file;
+    if (after !== undefined) {
+      while (after.next() !== undefined);
+      this.#expectSize(after.bytes);
+      // Only the closing line or an incomplete row is removed.
+      if (after.wholeBytes < after.bytes) truncateSync(file, after.wholeBytes);
+    } else if (existsSync(file)) {
+      if (!isWrittenToEnd(file)) throw sharedFile(file);
+      rmSync(file);
+    }
+    this.#out = openSync(file, after === undefined ? "ax" : "a");
+    this.#rows = after?.rows ?? 0;
+    this.#bytes = after?.wholeBytes ?? 0;
+    if (after === undefined)
+      this.#put(`${JSON.stringify({ lightcone: "rows", ...head, rows: [] }).slice(0, -END.length)}\n`);
+  }
+
+  /** The number of rows in the file. */
+  get rows(): number {
+    return this.#rows;
+  }
+
+  write(rows: readonly SweepRow[]): void {
+    const lines = rows.map((row, index) => `${this.#rows + index > 0 ? "," : ""}${JSON.stringify(row)}\n`);
+    this.#put(lines.join(""));
+    this.#rows += rows.length;
+  }
+
+  /** `isComplete`: nothing more was asked for. */
+  close(isComplete: boolean): void {
+    if (isComplete) this.#put(`${END}\n`);
+    closeSync(this.#out);
+  }
+
+  #put(text: string): void {
+    this.#expectSize(this.#bytes);
+    writeFileSync(this.#out, text);
+    this.#bytes += Buffer.byteLength(text);
+  }
+
+  /** Looks the file up by name, because the descriptor may refer to a file that has been replaced. */
+  #expectSize(bytes: number): void {
+    if (statSync(this.#file, { throwIfNoEntry: false })?.size !== bytes) throw sharedFile(this.#file);
+  }
+}
+
+function sharedFile(file: string): OutsideError {
+  const problem = "another sweep writes to this file at the same time";
+  return new OutsideError({
+    file: "--out",
+    line: 0,
+    column: 0,
+    problem,
+    found: file,
+    accepted: ["another name for each"],
+  });
+}

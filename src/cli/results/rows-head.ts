@@ -1,0 +1,43 @@
+import { ENGINE } from "../../scenario/index.ts";
+import type { Shard, SweepSource } from "../../experiments/index.ts";
+import type { SweepQuestion } from "../commands/sweep/check-sweep.ts";
+
+/** What the rows of a file follow from. */
+export interface RowsHead {
+  readonly engine: string;
+  readonly shard: Shard;
+  /** The scenario with the settings of `--set`. */
+  readonly source: SweepSource;
+  readonly question: SweepQuestion;
+}
+
+/** A sweep that is not divided is the only one of its shards. */
+const WHOLE: Shard = { number: 1, of: 1 };
+
+export function headOf(source: SweepSource, question: SweepQuestion, shard = WHOLE): RowsHead {
+  const { vary, set, metric, seeds, precision, runs, confidence, against } = question;
+  const own = { vary, set, metric, seeds, precision, runs, confidence, against };
+  return { engine: ENGINE, shard, source, question: own };
+}
+
+const OTHERS = ["seeds", "precision", "runs", "confidence", "against"] as const;
+
+/** What makes the rows of one file no part of another one's sweep, each in a few words; the file's own name may be another. */
+export function differencesOf(one: RowsHead, other: RowsHead): string[] {
+  const told = (what: string, a: unknown, b: unknown): string[] =>
+    JSON.stringify(a) === JSON.stringify(b) ? [] : [`${what} ${textOf(a)} instead of ${textOf(b)}`];
+  return [
+    ...told("engine", one.engine, other.engine),
+    ...(one.source.text === other.source.text ? [] : ["another text of the scenario"]),
+    ...told("--set", one.question.set, other.question.set),
+    ...told("--vary", one.question.vary, other.question.vary),
+    ...told("--metric", one.question.metric, other.question.metric),
+    ...OTHERS.flatMap((name) => told(`--${name}`, one.question[name], other.question[name])),
+    ...told("shards", one.shard.of, other.shard.of),
+  ];
+}
+
+function textOf(value: unknown): string {
+  const text = Array.isArray(value) ? value.map((one) => [one].flat().join("=")).join(" ") : String(value);
+  return value === undefined || text === "" ? "none" : text;
+}

@@ -1,0 +1,116 @@
+import { counted, err, ok, type InputError, type Result } from "../../base/index.ts";
+import { formatRun, ShardRuns } from "../../experiments/index.ts";
+import { ENGINE } from "../../scenario/index.ts";
+import type { KnownRows } from "./known-rows.ts";
+import { OutsideError } from "../io-error.ts";
+import { thousands } from "../output/print.ts";
+import { DamagedRowsError, RowsReader } from "./rows-file.ts";
+import { differencesOf, type RowsHead } from "./rows-head.ts";
+
+/** Missing shards that are named, at most. */
+const MOST_NAMED = 10;
+
+/** The files of all shards of a sweep. */
+export class ShardFiles {
+  readonly head: RowsHead;
+  /** One reader of each shard, at the end of its file. */
+  readonly #checked: readonly RowsReader[];
+
+  private constructor(readers: readonly RowsReader[]) {
+    this.head = readers[0]!.head;
+    this.#checked = readers;
+  }
+
+  /** Reads all files once: an error names each that is missing, not finished, damaged, of another sweep, or contradicted by another. */
+  static open(files: readonly string[]): Result<ShardFiles, readonly InputError[]> {
+    const opened = files.map((file) => RowsReader.open(file));
+    const readers = opened.flatMap((one) => (one.ok ? [one.value] : []));
+    const unreadable = opened.flatMap((one) => (one.ok ? [] : [one.error]));
+    if (unreadable.length > 0) return err(unreadable);
+    const foreign = findForeign(readers);
+    if (foreign.length > 0) return err(foreign);
+    const { of } = readers[0]!.head.shard;
+    const groups = Array.from({ length: of }, (_, index) =>
+      readers.filter(({ head }) => head.shard.number === index + 1),
+    );
+    const wrong = findMissing(groups);
+    for (const group of groups)
+      try {
+        wrong.push(...findWrongRow(group));
+      } catch (error) {
+        if (!(error instanceof DamagedRowsError)) throw error;
+        wrong.push(error.problem);
+      }
+    if (wrong.length > 0) return err(wrong);
+    return ok(new ShardFiles(groups.map(([first]) => first!)));
+  }
+
+  /** The rows of the whole sweep in the order of the runs, read anew. Reading throws a `DamagedRowsError` if a file has lost rows. */
+  rows(): KnownRows {
+    const readers = this.#checked.map(({ file, rows }) => {
+      const reader = RowsReader.open(file, rows);
+      if (!reader.ok) throw new OutsideError(reader.error);
+      return reader.value;
+    });
+    let run = 0;
+    return { next: () => readers[run++ % readers.length]!.next() };
+  }
+}
+
+function findForeign(readers: readonly RowsReader[]): InputError[] {
+  const [first] = readers;
+  const { engine } = first!.head;
+  if (engine !== ENGINE)
+    return [problemOf(first!, `written by ${engine}; this is ${ENGINE}, which may count otherwise`)];
+  return readers.flatMap((reader) => {
+    const differences = differencesOf(reader.head, first!.head);
+    const problem = `this is no part of the sweep of ${first!.file}: ${differences.join(", ")}`;
+    return differences.length === 0 ? [] : [problemOf(reader, problem)];
+  });
+}
+
+function findMissing(groups: readonly (readonly RowsReader[])[]): InputError[] {
+  const missing = groups.flatMap((readers, index) => (readers.length === 0 ? [index + 1] : []));
+  if (missing.length === 0) return [];
+  const named = missing.slice(0, MOST_NAMED).map((number) => `${number}/${groups.length}`);
+  const more = missing.length > named.length ? [`${missing.length - named.length} more`] : [];
+  const problem = `${counted(missing.length, "part")} of the sweep ${missing.length === 1 ? "is" : "are"} missing`;
+  return [
+    { file: "merge", line: 0, column: 0, problem, found: `no --shard ${[...named, ...more].join(", ")}` },
+  ];
+}
+
+/** Reads the files of one shard side by side: there may be several, but all must say the same. */
+function findWrongRow(readers: readonly RowsReader[]): InputError[] {
+  const [first, ...others] = readers;
+  if (first === undefined) return [];
+  const { shard, question } = first.head;
+  const runs = new ShardRuns(question.vary, question.seeds, shard);
+  const all = runs.progress.expected;
+  for (let jobs = runs.next(); jobs.length > 0; jobs = runs.next())
+    for (const job of jobs) {
+      const [row, ...copies] = readers.map((reader) => reader.take([job])[0]);
+      const other = others.find(
+        (_, index) => row !== undefined && JSON.stringify(copies[index] ?? row) !== JSON.stringify(row),
+      );
+      if (other !== undefined)
+        return [
+          problemOf(other, `this and ${first.file} have different results of the run with ${formatRun(job)}`),
+        ];
+    }
+  for (const reader of readers) reader.expectEnd();
+  return readers
+    .filter(({ isComplete, rows }) => !isComplete || rows !== all)
+    .map((reader) =>
+      problemOf(
+        reader,
+        reader.rows === all
+          ? `this part is not complete: it has its ${counted(all, "run")}, but the closing line "]}" is missing`
+          : `this part is not complete: it has ${thousands(reader.rows)} of ${counted(all, "run")}`,
+      ),
+    );
+}
+
+function problemOf({ file }: RowsReader, problem: string): InputError {
+  return { file, line: 0, column: 0, problem };
+}

@@ -1,0 +1,53 @@
+import type { InputError } from "../../base/index.ts";
+import { parquetTable, provenanceOf, ROWS_PER_BATCH, type SweepRow } from "../../experiments/index.ts";
+import { pollSignals } from "../cancellation.ts";
+import { takeRows, type KnownRows } from "./known-rows.ts";
+import type { ReadySweep } from "../commands/sweep/prepare-sweep.ts";
+import { RowSink } from "./row-sink.ts";
+import { OutsideError } from "../io-error.ts";
+import { Target } from "../output/atomic-file.ts";
+
+const ENDINGS = [".csv", ".json", ".parquet"];
+
+/** What is wrong with the name of a table's file: its ending says how it is written. */
+export function checkTableName(out: string): InputError | undefined {
+  if (ENDINGS.some((ending) => out.endsWith(ending))) return undefined;
+  const accepted = [`a name that ends in ${ENDINGS.join(", ")}`];
+  const problem = "the rows are written as CSV, JSON or Parquet";
+  return { file: "--out", line: 0, column: 0, problem, found: out, accepted };
+}
+
+/**
+ * Writes the rows of a sweep to a file, which appears only when it is complete.
+ *
+ * @param shouldStop - Called after each batch with its number of rows.
+ * @returns False if `shouldStop` ended the work, which leaves the file unchanged.
+ */
+export async function writeTable(
+  out: string,
+  { columns, source }: ReadySweep,
+  rows: KnownRows | undefined,
+  shouldStop: (batchSize: number) => boolean,
+): Promise<boolean> {
+  const target = Target.open("--out", out);
+  if (!target.ok) throw new OutsideError(target.error);
+  let isStopped = false;
+  async function* batches(): AsyncGenerator<readonly SweepRow[]> {
+    for (let next = takeRows(rows, ROWS_PER_BATCH); next.length > 0; next = takeRows(rows, ROWS_PER_BATCH)) {
+      yield next;
+      await pollSignals();
+      isStopped = shouldStop(next.length);
+      if (isStopped) return;
+    }
+  }
+  const sink = out.endsWith(".parquet")
+    ? undefined
+    : new RowSink(columns, out.endsWith(".json"), target.value);
+  if (sink === undefined)
+    target.value.write(await parquetTable(columns, batches(), provenanceOf(source), source.text));
+  else for await (const batch of batches()) sink.write(batch);
+  if (isStopped) target.value.abandon();
+  else if (sink === undefined) target.value.finish();
+  else sink.close();
+  return !isStopped;
+}

@@ -1,0 +1,26 @@
+import { shellWord } from "../base/index.ts";
+import { ENDED_TEXT, isOutOfMemory } from "./cancellation.ts";
+import { EXIT } from "./exit-code.ts";
+import { HeapLimitError } from "./heap-limit.ts";
+import { OutsideError } from "./io-error.ts";
+import { printInputErrors } from "./output/print.ts";
+
+/** Ends the process for an error that nobody expected: exit code 4, with a line that repeats it. */
+export function endWithError(error: unknown): never {
+  if (error instanceof OutsideError) process.exit(printInputErrors([error.problem], false));
+  if (isOutOfMemory(error) || error instanceof HeapLimitError) {
+    process.stderr.write(`Stopped: ${ENDED_TEXT.memory}.\n`);
+    process.exit(EXIT.unknown);
+  }
+  process.stderr.write(describeBug(error, process.argv.slice(2)));
+  process.exit(EXIT.bug);
+}
+
+/** `words`: the command line's arguments. An error in a run has a replay line of its own, which is shorter to repeat. */
+function describeBug(error: unknown, words: readonly string[]): string {
+  const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  const replay = text.includes("\n  replay: ")
+    ? ""
+    : `  replay: npx lightcone ${words.map(shellWord).join(" ")}\n`;
+  return `This is a bug of Lightcone, not of your scenario.\n${text}\n${replay}`;
+}

@@ -1,0 +1,235 @@
+import { IntList } from "../../base/index.ts";
+import type { NodeId } from "../../runtime/index.ts";
+import { Cost } from "./allowance.ts";
+import type { Bounds } from "./bounds.ts";
+import { Events } from "./events.ts";
+import { Inboxes } from "./inboxes.ts";
+import type { LocalSteps } from "./local-steps.ts";
+import type { NodeEvent } from "./node-event.ts";
+import { PairTable } from "./pair-table.ts";
+import { lookAt } from "./past.ts";
+
+/**
+ * Numbers that a move takes in `moves`: the next cell, the place of what was sent, the cost, the event, and the look that invariants take
+ * at the node, −1 for none.
+ */
+export const MOVE = 5;
+
+/**
+ * A cell is a node with its local state and the messages under way to it, by number. A state of the cluster is one cell for each node.
+ * Whatever a cell can do next is written down once, as its moves, so a step of the cluster is a few look-ups.
+ */
+export class Cells {
+  readonly events = new Events();
+  readonly localOf = new IntList();
+  /** By cell, the place of its first move; see `endOf`. */
+  readonly firstMove = new IntList();
+  readonly moves = new IntList();
+  /** Lists of messages: the length, then receiver and message in turn. The list at 0 is empty. */
+  readonly sent = new IntList();
+  /** The bounds of one node's state that have kept something from happening. */
+  readonly reached = new Set<"terms" | "entries">();
+  /** A bit for each operation that succeeds in some order. */
+  succeeded = 0;
+  /** The same bits by move, for moves that count only if the bound on timeouts allows them. */
+  readonly succeededByTimeout = new Map<number, number>();
+  /** By cell; −1 while nobody has asked. */
+  readonly #endOfMoves = new IntList();
+  readonly inboxes = new Inboxes();
+  /** By cell. */
+  readonly #inboxOf = new IntList();
+  /** By local state and inbox. */
+  readonly #numbers = new PairTable();
+  readonly #received = new PairTable();
+  readonly #steps = new PairTable();
+  readonly #stepsTaken = new IntList();
+  readonly #locals: LocalSteps;
+  readonly #bounds: Bounds;
+
+  /** Steps in which a node ignores a message are left out. */
+  readonly #areIdleLeftOut: boolean;
+  /** Of messages that are alike only one is under way to a node. */
+  readonly #isOneOfAlike: boolean;
+
+  constructor(locals: LocalSteps, bounds: Bounds) {
+    this.#locals = locals;
+    this.#bounds = bounds;
+    const { messages, timeouts } = bounds;
+    this.#areIdleLeftOut = messages === "late";
+    this.#isOneOfAlike = messages === "set" || (messages === "late" && timeouts === Infinity);
+    this.sent.push(0);
+  }
+
+  get count(): number {
+    return this.localOf.length;
+  }
+
+  /** About how much memory cells, local states and their moves take. */
+  get bytes(): number {
+    const { images } = this.#locals;
+    return (
+      60 * this.count +
+      300 * this.inboxes.lists.length +
+      4 * this.moves.length +
+      this.#received.bytes +
+      2_000 * images.length
+    );
+  }
+
+  numberOf(local: number, inbox: number): number {
+    const known = this.#numbers.get(local, inbox);
+    if (known >= 0) return known;
+    const cell = this.localOf.length;
+    this.#numbers.add(local, inbox, cell);
+    this.localOf.push(local);
+    this.#inboxOf.push(inbox);
+    this.firstMove.push(-1);
+    this.#endOfMoves.push(-1);
+    return cell;
+  }
+
+  /** The cell once a message is under way to it. */
+  receive(cell: number, message: number): number {
+    const known = this.#received.get(cell, message);
+    if (known >= 0) return known;
+    const inbox = this.#inboxOf.data[cell]!;
+    const isKept = this.#isOneOfAlike && this.inboxes.lists[inbox]!.includes(message);
+    const next = isKept
+      ? cell
+      : this.numberOf(this.localOf.data[cell]!, this.inboxes.withOne(inbox, message));
+    this.#received.add(cell, message, next);
+    return next;
+  }
+
+  /** The messages under way to a cell's node, by number. */
+  inboxOf(cell: number): readonly number[] {
+    return this.inboxes.lists[this.#inboxOf.data[cell]!]!;
+  }
+
+  messageAt(message: number): Extract<NodeEvent, { do: "deliver" }> {
+    return this.events.all[message] as Extract<NodeEvent, { do: "deliver" }>;
+  }
+
+  /** The end of a cell's moves, which are written down when first asked for. */
+  endOf(cell: number): number {
+    const end = this.#endOfMoves.data[cell]!;
+    if (end >= 0) return end;
+    this.#expand(cell);
+    return this.#endOfMoves.data[cell]!;
+  }
+
+  #expand(cell: number): void {
+    const first = this.moves.length;
+    const inbox = this.#inboxOf.data[cell]!;
+    const local = this.localOf.data[cell]!;
+    const { isUp, timers, disk } = this.#locals.images[local]!;
+    this.inboxOf(cell).forEach((message, index, messages) => {
+      if (message !== messages[index - 1]) this.#addMessage(cell, message, isUp);
+    });
+    if (isUp) {
+      for (const { name, key } of timers) {
+        const event = this.events.numberOf({ do: "timer", name, key }, `${name} ${key}`);
+        this.#add(cell, event, inbox, this.#bounds.timeouts === Infinity ? Cost.none : Cost.timeout);
+      }
+      if (disk.syncs.length > 0) this.#add(cell, this.events.numberOf({ do: "sync" }, ""), inbox, Cost.none);
+      if (this.#bounds.crashes > 0)
+        this.#add(cell, this.events.numberOf({ do: "crash" }, ""), inbox, Cost.crash);
+      this.#addOperations(cell, inbox);
+    } else {
+      this.#add(cell, this.events.numberOf({ do: "restart" }, ""), inbox, Cost.none);
+    }
+    this.firstMove.data[cell] = first;
+    this.#endOfMoves.data[cell] = this.moves.length;
+  }
+
+  #addMessage(cell: number, message: number, isUp: boolean): void {
+    const { messages, duplicates } = this.#bounds;
+    const inbox = this.#inboxOf.data[cell]!;
+    if (messages === "set") {
+      if (isUp) this.#add(cell, message, inbox, Cost.none);
+      return;
+    }
+    const rest = this.inboxes.withoutOne(inbox, message);
+    if (isUp) this.#add(cell, message, rest, Cost.none);
+    if (isUp && duplicates > 0) this.#add(cell, message, inbox, Cost.duplicate);
+    if (messages === "lossy")
+      this.#add(cell, this.events.numberOf({ do: "lose" }, String(message)), rest, Cost.none);
+  }
+
+  #addOperations(cell: number, inbox: number): void {
+    const clients = this.#locals.count;
+    this.#bounds.operations.forEach(({ f, key, value }, index) => {
+      const request = { kind: "Request", session: index, id: 1, f, key, value, operationId: index } as const;
+      const event = { do: "operation", index, from: clients + index, request } as const;
+      this.#add(cell, this.events.numberOf(event, String(index)), inbox, Cost.operation + index);
+    });
+  }
+
+  /** Adds the move by an event after which `inbox` is under way. */
+  #add(cell: number, event: number, inbox: number, cost: number): void {
+    const local = this.localOf.data[cell]!;
+    const step = this.#stepAt(local, event);
+    const next = this.#stepsTaken.data[step]!;
+    const sent = this.#stepsTaken.data[step + 1]!;
+    const isRefused = this.#stepsTaken.data[step + 2] === 1;
+    const succeeded = this.#stepsTaken.data[step + 3]!;
+    if (next < 0) return;
+    if (cost !== Cost.timeout) this.succeeded |= succeeded;
+    const isIdle =
+      next === local && sent === 0 && (inbox === this.#inboxOf.data[cell] || this.#areIdleLeftOut);
+    // An operation that a node does not take is as if it had not come yet.
+    if (isIdle && (isRefused || cost !== Cost.none || this.#areIdleLeftOut)) return;
+    if (cost === Cost.timeout && succeeded !== 0) this.succeededByTimeout.set(this.moves.length, succeeded);
+    this.moves.push(isIdle ? cell : this.numberOf(next, inbox));
+    this.moves.push(sent);
+    this.moves.push(cost);
+    this.moves.push(event);
+    this.moves.push(this.#lookAfter(next, event));
+  }
+
+  /** Invariants look at a node after each of its events, as in a run. */
+  #lookAfter(local: number, event: number): number {
+    const { do: kind } = this.events.all[event]!;
+    return kind === "crash" || kind === "lose" ? -1 : lookAt(local, kind === "restart");
+  }
+
+  /** The place of a step in `#stepsTaken`: next local state or −1 beyond the last term, what was sent, 1 if refused, the bits of `succeeded`. */
+  #stepAt(local: number, event: number): number {
+    const known = this.#steps.get(local, event);
+    if (known >= 0) return known;
+    const taken = this.#locals.step(local, this.events.all[event]!);
+    const place = this.#stepsTaken.length;
+    this.#steps.add(local, event, place);
+    this.#stepsTaken.push(this.#isBeyond(taken.local) ? -1 : taken.local);
+    this.#stepsTaken.push(this.listOf(this.#locals.nodeOf[local]!, taken.sent));
+    this.#stepsTaken.push(taken.isRefused ? 1 : 0);
+    this.#stepsTaken.push(taken.succeeded.reduce((bits, index) => bits | (1 << index), 0));
+    return place;
+  }
+
+  #isBeyond(local: number): boolean {
+    const { entries, terms } = this.#bounds;
+    const isLate = (this.#locals.roleOf(local)?.term ?? 0) > terms;
+    if (!isLate && this.#locals.entriesOf(local) <= entries) return false;
+    this.reached.add(isLate ? "terms" : "entries");
+    return true;
+  }
+
+  /** The messages of a list, by number, in the order of sending. */
+  messagesIn(list: number): readonly number[] {
+    const { data } = this.sent;
+    return Array.from({ length: data[list]! }, (_, index) => data[list + 2 + 2 * index]!);
+  }
+
+  /** Writes down what a node has sent; the place of the list. */
+  listOf(from: NodeId, sent: ReturnType<LocalSteps["step"]>["sent"]): number {
+    if (sent.length === 0) return 0;
+    const place = this.sent.length;
+    this.sent.push(sent.length);
+    for (const { to, message } of sent) {
+      this.sent.push(to);
+      this.sent.push(this.events.ofMessage(from, to, message));
+    }
+    return place;
+  }
+}

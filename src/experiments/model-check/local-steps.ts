@@ -1,0 +1,174 @@
+import { format, readDurable, type NodeId, type NodeSpec, type Role } from "../../runtime/index.ts";
+import { deepFreeze } from "./deep-freeze.ts";
+import type { NodeEvent } from "./node-event.ts";
+import {
+  completeOldest,
+  copyImage,
+  crashImage,
+  createImage,
+  imageKey,
+  type NodeImage,
+} from "./node-image.ts";
+import { RecordingContext, type Sent } from "./recording-context.ts";
+import type { Surroundings } from "./surroundings.ts";
+import { valueKey } from "./value-key.ts";
+
+/** The effect of an event at one node. */
+export interface LocalStep {
+  /** The node's next local state. */
+  readonly local: number;
+  readonly sent: readonly Sent[];
+  /** The operations, by index, that succeeded in this step. */
+  readonly succeeded: readonly number[];
+  /** The handler has touched nothing: the program does not take this event now. */
+  readonly isRefused: boolean;
+}
+
+/** Steps in which a handler's luck is tried twice. */
+const MOST_TRIALS = 2_000;
+
+/**
+ * The nodes' local states, numbered from 0, and the program's handlers on them. Whatever the rest of the cluster does, an event has one
+ * effect in a local state, so each handler runs once for it.
+ */
+export class LocalSteps {
+  readonly images: NodeImage[] = [];
+  readonly nodeOf: NodeId[] = [];
+  /** Nodes whose programs choose by luck what they do, and not only when: of their choices one is explored. */
+  readonly lucky = new Set<NodeId>();
+  readonly #numbers = new Map<string, number>();
+  readonly #specs: readonly NodeSpec[];
+  readonly #contexts: readonly RecordingContext[];
+  readonly #isDiskInstant: boolean;
+  #trials = 0;
+
+  constructor(surroundings: Surroundings, isDiskInstant: boolean) {
+    this.#specs = surroundings.nodes;
+    this.#contexts = surroundings.nodes.map((_, id) => new RecordingContext(id, surroundings));
+    this.#isDiskInstant = isDiskInstant;
+  }
+
+  /** Number of nodes, clients included. */
+  get count(): number {
+    return this.#specs.length;
+  }
+
+  roleOf(local: number): Role | undefined {
+    const { state, isUp } = this.images[local]!;
+    return isUp ? this.#specs[this.nodeOf[local]!]!.program.roleOf?.(state) : undefined;
+  }
+
+  /** The length of its log; 0 for a program without one. */
+  entriesOf(local: number): number {
+    const { state, isUp } = this.images[local]!;
+    const { program } = this.#specs[this.nodeOf[local]!]!;
+    return isUp ? (program.commands?.(state)?.length ?? 0) : 0;
+  }
+
+  /** The node after its start. */
+  start(node: NodeId): LocalStep {
+    const image = createImage();
+    const context = this.#contexts[node]!;
+    const { program, options } = this.#specs[node]!;
+    context.enter(image);
+    if (program.formatDisk !== undefined) format(image.disk, program.formatDisk(options, context));
+    image.state = program.init(options, context);
+    return this.#finish(node, image);
+  }
+
+  step(local: number, event: NodeEvent): LocalStep {
+    const node = this.nodeOf[local]!;
+    const context = this.#contexts[node]!;
+    context.draws = 0;
+    const result = this.#run(local, event);
+    if (context.draws > 0 && this.#trials < MOST_TRIALS) this.#tryOtherLuck(local, event, result);
+    if (result.local !== local || result.sent.length > 0) return result;
+    return { ...result, isRefused: this.#isRefused(local, event) };
+  }
+
+  #run(local: number, event: NodeEvent): LocalStep {
+    const node = this.nodeOf[local]!;
+    const image = copyImage(this.images[local]!);
+    this.#contexts[node]!.enter(image);
+    this.#handle(node, image, event);
+    return this.#finish(node, image);
+  }
+
+  #handle(node: NodeId, image: NodeImage, event: NodeEvent): void {
+    const context = this.#contexts[node]!;
+    const { program, options } = this.#specs[node]!;
+    switch (event.do) {
+      case "deliver":
+        program.onMessage(image.state, event.from, event.message, context);
+        return;
+      case "operation":
+        program.onMessage(image.state, event.from, event.request, context);
+        return;
+      case "timer":
+        context.cancelTimer(event.name, event.key);
+        program.onTimer(image.state, event.name, context, event.key);
+        return;
+      case "sync":
+        program.onDisk?.(image.state, completeOldest(image.disk), context);
+        return;
+      case "crash":
+        crashImage(image);
+        return;
+      case "restart":
+        image.isUp = true;
+        image.state = program.onRestart(readDurable(image.disk), context, options);
+        return;
+      case "lose":
+    }
+  }
+
+  #finish(node: NodeId, image: NodeImage): LocalStep {
+    const context = this.#contexts[node]!;
+    const { program } = this.#specs[node]!;
+    while (this.#isDiskInstant && image.disk.syncs.length > 0)
+      program.onDisk?.(image.state, completeOldest(image.disk), context);
+    if (image.isUp) program.canonical?.(image.state);
+    const { sent, succeeded } = context;
+    return { local: this.numberOf(node, image), sent, succeeded, isRefused: false };
+  }
+
+  /** The number of a local state. */
+  numberOf(node: NodeId, image: NodeImage): number {
+    image.timers.sort((a, b) => (a.name === b.name ? a.key - b.key : a.name < b.name ? -1 : 1));
+    const key = `${node} ${imageKey(image)}`;
+    const known = this.#numbers.get(key);
+    if (known !== undefined) return known;
+    this.images.push(image);
+    this.nodeOf.push(node);
+    this.#numbers.set(key, this.images.length - 1);
+    return this.images.length - 1;
+  }
+
+  #tryOtherLuck(local: number, event: NodeEvent, { local: next, sent }: LocalStep): void {
+    this.#trials++;
+    const node = this.nodeOf[local]!;
+    const context = this.#contexts[node]!;
+    const usual = context.luck;
+    for (const luck of [0, 0.99]) {
+      context.luck = luck;
+      const other = this.#run(local, event);
+      if (other.local !== next || valueKey(other.sent) !== valueKey(sent)) this.lucky.add(node);
+    }
+    context.luck = usual;
+  }
+
+  /** A handler that writes what was there already has taken the event; one that only looks has not. */
+  #isRefused(local: number, event: NodeEvent): boolean {
+    const node = this.nodeOf[local]!;
+    const image = copyImage(this.images[local]!);
+    deepFreeze(image.state);
+    this.#contexts[node]!.enter(image);
+    try {
+      this.#handle(node, image, event);
+      return true;
+    } catch (error) {
+      if (error instanceof TypeError) return false;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,161 @@
+import { foldList } from "../../base/index.ts";
+import {
+  issueSync,
+  issueWrite,
+  type ClientResponse,
+  type Context,
+  type Disk,
+  type Message,
+  type NodeId,
+} from "../../runtime/index.ts";
+import type { Surroundings } from "./surroundings.ts";
+import type { NodeImage } from "./node-image.ts";
+
+/** A message that a handler has sent. */
+export interface Sent {
+  readonly to: NodeId;
+  readonly message: Message;
+}
+
+/**
+ * The way out of a handler while orders are explored: it records what the handler does. Time stands still, so every clock shows its
+ * offset; `random` gives what `luck` says.
+ */
+export class RecordingContext implements Context {
+  readonly self: NodeId;
+  readonly index: number;
+  readonly replicas: readonly NodeId[];
+  readonly peers: readonly NodeId[];
+  readonly traced = false;
+  readonly keepsPast = true;
+  readonly disk: Disk;
+  /** 0 ≤ luck < 1 */
+  luck = 0.5;
+  /** Times that a handler asked for luck. */
+  draws = 0;
+  sent: Sent[] = [];
+  /** The operations, by index, to which the handler responded with `ok`. */
+  succeeded: number[] = [];
+  #image: NodeImage | undefined;
+  readonly #surroundings: Surroundings;
+
+  constructor(self: NodeId, surroundings: Surroundings) {
+    this.self = self;
+    this.#surroundings = surroundings;
+    this.replicas = surroundings.groups.replicasOf(surroundings.nodes[self]!);
+    this.index = surroundings.groups.indexOf(self);
+    this.peers = this.replicas.filter((id) => id !== self);
+    this.disk = this.#createDisk();
+  }
+
+  /** From here on handlers work on this image. */
+  enter(image: NodeImage): void {
+    this.#image = image;
+    this.sent = [];
+    this.succeeded = [];
+  }
+
+  resolve(group: string): readonly NodeId[] {
+    return this.#surroundings.groups.named(group);
+  }
+
+  hasRoles(group: string): boolean {
+    return this.#programOf(group)?.roleOf !== undefined;
+  }
+
+  cancels(group: string): boolean {
+    return this.#programOf(group)?.cancels === true;
+  }
+
+  /** Exploration ignores `down`. */
+  isStoppedSpare(): boolean {
+    return false;
+  }
+
+  /** Exploration computes no metrics. */
+  callsInDoubt(): ReadonlySet<number> {
+    return new Set();
+  }
+
+  nameOf(id: NodeId): string {
+    return this.#surroundings.nameOf(id);
+  }
+
+  send(to: NodeId, message: Message): void {
+    if (this.#surroundings.nodes[to]?.kind === "replica") this.sent.push({ to, message });
+    // The client of an operation has an ID beyond those of the nodes.
+    const operation = to - this.#surroundings.nodes.length;
+    if (operation >= 0 && (message as Partial<ClientResponse>).outcome === "ok")
+      this.succeeded.push(operation);
+  }
+
+  /** Clients are no part of what is explored. */
+  respond(to: NodeId, response: ClientResponse): void {
+    this.send(to, { ...response, kind: "Response" });
+  }
+
+  setTimer(name: string, _delayUs: number, key = 0): void {
+    const { timers } = this.#image!;
+    if (!timers.some((timer) => timer.name === name && timer.key === key)) timers.push({ name, key });
+  }
+
+  cancelTimer(name: string, key = 0): boolean {
+    const { timers } = this.#image!;
+    const at = timers.findIndex((timer) => timer.name === name && timer.key === key);
+    if (at >= 0) timers.splice(at, 1);
+    return at >= 0;
+  }
+
+  random(): number {
+    this.draws++;
+    return this.luck;
+  }
+
+  drawUs(): number {
+    this.draws++;
+    return 1 + Math.floor(1_000 * this.luck);
+  }
+
+  localTime(): number {
+    return this.#surroundings.nodes[this.self]!.clockOffsetUs ?? 0;
+  }
+
+  intervalStart(): number {
+    return this.localTime();
+  }
+
+  monotonicTime(): number {
+    return 0;
+  }
+
+  workTime(): number {
+    return 0;
+  }
+
+  nextOperationId(): number {
+    return 0;
+  }
+
+  note(): void {}
+  noteDiscard(): void {}
+  record(): void {}
+
+  #programOf(group: string) {
+    const [first] = this.resolve(group);
+    return first === undefined ? undefined : this.#surroundings.nodes[first]!.program;
+  }
+
+  #createDisk(): Disk {
+    const held = () => this.#image!.disk;
+    return {
+      write: (cell, value) => issueWrite(held(), { do: "write", cell, value }),
+      append: (file, value) => issueWrite(held(), { do: "append", file, value }),
+      truncate: (file, length) => issueWrite(held(), { do: "truncate", file, length }),
+      fold(file, count, result) {
+        const values = held().files[file];
+        if (values !== undefined && values.length >= count) foldList(values, count, result);
+      },
+      sync: (token) => void issueSync(held(), token, false, 0, 0),
+    };
+  }
+}

@@ -1,0 +1,161 @@
+import type { ClusterSpec } from "../../runtime/index.ts";
+import { Allowance, Cost } from "./allowance.ts";
+import type { Bounds } from "./bounds.ts";
+import { Cells, MOVE } from "./cells.ts";
+import { LocalSteps } from "./local-steps.ts";
+import { lookAt, Past } from "./past.ts";
+import { hashFactors, StateTable } from "./state-table.ts";
+import { surroundingsOf } from "./surroundings.ts";
+import { Symmetry } from "./symmetry.ts";
+
+/**
+ * Breadth-first search through the states of a cluster whose network and timers take any time. A state is a vector: a cell for each
+ * replica, then the invariants' past and what was spent of the bounds.
+ */
+export class Search {
+  readonly locals: LocalSteps;
+  readonly cells: Cells;
+  readonly past: Past;
+  readonly allowance: Allowance;
+  readonly table: StateTable;
+  readonly replicas: number;
+  /** The messages that the nodes' starts have sent: places in `cells.sent`, by node. */
+  readonly sentAtStart: readonly number[];
+  /** Steps taken; the start counts as one, as in TLC. */
+  transitions = 1;
+  /** States on the longest of the shortest paths. */
+  depth = 1;
+  /** States whose moves were taken. */
+  expanded = 0;
+  #levelEnd = 1;
+  readonly #symmetry: Symmetry | undefined;
+  readonly #factors: Int32Array;
+  readonly #vector: Int32Array;
+
+  constructor(spec: ClusterSpec, bounds: Bounds) {
+    const surroundings = surroundingsOf(spec);
+    this.replicas = spec.nodes.filter(({ kind }) => kind === "replica").length;
+    this.locals = new LocalSteps(surroundings, bounds.isDiskInstant);
+    this.cells = new Cells(this.locals, bounds);
+    this.past = new Past(spec, this.locals);
+    this.allowance = new Allowance(bounds);
+    const width = this.replicas + 2;
+    this.table = new StateTable(width);
+    this.#factors = hashFactors(width);
+    this.#vector = new Int32Array(width);
+    this.sentAtStart = this.#start();
+    if (bounds.isSymmetric)
+      this.#symmetry = new Symmetry(this.cells, this.locals, surroundings.nodes, this.table.states);
+  }
+
+  get isDone(): boolean {
+    return this.expanded === this.table.count;
+  }
+
+  /** Takes the moves of the next state; the states that are new come last in the table. */
+  expandNext(): void {
+    const { cells, replicas, table } = this;
+    const vector = this.#vector;
+    const state = this.expanded++;
+    if (state === this.#levelEnd) {
+      this.#levelEnd = table.count;
+      this.depth++;
+    }
+    table.read(state, vector);
+    const hash = this.hash(vector);
+    const symmetry = this.#symmetry;
+    symmetry?.findTwins(vector);
+    for (let node = 0; node < replicas; node++) {
+      const cell = vector[node]!;
+      const end = cells.endOf(cell);
+      for (let move = cells.firstMove.data[cell]!; move < end; move += MOVE) {
+        const moves = cells.moves.data;
+        if (moves[move + 1] === 0 && moves[move + 2] === Cost.none && symmetry === undefined) {
+          this.#takeAlone(state, hash, node, moves[move]!, moves[move + 4]!);
+          continue;
+        }
+        if (symmetry?.isOfTwin(node, moves[move + 3]!) === true) continue;
+        if (this.take(vector, node, move)) {
+          this.transitions++;
+          symmetry?.sort(vector);
+          table.add(vector, this.hash(vector), state);
+        }
+        table.read(state, vector);
+      }
+    }
+  }
+
+  /** Most moves change one cell and nothing else, and many not even that: they are worth a shorter way. */
+  #takeAlone(state: number, hash: number, node: number, next: number, look: number): void {
+    const vector = this.#vector;
+    const factors = this.#factors;
+    const { replicas } = this;
+    const cell = vector[node]!;
+    const past = vector[replicas]!;
+    const nextPast = look < 0 ? past : this.past.after(past, look);
+    this.transitions++;
+    if (next === cell && nextPast === past) return;
+    const change = Math.imul(next - cell, factors[node]!) + Math.imul(nextPast - past, factors[replicas]!);
+    vector[node] = next;
+    vector[replicas] = nextPast;
+    this.table.add(vector, (hash + change) | 0, state);
+    vector[node] = cell;
+    vector[replicas] = past;
+  }
+
+  /** Makes a state the one after a move of one of its nodes; false, and no state at all, where the bounds forbid it. */
+  take(vector: Int32Array, node: number, move: number): boolean {
+    const { replicas } = this;
+    const moves = this.cells.moves.data;
+    const cost = moves[move + 2]!;
+    const sent = moves[move + 1]!;
+    const look = moves[move + 4]!;
+    if (cost !== Cost.none) {
+      const spent = this.allowance.spend(vector[replicas + 1]!, cost);
+      if (spent < 0) return false;
+      vector[replicas + 1] = spent;
+      if (cost === Cost.timeout) this.cells.succeeded |= this.cells.succeededByTimeout.get(move) ?? 0;
+    }
+    vector[node] = moves[move]!;
+    if (sent !== 0) this.#putUnderWay(vector, sent);
+    if (look >= 0) vector[replicas] = this.past.after(vector[replicas]!, look);
+    return true;
+  }
+
+  /** The state that stands for this one; −1 when none was reached. */
+  stateOf(vector: Int32Array): number {
+    if (this.#symmetry === undefined) return this.table.find(vector, this.hash(vector));
+    const sorted = vector.slice();
+    this.#symmetry.sort(sorted);
+    return this.table.find(sorted, this.hash(sorted));
+  }
+
+  hash(vector: Int32Array): number {
+    const factors = this.#factors;
+    let hash = 0;
+    for (let at = 0; at < vector.length; at++) hash = (hash + Math.imul(vector[at]!, factors[at]!)) | 0;
+    return hash;
+  }
+
+  /** Everybody has started, and nothing has arrived yet. */
+  #start(): number[] {
+    const { cells, locals, past, replicas } = this;
+    const vector = this.#vector;
+    const starts = Array.from({ length: replicas }, (_, node) => locals.start(node));
+    starts.forEach(({ local }, node) => (vector[node] = cells.numberOf(local, 0)));
+    const sent = starts.map((start, node) => cells.listOf(node, start.sent));
+    for (const list of sent) this.#putUnderWay(vector, list);
+    vector[replicas] = starts.reduce((now, { local }) => past.after(now, lookAt(local, false)), past.start());
+    this.table.add(vector, this.hash(vector), -1);
+    return sent;
+  }
+
+  #putUnderWay(vector: Int32Array, list: number): void {
+    const { cells } = this;
+    const end = list + 1 + 2 * cells.sent.data[list]!;
+    for (let at = list + 1; at < end; at += 2) {
+      const to = cells.sent.data[at]!;
+      vector[to] = cells.receive(vector[to]!, cells.sent.data[at + 1]!);
+    }
+  }
+}

@@ -1,0 +1,13 @@
+import { Groups, type ClusterSpec, type NodeId, type NodeSpec } from "../../runtime/index.ts";
+
+/** The nodes that an exploration works with, as handlers see them. */
+export interface Surroundings {
+  /** Replicas first, then clients, as in the cluster. */
+  readonly nodes: readonly NodeSpec[];
+  readonly groups: Groups;
+  nameOf(id: NodeId): string;
+}
+
+export function surroundingsOf({ nodes }: ClusterSpec): Surroundings {
+  return { nodes, groups: new Groups(nodes), nameOf: (id) => nodes[id]?.name ?? "a client" };
+}

@@ -1,0 +1,207 @@
+import type { NodeId, NodeSpec } from "../../runtime/index.ts";
+import type { Cells } from "./cells.ts";
+import { Grid } from "./grid.ts";
+import type { LocalSteps } from "./local-steps.ts";
+import { imageKey } from "./node-image.ts";
+import { renamedImage, Renaming } from "./renaming.ts";
+import { valueKey } from "./value-key.ts";
+
+/** In the place of a node's id: the one that is looked at, and any other. */
+const THIS = -2;
+const OTHER = -3;
+
+/**
+ * Interchangeable nodes: replicas of one program that start alike. States that differ only by which of them is which stand for
+ * each other, and the one in which they are sorted is explored.
+ *
+ * A node's place follows from its own cell and from what the cells of the other kinds of node say of it. That decides everything, and the
+ * number of states is the least possible, where interchangeable nodes know nothing of each other. Elsewhere some states that stand for
+ * each other are explored both: that takes time, and misses nothing.
+ */
+export class Symmetry {
+  /** Interchangeable nodes in order, at least two. */
+  readonly #alike: readonly NodeId[];
+  readonly #others: readonly NodeId[];
+  readonly #cells: Cells;
+  readonly #locals: LocalSteps;
+  readonly #specs: readonly NodeSpec[];
+  /** Numbers of texts: equal ones look alike. */
+  readonly #numbers = new Map<string, number>();
+  /** By cell, local state or message, and node. */
+  readonly #looks: Grid;
+  readonly #localLooks: Grid;
+  readonly #messageLooks: Grid;
+  readonly #renaming: Renaming;
+  /** By cell, whether it names one of the interchangeable nodes. */
+  readonly #naming: Grid;
+  /** By place, what decides the node's place: `#keyWidth` numbers each. */
+  readonly #keys: Int32Array;
+  readonly #keyWidth: number;
+  /** By node. */
+  readonly #twins: Uint8Array;
+
+  constructor(cells: Cells, locals: LocalSteps, specs: readonly NodeSpec[], start: Int32Array) {
+    this.#cells = cells;
+    this.#locals = locals;
+    this.#specs = specs;
+    const replicas = Array.from(specs.keys()).filter((node) => specs[node]!.kind === "replica");
+    this.#alike = largestGroup(
+      replicas.filter((node) => specs[node]!.program.renamed !== undefined),
+      (node) => {
+        const self = (id: NodeId): NodeId => (id === node ? THIS : id);
+        const image = renamedImage(locals, specs, cells.localOf.data[start[node]!]!, self);
+        return `${specs[node]!.program.name} ${valueKey(specs[node]!.options)} ${imageKey(image)}`;
+      },
+    );
+    this.#others = replicas.filter((node) => !this.#alike.includes(node));
+    const createGrid = (): Grid => new Grid(replicas.length);
+    this.#looks = createGrid();
+    this.#localLooks = createGrid();
+    this.#messageLooks = createGrid();
+    this.#renaming = new Renaming(cells, locals, specs, this.#alike);
+    this.#naming = new Grid(1);
+    this.#twins = new Uint8Array(replicas.length);
+    this.#keyWidth = 1 + this.#others.length;
+    this.#keys = new Int32Array(this.#keyWidth * this.#alike.length);
+  }
+
+  /** Puts each node before those that have a greater key. */
+  sort(vector: Int32Array): void {
+    const count = this.#alike.length;
+    for (let place = 0; place < count; place++) this.#readKey(vector, place);
+    for (let place = 1; place < count; place++) {
+      let to = place;
+      while (to > 0 && this.#isBefore(place, to - 1)) to--;
+      if (to < place) this.#move(vector, place, to);
+    }
+  }
+
+  /**
+   * Finds twins in a sorted state: nodes that could exchange names with the one before them, and nothing would differ. Whatever such a node
+   * does, or sends, the other does as well, so its moves need not be taken.
+   */
+  findTwins(vector: Int32Array): void {
+    const alike = this.#alike;
+    for (let place = 0; place < alike.length; place++) this.#readKey(vector, place);
+    // In a sorted state a node whose key is no greater than the one before it has the same one.
+    for (let place = 1; place < alike.length; place++)
+      this.#twins[alike[place]!] = !this.#isBefore(place - 1, place) && this.#isTwin(vector, place) ? 1 : 0;
+  }
+
+  /** True for a move of a twin, and for one by which another node receives what a twin has sent. */
+  isOfTwin(node: NodeId, event: number): boolean {
+    if (this.#twins[node] === 1) return true;
+    const taken = this.#cells.events.all[event]!;
+    return taken.do === "deliver" && this.#twins[taken.from] === 1;
+  }
+
+  #isTwin(vector: Int32Array, place: number): boolean {
+    const node = this.#alike[place]!;
+    const before = this.#alike[place - 1]!;
+    const renaming = this.#renaming;
+    return (
+      renaming.move(vector[node]!, place, place - 1) === vector[before] &&
+      this.#others.every((other) => renaming.move(vector[other]!, place, place - 1) === vector[other]) &&
+      this.#alike.every((other) => other === node || other === before || !this.#namesAlike(vector[other]!))
+    );
+  }
+
+  #readKey(vector: Int32Array, place: number): void {
+    const node = this.#alike[place]!;
+    const others = this.#others;
+    const start = place * this.#keyWidth;
+    this.#keys[start] = this.#lookAt(vector[node]!, node);
+    for (let at = 0; at < others.length; at++)
+      this.#keys[start + 1 + at] = this.#lookAt(vector[others[at]!]!, node);
+  }
+
+  #isBefore(place: number, other: number): boolean {
+    const width = this.#keyWidth;
+    for (let at = 0; at < width; at++) {
+      const difference = this.#keys[place * width + at]! - this.#keys[other * width + at]!;
+      if (difference !== 0) return difference < 0;
+    }
+    return false;
+  }
+
+  /** A number for all that a cell says of a node, whichever that is. */
+  #lookAt(cell: number, node: NodeId): number {
+    const known = this.#looks.get(cell, node);
+    if (known >= 0) return known;
+    const messages = this.#cells.inboxOf(cell).map((message) => this.#lookAtMessage(message, node));
+    const local = this.#lookAtLocal(this.#cells.localOf.data[cell]!, node);
+    const look = this.#numberOf(`${local}:${messages.sort((a, b) => a - b).join()}`);
+    this.#looks.add(cell, node, look);
+    return look;
+  }
+
+  #lookAtLocal(local: number, node: NodeId): number {
+    const known = this.#localLooks.get(local, node);
+    if (known >= 0) return known;
+    const look = this.#numberOf(
+      imageKey(renamedImage(this.#locals, this.#specs, local, (id) => this.#blur(id, node))),
+    );
+    this.#localLooks.add(local, node, look);
+    return look;
+  }
+
+  #lookAtMessage(message: number, node: NodeId): number {
+    const known = this.#messageLooks.get(message, node);
+    if (known >= 0) return known;
+    const { from, message: content } = this.#cells.messageAt(message);
+    const look = this.#numberOf(`${this.#blur(from, node)} ${valueKey(content)}`);
+    this.#messageLooks.add(message, node, look);
+    return look;
+  }
+
+  #blur(id: NodeId, node: NodeId): NodeId {
+    if (id === node) return THIS;
+    return this.#alike.includes(id) ? OTHER : id;
+  }
+
+  #numberOf(text: string): number {
+    const number = this.#numbers.get(text) ?? this.#numbers.size;
+    this.#numbers.set(text, number);
+    return number;
+  }
+
+  #move(vector: Int32Array, from: number, to: number): void {
+    const alike = this.#alike;
+    for (const node of this.#others) vector[node] = this.#renaming.move(vector[node]!, from, to);
+    for (let place = 0; place < alike.length; place++) {
+      const cell = vector[alike[place]!]!;
+      if ((place >= to && place <= from) || this.#namesAlike(cell))
+        vector[alike[place]!] = this.#renaming.move(cell, from, to);
+    }
+    const moved = vector[alike[from]!]!;
+    for (let place = from; place > to; place--) vector[alike[place]!] = vector[alike[place - 1]!]!;
+    vector[alike[to]!] = moved;
+    const width = this.#keyWidth;
+    const key = this.#keys.slice(from * width, (from + 1) * width);
+    this.#keys.copyWithin((to + 1) * width, to * width, from * width);
+    this.#keys.set(key, to * width);
+  }
+
+  /** False for a cell that stays the same when other nodes change places. */
+  #namesAlike(cell: number): boolean {
+    const known = this.#naming.get(cell, 0);
+    if (known >= 0) return known === 1;
+    const local = this.#cells.localOf.data[cell]!;
+    const blurred = renamedImage(this.#locals, this.#specs, local, (id) => this.#blur(id, THIS));
+    const names =
+      imageKey(blurred) !== imageKey(this.#locals.images[local]!) ||
+      this.#cells.inboxOf(cell).some((message) => this.#alike.includes(this.#cells.messageAt(message).from));
+    this.#naming.add(cell, 0, names ? 1 : 0);
+    return names;
+  }
+}
+
+/** The most nodes that have the same key. */
+function largestGroup(nodes: readonly NodeId[], keyOf: (node: NodeId) => string): readonly NodeId[] {
+  const groups = new Map<string, NodeId[]>();
+  for (const node of nodes) groups.set(keyOf(node), [...(groups.get(keyOf(node)) ?? []), node]);
+  return [...groups.values()].reduce<readonly NodeId[]>(
+    (largest, group) => (group.length > largest.length ? group : largest),
+    [],
+  );
+}

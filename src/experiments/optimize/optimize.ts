@@ -1,0 +1,441 @@
+import { addValue, counted, createMoments, type Moments } from "../../base/index.ts";
+import { formatCoverage, type Coverage } from "../../scenario/index.ts";
+import { hasHeld, type Condition } from "../threshold/condition.ts";
+import { observedValue, sumCoverage } from "../sweep/cell.ts";
+import type { Experiment } from "../experiment.ts";
+import { addRequests, formatFailedRequests, type RequestCounts } from "../failed-requests.ts";
+import {
+  formatBacklogWarning,
+  formatConfirmation,
+  formatContradiction,
+  formatLongRuns,
+  formatScope,
+  LongRunCheck,
+  widenScope,
+  type LongRunResult,
+  type Scope,
+} from "../long-runs.ts";
+import { formatBounds } from "../sweep/run-warnings.ts";
+import { meanInterval } from "../statistics/mean.ts";
+import { shareInterval } from "../statistics/share.ts";
+import type { Estimate } from "../statistics/estimate.ts";
+import type { SweepJob, SweepRow, SweepSet } from "../sweep/sweep.ts";
+
+/** What a setting costs: known from its values, or measured in its runs. */
+export type Cost =
+  | { readonly kind: "known"; readonly of: (set: SweepSet) => number }
+  | { readonly kind: "metric"; readonly metric: string };
+
+export interface CheapestPlan {
+  readonly points: readonly SweepSet[];
+  readonly cost: Cost;
+  /** What has to hold, and in which share of the runs. */
+  readonly condition: Condition;
+  readonly share: number;
+  readonly confidence: number;
+  /** Runs of one setting at most. */
+  readonly mostRuns: number;
+}
+
+/** A setting as far as it was tried. */
+export interface TriedSetting {
+  readonly set: SweepSet;
+  /** A measured cost is NaN if every run gave no value or ended in a transient, and Infinity if a run overloaded or left too many requests unserved. */
+  readonly cost: number;
+  /** The range of the mean cost, if some runs only bound theirs. `high` may be Infinity; `cost` then uses the lower bounds of those runs. */
+  readonly costBounds?: readonly [low: number, high: number];
+  /** Runs that a finite measured cost leaves out because they gave no value or ended in a transient; absent if there are none. */
+  readonly missingCosts?: number;
+  /** Why the cost is infinite, in the first run in which it was. */
+  readonly whyUnbounded?: string;
+  /** If the cost is a latency: the requests that succeeded, summed over the runs. */
+  readonly coverage?: Coverage;
+  /** Absent before the first run. */
+  readonly requests?: RequestCounts;
+  readonly held: number;
+  /** All runs, including the `undecided` ones, which could not tell whether the objective held. */
+  readonly runs: number;
+  readonly undecided: number;
+  /** The probability that the objective holds. The interval allows for either outcome of the undecided runs. */
+  readonly share?: Estimate;
+  /** `holds` and `fails` with the requested confidence; `undecided` if undecided runs rule out both; `open` if more runs are needed. */
+  readonly verdict: "holds" | "fails" | "undecided" | "open";
+  /** What one run showed: the first that agrees with the verdict; for an `open` setting, one that held if there is any. It need not be typical. */
+  readonly evidence?: string;
+  /** Long runs check the answer and the settings just below it. They do not count in `runs`, and can only turn `holds` into another verdict. */
+  readonly longRuns?: LongRunResult;
+  /** Why `longRuns` is absent, if the first long run was skipped. */
+  readonly longRunsSkipped?: string;
+  /** Describes a backlog that the objective does not measure, and that kept growing in the longest runs that met it. */
+  readonly growingBacklog?: string;
+}
+
+export interface CheapestResult extends Scope {
+  /**
+   * `found`: `best` meets the objective, and every cheaper setting fails (see `COST_TOLERANCE`). `none`: every setting fails. `inconclusive`: anything else.
+   */
+  readonly kind: "found" | "none" | "inconclusive";
+  /** The cheapest setting that meets the objective or, if there is none, the cheapest `open` one that has met it in some runs. */
+  readonly best?: TriedSetting;
+  /** All, the cheapest first. */
+  readonly tried: readonly TriedSetting[];
+  readonly runs: number;
+  /** The number of settings that have not failed and may cost less than `best`; 0 without one. */
+  readonly rivals: number;
+}
+
+interface Candidate {
+  readonly set: SweepSet;
+  /** The range of the measured cost of each run, in order of seeds; undefined where it is missing or infinite. */
+  readonly costs: (readonly [low: number, high: number] | undefined)[];
+  /** The sums of those ranges. */
+  readonly totals: { low: number; high: number };
+  /** The finite costs, and whether a run had an infinite one. */
+  readonly cost: Moments;
+  isUnbounded: boolean;
+  whyUnbounded?: string | undefined;
+  coverage?: Coverage;
+  requests?: RequestCounts;
+  held: number;
+  /** Runs, and those of them that could tell. */
+  runs: number;
+  decided: number;
+  /** The evidence of the first run with each outcome. */
+  readonly evidence: Map<boolean | undefined, string | undefined>;
+  growingBacklog?: string | undefined;
+  longRuns?: LongRunCheck;
+  /** The number of long runs so far. */
+  longSeeds: number;
+}
+
+/** Runs of each setting in the first round. */
+const FIRST_RUNS = 4;
+/** Runs of a setting before it is given up as undecided. */
+const MIN_RUNS_UNDECIDED = 16;
+/** The number of failing settings, just below the answer in cost, that long runs check for a failure that is only temporary. */
+const MAX_PROBES = 4;
+/** Measured costs that differ by less than this fraction count as equal. Without it, no number of runs would resolve a tie. */
+const COST_TOLERANCE = 0.01;
+
+/**
+ * The cheapest setting that keeps an objective, by halving: all are tried with a few seeds; those that surely fail drop out; the
+ * cheaper half of the rest is tried with twice as many, and so on, until the cheapest one that is left surely holds. The dearer half waits: it
+ * comes back when all cheaper ones have failed. All settings have the same seeds, so a lucky one has no advantage. After Karnin, Koren &
+ * Somekh, "Almost optimal exploration in multi-armed bandits" (2013).
+ */
+export class CheapestSearch implements Experiment {
+  readonly #plan: CheapestPlan;
+  readonly #candidates: readonly Candidate[];
+  /** Settings that the next round tries. */
+  #width: number;
+  /** The setting of each run that was given out last. */
+  #placed: readonly Candidate[] = [];
+  #isLong = false;
+  #runs = 0;
+  #scope: Scope = {};
+
+  constructor(plan: CheapestPlan) {
+    this.#plan = plan;
+    const { cost, points } = plan;
+    this.#candidates = points.map((set) => ({
+      set,
+      cost: createMoments(cost.kind === "known" ? [cost.of(set)] : []),
+      costs: [],
+      totals: { low: 0, high: 0 },
+      isUnbounded: false,
+      held: 0,
+      runs: 0,
+      decided: 0,
+      evidence: new Map(),
+      longSeeds: 0,
+    }));
+    this.#width = points.length;
+  }
+
+  get progress(): Experiment["progress"] {
+    const first = this.#candidates.length * FIRST_RUNS;
+    return { runs: this.#runs, expected: Math.max(this.#runs + this.#placed.length, 2 * first) };
+  }
+
+  next(): SweepJob[] {
+    const open = this.#inOrder().filter((one) => this.#isContender(one));
+    const [leader] = open;
+    const isDecided = leader === undefined || this.#isOver(leader);
+    const group = isDecided
+      ? this.#nextToCompare(leader)
+      : open.slice(0, this.#width).filter((one) => !this.#isOver(one));
+    this.#isLong = group.length === 0;
+    if (this.#isLong) return this.#nextLongRuns(leader);
+    this.#width = Math.max(2, Math.ceil(Math.min(this.#width, open.length) / 2));
+    this.#placed = group.flatMap((one) => {
+      const more = Math.min(Math.max(FIRST_RUNS, one.runs), this.#plan.mostRuns - one.runs);
+      return new Array<Candidate>(more).fill(one);
+    });
+    const next = new Map<Candidate, number>();
+    return this.#placed.map((one, index) => {
+      const seed = (next.get(one) ?? one.runs) + 1;
+      next.set(one, seed);
+      return { index: this.#runs + index, seed: String(seed), set: one.set, isSearch: true };
+    });
+  }
+
+  take(rows: readonly SweepRow[]): void {
+    const { condition, cost } = this.#plan;
+    for (const [index, row] of rows.entries()) {
+      const one = this.#placed[index]!;
+      if (this.#isLong) {
+        // Long runs show whether a backlog levels off.
+        if (row.longRun?.whole === "valid") one.growingBacklog = row.growingBacklog;
+        one.longRuns!.take(row);
+        continue;
+      }
+      this.#scope = widenScope(this.#scope, row);
+      one.runs++;
+      one.requests = addRequests(one.requests, row);
+      const held = hasHeld(condition, row);
+      if (held !== undefined) one.decided++;
+      if (held === true) one.held++;
+      one.growingBacklog ??= row.growingBacklog;
+      if (!one.evidence.has(held)) one.evidence.set(held, row.evidence);
+      if (cost.kind === "metric") addCost(one, row, cost.metric);
+    }
+    this.#runs += rows.length;
+    this.#placed = [];
+  }
+
+  result(): CheapestResult {
+    const candidates = this.#inOrder();
+    const tried = candidates.map((one) => this.#describe(one));
+    const best =
+      tried.find(({ verdict }) => verdict === "holds") ??
+      tried.find(({ verdict, held }) => verdict === "open" && held > 0);
+    const rivals = best === undefined ? 0 : this.#rivalsOf(candidates[tried.indexOf(best)]!).length;
+    const isFound = best?.verdict === "holds" && Number.isFinite(best.cost) && rivals === 0;
+    const kind = isFound
+      ? "found"
+      : tried.every(({ verdict }) => verdict === "fails")
+        ? "none"
+        : "inconclusive";
+    return { kind, ...(best === undefined ? {} : { best }), tried, runs: this.#runs, rivals, ...this.#scope };
+  }
+
+  /** Returns the settings that have not failed and may cost less than `best`. Measured costs are compared seed by seed. */
+  #rivalsOf(best: Candidate): Candidate[] {
+    const { cost } = this.#plan;
+    const bestCost = costOf(best);
+    return this.#candidates.filter((one) => {
+      const own = costOf(one);
+      if (one === best || this.#verdictOf(one) === "fails") return false;
+      if (Number.isNaN(own) || own < bestCost) return true;
+      if (cost.kind === "known" || own === Infinity || Number.isNaN(bestCost)) return false;
+      const excess = this.#excessOf(one, best);
+      return excess === undefined || excess.low < 0;
+    });
+  }
+
+  /** Returns the interval of the least amount by which `one` costs more than `best`, plus the tolerance; undefined without enough runs. */
+  #excessOf(one: Candidate, best: Candidate): Pick<Estimate, "low" | "high"> | undefined {
+    if (best.totals.high === Infinity) return { low: -Infinity, high: -Infinity };
+    const tolerance = COST_TOLERANCE * Math.abs(costOf(best));
+    const differences = one.costs.flatMap((own, seed) => {
+      const other = best.costs[seed];
+      return own && other ? own[0] - other[1] + tolerance : [];
+    });
+    return meanInterval(createMoments(differences), this.#plan.confidence);
+  }
+
+  /** Returns the settings that need more runs to show whether the measured cost of `leader` is the lowest. */
+  #nextToCompare(leader: Candidate | undefined): Candidate[] {
+    const { cost, mostRuns } = this.#plan;
+    if (cost.kind === "known" || leader === undefined || this.#verdictOf(leader) !== "holds") return [];
+    const rivals = this.#rivalsOf(leader).filter(
+      (one) => Number.isFinite(costOf(one)) && this.#verdictOf(one) !== "undecided",
+    );
+    const behind = rivals.filter(({ runs }) => runs < leader.runs);
+    if (behind.length > 0) return behind;
+    // More runs do not separate costs whose bounds overlap.
+    const canSeparate = rivals.some((one) => (this.#excessOf(one, leader)?.high ?? 0) >= 0);
+    return canSeparate && leader.runs < mostRuns ? [leader] : [];
+  }
+
+  /** Returns long runs of the answer, if there is one, and after those, of the settings that mostly fail just below it. */
+  #nextLongRuns(best: Candidate | undefined): SweepJob[] {
+    const { condition, share, confidence } = this.#plan;
+    // A metric that is 1 or 0 has no time span to move.
+    if (condition.kind === "metric") return [];
+    if (best !== undefined && this.#verdictOf(best) === "holds")
+      best.longRuns ??= new LongRunCheck({ kind: "reliable", probability: share, confidence });
+    const isCheckingBest = (best?.longRuns?.wantedRuns ?? 0) > 0;
+    const failing = this.#inOrder().filter(
+      (one) =>
+        this.#verdictOf(one) === "fails" &&
+        one.held <= one.runs / 2 &&
+        (best === undefined || priceOf(one) < priceOf(best)),
+    );
+    this.#placed = (isCheckingBest ? [best!] : failing.slice(-MAX_PROBES)).flatMap((one) => {
+      one.longRuns ??= new LongRunCheck({ kind: "fails" });
+      return new Array<Candidate>(one.longRuns.wantedRuns).fill(one);
+    });
+    return this.#placed.map((one, index) => {
+      const seed = String(++one.longSeeds);
+      return { index: this.#runs + index, seed, set: one.set, isSearch: true, isLong: true };
+    });
+  }
+
+  /** The cheapest first; of equally dear ones, those that hold more often. */
+  #inOrder(): Candidate[] {
+    return this.#candidates.toSorted(
+      (one, other) => priceOf(one) - priceOf(other) || other.held * one.runs - one.held * other.runs,
+    );
+  }
+
+  /**
+   * Whether the search stays with a setting. It moves past one that is still open after all its runs, unless all of them held: then the
+   * runs are too few to confirm any setting.
+   */
+  #isContender(one: Candidate): boolean {
+    const verdict = this.#verdictOf(one);
+    return verdict === "holds" || (verdict === "open" && (!this.#isOver(one) || one.held === one.runs));
+  }
+
+  /** True when more runs are not needed, or not allowed. */
+  #isOver(one: Candidate): boolean {
+    return one.runs >= this.#plan.mostRuns || this.#verdictOf(one) === "holds";
+  }
+
+  #verdictOf(one: Candidate): TriedSetting["verdict"] {
+    const { share, confidence, mostRuns } = this.#plan;
+    const interval = this.#shareOf(one);
+    if (interval === undefined) return "open";
+    if (interval.low >= share) {
+      const long = one.longRuns?.result;
+      return long?.contradiction === undefined ? "holds" : long.undecided > 0 ? "undecided" : "fails";
+    }
+    if (interval.high < share) return "fails";
+    const cannotHold = shareInterval(one.held, one.runs, confidence)!.high < share;
+    return cannotHold && one.runs >= Math.min(mostRuns, MIN_RUNS_UNDECIDED) ? "undecided" : "open";
+  }
+
+  #shareOf({ held, runs, decided }: Candidate): Estimate | undefined {
+    const atLeast = shareInterval(held, runs, this.#plan.confidence);
+    if (atLeast === undefined || decided === runs) return atLeast;
+    return { ...atLeast, high: shareInterval(held + runs - decided, runs, this.#plan.confidence)!.high };
+  }
+
+  #describe(one: Candidate): TriedSetting {
+    const { set, held, runs, decided, coverage, requests } = one;
+    const [share, verdict] = [this.#shareOf(one), this.#verdictOf(one)];
+    const mayHold = verdict === "holds" || (verdict === "open" && held > 0);
+    const outcomes = verdict === "fails" ? [false] : mayHold ? [true] : [undefined, false, true];
+    const longRuns = one.longRuns?.result;
+    const isMeasured = Number.isFinite(costOf(one));
+    const missingCosts = isMeasured ? one.costs.filter((range) => range === undefined).length : 0;
+    const [low, high] = [one.totals.low / one.cost.count, one.totals.high / one.cost.count];
+    const evidence =
+      longRuns?.contradiction === "fails-later"
+        ? longRuns.evidence
+        : outcomes.map((outcome) => one.evidence.get(outcome)).find((text) => text !== undefined);
+    return {
+      set,
+      cost: costOf(one),
+      ...(isMeasured && low < high && { costBounds: [low, high] as const }),
+      ...(missingCosts > 0 && { missingCosts }),
+      ...(one.whyUnbounded === undefined ? {} : { whyUnbounded: one.whyUnbounded }),
+      ...(coverage === undefined ? {} : { coverage }),
+      ...(requests === undefined ? {} : { requests }),
+      held,
+      runs,
+      undecided: runs - decided,
+      ...(share === undefined ? {} : { share }),
+      verdict,
+      ...(evidence === undefined ? {} : { evidence }),
+      ...(longRuns === undefined ? {} : { longRuns }),
+      ...(one.growingBacklog === undefined ? {} : { growingBacklog: one.growingBacklog }),
+      ...(one.longRuns?.skipped === undefined ? {} : { longRunsSkipped: one.longRuns.skipped }),
+    };
+  }
+}
+
+/** Formats the conclusion of a search, for the CLI and the web app. */
+export function formatCheapest(result: CheapestResult, formatSetting: (set: SweepSet) => string): string {
+  const contradicted = result.tried.find(({ longRuns }) => longRuns?.contradiction !== undefined);
+  const note = contradicted && formatContradiction(formatSetting(contradicted.set), contradicted.longRuns!);
+  const { best } = result;
+  const warning = best?.growingBacklog && formatBacklogWarning(formatSetting(best.set), best.growingBacklog);
+  const failures = best && formatFailedRequests(formatSetting(best.set), best.requests);
+  return [formatAnswer(result, formatSetting), failures, warning, note]
+    .filter((text) => text !== undefined)
+    .join(" ");
+}
+
+function formatAnswer(result: CheapestResult, formatSetting: (set: SweepSet) => string): string {
+  const { kind, best, tried } = result;
+  const scope = formatScope(result);
+  if (kind === "none")
+    return tried.some(({ longRuns }) => longRuns?.contradiction === "fails-later")
+      ? `No combination both meets the objective${scope} and keeps meeting it in longer runs.`
+      : `No combination meets the objective${scope}.`;
+  if (best === undefined) {
+    const undecided = tried.find(
+      (one) => one.verdict === "undecided" || (one.verdict !== "fails" && one.undecided > 0),
+    );
+    return `Inconclusive: ${undecided?.evidence ?? "too few runs to name a combination"}.`;
+  }
+  const { set, cost, held, runs, verdict } = best;
+  const note = formatCostNote(best);
+  if (Number.isNaN(cost))
+    return "Inconclusive: the runs give no value for the cost, or they end in a transient that can still change it (a growing backlog, a draining reserve or a filling cache). Use a longer run.until, or limit the time span of the cost.";
+  if (cost === Infinity)
+    return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${best.whyUnbounded === undefined ? note : ` (${best.whyUnbounded})`}, and no combination with a finite cost was shown to meet the objective. Add capacity, or use a lower percentile as the cost.`;
+  const found = `${formatSetting(set)}, at a cost of ${Number(cost.toPrecision(6))}${note}`;
+  if (verdict !== "holds")
+    return `Perhaps ${found}${scope === "" ? "" : `,${scope}`}: it held in ${held} of ${runs} runs, too few to be sure.`;
+  const confirmation = scope === "" ? "" : ` ${formatConfirmation(best.longRuns, best.longRunsSkipped)}`;
+  return kind === "found"
+    ? `The cheapest${scope}: ${found}.${confirmation}`
+    : `Inconclusive: ${found}, meets the objective${scope}, but the runs do not rule out ${counted(result.rivals, "cheaper combination")}.${confirmation}`;
+}
+
+/** Returns what a measured cost leaves out, in parentheses after a space; empty if there is nothing to report. */
+export function formatCostNote({ costBounds, coverage, missingCosts, runs }: TriedSetting): string {
+  const bounds = costBounds === undefined ? "" : `the runs only bound it: ${formatBounds(...costBounds)}`;
+  const missing = missingCosts === undefined ? "" : `${missingCosts} of ${runs} runs gave no cost`;
+  const note = [bounds, formatCoverage(coverage), missing].filter((text) => text !== "").join("; ");
+  return note === "" ? "" : ` (${note})`;
+}
+
+/** Formats the number of runs in which a setting met the objective, for the CLI and the web app. */
+export function formatHeld({ held, runs, undecided, longRuns }: TriedSetting): string {
+  const long = longRuns && `; ${formatLongRuns(longRuns)}`;
+  return `${held} of ${runs}${undecided === 0 ? "" : `, ${undecided} undecided`}${long ?? ""}`;
+}
+
+function addCost(candidate: Candidate, row: SweepRow, metric: string): void {
+  const bounds = row.metricBounds?.[metric];
+  // A time until an event that did not happen has no value, but leaving it out would drop the most expensive runs.
+  const value = observedValue(row, { kind: "metric", name: metric }) ?? bounds?.[0] ?? null;
+  const range = value === null || value === Infinity ? undefined : (bounds ?? ([value, value] as const));
+  candidate.costs.push(range);
+  if (value === null) return;
+  if (range === undefined) candidate.isUnbounded = true;
+  else {
+    addValue(candidate.cost, value);
+    candidate.totals.low += range[0];
+    candidate.totals.high += range[1];
+  }
+  candidate.whyUnbounded ??= row.whyUnbounded?.[metric];
+  const coverage = row.coverage?.[metric];
+  if (coverage !== undefined) candidate.coverage = sumCoverage(coverage, candidate.coverage);
+}
+
+function costOf({ cost, isUnbounded }: Candidate): number {
+  return isUnbounded ? Infinity : cost.count === 0 ? Number.NaN : cost.mean;
+}
+
+/** An unknown cost, or one without an upper bound, sorts after all finite ones. */
+function priceOf(candidate: Candidate): number {
+  const cost = costOf(candidate);
+  return Number.isNaN(cost) || (cost < Infinity && candidate.totals.high === Infinity)
+    ? Number.MAX_VALUE
+    : cost;
+}

@@ -1,0 +1,83 @@
+import { createRun } from "../../scenario/index.ts";
+import { findRareBranch } from "./rare-branch.ts";
+import { startRun, type RarePath } from "./flux.ts";
+import type { PreparedRare } from "./rare-job.ts";
+
+/** Results of direct simulation, without splitting. An excursion starts above the calm level and ends on return to it. */
+export interface DirectRun {
+  /** Total over all runs. */
+  readonly durationUs: number;
+  /** The part of `durationUs` at or below the calm level. */
+  readonly calmUs: number;
+  readonly excursions: number;
+  /** For each run that reached the target level, the time when it did. */
+  readonly hitsUs: readonly number[];
+  readonly maxLevel: number;
+  /** Some high levels, and how many excursions reached each. */
+  readonly peaks: readonly { readonly level: number; readonly count: number }[];
+  /** Describes a declared random branch that is too rare for runs of this length, if there is one. */
+  readonly rareBranch: string | undefined;
+  /** The first run, if it reached the target level. */
+  readonly path: RarePath | undefined;
+  /** Set if the run was stopped before it used its events. It is then too short to test the assumptions of splitting. */
+  readonly isPartial?: true;
+}
+
+const EVENTS_PER_EFFORT = 10_000;
+/** This many hits give the mean time to about ±6%. */
+const MAX_HITS = 1_000;
+/** Ranks of the excursions, by height, whose levels are reported. */
+const PEAK_RANKS = [1, 5, 20, 100];
+/** Length of the run that measures how often each random branch is offered. */
+const BRANCH_SAMPLE_EVENTS = 10_000;
+
+/**
+ * Simulates the scenario directly for 10,000 events per unit of `effort`. A system may never recover from the target level, so each
+ * hit starts a new run with another seed. A scenario that is not stationary is run only once.
+ */
+export function observeDirectly(
+  { scenario, spec, plan, change }: PreparedRare,
+  seed: string,
+  shouldStop: () => boolean,
+): DirectRun {
+  const { calm, reach, effort } = plan;
+  const maxEvents = effort * EVENTS_PER_EFFORT;
+  const heights: number[] = [];
+  const hitsUs: number[] = [];
+  let [events, durationUs, calmUs, maxLevel] = [0, 0, 0, 0];
+  let isPartial = false;
+  const hasBudget = (): boolean => events < maxEvents && !(isPartial ||= shouldStop());
+  for (let isRunning = true; isRunning;) {
+    const runSeed = hitsUs.length === 0 ? seed : `${seed}.0.${hitsUs.length}`;
+    const { cluster, levelOf } = startRun(spec, plan, runSeed);
+    let height = calm;
+    for (let beforeUs = 0; height < reach && hasBudget() && cluster.step(); events++) {
+      const level = Math.min(levelOf(), reach);
+      if (height === calm) calmUs += cluster.nowUs - beforeUs;
+      else if (level <= calm) heights.push(height);
+      height = level <= calm ? calm : Math.max(height, level);
+      maxLevel = Math.max(maxLevel, level);
+      beforeUs = cluster.nowUs;
+    }
+    durationUs += cluster.nowUs;
+    if (height > calm) heights.push(height);
+    if (height === reach) hitsUs.push(cluster.nowUs);
+    isRunning = height === reach && change === undefined && hitsUs.length < MAX_HITS;
+  }
+
+  heights.sort((one, other) => other - one);
+  // That the next level was never reached is evidence too.
+  const levels = new Set([
+    Math.min(reach, maxLevel + 1),
+    ...PEAK_RANKS.flatMap((rank) => heights[rank - 1] ?? []),
+  ]);
+  const peaks = Array.from(levels, (level) => ({ level, count: heights.lastIndexOf(level) + 1 }));
+  const [reachedUs] = hitsUs;
+  const path = reachedUs === undefined ? undefined : { seed, reseeds: [], reachedUs };
+  const observed = { durationUs, calmUs, excursions: heights.length, hitsUs, maxLevel, peaks, path };
+  if (isPartial) return { ...observed, rareBranch: undefined, isPartial };
+  const untilUs = Math.ceil(durationUs * Math.min(1, BRANCH_SAMPLE_EVENTS / Math.max(1, events)));
+  const sample = createRun(scenario, { seed, record: "full", untilUs });
+  sample.advance({ maxEvents: 10 * BRANCH_SAMPLE_EVENTS });
+  return { ...observed, rareBranch: findRareBranch(sample, "extreme", durationUs) };
+}

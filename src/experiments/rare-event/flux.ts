@@ -1,0 +1,211 @@
+import {
+  Cluster,
+  type Checkpoint,
+  type ClusterSpec,
+  type PlannedFault,
+  type Recording,
+} from "../../runtime/index.ts";
+import { RandomStreams, Trace, type RandomStream } from "../../kernel/index.ts";
+import { levelReader, type WatchedLevel } from "./watched-level.ts";
+
+/** How long until a level is reached that is hardly ever reached. */
+export interface RarePlan {
+  readonly watched: WatchedLevel;
+  /** At or below it the system is well. */
+  readonly calm: number;
+  /** The rare level. */
+  readonly reach: number;
+  /** Branches that are tried from each level on. */
+  readonly effort: number;
+}
+
+/** One estimate. */
+export interface RareEstimate {
+  /** The probability that the level is reached once the system has left the calm, before it is calm again. */
+  readonly probability: number;
+  /** Mean time from becoming calm until the next excursion ends, at the calm level or at the target. */
+  readonly cycleUs: number;
+  /** The probability for each of the requested probe levels. */
+  readonly probes: readonly number[];
+  /** The highest level that a branch reached. */
+  readonly maxLevel: number;
+  /** True if the estimate was abandoned because the level stopped returning to the calm. */
+  readonly isStuck: boolean;
+  /** A run that reaches it: its seed, and from when on which other seed decides. None where no branch got there. */
+  readonly path?: RarePath;
+}
+
+export interface RarePath {
+  readonly seed: string;
+  readonly reseeds: readonly { readonly atUs: number; readonly seed: string }[];
+  readonly reachedUs: number;
+}
+
+/** Nobody asks for anything but the level. */
+const NO_RECORDING: Recording = {
+  notes: new Set(),
+  observer: {
+    onSend: () => undefined,
+    onArrival: () => undefined,
+    onEntry: () => undefined,
+    checkpoint: () => undefined,
+    restore: () => undefined,
+  },
+};
+
+/** A run that has just come to a level. */
+interface Arrival {
+  readonly seed: string;
+  readonly checkpoint: Checkpoint;
+  readonly reseeds: RarePath["reseeds"];
+}
+
+/** The share of branches that come from one level to the next, about: fewer make estimates wild, more take more levels. */
+const PASSING = 0.14;
+/** Branches that choose the next level, as a share of those that count. */
+const SCOUTS = 0.2;
+/** Events within which an excursion has to begin or end. */
+const MAX_EXCURSION_EVENTS = 2_000_000;
+
+/** Returns a cluster at time 0 that records nothing, and a reader for its watched level. */
+export function startRun(
+  spec: ClusterSpec,
+  { watched }: RarePlan,
+  seed: string,
+): { readonly cluster: Cluster; readonly levelOf: () => number } {
+  const cluster = Cluster.create(spec, seed, "off", { recording: NO_RECORDING });
+  cluster.samples.stop();
+  return { cluster, levelOf: levelReader(cluster, watched) };
+}
+
+/**
+ * Forward flux sampling (Allen, Frenkel & ten Wolde, J. Chem. Phys. 124, 024102, 2006). The probability that an excursion reaches the
+ * target is the product of the probabilities of getting from each level to the next. A branch continues a run that has reached a level,
+ * with another seed. Separate branches choose the next level, so the choice does not bias the estimate.
+ *
+ * `probability` and `cycleUs` are both unbiased, and the mean time to the target is E[cycleUs] / E[probability]. The mean of the
+ * quotients would be biased.
+ */
+export function estimateRareEvent(
+  spec: ClusterSpec,
+  plan: RarePlan,
+  seed: string,
+  probes: readonly number[],
+): RareEstimate {
+  return new Sampler(spec, plan, seed).estimate(probes);
+}
+
+class Sampler {
+  readonly #spec: ClusterSpec;
+  readonly #plan: RarePlan;
+  readonly #seed: string;
+  readonly #random: RandomStream;
+  #branches = 0;
+  #isStuck = false;
+  #maxLevel = 0;
+
+  constructor(spec: ClusterSpec, plan: RarePlan, seed: string) {
+    this.#spec = spec;
+    this.#plan = plan;
+    this.#seed = seed;
+    this.#random = new RandomStreams(seed).get("splitting");
+  }
+
+  estimate(probeLevels: readonly number[]): RareEstimate {
+    const { reach, effort, calm } = this.#plan;
+    let { arrivals, calmUs: cycleUs } = this.#leaveCalm();
+    let probability = 1;
+    const probes = probeLevels.map((probe): number => (probe <= calm + 1 ? 1 : 0));
+    for (let level = calm + 1; level < reach && arrivals.length > 0;) {
+      const next = this.#nextLevel(arrivals, level);
+      const passed: Arrival[] = [];
+      for (let branch = 0; branch < effort; branch++) {
+        const { arrival, highest, durationUs } = this.#branch(this.#draw(arrivals), next);
+        cycleUs += (probability * durationUs) / effort;
+        for (const [index, probe] of probeLevels.entries())
+          if (level < probe && probe <= Math.min(next, highest)) probes[index]! += probability / effort;
+        if (arrival !== undefined) passed.push(arrival);
+      }
+      probability *= passed.length / effort;
+      arrivals = passed;
+      level = next;
+    }
+    const [one] = arrivals;
+    const common = { cycleUs, probes, maxLevel: this.#maxLevel, isStuck: this.#isStuck };
+    if (one === undefined) return { ...common, probability: 0 };
+    const { seed, reseeds, checkpoint } = one;
+    return { ...common, probability, path: { seed, reseeds, reachedUs: checkpoint.timeUs } };
+  }
+
+  /** Returns runs that have just left the calm level, and the mean time that they had spent there. */
+  #leaveCalm(): { readonly arrivals: readonly Arrival[]; readonly calmUs: number } {
+    const { calm, reach, effort } = this.#plan;
+    const arrivals: Arrival[] = [];
+    let calmUs = 0;
+    // A system may never recover from the target level, so a new run starts there.
+    for (let run = 0; arrivals.length < effort && !this.#isStuck; run++) {
+      const seed = `${this.#seed}.0.${run}`;
+      const { cluster, levelOf } = startRun(this.#spec, this.#plan, seed);
+      let [level, beforeUs, leftAt] = [0, 0, 0];
+      while (arrivals.length < effort && level < reach && this.#step(cluster, leftAt)) {
+        const wasCalm = level <= calm;
+        level = levelOf();
+        if (wasCalm) calmUs += cluster.nowUs - beforeUs;
+        beforeUs = cluster.nowUs;
+        if (!wasCalm || level <= calm) continue;
+        arrivals.push({ seed, checkpoint: cluster.checkpoint(), reseeds: [] });
+        leftAt = cluster.events;
+      }
+    }
+    return { arrivals, calmUs: calmUs / effort };
+  }
+
+  /** The level that about one of seven branches reach. */
+  #nextLevel(arrivals: readonly Arrival[], level: number): number {
+    const { effort, reach } = this.#plan;
+    const highest = Array.from(
+      { length: Math.max(10, Math.round(effort * SCOUTS)) },
+      () => this.#branch(this.#draw(arrivals), reach).highest,
+    ).sort((one, other) => other - one);
+    return Math.min(reach, Math.max(level + 1, highest[Math.floor(highest.length * PASSING)]!));
+  }
+
+  #draw(arrivals: readonly Arrival[]): Arrival {
+    return arrivals[Math.floor(this.#random() * arrivals.length)]!;
+  }
+
+  /** Goes on from an arrival with other luck, until a level is reached or the system is calm. */
+  #branch(
+    from: Arrival,
+    until: number,
+  ): { readonly highest: number; readonly durationUs: number; readonly arrival?: Arrival } {
+    const { seed, checkpoint, reseeds: before } = from;
+    const reseeds = [...before, { atUs: checkpoint.timeUs + 1, seed: `${this.#seed}.${++this.#branches}` }];
+    const faults = [...this.#spec.faults, ...reseeds.map(asFault)];
+    const spec = { ...this.#spec, faults };
+    const cluster = Cluster.restore(spec, seed, checkpoint, new Trace("off"), NO_RECORDING);
+    const levelOf = levelReader(cluster, this.#plan.watched);
+    let level = levelOf();
+    // One event can raise the level by more than one.
+    if (level >= until) return { highest: level, durationUs: 0, arrival: from };
+    let highest = level;
+    while (this.#plan.calm < level && level < until && this.#step(cluster, checkpoint.events)) {
+      level = levelOf();
+      highest = Math.max(highest, level);
+    }
+    this.#maxLevel = Math.max(this.#maxLevel, highest);
+    const durationUs = cluster.nowUs - checkpoint.timeUs;
+    if (level < until) return { highest, durationUs };
+    return { highest, durationUs, arrival: { seed, checkpoint: cluster.checkpoint(), reseeds } };
+  }
+
+  /** Executes one event. Abandons the estimate if there is none, or if too many have passed since the event numbered `since`. */
+  #step(cluster: Cluster, since: number): boolean {
+    this.#isStuck ||= cluster.events - since > MAX_EXCURSION_EVENTS || !cluster.step();
+    return !this.#isStuck;
+  }
+}
+
+function asFault({ atUs, seed }: RarePath["reseeds"][number]): PlannedFault {
+  return { atUs, fault: { do: "reseed", seed } };
+}

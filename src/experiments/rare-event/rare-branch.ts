@@ -1,0 +1,400 @@
+/** Finds events that a scenario declares but that a run is too short to represent. */
+import { counted, formatDuration, pow, valuesOf } from "../../base/index.ts";
+import {
+  measureNode,
+  type Distribution,
+  type Fault,
+  type Node,
+  type NodeId,
+  type Reaction,
+} from "../../runtime/index.ts";
+import { meanUs } from "../../kernel/index.ts";
+import {
+  clientGroupsOf,
+  namesInUse,
+  nodesIn,
+  programs,
+  systemsInUse,
+  systemsOf,
+  type CycleOptions,
+  type Run,
+} from "../../scenario/index.ts";
+import { drawsNeeded, MIN_OCCURRENCES, type Estimand } from "./unsampled-tail.ts";
+
+interface Branch {
+  readonly description: string;
+  /** Expected number of occurrences in the run. */
+  readonly expected: number;
+}
+
+/** A run, and how often it offered each choice. */
+interface Sample extends Pick<Run, "scenario" | "cluster"> {
+  /** The factor by which the run is extrapolated. */
+  readonly scale: number;
+  readonly estimand: Estimand;
+  /** By node, the requests that a client sent or a replica received. */
+  readonly requests: readonly number[];
+  /** The requests of all clients, and the reads among them. */
+  readonly total: number;
+  readonly reads: number;
+}
+
+/** The workload options that decide what is drawn how often. */
+interface Load {
+  readonly rate?: number | readonly (readonly [atUs: number, perUs: number])[];
+  readonly think?: Distribution;
+  readonly from?: number;
+  readonly mix?: Readonly<Record<string, number>>;
+  readonly keys?: number | readonly string[];
+  readonly popularity?: { readonly alpha?: number };
+}
+
+type ClientGroup = ReturnType<typeof clientGroupsOf>[number];
+type System = ReturnType<typeof systemsOf>[number];
+
+/** Options that give the time until a node acts on its own. */
+const TIMERS = new Set(
+  "pauses ttl every interval heartbeat antiEntropy handoffInterval tombstones flush delay absent".split(" "),
+);
+/** A timer is regular, so fewer periods represent it than `MIN_OCCURRENCES`. */
+const MIN_PERIODS = 10;
+
+/** By kind of note: the reaction that it records, and the occurrences per note. */
+const NOTED_REACTIONS: Readonly<Record<string, { description: string; perNote: number }>> = {
+  elected: { description: "a reelection in", perNote: 1 },
+  failover: { description: "a failover in", perNote: 1 },
+  rebalance: { description: "a rebalance of", perNote: 1 },
+  // A backend's removal and its return are one note each.
+  health: { description: "the removal of a backend by", perNote: 0.5 },
+};
+
+/** By measure: the event that it counts, which adds load when the system is slow. */
+const FEEDBACK_MEASURES: Readonly<Record<string, string>> = {
+  retries: "a retry by",
+  repeated: "a repeated request at",
+  redelivered: "a redelivery by",
+};
+
+/**
+ * Describes the rarest declared event if it is expected too few times in a run that recorded its history. Such an event can dominate a
+ * mean or an extreme without appearing in the sample. The events are the requests of a client group, its operations and unpopular keys,
+ * calls with a `share`, the choices of a weighted balancer, timers, message faults, and the tails of all distributions.
+ *
+ * @param spanUs - The length of run to extrapolate to; by default the run's own.
+ */
+export function findRareBranch(
+  run: Run,
+  estimand: Estimand,
+  spanUs = run.cluster.spec.untilUs,
+): string | undefined {
+  const { document } = run.scenario;
+  const sample = sampleOf(run, estimand, spanUs);
+  const [rarest] = [
+    ...systemsInUse(document).flatMap((system) => ofSystem(system, sample)),
+    ...clientGroupsOf(document).flatMap((group) => ofClients(group, sample)),
+    ...ofNetwork(sample),
+    ...ofTails(run.cluster.spec.disk, sample.total - sample.reads, "the disk", sample),
+  ]
+    .map((branch) => ({ ...branch, expected: branch.expected * sample.scale }))
+    .filter(({ expected }) => expected > 0 && expected < MIN_OCCURRENCES)
+    .sort((a, b) => a.expected - b.expected);
+  if (rarest === undefined) return undefined;
+  const neededUs = Math.ceil((spanUs * MIN_OCCURRENCES) / rarest.expected / 1e6) * 1e6;
+  return `${rarest.description} is expected ${Number(rarest.expected.toPrecision(2))} times; ${MIN_OCCURRENCES} occurrences need a run of about ${formatDuration(neededUs)}`;
+}
+
+/**
+ * Describes a reaction that occurred, but too few times to be represented. Its rate depends on the state of the system, so the scenario
+ * does not give it. A reaction during the warm-up counts, because it can recur: a service that scales to zero starts again after every idle period.
+ */
+export function findRareReaction(run: Run): string | undefined {
+  const { cluster } = run;
+  const nodes = new Set(nodesInUse(run));
+  const counts = new Map<string, number>();
+  for (const node of nodes)
+    for (const reaction of reactionsAt(node)) {
+      const key = `${reaction.name} at ${node.name}`;
+      counts.set(key, (counts.get(key) ?? 0) + reaction.count);
+    }
+  const servingUs = valuesOf(cluster.history).find(({ type }) => type === "ok")?.timeUs ?? Infinity;
+  for (const { kind, node, timeUs } of valuesOf(cluster.notes)) {
+    const reaction = NOTED_REACTIONS[kind];
+    if (reaction === undefined || !nodes.has(cluster.nodes[node]!)) continue;
+    // The first election is part of every startup.
+    if (kind === "elected" && timeUs <= servingUs) continue;
+    const { description, perNote } = reaction;
+    const key = `${description} "${cluster.spec.nodes[node]!.group ?? "cluster"}"`;
+    counts.set(key, (counts.get(key) ?? 0) + perNote);
+  }
+  const rare = Array.from(counts).find(([, count]) => count > 0 && Math.ceil(count) < MIN_OCCURRENCES);
+  return (
+    rare &&
+    `${rare[0]} occurred ${counted(Math.ceil(rare[1]), "time")} in ${formatDuration(cluster.spec.untilUs)} and can recur; ${MIN_OCCURRENCES} occurrences are needed`
+  );
+}
+
+/**
+ * Describes a reaction that never occurred, but that could still reject more than `maxFraction` of the requests. By the rule of three,
+ * an event that did not occur in a run is expected at most 3 times per run, with 95% confidence.
+ *
+ * @param stressed - A run under stress. A reaction that has no cause in either run is out of reach.
+ */
+export function findUnseenOutage(run: Run, stressed: Run, maxFraction: number): string | undefined {
+  const { untilUs } = run.cluster.spec;
+  for (const node of nodesInUse(run)) {
+    const { name } = node;
+    const underStress = reactionsAt(stressed.cluster.nodes[node.id]!);
+    const unseen = reactionsAt(node).find(
+      ({ count, outageUs = 0, hasNoCause }, index) =>
+        count === 0 &&
+        3 * outageUs > maxFraction * untilUs &&
+        !(hasNoCause && underStress[index]?.hasNoCause),
+    );
+    if (unseen !== undefined)
+      return `${unseen.name} at ${name} did not occur in ${formatDuration(untilUs)}, but each one would reject requests for ${formatDuration(unseen.outageUs!)}. Remove that setting to measure the state without it`;
+  }
+  return undefined;
+}
+
+/**
+ * Describes retries or lease expiries that occur only a few times in the continuation of a run. The load is then within reach of a
+ * feedback loop that the run does not sample. Those of the run itself do not count, because most belong to the startup.
+ */
+export function findRareFeedback(run: Run, longer: Run): string | undefined {
+  const counts = new Map<string, number>();
+  for (const [{ cluster }, sign] of [
+    [longer, 1],
+    [run, -1],
+  ] as const)
+    for (const node of cluster.nodes)
+      for (const [index, measure] of Object.keys(node.program.measures ?? {}).entries()) {
+        if (!Object.hasOwn(FEEDBACK_MEASURES, measure)) continue;
+        const key = `${FEEDBACK_MEASURES[measure]} "${cluster.spec.nodes[node.id]!.group ?? "clients"}"`;
+        counts.set(key, (counts.get(key) ?? 0) + sign * measureNode(node, cluster.spec.untilUs)[index]!);
+      }
+  const rare = Array.from(counts).find(([, count]) => count > 0 && count < MIN_OCCURRENCES);
+  const [fromUs, toUs] = [run.cluster.spec.untilUs, longer.cluster.spec.untilUs];
+  return (
+    rare &&
+    `${rare[0]} occurs ${counted(rare[1], "time")} if the run continues from ${formatDuration(fromUs)} to ${formatDuration(toUs)}; ${MIN_OCCURRENCES} occurrences are needed`
+  );
+}
+
+function nodesInUse({ scenario, cluster }: Run): Node[] {
+  return nodesIn(cluster.nodes, namesInUse(scenario.document));
+}
+
+function reactionsAt({ program, state }: Node): readonly Reaction[] {
+  return state === undefined ? [] : (program.reactions?.(state) ?? []);
+}
+
+function sampleOf({ scenario, cluster }: Run, estimand: Estimand, spanUs: number): Sample {
+  const { nodes, untilUs } = cluster.spec;
+  const invocations = valuesOf(cluster.history).filter(({ type }) => type === "invoke");
+  const total = invocations.length;
+  const requests = nodes.map(({ kind, program, name }) => {
+    if (kind === "client") return 0;
+    const arrived = Object.keys(program.measures ?? {}).indexOf("arrived");
+    return arrived < 0 ? total : measureNode(cluster.nodeNamed(name)!, untilUs)[arrived]!;
+  });
+  for (const { node } of invocations) requests[node]!++;
+  const reads = invocations.filter(({ f }) => f === "read").length;
+  return { scenario, cluster, scale: spanUs / untilUs, estimand, requests, total, reads };
+}
+
+function ofSystem({ name = "cluster", program, settings, replicas }: System, sample: Sample): Branch[] {
+  const { cluster, scenario, total, reads } = sample;
+  const owner = `"${name}"`;
+  const ids = replicas.map((one) => cluster.nodeNamed(one)!.id);
+  const requests =
+    program.measures !== undefined && "arrived" in program.measures ? requestsAt(ids, sample) : total;
+  const fractions = { all: 1, reads: reads / total, writes: 1 - reads / total };
+  const changes = initialFaults(sample, [name, ...replicas]).filter((fault) => fault.do === "change");
+  // Replicas without options of their own share one object.
+  const variants = new Map<unknown, NodeId[]>();
+  for (const id of ids) {
+    const options = scenario.replicaOptions[id];
+    if (!variants.has(options)) variants.set(options, []);
+    variants.get(options)!.push(id);
+  }
+  const ofOptions = Array.from(variants).flatMap(([own, nodes]) => {
+    const { pauses, ...options } = own as CycleOptions;
+    const draws = (requests * nodes.length) / ids.length;
+    const pauseCount =
+      pauses === undefined ? 0 : (nodes.length * cluster.spec.untilUs) / meanUs(pauses.every);
+    return [
+      ...ofTails(options, draws, owner, sample),
+      ...ofTails(pauses, pauseCount, `the pauses of ${owner}`, sample),
+      ...ofTimers({ ...options, pauses: pauses && meanUs(pauses.every) }, owner, sample),
+    ];
+  });
+  const calls = programs[settings.program]!.calls(settings.options).flatMap(
+    ({ system, share = 1, only, weights }) => {
+      const offered = requests * fractions[only ?? "all"];
+      const callees =
+        weights === undefined
+          ? []
+          : systemsOf(scenario.document).find((one) => one.name === system)!.replicas;
+      return [
+        ...(share < 1
+          ? [{ description: `the call from ${owner} to "${system}"`, expected: offered * share }]
+          : []),
+        ...ofChoice(
+          callees.map((node) => [`a request from ${owner} to ${node}`, weights![node] ?? 1]),
+          offered,
+        ),
+      ];
+    },
+  );
+  return [
+    ...calls,
+    ...ofOptions,
+    ...ofTails([settings.disk, changes], requests, owner, sample),
+    ...ofTimers(settings.disk, owner, sample),
+  ];
+}
+
+function ofClients(group: ClientGroup, sample: Sample): Branch[] {
+  const owner = `"${group.name ?? "workload"}"`;
+  const { mix = {}, keys = 1, popularity } = group.workload as Load;
+  const requests = expectRequests(group, sample);
+  const branches = [
+    ...ofChoice(
+      Object.entries(mix).map(([f, weight]) => [`the operation "${f}" of ${owner}`, weight]),
+      requests,
+    ),
+    {
+      description: `a request of ${owner} for the less popular half of its keys`,
+      expected: requests * unpopularShare(typeof keys === "number" ? keys : keys.length, popularity?.alpha),
+    },
+    ...ofTails(group.workload, requests, owner, sample),
+  ];
+  const own = { description: `a request of ${owner}`, expected: requests };
+  // If the group itself is rare, that is the more useful explanation.
+  return requests * sample.scale < MIN_OCCURRENCES ? [own] : branches;
+}
+
+/** Returns the number of requests that a group is expected to draw in the run; from its settings, because a rare group may send none. */
+function expectRequests({ name = "clients", workload, clients }: ClientGroup, sample: Sample): number {
+  const { cluster, requests } = sample;
+  const { rate = 0, think, from = 0 } = workload as Load;
+  const activeUs = Math.max(0, cluster.spec.untilUs - from);
+  const sent = clients.reduce((sum, one) => sum + requests[cluster.nodeNamed(one)!.id]!, 0);
+  // A closed loop also waits for responses, so the think time gives only an upper bound.
+  if (think !== undefined)
+    return activeUs && Math.min(sent + clients.length, (clients.length * activeUs) / meanUs(think));
+  if (sent >= MIN_OCCURRENCES) return sent;
+  const load = initialFaults(sample, [name, ...clients]).findLast((fault) => fault.do === "load");
+  return activeUs * (load?.perUs ?? (typeof rate === "number" ? rate : rate[0]![1]));
+}
+
+/** Returns the fraction of requests that go to the less popular half of the keys under Zipf's law; 0 if all are equally popular. */
+function unpopularShare(keys: number, alpha = 0): number {
+  if (alpha === 0) return 0;
+  let [all, unpopular] = [0, 0];
+  for (let rank = 1; rank <= keys; rank++) {
+    const weight = 1 / pow(rank, alpha);
+    all += weight;
+    if (rank > Math.ceil(keys / 2)) unpopular += weight;
+  }
+  return unpopular / all;
+}
+
+function ofNetwork(sample: Sample): Branch[] {
+  const { network, faults } = sample.cluster.spec;
+  const ofLink = (link: Partial<typeof network.defaults>, messages: number): Branch[] => [
+    ...(["loss", "duplicate", "reorder"] as const).map((key) => ({
+      description: `a message affected by the network's \`${key}\``,
+      expected: messages * (link[key] ?? 0),
+    })),
+    ...ofTails(link, messages, "the network", sample),
+  ];
+  // Every request sends at least two messages.
+  const messages = 2 * sample.total;
+  return [
+    ...ofLink(network.defaults, messages),
+    ...network.overrides.flatMap(({ from, to, link }) =>
+      ofLink(link, Math.min(requestsAt(from, sample), requestsAt(to, sample))),
+    ),
+    ...faults.flatMap(({ fault }) =>
+      "probability" in fault
+        ? [
+            {
+              description: `a message affected by the fault \`${fault.do}\``,
+              expected: messages * fault.probability,
+            },
+          ]
+        : [],
+    ),
+  ];
+}
+
+/** Returns the alternatives of a weighted choice, unless there is only one. */
+function ofChoice(
+  alternatives: readonly (readonly [description: string, weight: number])[],
+  draws: number,
+): Branch[] {
+  const sum = alternatives.reduce((all, [, weight]) => all + weight, 0);
+  return alternatives
+    .filter(([, weight]) => weight < sum)
+    .map(([description, weight]) => ({ description, expected: (draws * weight) / sum }));
+}
+
+function ofTimers(options: unknown, owner: string, sample: Sample): Branch[] {
+  if (typeof options !== "object" || options === null) return [];
+  return Object.entries(options).flatMap(([key, value]) => {
+    if (typeof value !== "number") return ofTimers(value, owner, sample);
+    const expected = sample.cluster.spec.untilUs / value;
+    return TIMERS.has(key) && expected * sample.scale < MIN_PERIODS
+      ? [{ description: `the timer \`${key}\` of ${owner}`, expected }]
+      : [];
+  });
+}
+
+function ofTails(value: unknown, draws: number, owner: string, { scale, estimand }: Sample): Branch[] {
+  return distributionsIn(value).flatMap((distribution) => {
+    const needed = draws > 0 ? drawsNeeded(distribution, draws * scale, estimand) : undefined;
+    return needed === undefined
+      ? []
+      : [
+          {
+            description: `the tail of a distribution of ${owner}`,
+            expected: (MIN_OCCURRENCES * draws) / needed,
+          },
+        ];
+  });
+}
+
+function requestsAt(nodes: readonly NodeId[], { requests }: Sample): number {
+  return nodes.reduce((sum, id) => sum + requests[id]!, 0);
+}
+
+/** Returns the faults at time 0 that may apply to one of the names. They are part of the configuration. */
+function initialFaults({ cluster }: Sample, names: readonly string[]): Fault[] {
+  const selectors = new Set([...names, "all", "clients", "replicas"]);
+  return cluster.spec.faults
+    .filter(
+      ({ atUs, fault }) => atUs === 0 && "nodes" in fault && fault.nodes.some((one) => selectors.has(one)),
+    )
+    .map(({ fault }) => fault);
+}
+
+const DISTRIBUTION_KINDS: Readonly<Record<Distribution["kind"], true>> = {
+  constant: true,
+  uniform: true,
+  exponential: true,
+  normal: true,
+  lognormal: true,
+  pareto: true,
+  percentiles: true,
+  mix: true,
+  sum: true,
+};
+
+/** Returns the distributions within a value. A long patience delays no request. */
+function distributionsIn(value: unknown): Distribution[] {
+  if (typeof value !== "object" || value === null) return [];
+  const distribution = value as Distribution;
+  if (Object.hasOwn(DISTRIBUTION_KINDS, distribution.kind)) return [distribution];
+  return Object.entries(value).flatMap(([key, part]) => (key === "patience" ? [] : distributionsIn(part)));
+}

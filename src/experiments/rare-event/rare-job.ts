@@ -1,0 +1,135 @@
+import { err, formatDuration, ok, type InputError, type Result } from "../../base/index.ts";
+import type { ClusterSpec } from "../../runtime/index.ts";
+import { compile, dataOf, type Scenario } from "../../scenario/index.ts";
+import { documentText } from "../fuzz/document-text.ts";
+import { withoutLesson } from "../fuzz/subject.ts";
+import { findScheduledChange, findTemporaryLoad } from "../steady-state/stationarity.ts";
+import { readCombination, type SweepSource } from "../sweep/sweep.ts";
+import { observeDirectly, type DirectRun } from "./direct-run.ts";
+import { estimateRareEvent, type RareEstimate, type RarePath, type RarePlan } from "./flux.ts";
+import { readWatchedLevel } from "./watched-level.ts";
+
+/** What is asked: the level as text, and where it begins and ends. Plain data. */
+export interface RareQuestion {
+  readonly watch: string;
+  readonly calm: number;
+  readonly reach: number;
+  readonly effort: number;
+  /** The seed from which all others are derived. Default: the scenario's. */
+  readonly seed?: string;
+}
+
+/** One unit of work for a `RareRunner`, on any thread. */
+export interface RareJob {
+  readonly source: SweepSource;
+  readonly question: RareQuestion;
+  readonly seed: string;
+  /** For a splitting estimate, the intermediate levels for which it also reports a rate. Absent for the direct run. */
+  readonly probes?: readonly number[];
+}
+
+export type RareAnswer =
+  | { readonly kind: "direct"; readonly run: DirectRun }
+  | { readonly kind: "splitting"; readonly seed: string; readonly estimate: RareEstimate };
+
+/** Settings of runs that end when a level is reached and not before, and that measure nothing else. */
+const ENDLESS: SweepSource["set"] = [
+  ["run.until", "1000000h"],
+  ["checks", "[]"],
+  ["metrics", "[]"],
+  ["claims", "[]"],
+];
+
+/** For `findSettingConflicts`: the paths that a rare-event search replaces. */
+export const RESERVED_BY_RARE = Object.fromEntries(
+  ENDLESS.map(([path]) => [path, "the runs continue until they reach a level, and measure nothing else"]),
+);
+
+export interface PreparedRare {
+  readonly source: SweepSource;
+  readonly question: RareQuestion;
+  readonly seed: string;
+  /** The scenario as written, with the settings applied. */
+  readonly written: Scenario;
+  /** Extended indefinitely if it is stationary; otherwise as written. */
+  readonly scenario: Scenario;
+  readonly spec: ClusterSpec;
+  readonly plan: RarePlan;
+  /** Why the scenario is not stationary, if it is not. */
+  readonly change: string | undefined;
+}
+
+export function prepareRare(
+  source: SweepSource,
+  question: RareQuestion,
+): Result<PreparedRare, readonly InputError[]> {
+  const written = readCombination(source, []);
+  if (!written.ok) return written;
+  // The runs continue past `run.until`, so a load that ends at any time is temporary.
+  const change =
+    findScheduledChange(written.value) ??
+    findTemporaryLoad({ ...written.value, untilUs: Infinity }) ??
+    findReseed(written.value);
+  const endless =
+    change === undefined ? readCombination({ ...source, set: [...source.set, ...ENDLESS] }, []) : written;
+  if (!endless.ok) return endless;
+  const scenario = endless.value;
+  const spec = compile(scenario);
+  const { watch, calm, reach, effort } = question;
+  const watched = readWatchedLevel(watch, spec.nodes);
+  if (!watched.ok) return err([{ file: "--watch", line: 0, column: 0, problem: watched.error }]);
+  return ok({
+    source,
+    question,
+    seed: question.seed ?? scenario.seed,
+    written: written.value,
+    scenario,
+    spec,
+    change,
+    plan: { watched: watched.value, calm, reach, effort },
+  });
+}
+
+function findReseed(scenario: Scenario): string | undefined {
+  return compile(scenario).faults.some(({ fault }) => fault.do === "reseed")
+    ? 'a "reseed" fault gives all runs the same random numbers'
+    : undefined;
+}
+
+/**
+ * Returns the text of a scenario that follows `path` to the level. It omits the checks, claims and metrics of the original, which
+ * describe a run with another seed and length.
+ */
+export function rareDocument(
+  { written, change }: PreparedRare,
+  { seed, reseeds, reachedUs }: RarePath,
+): string {
+  const data = withoutLesson(dataOf(written.text));
+  // A scenario that is not stationary schedules events up to its own end.
+  const until = formatDuration(change === undefined ? Math.ceil(reachedUs / 1e6 + 1) * 1e6 : written.untilUs);
+  const faults = [
+    ...((data["faults"] ?? []) as readonly object[]),
+    ...reseeds.map((one) => ({ at: formatDuration(one.atUs), reseed: one.seed })),
+  ];
+  return documentText({ ...data, faults, seed, run: { ...(data["run"] as object), until }, checks: [] });
+}
+
+/** Runs one job after another. The scenario is parsed again only when the question changes. */
+export class RareRunner {
+  #key = "";
+  #prepared: PreparedRare | undefined;
+
+  /** @param shouldStop - Polled during the direct run, which returns a partial result once it is true. */
+  run({ source, question, seed, probes }: RareJob, shouldStop = (): boolean => false): RareAnswer {
+    const key = JSON.stringify([source, question]);
+    if (this.#prepared === undefined || key !== this.#key) {
+      const prepared = prepareRare(source, question);
+      if (!prepared.ok) throw new Error(prepared.error[0]!.problem);
+      [this.#key, this.#prepared] = [key, prepared.value];
+    }
+    const { spec, plan } = this.#prepared;
+    return probes === undefined
+      ? { kind: "direct", run: observeDirectly(this.#prepared, seed, shouldStop) }
+      : { kind: "splitting", seed, estimate: estimateRareEvent(spec, plan, seed, probes) };
+  }
+}

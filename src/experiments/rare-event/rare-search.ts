@@ -1,0 +1,233 @@
+import { findMetric, findSlowCycle } from "../../scenario/index.ts";
+import { findHeavyTail } from "../steady-state/stationarity.ts";
+import { halfWidth, type Estimate } from "../statistics/estimate.ts";
+import { MIN_EFFECTIVE_SAMPLES, ratioInterval, type RatioSample } from "../statistics/ratio.ts";
+import { shareInterval } from "../statistics/share.ts";
+import type { DirectRun } from "./direct-run.ts";
+import type { RareEstimate, RarePath } from "./flux.ts";
+import type { PreparedRare, RareAnswer, RareJob } from "./rare-job.ts";
+
+export interface RareResult {
+  /** Where `everyS` comes from: hits counted in the direct run, or forward flux sampling. Absent without an estimate. */
+  readonly method?: "direct" | "splitting";
+  /** Why splitting does not apply to this scenario, if it does not. */
+  readonly inapplicable?: string;
+  /** Without an estimate: why there is none, and what would decide it. */
+  readonly inconclusive?: string;
+  /** What the direct run showed. Absent if it did not start. */
+  readonly observed?: {
+    readonly durationUs: number;
+    readonly hits: number;
+    readonly firstHitUs?: number;
+    readonly maxLevel: number;
+  };
+  /** Number of splitting estimates. */
+  readonly estimates: number;
+  /** The probability that the level is reached before the system is calm again, once it has left the calm. */
+  readonly probability?: Estimate;
+  /** Mean time from the start of a run until it first reaches the level, s. */
+  readonly everyS?: Estimate;
+  readonly isPrecise: boolean;
+  readonly path?: RarePath;
+}
+
+interface Limits {
+  readonly confidence: number;
+  readonly precision: number;
+  readonly most: number;
+}
+
+type Finding = Pick<RareResult, "method" | "probability" | "everyS" | "isPrecise">;
+
+/** The search gives up if none of this many estimates reaches the level. */
+const MAX_EMPTY_ESTIMATES = 50;
+/** Confidence of both intervals in the comparison of splitting with the direct run. It keeps false alarms rare. */
+const CHECK_CONFIDENCE = 0.999;
+const UNFINISHED = "the direct run did not finish; allow more time";
+
+/**
+ * Estimates the mean time until a level is first reached. A direct run comes first, and is the answer if it sees the level often enough. Otherwise
+ * independent splitting estimates follow, with the seeds S.1, S.2, … for the seed S, until their mean is precise enough; which of them count does not
+ * depend on the order in which they arrive.
+ *
+ * Splitting assumes a stationary system that forgets its past whenever it is calm. It is not used if the scenario rules that out,
+ * or if it disagrees with the direct run about the lower levels that both can measure.
+ */
+export class RareSearch {
+  readonly #prepared: PreparedRare;
+  readonly #limits: Limits;
+  #direct: DirectRun | undefined;
+  readonly #estimates: RareEstimate[] = [];
+  /** Those that came before earlier ones, by seed. */
+  readonly #early = new Map<string, RareEstimate>();
+  #begun = 0;
+  #isOver = false;
+
+  constructor(prepared: PreparedRare, limits: Limits) {
+    this.#prepared = prepared;
+    this.#limits = limits;
+  }
+
+  /** Returns undefined when the search is over, and while it waits for the direct run. */
+  next(): RareJob | undefined {
+    const { source, question, seed } = this.#prepared;
+    if (this.#begun === 0) {
+      this.#begun++;
+      return { source, question, seed };
+    }
+    if (
+      this.#direct === undefined ||
+      this.#direct.isPartial ||
+      this.#isOver ||
+      this.#begun > this.#limits.most
+    )
+      return undefined;
+    const probes = this.#direct.peaks.map(({ level }) => level);
+    return { source, question, seed: this.#seedOf(this.#begun++), probes };
+  }
+
+  take(answer: RareAnswer): void {
+    if (answer.kind === "direct") {
+      this.#direct = answer.run;
+      this.#isOver = !answer.run.isPartial && this.#isDecided();
+      return;
+    }
+    this.#early.set(answer.seed, answer.estimate);
+    for (
+      let next = this.#early.get(this.#seedOf(this.#estimates.length + 1));
+      next !== undefined && !this.#isOver;
+    ) {
+      this.#estimates.push(next);
+      this.#isOver = this.#estimates.length === this.#limits.most || this.#isDecided();
+      next = this.#early.get(this.#seedOf(this.#estimates.length + 1));
+    }
+  }
+
+  get isOver(): boolean {
+    return this.#isOver;
+  }
+
+  result(): RareResult {
+    const direct = this.#direct;
+    const estimates = this.#estimates.length;
+    if (direct === undefined) return { estimates, isPrecise: false, inconclusive: UNFINISHED };
+    const { durationUs, hitsUs, maxLevel } = direct;
+    const observed = {
+      durationUs,
+      hits: hitsUs.length,
+      ...(hitsUs.length === 0 ? {} : { firstHitUs: hitsUs[0]! }),
+      maxLevel,
+    };
+    const counted = this.#fromDirectRun(direct);
+    const split = this.#fromSplitting();
+    // A direct count needs no assumptions, so it is preferred whenever it is precise enough.
+    const isCounted = counted?.isPrecise === true;
+    const inapplicable =
+      isCounted || direct.isPartial
+        ? undefined
+        : (this.#findViolatedAssumption(direct) ?? (split && this.#findDisagreement(direct)));
+    const best = isCounted || inapplicable !== undefined ? counted : (split ?? counted);
+    const path = direct.path ?? this.#estimates.find((one) => one.path !== undefined)?.path;
+    return {
+      ...(best ?? { isPrecise: false, inconclusive: this.#whyInconclusive(direct, inapplicable) }),
+      ...(inapplicable === undefined ? {} : { inapplicable }),
+      ...(path === undefined ? {} : { path }),
+      observed,
+      estimates,
+    };
+  }
+
+  #seedOf(estimate: number): string {
+    return `${this.#prepared.seed}.${estimate}`;
+  }
+
+  #isDecided(): boolean {
+    const { isPrecise, inapplicable, path } = this.result();
+    const isHopeless = path === undefined && this.#estimates.length >= MAX_EMPTY_ESTIMATES;
+    return isPrecise || inapplicable !== undefined || isHopeless;
+  }
+
+  #whyInconclusive({ hitsUs, maxLevel, isPartial }: DirectRun, inapplicable: string | undefined): string {
+    const estimates = this.#estimates;
+    if (this.#prepared.change !== undefined) return `the scenario is not stationary; ${this.#alternative()}`;
+    if (hitsUs[0] === 0) return "the level is reached at the start; try a higher --reach";
+    if (isPartial) return UNFINISHED;
+    if (inapplicable !== undefined && maxLevel === 0)
+      return "the level stayed at 0 in the direct run; check that the scenario has a load that can raise it";
+    if (inapplicable !== undefined)
+      return `splitting does not apply, and the direct run has too few hits; ${hitsUs.length === 0 ? "try a lower --reach or" : "try"} a larger --effort`;
+    if (estimates.length < MIN_EFFECTIVE_SAMPLES)
+      return `an interval needs at least ${MIN_EFFECTIVE_SAMPLES} estimates; allow more time or more --runs`;
+    const highest = estimates.reduce((max, one) => Math.max(max, one.maxLevel), maxLevel);
+    return highest < this.#prepared.plan.reach
+      ? `no branch exceeded ${highest}; unless the scenario limits the level, try a larger --effort`
+      : "a few estimates dominate the mean; try a larger --effort, or allow more time or more --runs";
+  }
+
+  /** The `time until` metrics read one measure at one node, so they cannot replace a sum. */
+  #alternative(): string {
+    const { measures, nodes } = this.#prepared.plan.watched;
+    const metric = `time until ${measures.join(" + ")}`;
+    return nodes.length === 1 && findMetric(metric) !== undefined
+      ? `measure the time until a periodic sample shows the level instead, as in \`lightcone run FILE --repeat 10% --metric "${metric} >= ${this.#prepared.plan.reach} of ${nodes[0]!}"\``
+      : "remove its scheduled changes";
+  }
+
+  #findViolatedAssumption({ durationUs, calmUs, excursions, rareBranch }: DirectRun): string | undefined {
+    const { change, scenario, plan } = this.#prepared;
+    const { calm, effort } = plan;
+    if (change !== undefined) return change;
+    if (durationUs === 0 && excursions > 0) return `the level is above ${calm} from the start`;
+    if (excursions === 0) return `the level never rises above ${calm} in the direct run`;
+    if (excursions < effort)
+      return 2 * calmUs > durationUs
+        ? `the level seldom rises above ${calm}: --calm is above its usual level, or the load is very low`
+        : `the level seldom returns to ${calm}: the system is overloaded, or --calm is below its usual level`;
+    // Each estimate starts its branches from the first `effort` excursions of a run.
+    const cycle = findSlowCycle(scenario, (durationUs * effort) / excursions);
+    if (cycle !== undefined) return `${cycle.description}, so the risk depends on the time`;
+    // Splitting follows a gradual rise, and misses a level that results from one extreme draw.
+    const jump = findHeavyTail(scenario) ?? rareBranch;
+    if (jump !== undefined) return `a single rare event may cause the level: ${jump}`;
+    return this.#estimates.some(({ isStuck }) => isStuck)
+      ? `some runs neither reach the level nor return to ${calm}: the system can stay in between, so try a lower --reach`
+      : undefined;
+  }
+
+  /** Compares splitting with the direct run on the fraction of excursions that reach each of its peaks. */
+  #findDisagreement({ excursions, peaks }: DirectRun): string | undefined {
+    for (const [index, { level, count }] of peaks.entries()) {
+      const samples = this.#estimates.map(({ probes }): RatioSample => [probes[index]!, 1]);
+      const predicted = ratioInterval(samples, CHECK_CONFIDENCE);
+      const seen = shareInterval(count, excursions, CHECK_CONFIDENCE)!;
+      if (predicted === undefined || (seen.low <= predicted.high && predicted.low <= seen.high)) continue;
+      const expected = Number((predicted.value * excursions).toPrecision(2));
+      return `it predicts that ${expected} of ${excursions} excursions reach ${level}, but ${count} do in the direct run: the system probably depends on slowly changing state that the level does not measure`;
+    }
+    return undefined;
+  }
+
+  #fromDirectRun({ hitsUs, durationUs, excursions }: DirectRun): Finding | undefined {
+    const samples = hitsUs.map((atUs): RatioSample => [atUs / 1e6, 1]);
+    // The last run contributes its time without a hit. If it dominates, the hits say nothing about the mean.
+    const censoredUs = hitsUs.reduce((leftUs, atUs) => leftUs - atUs, durationUs);
+    if (censoredUs > 0) samples.push([censoredUs / 1e6, 0]);
+    const { confidence } = this.#limits;
+    const everyS = ratioInterval(samples, confidence);
+    return everyS && this.#finding("direct", everyS, shareInterval(hitsUs.length, excursions, confidence)!);
+  }
+
+  #fromSplitting(): Finding | undefined {
+    const intervalOf = (sampleOf: (one: RareEstimate) => RatioSample): Estimate | undefined =>
+      ratioInterval(this.#estimates.map(sampleOf), this.#limits.confidence);
+    const probability = intervalOf((one) => [one.probability, 1]);
+    const everyS = intervalOf((one) => [one.cycleUs / 1e6, one.probability]);
+    if (probability === undefined || everyS === undefined) return undefined;
+    return this.#finding("splitting", everyS, { ...probability, high: Math.min(1, probability.high) });
+  }
+
+  #finding(method: "direct" | "splitting", everyS: Estimate, probability: Estimate): Finding {
+    const isPrecise = halfWidth(everyS) <= this.#limits.precision * everyS.value;
+    return { method, probability, everyS, isPrecise };
+  }
+}

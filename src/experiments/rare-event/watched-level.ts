@@ -1,0 +1,62 @@
+import { err, nearestName, ok, type Result } from "../../base/index.ts";
+import { measureNode, type Cluster, type ClusterSpec, type Node } from "../../runtime/index.ts";
+
+/** A number that a run is watched by: levels of some nodes, added up. */
+export interface WatchedLevel {
+  /** By name of a measure. */
+  readonly measures: readonly string[];
+  /** Names of nodes. */
+  readonly nodes: readonly string[];
+}
+
+type Nodes = ClusterSpec["nodes"];
+
+/** Reads `waiting`, `waiting + busy of orders`: each measure is summed over the named system or node, or over all nodes that have it. An error is a sentence. */
+export function readWatchedLevel(text: string, nodes: Nodes): Result<WatchedLevel, string> {
+  const [, wanted = "", owner] = /^(.*?)(?:\s+of\s+(\S+))?$/.exec(text.trim()) ?? [];
+  const measures = wanted.split("+").map((name) => name.trim());
+  const replicas = nodes.filter(({ kind }) => kind === "replica");
+  const owners = Array.from(new Set(replicas.flatMap(({ name, group }) => [group ?? name, name])));
+  if (owner !== undefined && !owners.includes(owner)) return err(unknown("system or node", owner, owners));
+  const named = replicas.filter(
+    ({ name, group }) => owner === undefined || name === owner || group === owner,
+  );
+  const levelsOf = ({ program }: Nodes[number]): string[] =>
+    Object.entries(program.measures ?? {}).flatMap(([name, { kind }]) => (kind === "level" ? [name] : []));
+  const known = Array.from(new Set(named.flatMap(levelsOf)));
+  const strange = measures.find((name) => !known.includes(name));
+  if (strange !== undefined) return err(unknown("level", strange, known));
+  const having = named.filter((node) => measures.some((name) => levelsOf(node).includes(name)));
+  return ok({ measures, nodes: having.map(({ name }) => name) });
+}
+
+function unknown(what: string, name: string, known: readonly string[]): string {
+  if (known.length === 0) return `there is no ${what} here`;
+  const near = nearestName(name, known);
+  return `there is no ${what} "${name}"; ${near === undefined ? `there are ${known.join(", ")}` : `did you mean ${near}?`}`;
+}
+
+/** Reads a watched level off a cluster, after any event. */
+export function levelReader(cluster: Cluster, { measures, nodes }: WatchedLevel): () => number {
+  const watched = cluster.nodes
+    .filter(({ name }) => nodes.includes(name))
+    .map((node) => ({
+      node,
+      columns: measures.flatMap((name) =>
+        node.program.measures![name]?.kind === "level"
+          ? [Object.keys(node.program.measures!).indexOf(name)]
+          : [],
+      ),
+    }));
+  const levelOf = (node: Node, columns: readonly number[]): number => {
+    const values = measureNode(node, cluster.nowUs);
+    let sum = 0;
+    for (const column of columns) sum += values[column]!;
+    return sum;
+  };
+  return () => {
+    let sum = 0;
+    for (const { node, columns } of watched) sum += levelOf(node, columns);
+    return sum;
+  };
+}

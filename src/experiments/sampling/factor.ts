@@ -1,0 +1,66 @@
+import { err, ok, type Result } from "../../base/index.ts";
+import { parseRange, RANGE_FORMS, rangeValue, type ValueRange } from "../threshold/range.ts";
+import type { SweepSet } from "../sweep/sweep.ts";
+import { linearly, logarithmically, readValues, roundWithin, splitValues } from "./read-values.ts";
+
+/** A parameter of a sample: any value between two, or one of a list. */
+export type Factor = { readonly path: string } & (
+  | { readonly kind: "list"; readonly values: readonly string[] }
+  | {
+      readonly kind: "range";
+      readonly range: ValueRange;
+      readonly isLogarithmic: boolean;
+      /** Only whole numbers between the ends. */
+      readonly isWhole: boolean;
+    }
+);
+
+export const FACTOR_FORMS = [RANGE_FORMS[0]!, "log(1ms..1s)", "fifo,lifo"];
+
+const LOGARITHMIC = /^log\s*\(([^,]*)\)$/;
+
+/** Reads `0..0.3`, `log(1ms..1s)` or a list of at least two values. An error is a sentence. */
+export function readFactor(path: string, text: string): Result<Factor, string> {
+  const inside = LOGARITHMIC.exec(text.trim())?.[1];
+  if (inside === undefined && splitValues(text).length > 1) {
+    const values = readValues(text);
+    if (!values.ok) return values;
+    const isDistinct = new Set(values.value).size === values.value.length;
+    return isDistinct
+      ? ok({ path, kind: "list", values: values.value })
+      : err(`a value of ${path} is given twice`);
+  }
+  const range = parseRange(inside ?? text);
+  if (!range.ok) return err(`${range.error}, and a list needs two values`);
+  const isLogarithmic = inside !== undefined;
+  if (isLogarithmic && range.value.low <= 0) return err(`a logarithm needs values above 0, not "${inside}"`);
+  return ok({ path, kind: "range", range: range.value, isLogarithmic, isWhole: false });
+}
+
+/** Only whole numbers of a range whose ends are. */
+export function wholeFactor(factor: Factor): Factor {
+  const isPossible = factor.kind === "range" && [factor.range.low, factor.range.high].every(Number.isInteger);
+  return isPossible ? { ...factor, isWhole: true } : factor;
+}
+
+/** The value at a share of the way through a factor, 0 ≤ `share` ≤ 1, as a document has it. */
+export function factorValue(factor: Factor, share: number): string {
+  if (factor.kind === "list")
+    return factor.values[Math.min(factor.values.length - 1, Math.floor(share * factor.values.length))]!;
+  const { range, isLogarithmic, isWhole } = factor;
+  if (isLogarithmic) {
+    const value = logarithmically(range, share, 32);
+    return rangeValue(range, isWhole ? Math.round(value) : value);
+  }
+  if (isWhole)
+    return rangeValue(
+      range,
+      Math.min(range.high, range.low + Math.floor(share * (range.high - range.low + 1))),
+    );
+  return rangeValue(range, roundWithin(range, linearly(range, share), 6, (range.high - range.low) / 1000));
+}
+
+/** The settings of a point of the unit cube: one share for each factor. */
+export function pointSettings(factors: readonly Factor[], shares: readonly number[]): SweepSet {
+  return factors.map((factor, index) => [factor.path, factorValue(factor, shares[index]!)]);
+}

@@ -1,0 +1,93 @@
+import { err, exp, ln, ok, type Result } from "../../base/index.ts";
+import { parseRange, RANGE_FORMS, rangeValue, type ValueRange } from "../threshold/range.ts";
+
+/** Forms of the values of a parameter that varies. */
+export const VALUES_FORMS = ["0, 0.1, 0.2", "linear(0..0.3, 7)", "log(1ms..1s, 4)"];
+
+/** More values of one parameter are refused: they are a mistyped number. */
+const MOST_VALUES = 10_000;
+
+const SERIES = /^(linear|log)\s*\((.*)\)$/s;
+
+/**
+ * Reads the values of one parameter: a list, in which `linear(0..0.3, 7)` stands for seven equally spaced values and
+ * `log(1ms..1s, 4)` for four that grow by the same factor. An error is a sentence.
+ */
+export function readValues(text: string): Result<readonly string[], string> {
+  const values: string[] = [];
+  for (const part of splitValues(text)) {
+    if (part === "") return err(`a value is missing in "${text}"`);
+    const series = SERIES.exec(part);
+    const read = series === null ? ok([part]) : readSeries(part, series[1] === "log", series[2]!);
+    if (!read.ok) return read;
+    for (const value of read.value) values.push(value);
+  }
+  return ok(values);
+}
+
+function readSeries(text: string, isLogarithmic: boolean, inside: string): Result<string[], string> {
+  const [ends = "", count = "", ...more] = inside.split(",").map((part) => part.trim());
+  const steps = /^\d+$/.test(count) ? Number(count) : 0;
+  if (more.length > 0 || steps < 2 || steps > MOST_VALUES)
+    return err(
+      `"${text}" needs a range and a number of values from 2 to ${MOST_VALUES}, such as (0..0.3, 7)`,
+    );
+  const range = parseRange(ends);
+  if (!range.ok) return err(`${range.error}; ranges look like ${RANGE_FORMS.join(", ")}`);
+  if (isLogarithmic && range.value.low <= 0) return err(`a logarithm needs values above 0, not "${ends}"`);
+  return ok(
+    Array.from({ length: steps }, (_, index) => {
+      const share = index / (steps - 1);
+      const value = isLogarithmic
+        ? logarithmically(range.value, share, steps - 1)
+        : linearly(range.value, share);
+      return rangeValue(range.value, value);
+    }),
+  );
+}
+
+/** The value at a share of a range, 0 ≤ `share` ≤ 1. */
+export function linearly({ low, high }: ValueRange, share: number): number {
+  return low + share * (high - low);
+}
+
+/** Returns the value at a fraction of a range on a logarithmic scale, rounded so that `steps` equal steps stay distinct. */
+export function logarithmically(range: ValueRange, share: number, steps: number): number {
+  const { low, high } = range;
+  if (share <= 0) return low;
+  if (share >= 1) return high;
+  const value = low * exp(share * ln(high / low));
+  // A value that is exact apart from floating-point error, such as 1024 or 1.331, is not rounded further.
+  const exact = [Number(value.toPrecision(6)), Math.round(value)].find(
+    (near) => Math.abs(near - value) <= 1e-13 * value,
+  );
+  return exact ?? roundWithin(range, value, 3, (value * ln(high / low)) / steps / 20);
+}
+
+/** Rounds to at least `minDigits` significant digits, and to more if the error would exceed `tolerance`. The result stays in the range. */
+export function roundWithin(
+  { low, high }: ValueRange,
+  value: number,
+  minDigits: number,
+  tolerance: number,
+): number {
+  let digits = minDigits;
+  while (digits < 12 && Math.abs(Number(value.toPrecision(digits)) - value) > tolerance) digits++;
+  return Math.min(high, Math.max(low, Number(value.toPrecision(digits))));
+}
+
+/** Divides a list at its commas; those inside parentheses and brackets do not divide. */
+export function splitValues(text: string): string[] {
+  const values: string[] = [];
+  let depth = 0;
+  let start = 0;
+  for (let index = 0; index < text.length; index++) {
+    if ("([{".includes(text[index]!)) depth++;
+    if (")]}".includes(text[index]!)) depth--;
+    if (text[index] !== "," || depth > 0) continue;
+    values.push(text.slice(start, index).trim());
+    start = index + 1;
+  }
+  values.push(text.slice(start).trim());
+  return values;
+}

@@ -1,0 +1,30 @@
+import { err, ok, type InputError, type Result } from "../../base/index.ts";
+import { rangeValue } from "../threshold/range.ts";
+import { findVariedConflicts, readCombination, type SweepSource } from "../sweep/sweep.ts";
+import { factorValue, wholeFactor, type Factor } from "./factor.ts";
+
+/** Tries both ends of each factor in the document. One that refuses a fraction takes whole numbers only. */
+export function settleFactors(
+  source: SweepSource,
+  factors: readonly Factor[],
+): Result<readonly Factor[], readonly InputError[]> {
+  const conflicts = findVariedConflicts(
+    source,
+    factors.map(({ path }) => path),
+  );
+  if (conflicts.length > 0) return err(conflicts);
+  const settled: Factor[] = [];
+  for (const factor of factors) {
+    const read = (value: string): ReturnType<typeof readCombination> =>
+      readCombination(source, [[factor.path, value]]);
+    for (const end of [0, 1]) {
+      const parsed = read(factorValue(factor, end));
+      if (!parsed.ok) return err(parsed.error);
+    }
+    const whole = wholeFactor(factor);
+    const refusesHalves =
+      whole.kind === "range" && whole.isWhole && !read(rangeValue(whole.range, whole.range.low + 0.5)).ok;
+    settled.push(refusesHalves ? whole : factor);
+  }
+  return ok(settled);
+}

@@ -1,0 +1,88 @@
+import { isCensored } from "../../scenario/index.ts";
+import { observedValue } from "../sweep/cell.ts";
+import type { SweepJob, SweepRow, SweepSet } from "../sweep/sweep.ts";
+
+/** Maximum number of runs handed out at a time; their rows wait in memory. */
+const MAX_BATCH = 5_000;
+
+/** A design of equally large blocks of points. The points of a block share their seeds, and no two blocks do. */
+export interface BlockDesign {
+  readonly blocks: number;
+  readonly pointsPerBlock: number;
+  /** Independent results per point. They are run one after another, so the scenario is parsed once for all of them. */
+  readonly replicates: number;
+  /** Runs that are averaged for one result. */
+  readonly seeds: number;
+  readonly firstSeed: number;
+  readonly pointsOf: (block: number) => readonly SweepSet[];
+}
+
+/** Runs the points of a design and collects the means of metrics there. */
+export class PointRuns {
+  readonly #design: BlockDesign;
+  /** By metric, then by point and replicate. */
+  readonly #metrics: ReadonlyMap<string, { readonly sums: number[]; readonly counts: number[] }>;
+  #done = 0;
+
+  constructor(design: BlockDesign, metrics: readonly string[]) {
+    this.#design = design;
+    this.#metrics = new Map(metrics.map((name) => [name, { sums: [], counts: [] }]));
+  }
+
+  get count(): number {
+    return this.#design.blocks * this.#runsPerBlock;
+  }
+
+  get isComplete(): boolean {
+    return this.#done === this.count;
+  }
+
+  get #runsPerBlock(): number {
+    const { pointsPerBlock, replicates, seeds } = this.#design;
+    return pointsPerBlock * replicates * seeds;
+  }
+
+  /** Returns the next runs, numbered from `firstIndex`; none when all are done. */
+  next(firstIndex: number): SweepJob[] {
+    const { firstSeed, pointsOf } = this.#design;
+    const seeds = this.#design.seeds * this.#design.replicates;
+    let points: readonly SweepSet[] = [];
+    return Array.from({ length: Math.min(MAX_BATCH, this.count - this.#done) }, (_, index) => {
+      const block = Math.floor((this.#done + index) / this.#runsPerBlock);
+      const run = (this.#done + index) % this.#runsPerBlock;
+      if (index === 0 || run === 0) points = pointsOf(block);
+      const seed = String(firstSeed + block * seeds + (run % seeds));
+      return { index: firstIndex + index, seed, set: points[Math.floor(run / seeds)]! };
+    });
+  }
+
+  take(rows: readonly SweepRow[]): void {
+    for (const row of rows) {
+      const point = Math.floor(this.#done++ / this.#design.seeds);
+      for (const [name, { sums, counts }] of this.#metrics) {
+        const value = isCensored(row.coverage?.[name]) ? null : observedValue(row, { kind: "metric", name });
+        sums[point] = (sums[point] ?? 0) + (value ?? 0);
+        counts[point] = (counts[point] ?? 0) + (value === null ? 0 : 1);
+      }
+    }
+  }
+
+  /** Returns the mean by completed block, then by point and replicate; NaN where every run stopped early, was censored or gave no value. */
+  meansOf(metric: string): number[][] {
+    const { sums, counts } = this.#metrics.get(metric)!;
+    return this.#byBlock((point) => sums[point]! / counts[point]!);
+  }
+
+  /** Returns the number of runs that stopped early, were censored or gave no value, by completed block, then by point and replicate. */
+  excludedOf(metric: string): number[][] {
+    const { counts } = this.#metrics.get(metric)!;
+    return this.#byBlock((point) => this.#design.seeds - counts[point]!);
+  }
+
+  #byBlock(valueAt: (point: number) => number): number[][] {
+    const length = this.#runsPerBlock / this.#design.seeds;
+    return Array.from({ length: Math.floor(this.#done / this.#runsPerBlock) }, (_, block) =>
+      Array.from({ length }, (__, point) => valueAt(block * length + point)),
+    );
+  }
+}

@@ -1,0 +1,305 @@
+import { isCensored } from "../../scenario/index.ts";
+import {
+  addRow,
+  observedValue,
+  createCell,
+  summarizeCell,
+  type Cell,
+  type MeanOfRuns,
+} from "../sweep/cell.ts";
+import { pointSettings, type Factor } from "../sampling/factor.ts";
+import { latinHypercube } from "../sampling/sample.ts";
+import { mainEffect, meanSpread, MIN_WALKS, screeningLevels } from "../sampling/screening.ts";
+import { MOST_DIMENSIONS, sobolPoints } from "../sampling/sobol-sequence.ts";
+import {
+  sampleBlock,
+  varianceIndices,
+  type BlockResults,
+  type VarianceIndices,
+} from "../sampling/variance-indices.ts";
+import type { Experiment } from "../experiment.ts";
+import { PointRuns } from "./point-runs.ts";
+import type { Estimate } from "../statistics/estimate.ts";
+import { difference } from "../statistics/mean.ts";
+import type { SweepJob, SweepRow } from "../sweep/sweep.ts";
+
+export interface SensitivityPlan {
+  readonly factors: readonly Factor[];
+  readonly metrics: readonly string[];
+  /** Screening walks. Each runs every level of every factor, with the other factors at a random base point. */
+  readonly trajectories: number;
+  /** Base points of the second stage, each of which costs four runs per factor and four more; 0 skips the stage. */
+  readonly points: number;
+  /** Runs that are averaged at each point. */
+  readonly seeds: number;
+  readonly confidence: number;
+}
+
+/** The effect of one factor on one metric. */
+export interface Effect {
+  /** `inconclusive`: no effect was detected, but too many of the factor's runs are excluded to say so. */
+  readonly verdict: "detected" | "not-detected" | "inconclusive";
+  /** The largest difference between the metric's means at two levels, in its unit. Undefined if too few runs gave a value. */
+  readonly size?: Estimate;
+  /** Only if `size` is significant. A factor can also be detected by its total Sobol index alone. */
+  readonly trend?: {
+    readonly direction: "up" | "down" | "mixed";
+    readonly lowestAt: string;
+    readonly highestAt: string;
+  };
+  /** Screening runs by level, and how many of them stopped early, were censored or gave no value. */
+  readonly levels: readonly { readonly value: string; readonly runs: number; readonly excluded: number }[];
+  /** True if the factor significantly changes how many runs are excluded. */
+  readonly decidesExclusion: boolean;
+}
+
+/** What the factors do to one metric. */
+export interface MetricSensitivity extends Pick<MeanOfRuns, "missing" | "tooFew" | "coverage"> {
+  /** Runs that are excluded because too many of their requests were in flight at the end; absent if there are none. */
+  readonly censored?: number;
+  /** By factor. */
+  readonly effects: readonly Effect[];
+  /** Indexed like `SensitivityResult.examined`, followed by one entry for all screened-out factors together, if there are any. */
+  readonly variance?: VarianceIndices;
+  /** Why the shares of the variance are inconclusive. */
+  readonly inconclusive?: "excluded-runs" | "too-few-points" | "sampling-error";
+}
+
+export interface SensitivityResult {
+  readonly runs: number;
+  /** Runs that exhausted a budget before their end. They are excluded. */
+  readonly stoppedEarly: number;
+  /** Indexes of the factors that have Sobol indices of their own. */
+  readonly examined: readonly number[];
+  readonly metrics: Readonly<Record<string, MetricSensitivity>>;
+}
+
+/** A factor is screened out if it changes every metric by less than this fraction of the largest effect. */
+const NEGLIGIBLE = 0.05;
+const MAX_EXAMINED = MOST_DIMENSIONS / 2;
+/** Sobol indices describe the whole space, so they need values almost everywhere. */
+const MAX_EXCLUDED_FRACTION = 0.1;
+const MIN_POINTS = 16;
+
+/**
+ * Finds which factors change the mean of a metric over seeds, and which interact: first by Morris screening, then by Sobol indices.
+ * Screened-out factors keep varying over their ranges as one group, so the indices are fractions of the whole variance and show
+ * what screening missed. Every walk and base point has its own seeds, so the intervals include the variation between seeds.
+ */
+export class Sensitivity implements Experiment {
+  readonly #plan: SensitivityPlan;
+  /** By factor: its levels, and the position of the first one in a walk. */
+  readonly #levels: readonly { readonly values: readonly string[]; readonly offset: number }[];
+  readonly #screening: PointRuns;
+  readonly #all: Cell;
+  /** The number of censored runs by metric. */
+  readonly #censored = new Map<string, number>();
+  /** Undefined until screening is complete. */
+  #examined: readonly number[] | undefined;
+  #variance: PointRuns | undefined;
+
+  constructor(plan: SensitivityPlan) {
+    this.#plan = plan;
+    const { factors, trajectories, seeds, metrics } = plan;
+    let pointsPerBlock = 0;
+    this.#levels = factors.map(screeningLevels).map((values) => {
+      pointsPerBlock += values.length;
+      return { values, offset: pointsPerBlock - values.length };
+    });
+    const bases = latinHypercube(factors.length, trajectories).map((point) => pointSettings(factors, point));
+    const pointsOf = (walk: number): SweepJob["set"][] =>
+      factors.flatMap(({ path }, index) =>
+        this.#levels[index]!.values.map((value) => bases[walk]!.with(index, [path, value])),
+      );
+    this.#screening = new PointRuns(
+      { blocks: trajectories, pointsPerBlock, replicates: 1, seeds, firstSeed: 1, pointsOf },
+      metrics,
+    );
+    this.#all = createCell(metrics.map((name) => ({ kind: "metric", name })));
+  }
+
+  get progress(): Experiment["progress"] {
+    const { factors, points, seeds } = this.#plan;
+    const planned =
+      factors.length < 2 ? 0 : 4 * points * seeds * (Math.min(factors.length, MAX_EXAMINED) + 1);
+    const second = this.#examined === undefined ? planned : (this.#variance?.count ?? 0);
+    return { runs: this.#all.runs, expected: this.#screening.count + second };
+  }
+
+  next(): SweepJob[] {
+    if (this.#screening.isComplete && this.#examined === undefined) {
+      this.#examined = this.#selectFactors();
+      this.#variance = this.#planVariance();
+    }
+    return (this.#variance ?? this.#screening).next(this.#all.runs);
+  }
+
+  take(rows: readonly SweepRow[]): void {
+    for (const row of rows) {
+      addRow(this.#all, row);
+      for (const name of this.#plan.metrics) {
+        if (isCensored(row.coverage?.[name]) && observedValue(row, { kind: "metric", name }) !== null)
+          this.#censored.set(name, (this.#censored.get(name) ?? 0) + 1);
+      }
+    }
+    (this.#variance ?? this.#screening).take(rows);
+  }
+
+  result(): SensitivityResult {
+    const { runs, stoppedEarly, metrics } = summarizeCell(this.#all, this.#plan.confidence);
+    const examined = this.#examined ?? [];
+    const entries = Object.entries(metrics).map(
+      ([metric, { missing, tooFew, coverage }]): [string, MetricSensitivity] => {
+        const screened = this.#effectsOn(metric);
+        const shares = this.#varianceOf(metric, screened);
+        const effects = screened.map((effect, factor): Effect => {
+          const total = shares.variance?.total[examined.indexOf(factor)];
+          return total !== undefined && total.low > 0 ? { ...effect, verdict: "detected" } : effect;
+        });
+        const censored = this.#censored.get(metric);
+        return [
+          metric,
+          {
+            missing,
+            ...(censored !== undefined && { censored }),
+            ...(tooFew && { tooFew }),
+            ...(coverage && { coverage }),
+            effects,
+            ...shares,
+          },
+        ];
+      },
+    );
+    return { runs, stoppedEarly, examined, metrics: Object.fromEntries(entries) };
+  }
+
+  /** The part of each walk in which one factor changes. */
+  #walksOf(factor: number, walks: readonly (readonly number[])[]): number[][] {
+    const { values, offset } = this.#levels[factor]!;
+    return walks.map((walk) => walk.slice(offset, offset + values.length));
+  }
+
+  #effectsOn(metric: string): Effect[] {
+    const { factors, confidence, seeds } = this.#plan;
+    const [means, excluded] = [this.#screening.meansOf(metric), this.#screening.excludedOf(metric)];
+    return this.#levels.map(({ values }, factor) => {
+      const effect = mainEffect(this.#walksOf(factor, means), confidence, factors.length);
+      const gaps = this.#walksOf(factor, excluded);
+      const levels = values.map((value, level) => ({
+        value,
+        runs: gaps.length * seeds,
+        excluded: gaps.reduce((sum, walk) => sum + walk[level]!, 0),
+      }));
+      const decidesExclusion =
+        levels.some((level) => level.excluded > 0) &&
+        (mainEffect(gaps, confidence, factors.length)?.size.low ?? 0) > 0;
+      if (effect === undefined) return { verdict: "inconclusive", levels, decidesExclusion };
+      const { size, direction, lowest, highest } = effect;
+      if (direction !== "none") {
+        const trend = { direction, lowestAt: values[lowest]!, highestAt: values[highest]! };
+        return { verdict: "detected", size, trend, levels, decidesExclusion };
+      }
+      const isSparse = levels.some(
+        (level) => level.runs - level.excluded < Math.max(MIN_WALKS, level.runs / 2),
+      );
+      return {
+        verdict: decidesExclusion || isSparse ? "inconclusive" : "not-detected",
+        size,
+        levels,
+        decidesExclusion,
+      };
+    });
+  }
+
+  #hasTooManyExcluded(metric: string, runs: PointRuns): boolean {
+    const excluded = runs.excludedOf(metric).flat();
+    const count = excluded.reduce((sum, one) => sum + one, 0);
+    return count > MAX_EXCLUDED_FRACTION * excluded.length * this.#plan.seeds;
+  }
+
+  /** The factors that screening cannot rule out for some metric. */
+  #selectFactors(): readonly number[] {
+    const { factors, metrics, points } = this.#plan;
+    if (points === 0 || factors.length < 2) return [];
+    const weights = factors.map(() => 0);
+    for (const metric of metrics) {
+      if (this.#hasTooManyExcluded(metric, this.#screening)) continue;
+      const means = this.#screening.meansOf(metric);
+      const largest = Math.max(...this.#effectsOn(metric).map(({ size }) => size?.low ?? 0));
+      for (const factor of factors.keys()) {
+        const spread = meanSpread(this.#walksOf(factor, means));
+        if (spread > 0) weights[factor] = Math.max(weights[factor]!, spread / Math.max(largest, spread));
+      }
+    }
+    const selected = Array.from(weights.keys())
+      .filter((factor) => weights[factor]! >= NEGLIGIBLE)
+      .sort((a, b) => weights[b]! - weights[a]! || a - b)
+      .slice(0, MAX_EXAMINED)
+      .sort((a, b) => a - b);
+    // A group of one screened-out factor costs as much as examining it.
+    return selected.length === factors.length - 1 ? Array.from(factors.keys()) : selected;
+  }
+
+  /** Each examined factor by itself, then all others together. */
+  get #groups(): (readonly number[])[] {
+    const examined = this.#examined ?? [];
+    const others = Array.from(this.#plan.factors.keys()).filter((factor) => !examined.includes(factor));
+    return [...examined.map((factor) => [factor]), ...(others.length === 0 ? [] : [others])];
+  }
+
+  #planVariance(): PointRuns | undefined {
+    const { factors, points, seeds, metrics, trajectories } = this.#plan;
+    if (this.#examined!.length === 0) return undefined;
+    const groups = this.#groups;
+    const bases = basePoints(2 * factors.length, points);
+    const pointsOf = (block: number): SweepJob["set"][] => {
+      const base = bases[block]!;
+      const [a, b] = [base.slice(0, factors.length), base.slice(factors.length)];
+      return sampleBlock(a, b, groups).map((point) => pointSettings(factors, point));
+    };
+    const firstSeed = trajectories * seeds + 1;
+    return new PointRuns(
+      { blocks: points, pointsPerBlock: 2 * groups.length + 2, replicates: 2, seeds, firstSeed, pointsOf },
+      metrics,
+    );
+  }
+
+  #varianceOf(
+    metric: string,
+    effects: readonly Effect[],
+  ): Pick<MetricSensitivity, "variance" | "inconclusive"> {
+    const { factors, points, seeds, confidence } = this.#plan;
+    if (points === 0 || factors.length < 2) return {};
+    if (this.#hasTooManyExcluded(metric, this.#variance ?? this.#screening))
+      return { inconclusive: "excluded-runs" };
+    if (this.#variance === undefined) return {};
+    const all = this.#variance
+      .meansOf(metric)
+      .map((means): BlockResults => [
+        means.filter((_, at) => at % 2 === 0),
+        means.filter((_, at) => at % 2 === 1),
+      ]);
+    const blocks = all.filter((block) => !block.flat().some(Number.isNaN));
+    if (blocks.length < (1 - MAX_EXCLUDED_FRACTION) * all.length) return { inconclusive: "excluded-runs" };
+    if (blocks.length < MIN_POINTS) return { inconclusive: "too-few-points" };
+    // No factor changed this metric in any run, so there is no variance to divide.
+    if (blocks.flat().every((results) => results.every((value) => difference(value, results[0]!) === 0)))
+      return {};
+    const detected = this.#groups.map((group) =>
+      group.some((factor) => effects[factor]!.verdict === "detected"),
+    );
+    const indices = varianceIndices(blocks, detected, confidence);
+    // Each result is the mean of `seeds` runs.
+    const variance = { ...indices, noise: indices.noise * Math.sqrt(seeds) };
+    return variance.isResolved ? { variance } : { variance, inconclusive: "sampling-error" };
+  }
+}
+
+/** Returns points of the unit cube: a stretch of the Sobol sequence where it has enough dimensions, or a Latin hypercube. */
+function basePoints(dimensions: number, points: number): readonly number[][] {
+  if (dimensions > MOST_DIMENSIONS) return latinHypercube(dimensions, points);
+  // The first points lie in a corner, so the stretch begins at a power of two beyond them.
+  let first = 1;
+  while (first < points) first *= 2;
+  return sobolPoints(dimensions, points, first);
+}

@@ -1,0 +1,119 @@
+import { formatDuration } from "../../base/index.ts";
+import { describeFault, type Distribution, type PlannedFault } from "../../runtime/index.ts";
+import { clientGroupsOf, compile, systemsInUse, type Scenario } from "../../scenario/index.ts";
+
+/** The workload options that tie load to a point in time. */
+interface LoadSchedule {
+  readonly rate?: number | readonly (readonly [atUs: number, perUs: number])[];
+  readonly from?: number;
+  readonly until?: number;
+  readonly operations?: number;
+  readonly overrides?: Readonly<Record<string, { readonly operations?: number }>>;
+  readonly script?: readonly { readonly at: number }[];
+}
+
+/**
+ * Returns why a scenario is not stationary (a fault, a nemesis, a script or a load curve), or undefined if it schedules no change.
+ * A permanent fault at time 0 is part of the configuration, not a change, unless it repeats.
+ *
+ * @param groups - The client groups to consider; all by default.
+ */
+export function findScheduledChange(
+  scenario: Scenario,
+  groups = clientGroupsOf(scenario.document),
+): string | undefined {
+  const { faults, drawnFaults = [] } = compile(scenario);
+  const change = [...faults, ...drawnFaults].find(isChange);
+  if (change !== undefined)
+    return `the fault "${describeFault(change.fault)}" at ${formatDuration(change.atUs)} changes the system during the run`;
+  // The plan above has only the faults that one seed draws before the end of the run, and a longer run has more of them.
+  const repeating = scenario.document.faults.findIndex(({ every, muted }) => every !== undefined && !muted);
+  if (repeating >= 0) {
+    const everyUs = scenario.document.faults[repeating]!.every!;
+    return `\`faults[${repeating}]\` is scheduled every ${formatDuration(everyUs)}`;
+  }
+  if (scenario.document.nemesis !== undefined) return "the nemesis injects faults at random times";
+  for (const { name = "workload", workload } of groups) {
+    const step = (workload as LoadSchedule).script?.find(({ at }) => at > 0);
+    if (step !== undefined) return `"${name}" has a scripted operation at ${formatDuration(step.at)}`;
+  }
+  const curved = groups.find(({ workload }) => {
+    const { rate } = workload as LoadSchedule;
+    return typeof rate === "object" && rate.some(([, perUs]) => perUs !== rate[0]![1]);
+  });
+  return curved && `the request rate of "${curved.name ?? "workload"}" changes during the run`;
+}
+
+/**
+ * Returns a description of a client group that is active for only part of the run, if there is one.
+ *
+ * @param warmUpUs - A group that has started by this time counts as active from the start.
+ */
+export function findTemporaryLoad(
+  { document, untilUs }: Scenario,
+  groups = clientGroupsOf(document),
+  warmUpUs = 0,
+): string | undefined {
+  for (const { name = "workload", workload } of groups) {
+    const { rate, from = 0, until = Infinity, operations, overrides = {} } = workload as LoadSchedule;
+    // A delay of at most one gap between arrivals only sets their phase.
+    const maxPhaseUs = typeof rate === "number" && rate > 0 ? Math.round(1 / rate) : 0;
+    if (from > Math.max(maxPhaseUs, warmUpUs) || until < untilUs)
+      return `"${name}" sends requests during only part of the run`;
+    if ([{ operations }, ...Object.values(overrides)].some((own) => own.operations !== undefined))
+      return `"${name}" stops after a fixed number of \`operations\``;
+  }
+  return undefined;
+}
+
+/** Describes a client group that sends its first request after `untilUs`, if there is one. */
+export function findLateLoad({ document }: Scenario, untilUs: number): string | undefined {
+  for (const { name = "workload", workload } of clientGroupsOf(document)) {
+    const { rate, from = 0, until = Infinity } = workload as LoadSchedule;
+    const curve = typeof rate === "object" ? rate : [[0, rate] as const];
+    const first = curve.findIndex(([, perUs]) => perUs !== 0);
+    const startUs = Math.max(from, curve[first - 1]?.[0] ?? 0);
+    if (first >= 0 && startUs >= untilUs && startUs < until)
+      return `"${name}" starts sending requests at ${formatDuration(startUs)}; remove it to measure the state before, or start it at 0 to measure the state after`;
+  }
+  return undefined;
+}
+
+/**
+ * Describes a Pareto distribution whose tail is too heavy for a confidence interval of the mean latency, if there is one. A delay has
+ * an infinite variance up to shape 2. Waiting behind it costs one more moment (Pollaczek–Khinchine), so for `work` the mean wait is
+ * infinite up to shape 2, and its variance up to shape 3.
+ */
+export function findHeavyTail(scenario: Scenario): string | undefined {
+  const { network, disk } = compile(scenario);
+  const owners = [
+    ...systemsInUse(scenario.document).map(
+      ({ name = "cluster", settings }) => [`"${name}"`, settings] as const,
+    ),
+    ["the network", network] as const,
+    ["the disk", disk] as const,
+  ];
+  for (const [owner, settings] of owners) {
+    const shape = findHeavyShape(settings, 2);
+    if (shape !== undefined) return `${owner} has a Pareto distribution with shape ${shape}`;
+  }
+  return undefined;
+}
+
+function findHeavyShape(value: unknown, maxShape: number): number | undefined {
+  if (typeof value !== "object" || value === null) return undefined;
+  const distribution = value as Distribution;
+  if (distribution.kind === "pareto") return distribution.shape <= maxShape ? distribution.shape : undefined;
+  // A long time between pauses, or a long patience, delays no request.
+  return Object.entries(value)
+    .filter(([key]) => key !== "every" && key !== "patience")
+    .map(([key, part]) => findHeavyShape(part, key === "work" ? 3 : maxShape))
+    .find((shape) => shape !== undefined);
+}
+
+function isChange({ atUs, fault }: PlannedFault): boolean {
+  if (fault.do === "reseed") return false;
+  const isTemporary = "forUs" in fault && fault.forUs !== undefined;
+  const isLate = atUs > 0 || ("sentUs" in fault && fault.sentUs > 0);
+  return isLate || isTemporary || (fault.do === "load" && fault.overUs > 0);
+}

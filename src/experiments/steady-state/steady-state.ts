@@ -1,0 +1,350 @@
+import {
+  addValue,
+  createMoments,
+  formatDuration,
+  formatList,
+  formatTime,
+  toPercent,
+  valuesOf,
+} from "../../base/index.ts";
+import { isAnswer, toOperations } from "../../history/index.ts";
+import {
+  clientGroupsOf,
+  createRun,
+  extendRun,
+  RAISE_BUDGET,
+  describeShortRun,
+  drainingBurst,
+  findClosedLoopBeat,
+  findFeedback,
+  namesInUse,
+  fillingCache,
+  spentReserve,
+  growingBacklog,
+  growingInFlight,
+  isDone,
+  laterRequests,
+  pendingReaction,
+  type Run,
+} from "../../scenario/index.ts";
+import {
+  findRareBranch,
+  findRareFeedback,
+  findRareReaction,
+  findUnseenOutage,
+} from "../rare-event/rare-branch.ts";
+import { findHeavyTail, findLateLoad, findScheduledChange, findTemporaryLoad } from "./stationarity.ts";
+import { seriesMean } from "../statistics/batch-means.ts";
+import type { Estimate } from "../statistics/estimate.ts";
+import { steadyMean, type SteadyMean } from "../statistics/steady-mean.ts";
+import { createStressRun, type StressRun } from "./stress-run.ts";
+
+/** The steady-state mean latency of one client group in ms, or the reason why the run does not give one. */
+export type SteadyLatency =
+  | (Extract<SteadyMean, { kind: "found" }> & {
+      /** Fraction of the group's requests that succeeded. The mean covers only those. */
+      readonly successRatio: number;
+      /** Present if the scenario has a feedback that can make it collapse after the run, so that the interval may not last. */
+      readonly caveat?: string;
+    })
+  | Inconclusive;
+
+type ClientGroups = ReturnType<typeof clientGroupsOf>;
+
+interface Inconclusive {
+  readonly kind: "inconclusive";
+  readonly reason: string;
+}
+
+interface Latencies {
+  readonly kind: "measured";
+  /** Latencies of successful requests in ms, in order of invocation. */
+  readonly values: readonly number[];
+  readonly successRatio: number;
+}
+
+interface Request {
+  readonly invokeUs: number;
+  /** Undefined if the request failed or is still in flight. */
+  readonly latencyUs: number | undefined;
+}
+
+/** Requests without a latency are usually the slowest ones, so more than a few would bias the mean. */
+const MIN_SUCCESS_RATIO = 0.999;
+/** The multiple of its duration to which a run is continued. */
+const LOOKAHEAD_FACTOR = 4;
+/** Confidence level of the interval with which the continuation of a run is compared. */
+const LOOKAHEAD_CONFIDENCE = 0.99;
+/** A smaller relative change of the mean latency after the run is ignored. */
+const MIN_SHIFT = 0.01;
+/** Number of latencies below which a rising series can be one ordinary busy period. */
+const MIN_VALUES_FOR_TREND = 500;
+/** The fraction of the run within which client groups may start. */
+const MAX_START_FRACTION = 0.1;
+/** A random phase decorrelates at a variance of 1 / (2π²) squared cycles. At this variance, it has done so about 100 times. */
+const MIN_PHASE_VARIANCE = 5;
+const TOO_RARE = "the run is too short to sample a rare event";
+
+/**
+ * Estimates the steady-state mean latency of each client group from a finished run that recorded its history. Idle groups are left out.
+ *
+ * @param execute - Advances the pilot run, a continuation of the run and a stress run, each to its end. The pilot is the same scenario with another seed; see `steadyMean`.
+ *   It is only created if the main run can give an estimate.
+ */
+export async function steadyLatencies(
+  run: Run,
+  confidence: number,
+  execute: (pilot: Run) => unknown,
+): Promise<Readonly<Record<string, SteadyLatency>>> {
+  const { scenario, seed, cluster } = run;
+  const groups = activeGroups(run);
+  const measured = measureGroups(run, groups);
+  let pilots: readonly (Latencies | Inconclusive)[] = [];
+  if (measured.some(({ kind }) => kind === "measured")) {
+    const pilot = createRun(scenario, {
+      seed: `${seed}.pilot`,
+      record: "full",
+      untilUs: cluster.spec.untilUs,
+    });
+    await execute(pilot);
+    pilots = measureGroups(pilot, groups);
+  }
+  const caveats = findFeedback(scenario, groups).map((feedback) => describeMetastability(run, feedback));
+  const at = (index: number, level: number): SteadyLatency => {
+    const main = measured[index]!;
+    return main.kind === "measured" ? estimate(main, pilots[index]!, level, caveats[index]) : main;
+  };
+  const wide = groups.map((_, index) => at(index, LOOKAHEAD_CONFIDENCE));
+  const { untilUs } = cluster.spec;
+  const longer = wide.some(({ kind }) => kind === "found")
+    ? extendRun(run, LOOKAHEAD_FACTOR * untilUs)
+    : undefined;
+  if (longer !== undefined) await execute(longer);
+  const later = longer && laterRequests(longer.cluster, untilUs);
+  const isAtRisk =
+    caveats.some((caveat) => caveat !== undefined) ||
+    cluster.nodes.some(({ program, state }) => state !== undefined && program.isAdaptive?.(state) === true);
+  const stress =
+    isAtRisk && longer !== undefined && isDone(longer.cluster) ? createStressRun(run, longer) : undefined;
+  if (stress !== undefined) await execute(stress.run);
+  const confirm = (index: number, name = ""): SteadyLatency => {
+    const mean = wide[index]!;
+    if (mean.kind !== "found") return mean;
+    const shift = findLaterChange(mean, name, later!);
+    const endUs = later!.endUs < 1e6 ? later!.endUs : Math.floor(later!.endUs / 1e6) * 1e6;
+    const change =
+      shift === undefined
+        ? findLateLoad(scenario, untilUs)
+        : `if the run continues to ${formatDuration(endUs)}, ${shift}`;
+    if (change !== undefined) return inconclusive(`the current state will not last: ${change}`);
+    if (!isDone(longer!.cluster))
+      return inconclusive(
+        `the estimate is unconfirmed because a run ${LOOKAHEAD_FACTOR} times as long stopped early. ${RAISE_BUDGET}, or allow more time`,
+      );
+    const rare =
+      findRareReaction(longer!) ??
+      findRareFeedback(run, longer!) ??
+      findUnseenOutage(longer!, stress?.run ?? longer!, 1 - MIN_SUCCESS_RATIO);
+    if (rare !== undefined) return inconclusive(`${TOO_RARE}: ${rare}`);
+    const collapse = stress && findCollapse(mean, name, stress);
+    return collapse === undefined ? at(index, confidence) : inconclusive(collapse);
+  };
+  return Object.fromEntries(groups.map(({ name }, index) => [name ?? "clients", confirm(index, name)]));
+}
+
+function describeMetastability({ cluster }: Run, feedback: readonly string[]): string | undefined {
+  if (feedback.length === 0) return undefined;
+  return `The interval describes only the regime observed during the first ${formatDuration(cluster.spec.untilUs)}. A burst of load can sustain itself through ${formatList(feedback)}, so the system may collapse later; \`lightcone rare\` estimates how soon.`;
+}
+
+/** Describes how a group fails to return to its estimated state in a stress run; undefined if it returns. */
+function findCollapse(
+  mean: Extract<SteadyMean, { kind: "found" }>,
+  group: string,
+  { run: { cluster }, stallUs, settledUs }: StressRun,
+): string | undefined {
+  const stalls = `a run in which the servers repeatedly stall for ${formatTime(stallUs)}`;
+  if (!isDone(cluster))
+    return `the estimate is unconfirmed because ${stalls} stopped early. ${RAISE_BUDGET}, or allow more time`;
+  const change = findLaterChange(mean, group, laterRequests(cluster, settledUs));
+  return (
+    change &&
+    `the current state may be only metastable: in ${stalls}, ${change}, long after the last stall. \`lightcone rare\` estimates the time until a collapse`
+  );
+}
+
+/** Describes how the later requests of a group fare differently from the estimate, whatever the cause; undefined if they do not. */
+function findLaterChange(
+  { low, high, values }: Extract<SteadyMean, { kind: "found" }>,
+  group: string,
+  { groups }: ReturnType<typeof laterRequests>,
+): string | undefined {
+  const sum = (column: "requests" | "succeeded" | "latencyUs"): number =>
+    (groups.get(group) ?? []).reduce((all, totals) => all + totals[column], 0);
+  const [requests, succeeded] = [sum("requests"), sum("succeeded")];
+  const tolerated = (1 - MIN_SUCCESS_RATIO) * requests;
+  if (requests - succeeded > tolerated + 3 * Math.sqrt(tolerated))
+    return `${toPercent(1 - succeeded / requests, 1)}% of the later requests fail or are still in flight`;
+  if (succeeded === 0) return undefined;
+  const [now, then] = [(low + high) / 2, sum("latencyUs") / succeeded / 1000];
+  // Both means have an error, and the width is twice the margin of error.
+  const margin = Math.max((high - low) * Math.sqrt(1 + values / succeeded), MIN_SHIFT * now);
+  return Math.abs(then - now) > margin
+    ? `the mean latency changes from ${Number(now.toPrecision(3))} ms to ${Number(then.toPrecision(3))} ms`
+    : undefined;
+}
+
+/** Returns the client groups that sent a request, or all of them if none did. */
+function activeGroups({ scenario, cluster }: Run): ClientGroups {
+  const senders = new Set(valuesOf(cluster.history).map(({ node }) => cluster.spec.nodes[node]!.group));
+  const groups = clientGroupsOf(scenario.document);
+  const active = groups.filter(({ name }) => senders.has(name));
+  return active.length === 0 ? groups : active;
+}
+
+function estimate(
+  main: Latencies,
+  pilot: Latencies | Inconclusive,
+  confidence: number,
+  caveat: string | undefined,
+): SteadyLatency {
+  if (pilot.kind === "inconclusive") return inconclusive(`in a pilot run with another seed, ${pilot.reason}`);
+  const { values } = main;
+  // Batch means assume random errors. Constant periods can instead drift into another phase after any length of time.
+  if (
+    values.length === pilot.values.length &&
+    values.every((value, index) => value === pilot.values[index])
+  ) {
+    const meanMs = Number(createMoments(values).mean.toPrecision(3));
+    return inconclusive(
+      `a pilot run with another seed has exactly the same latencies, so a confidence interval has no statistical basis. Their mean in this run, including any warm-up, is ${meanMs} ms`,
+    );
+  }
+  const mean = steadyMean(values, pilot.values, confidence);
+  if (mean.kind === "found" && mean.low < 0)
+    return inconclusive(
+      "the confidence interval includes negative latencies: the batch means vary too much for the method to apply",
+    );
+  if (mean.kind === "found" && pilot.values.length >= mean.warmUp + MIN_VALUES_FOR_TREND) {
+    const [own, other] = [values, pilot.values].map((series) =>
+      seriesMean(series.slice(mean.warmUp), LOOKAHEAD_CONFIDENCE),
+    ) as [Estimate, Estimate];
+    if (own.low > other.high || other.low > own.high)
+      return inconclusive(
+        `a pilot run with another seed differs by more than the batch means explain: its mean latency is ${Number(other.value.toPrecision(4))} ms, and that of this run ${Number(own.value.toPrecision(4))} ms. Use --repeat instead of --steady`,
+      );
+  }
+  return mean.kind === "found"
+    ? { ...mean, successRatio: main.successRatio, ...(caveat === undefined ? {} : { caveat }) }
+    : inconclusive(
+        `the run is too short: it has ${mean.values} requests and needs about ${mean.atLeast}. If a longer run needs ever more, the system may be at its capacity and have no steady state`,
+      );
+}
+
+function measureGroups(run: Run, groups: ClientGroups): readonly (Latencies | Inconclusive)[] {
+  const { cluster } = run;
+  const problem = findProblem(run, groups);
+  if (problem !== undefined) return groups.map(() => inconclusive(problem));
+  const entries = valuesOf(cluster.history);
+  const requests = new Map(groups.map(({ name = "clients" }) => [name, [] as Request[]]));
+  const startUs = Math.max(...groups.map(({ workload }) => (workload as { from?: number }).from ?? 0));
+  for (const operation of toOperations(entries)) {
+    const { invokeEntry, invokeUs = 0, completeUs } = operation;
+    if (invokeUs < startUs) continue;
+    const latencyUs = completeUs !== undefined && isAnswer(operation) ? completeUs - invokeUs : undefined;
+    const group = cluster.spec.nodes[entries[invokeEntry]!.node]!.group ?? "clients";
+    requests.get(group)?.push({ invokeUs, latencyUs });
+  }
+  return Array.from(requests.values(), (ofGroup) => measure(ofGroup, cluster.spec.untilUs));
+}
+
+function findProblem(run: Run, groups: ClientGroups): string | undefined {
+  const { scenario, cluster } = run;
+  if (!isDone(cluster)) return "the run stopped early";
+  const change = findScheduledChange(scenario, groups);
+  if (change !== undefined) return `there is no steady state: ${change}`;
+  // A single group is measured only while it is active, but with several it changes the load that the others see.
+  const temporary =
+    groups.length > 1
+      ? findTemporaryLoad(
+          { ...scenario, untilUs: Infinity },
+          groups,
+          MAX_START_FRACTION * cluster.spec.untilUs,
+        )
+      : undefined;
+  if (temporary !== undefined)
+    return `${temporary}; every client group must start within the first tenth of the run and never stop`;
+  const cycle = describeShortRun(scenario, cluster.spec.untilUs);
+  if (cycle !== undefined) return cycle;
+  const beat = findClosedLoopBeat(scenario, cluster.spec.untilUs, regularCycles(run, groups));
+  if (beat !== undefined) return `the run may not sample every phase of a cycle: ${beat}`;
+  const names = namesInUse(scenario.document);
+  const growth = growingBacklog(cluster, names) ?? growingInFlight(cluster);
+  if (growth !== undefined) return `the system is overloaded: ${growth}`;
+  const reserve = drainingBurst(cluster) ?? spentReserve(cluster, 0, names);
+  if (reserve !== undefined) return `the current state will not last: ${reserve}`;
+  const filling = fillingCache(cluster);
+  if (filling !== undefined) return `the system is still warming up: ${filling}`;
+  const pending = pendingReaction(cluster, 0, names);
+  if (pending !== undefined) return `the system has not settled: ${pending}`;
+  const tail = findHeavyTail(scenario);
+  if (tail !== undefined) return `latency may have no finite mean or variance: ${tail}`;
+  const rare = findRareBranch(run, "mean") ?? findRareReaction(run);
+  return rare && `${TOO_RARE}: ${rare}`;
+}
+
+/** Returns, by closed-loop group, the mean time between the requests of a client in µs, if it varies too little to randomize their phase. */
+function regularCycles({ cluster }: Run, groups: ClientGroups): Map<string, number> {
+  const closed = groups.filter(({ workload }) => (workload as { think?: unknown }).think !== undefined);
+  const gaps = new Map(closed.map(({ name = "clients" }) => [name, createMoments([])]));
+  const lastUs = new Map<number, number>();
+  for (const { type, node, timeUs } of valuesOf(cluster.history)) {
+    const own = gaps.get(cluster.spec.nodes[node]!.group ?? "clients");
+    if (type !== "invoke" || own === undefined) continue;
+    if (lastUs.has(node)) addValue(own, timeUs - lastUs.get(node)!);
+    lastUs.set(node, timeUs);
+  }
+  return new Map(
+    closed.flatMap(({ name = "clients", clients }) => {
+      const { count, mean, squares } = gaps.get(name)!;
+      // The phase is a random walk, and `squares` is the sum of the variances of its steps.
+      const isRegular = count > 0 && squares / clients.length < MIN_PHASE_VARIANCE * mean * mean;
+      return isRegular ? [[name, mean] as const] : [];
+    }),
+  );
+}
+
+function measure(requests: readonly Request[], untilUs: number): Latencies | Inconclusive {
+  const all = latenciesOf(requests);
+  if (all.length === 0) return inconclusive("no request succeeded");
+  if (isRising(all))
+    return inconclusive("latency is still rising at the end: the system is overloaded or still warming up");
+  // Near the end only the fast requests have completed, so that part of the run is left out.
+  const maxUs = requests.reduce((max, { latencyUs = 0 }) => Math.max(max, latencyUs), 0);
+  const early = requests.filter(({ invokeUs }) => invokeUs + maxUs <= untilUs);
+  const values = latenciesOf(early);
+  const missing = early.length - values.length;
+  const successRatio = values.length / early.length;
+  return successRatio < MIN_SUCCESS_RATIO
+    ? inconclusive(
+        `${missing} of ${early.length} requests failed or are still in flight, so the mean of the others would be biased`,
+      )
+    : { kind: "measured", values, successRatio };
+}
+
+function latenciesOf(requests: readonly Request[]): number[] {
+  return requests.flatMap(({ latencyUs }) => (latencyUs === undefined ? [] : latencyUs / 1000));
+}
+
+/** Returns true if every value in the last fifth exceeds the mean of the second fifth. The first fifth can contain a finished warm-up. */
+function isRising(values: readonly number[]): boolean {
+  if (values.length < MIN_VALUES_FOR_TREND) return false;
+  const fifth = Math.floor(values.length / 5);
+  const earlier = values.slice(fifth, 2 * fifth).reduce((sum, value) => sum + value, 0) / fifth;
+  // The margin keeps rounding from making a constant series look like a rising one.
+  return values.slice(-fifth).every((value) => value > earlier * 1.01);
+}
+
+function inconclusive(reason: string): Inconclusive {
+  return { kind: "inconclusive", reason };
+}

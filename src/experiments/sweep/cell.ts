@@ -1,0 +1,235 @@
+import { isCensored, isSelfCheck, isYesOrNo, maxOfMetric, type Coverage } from "../../scenario/index.ts";
+import { tooFewFor, type TooFew } from "./quantile-sample.ts";
+import type { SweepColumns } from "./sweep-columns.ts";
+import type { SweepRow } from "./sweep.ts";
+import { halfWidth, type Estimate } from "../statistics/estimate.ts";
+import {
+  addToTally,
+  clampInterval,
+  createTally,
+  relativeError,
+  sampleMean,
+  type SampleMean,
+  type Tally,
+} from "../statistics/sample-mean.ts";
+import { shareInterval } from "../statistics/share.ts";
+
+/** The results of many runs of one scenario that differ in their seeds only. */
+export interface Cell {
+  runs: number;
+  /** Runs that exhausted a budget before their end. */
+  stoppedEarly: number;
+  /** Finished runs without a verdict, because they sent no request or no check applied. */
+  vacuous: number;
+  /** By metric: the values of the runs that reached their end. */
+  readonly metrics: ReadonlyMap<string, Tally>;
+  /** Request coverage by metric, summed over completed runs. Metrics that do not report coverage have no entry. */
+  readonly coverage: Map<string, Coverage>;
+  /** By metric, the number of runs that only bound its value, and the total width of their bounds. */
+  readonly bounded: Map<string, { readonly runs: number; readonly width: number }>;
+  /** By check and by claim. */
+  readonly checks: ReadonlyMap<string, Held>;
+  readonly claims: ReadonlyMap<string, Held>;
+}
+
+/** Runs in which a check or a claim was `valid`, of those that could decide it. */
+interface Held {
+  held: number;
+  runs: number;
+}
+
+/** The mean of a metric over runs. */
+export interface MeanOfRuns extends Partial<SampleMean> {
+  /** Runs that the mean is taken over: those that reached their end and gave a value. */
+  readonly runs: number;
+  /** Runs that reached their end but gave no value. */
+  readonly missing: number;
+  /** Runs that only bound their value; absent if there are none. The mean treats such a value as exact, or omits it if it is `missing`. */
+  readonly bounded?: number;
+  /** For a latency or an availability: its requests, summed over the runs that reached their end. */
+  readonly coverage?: Coverage;
+  /** True if many of those requests were still in flight at the end, so that the mean may be far off. */
+  readonly isCensored?: true;
+  /** Why a quantile has neither value nor interval. */
+  readonly tooFew?: TooFew;
+}
+
+/** The share of runs in which a check or a claim was valid. */
+export interface ShareOfRuns extends Partial<Estimate> {
+  readonly held: number;
+  /** Runs that could decide it: neither `unknown` nor `inapplicable`. */
+  readonly runs: number;
+}
+
+export interface CellSummary {
+  /** All runs, including those that stopped early. */
+  readonly runs: number;
+  /** Runs that exhausted a budget before their end. They count only where they violated a check. */
+  readonly stoppedEarly: number;
+  /** Finished runs without a verdict, because they sent no request or no check applied; absent if there are none. */
+  readonly vacuous?: number;
+  readonly metrics: Readonly<Record<string, MeanOfRuns>>;
+  readonly checks: Readonly<Record<string, ShareOfRuns>>;
+  readonly claims: Readonly<Record<string, ShareOfRuns>>;
+}
+
+export function createCell(results: SweepColumns["results"]): Cell {
+  const namesOf = (kind: string): string[] =>
+    results.filter((column) => column.kind === kind).map(({ name }) => name);
+  const held = (kind: string): ReadonlyMap<string, Held> =>
+    new Map(namesOf(kind).map((name) => [name, { held: 0, runs: 0 }]));
+  const metrics = namesOf("metric");
+  return {
+    runs: 0,
+    stoppedEarly: 0,
+    vacuous: 0,
+    metrics: new Map(metrics.map((name) => [name, createTally()])),
+    coverage: new Map(),
+    bounded: new Map(),
+    checks: held("check"),
+    claims: held("claim"),
+  };
+}
+
+export function addRow(cell: Cell, row: SweepRow): void {
+  cell.runs++;
+  if (row.budget !== undefined) cell.stoppedEarly++;
+  else if (
+    row.verdict === "unknown" &&
+    ![row.verdicts, row.claims].some((all) => Object.values(all).includes("unknown"))
+  )
+    cell.vacuous++;
+  for (const [name, tally] of cell.metrics) {
+    const value = observedValue(row, { kind: "metric", name });
+    if (value !== null) addToTally(tally, value);
+    const bounds = observedBounds(row, name);
+    if (bounds !== undefined) {
+      const { runs = 0, width = 0 } = cell.bounded.get(name) ?? {};
+      cell.bounded.set(name, { runs: runs + 1, width: width + bounds[1] - bounds[0] });
+    }
+    const coverage = row.budget === undefined ? row.coverage?.[name] : undefined;
+    if (coverage !== undefined) cell.coverage.set(name, sumCoverage(coverage, cell.coverage.get(name)));
+  }
+  for (const [name, held] of cell.checks) addVerdict(held, observedValue(row, { kind: "check", name }));
+  for (const [name, held] of cell.claims) addVerdict(held, observedValue(row, { kind: "claim", name }));
+}
+
+/**
+ * Returns what a run contributes to statistics: a metric's value, or 1 for a valid check or claim and 0 for an invalid one.
+ *
+ * @returns Null if the run gave no value or stopped early. A check that was violated before the run stopped is still 0.
+ */
+export function observedValue(row: SweepRow, { kind, name }: SweepColumns["results"][number]): number | null {
+  if (row.budget !== undefined) return kind === "check" && row.verdicts[name] === "invalid" ? 0 : null;
+  if (kind === "metric") return row.metrics[name] ?? null;
+  const verdict = (kind === "check" ? row.verdicts : row.claims)[name];
+  return verdict === "valid" ? 1 : verdict === "invalid" ? 0 : null;
+}
+
+/** Returns the range of a metric if a finished run only bounds it, with or without a value. A metric with a coverage is censored instead (see `isCensored`). */
+export function observedBounds(
+  row: SweepRow,
+  name: string,
+): readonly [low: number, high: number] | undefined {
+  const bounds = row.metricBounds?.[name];
+  if (bounds === undefined || row.coverage?.[name] !== undefined || row.budget !== undefined)
+    return undefined;
+  // A row that was read from JSON has null for Infinity.
+  return [bounds[0], Number.isFinite(bounds[1]) ? bounds[1] : Infinity];
+}
+
+/** A self-check of the simulator is reported only if it fails. */
+export function isPassingSelfCheck(name: string, shares: readonly ShareOfRuns[]): boolean {
+  return isSelfCheck(name) && shares.every(({ held, runs }) => held === runs);
+}
+
+/** Adds the coverage of a run to that of earlier runs, if there are any. */
+export function sumCoverage(a: Coverage, b: Coverage | undefined): Coverage {
+  return b === undefined
+    ? a
+    : {
+        requests: a.requests + b.requests,
+        covered: a.covered + b.covered,
+        inFlight: a.inFlight + b.inFlight,
+        ...((a.overdue ?? b.overdue) !== undefined && { overdue: (a.overdue ?? 0) + (b.overdue ?? 0) }),
+      };
+}
+
+function addVerdict(held: Held, value: number | null): void {
+  if (value === null) return;
+  held.held += value;
+  held.runs++;
+}
+
+/** Why a quantile of the runs says too little; undefined where it does not, and for every other metric. */
+export function tooFewIn(
+  { metrics, coverage }: Cell,
+  metric: string,
+  confidence: number,
+): TooFew | undefined {
+  const [covered, runs] = [coverage.get(metric)?.covered, metrics.get(metric)!.count];
+  return covered === undefined || runs === 0
+    ? undefined
+    : tooFewFor(metric, confidence, Math.round(covered / runs));
+}
+
+export function summarizeCell(cell: Cell, confidence: number): CellSummary {
+  const { runs, stoppedEarly, vacuous, metrics, checks, claims } = cell;
+  const shares = (all: ReadonlyMap<string, Held>): Record<string, ShareOfRuns> =>
+    Object.fromEntries(
+      Array.from(all, ([name, { held, runs: of }]) => [
+        name,
+        { held, runs: of, ...shareInterval(held, of, confidence) },
+      ]),
+    );
+  return {
+    runs,
+    stoppedEarly,
+    ...(vacuous > 0 && { vacuous }),
+    metrics: Object.fromEntries(
+      Array.from(metrics.keys(), (name) => [name, meanOfRuns(cell, name, confidence)]),
+    ),
+    checks: shares(checks),
+    claims: shares(claims),
+  };
+}
+
+function meanOfRuns(cell: Cell, metric: string, confidence: number): MeanOfRuns {
+  const tally = cell.metrics.get(metric)!;
+  const coverage = cell.coverage.get(metric);
+  const missing = cell.runs - cell.stoppedEarly - tally.count;
+  const counts = {
+    runs: tally.count,
+    missing,
+    ...(cell.bounded.has(metric) && { bounded: cell.bounded.get(metric)!.runs }),
+    ...(coverage && { coverage }),
+    ...(isCensored(coverage) && { isCensored: true as const }),
+  };
+  const tooFew = tooFewIn(cell, metric, confidence);
+  if (tooFew !== undefined) return { ...counts, tooFew };
+  return {
+    ...counts,
+    ...(isYesOrNo(metric)
+      ? proportion(tally, confidence)
+      : clampInterval(sampleMean(tally, confidence), 0, maxOfMetric(metric))),
+  };
+}
+
+/** The mean of a boolean metric, with an interval that has a width even if all runs agree. */
+function proportion({ count, mean }: Tally, confidence: number): Estimate | undefined {
+  return shareInterval(Math.round(mean * count), count, confidence);
+}
+
+/** Returns the largest relative bias of a metric's mean that the runs with only a bound can cause. More runs do not reduce it. */
+export function biasOfMean({ metrics, bounded }: Cell, metric: string): number {
+  const { count, mean } = metrics.get(metric)!;
+  const width = bounded.get(metric)?.width ?? 0;
+  return width === 0 ? 0 : width / (count * Math.abs(mean));
+}
+
+/** Returns the sampling error of a metric's mean: relative to the mean, or absolute for a boolean metric. Infinity if it is unknown. */
+export function errorOfMean({ metrics }: Cell, metric: string, confidence: number): number {
+  const tally = metrics.get(metric)!;
+  if (!isYesOrNo(metric)) return relativeError(tally, confidence);
+  return tally.count === 0 ? Infinity : halfWidth(proportion(tally, confidence)!);
+}

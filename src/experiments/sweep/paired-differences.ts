@@ -1,0 +1,79 @@
+import { isYesOrNo, maxOfMetric } from "../../scenario/index.ts";
+import { observedBounds } from "./cell.ts";
+import { clampInterval, differenceInterval, type SampleMean } from "../statistics/sample-mean.ts";
+import { shareDifferenceInterval } from "../statistics/share.ts";
+import type { SweepRow } from "./sweep.ts";
+
+/** The numbers that runs gave, by metric and seed. */
+export type ValuesBySeed = Map<string, Map<string, RunValue>>;
+
+interface RunValue {
+  readonly value: number;
+  /** Given if the run only bounds the value. */
+  readonly bounds: readonly [low: number, high: number] | undefined;
+}
+
+/** By how much the mean of a metric differs between two variants. Without two pairs there is no interval. */
+export interface MeanDifference extends Partial<SampleMean> {
+  /** Seeds with which both runs reached their end and gave a value or a bound. */
+  readonly pairs: number;
+  /** True if either variant left too many requests in flight to be compared. There is no value then. */
+  readonly isCensored?: true;
+  /** Pairs in which a run only bounds its value. The interval covers all values within the bounds; there is no value if one is infinite. */
+  readonly bounded?: number;
+}
+
+export function recordBySeed(values: ValuesBySeed, row: SweepRow): void {
+  const { metrics, seed, budget } = row;
+  if (budget !== undefined) return;
+  for (const [name, reported] of Object.entries(metrics)) {
+    const bounds = observedBounds(row, name);
+    // Leaving out the runs that ended before their event would drop the largest values.
+    const value = reported ?? bounds?.[0];
+    if (value === undefined) continue;
+    const ofMetric = values.get(name);
+    const one = { value, bounds };
+    if (ofMetric === undefined) values.set(name, new Map([[seed, one]]));
+    else ofMetric.set(seed, one);
+  }
+}
+
+/** How much more `other` gives than `one`, run by run with the same seeds. */
+export function differencesBySeed(
+  one: ValuesBySeed,
+  other: ValuesBySeed,
+  metrics: readonly string[],
+  confidence: number,
+): Record<string, MeanDifference> {
+  return Object.fromEntries(
+    metrics.map((name) => {
+      const [before, after] = [one.get(name), other.get(name)];
+      const pairs = Array.from(before ?? []).flatMap(([seed, value]) => {
+        const same = after?.get(seed);
+        return same === undefined ? [] : [[value, same] as const];
+      });
+      return [name, differenceOf(name, pairs, confidence)];
+    }),
+  );
+}
+
+function differenceOf(
+  metric: string,
+  pairs: readonly (readonly [RunValue, RunValue])[],
+  confidence: number,
+): MeanDifference {
+  const intervalOf = isYesOrNo(metric) ? shareDifferenceInterval : differenceInterval;
+  const max = maxOfMetric(metric);
+  const between = (values: readonly (readonly [number, number])[]) =>
+    clampInterval(intervalOf(values, confidence), -max, max);
+  const reported = between(pairs.map(([one, other]) => [one.value, other.value]));
+  const bounded = pairs.filter((pair) => pair.some(({ bounds }) => bounds !== undefined)).length;
+  if (bounded === 0) return { pairs: pairs.length, ...reported };
+  const counts = { pairs: pairs.length, bounded };
+  const end = ({ value, bounds }: RunValue, index: 0 | 1): number => bounds?.[index] ?? value;
+  if (pairs.some((pair) => pair.some((one) => end(one, 1) === Infinity))) return counts;
+  if (pairs.length < 2) return { ...counts, ...reported };
+  const least = between(pairs.map(([one, other]) => [end(one, 1), end(other, 0)]))!;
+  const most = between(pairs.map(([one, other]) => [end(one, 0), end(other, 1)]))!;
+  return { ...counts, value: reported!.value, low: least.low ?? least.value, high: most.high ?? most.value };
+}

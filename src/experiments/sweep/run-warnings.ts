@@ -1,0 +1,89 @@
+import { counted, groupDigits } from "../../base/index.ts";
+import { unitOfMetric } from "../../scenario/index.ts";
+import { observedBounds } from "./cell.ts";
+import { IdenticalRuns } from "./identical-runs.ts";
+import type { SweepRow } from "./sweep.ts";
+
+/** Counts the runs of an experiment in which faults had no effect. */
+export interface MissedFaultRuns {
+  /** Runs in which at least one entry of `faults` had no effect. */
+  readonly some: number;
+  /** Those of them in which no fault had an effect. */
+  readonly all: number;
+  /** Runs that reached their end. */
+  readonly total: number;
+}
+
+/** Collects the warnings that only the runs of an experiment reveal. The order of the rows does not matter. */
+export class RunWarnings {
+  readonly #identical = new IdenticalRuns();
+  readonly #missed = { some: 0, all: 0, total: 0 };
+  /** A run in which no fault had an effect if there is one, or else a run with a missed fault. */
+  #example: SweepRow | undefined;
+  /** By metric: the number of runs that only bound its value, and the first of them. */
+  readonly #bounded = new Map<string, { readonly runs: number; readonly example: SweepRow }>();
+
+  take(rows: readonly SweepRow[]): void {
+    this.#identical.take(rows);
+    for (const row of rows) {
+      if (row.budget === undefined) this.#missed.total++;
+      this.#countBounds(row);
+      if (row.missedFault === undefined) continue;
+      this.#missed.some++;
+      if (row.missedFault.areAllMissed) this.#missed.all++;
+      if (this.#example === undefined || isBetterExample(row, this.#example)) this.#example = row;
+    }
+  }
+
+  /** Undefined if there are no such runs. */
+  get missedFaultRuns(): MissedFaultRuns | undefined {
+    return this.#missed.some === 0 ? undefined : { ...this.#missed };
+  }
+
+  /** Returns one sentence for each warning. */
+  warnings(): string[] {
+    const missed = this.#example === undefined ? [] : [formatMissed(this.#missed, this.#example)];
+    const bounded = Array.from(this.#bounded.keys())
+      .sort()
+      .map((metric) => {
+        const { runs, example } = this.#bounded.get(metric)!;
+        return formatBounded(metric, runs, this.#missed.total, example);
+      });
+    return [...this.#identical.warnings(), ...missed, ...bounded];
+  }
+
+  #countBounds(row: SweepRow): void {
+    for (const metric of Object.keys(row.metricBounds ?? {})) {
+      if (observedBounds(row, metric) === undefined) continue;
+      const { runs = 0, example = row } = this.#bounded.get(metric) ?? {};
+      this.#bounded.set(metric, { runs: runs + 1, example: row.index < example.index ? row : example });
+    }
+  }
+}
+
+function isBetterExample(row: SweepRow, other: SweepRow): boolean {
+  const { areAllMissed } = row.missedFault!;
+  return areAllMissed === other.missedFault!.areAllMissed ? row.index < other.index : areAllMissed;
+}
+
+function formatMissed({ some, all, total }: MissedFaultRuns, example: SweepRow): string {
+  const subject = all === some ? "no fault had an effect" : "a fault had no effect";
+  const ofAll = all === some || all === 0 ? "" : ` (all faults in ${groupDigits(all)})`;
+  return `${subject} in ${groupDigits(some)} of ${counted(total, "run")}${ofAll}, such as "${example.missedFault!.text}" with ${formatRun(example)}.`;
+}
+
+function formatBounded(metric: string, runs: number, total: number, example: SweepRow): string {
+  const range = `${formatBounds(...observedBounds(example, metric)!)} ${unitOfMetric(metric)}`.trimEnd();
+  return `"${metric}" is known only within bounds in ${groupDigits(runs)} of ${counted(total, "run")}, such as ${range} with ${formatRun(example)}. Its means can be biased, and their differences may not be real.`;
+}
+
+/** Formats the range of a value that a run only bounds, such as `0 to 1000` or `at least 5`. */
+export function formatBounds(low: number, high: number): string {
+  const [from, to] = [low, high].map((end) => Number(end.toPrecision(6)));
+  return high === Infinity ? `at least ${from}` : `${from} to ${to}`;
+}
+
+/** Formats the values and the seed of a run, such as `loss=0.1 seed=1`. */
+export function formatRun({ set, seed }: Pick<SweepRow, "set" | "seed">): string {
+  return [...set.map((pair) => pair.join("=")), `seed=${seed}`].join(" ");
+}

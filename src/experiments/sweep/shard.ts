@@ -1,0 +1,56 @@
+import type { Experiment } from "../experiment.ts";
+import { countCombinations, planSweep, type SweepJob, type SweepRow, type Variations } from "./sweep.ts";
+
+/** One of several equal parts of a sweep: 1 ≤ `number` ≤ `of`. */
+export interface Shard {
+  readonly number: number;
+  readonly of: number;
+}
+
+/** Runs of the whole sweep that are planned at once: the shard's rows of them wait in memory. */
+const PLANNED_AT_ONCE = 50_000;
+
+/**
+ * The runs of one shard: of every `of` runs in the order of the sweep it has one, so that all shards have their share of each
+ * combination of values.
+ */
+export class ShardRuns implements Experiment {
+  readonly #vary: Variations;
+  readonly #seeds: readonly string[];
+  readonly #shard: Shard;
+  readonly #all: number;
+  #planned = 0;
+  #runs = 0;
+
+  constructor(vary: Variations, seeds: number, shard: Shard) {
+    this.#vary = vary;
+    this.#seeds = Array.from({ length: seeds }, (_, index) => String(index + 1));
+    this.#shard = shard;
+    this.#all = countCombinations(vary) * seeds;
+  }
+
+  get progress(): Experiment["progress"] {
+    return { runs: this.#runs, expected: runsOfShard(this.#all, this.#shard) };
+  }
+
+  next(): SweepJob[] {
+    const { number, of } = this.#shard;
+    let jobs: SweepJob[] = [];
+    while (jobs.length === 0 && this.#planned < this.#all) {
+      const until = Math.min(this.#all, this.#planned + PLANNED_AT_ONCE);
+      const planned = planSweep(this.#vary, this.#seeds, this.#planned, until);
+      jobs = planned.filter(({ index }) => index % of === number - 1);
+      this.#planned = until;
+    }
+    return jobs;
+  }
+
+  take(rows: readonly SweepRow[]): void {
+    this.#runs += rows.length;
+  }
+}
+
+/** The number of runs that a shard has of `all`. */
+function runsOfShard(all: number, { number, of }: Shard): number {
+  return Math.ceil((all - number + 1) / of);
+}

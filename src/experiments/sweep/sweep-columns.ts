@@ -1,0 +1,154 @@
+import { csvLine } from "../../base/index.ts";
+import {
+  columnsOf,
+  isSelfCheck,
+  findMetric,
+  parseQuantity,
+  settingQuantities,
+  unitOfMetric,
+  type Column,
+  type Scenario,
+  type SettingQuantity,
+} from "../../scenario/index.ts";
+import type { SweepRow, SweepSet } from "./sweep.ts";
+
+/** The columns of a sweep's CSV that other sweeps do not have. */
+export interface SweepColumns {
+  /** Parameters that vary, in the order of a row's `set`. */
+  readonly parameters: readonly string[];
+  /** By parameter; undefined for one that is not a quantity. */
+  readonly quantities: readonly (SettingQuantity | undefined)[];
+  /** Metrics that are computed from only some of the requests. */
+  readonly withCoverage: readonly string[];
+  /** Each metric, check and claim of any combination. */
+  readonly results: readonly Pick<Column, "kind" | "name">[];
+}
+
+/** One column of a result table. Its type follows from its meaning, so tables of the same scenario can be concatenated. */
+interface TableColumn {
+  readonly name: string;
+  readonly type: "number" | "text";
+  readonly valueOf: (row: SweepRow) => string | number | null;
+}
+
+const BEFORE_RESULTS: readonly TableColumn[] = [
+  { name: "seed", type: "number", valueOf: ({ seed }) => Number(seed) },
+  { name: "fingerprint", type: "text", valueOf: ({ fingerprint }) => fingerprint },
+  { name: "events", type: "number", valueOf: ({ events }) => events },
+];
+const AFTER_RESULTS: readonly TableColumn[] = [
+  { name: "verdict", type: "text", valueOf: ({ verdict }) => verdict },
+  { name: "budget", type: "text", valueOf: ({ budget }) => budget ?? null },
+];
+
+/** The columns of a sweep over these scenarios: values that vary may change what is measured and checked. */
+export function sweepColumns(parameters: readonly string[], scenarios: readonly Scenario[]): SweepColumns {
+  const results = new Map<string, Pick<Column, "kind" | "name">>();
+  // Claims that say for which settings they hold are not meant for those that a sweep goes through.
+  const haveClaims =
+    parameters.length === 0 || scenarios.every(({ claimsElsewhere }) => claimsElsewhere.length === 0);
+  for (const { kind, name } of scenarios.flatMap(columnsOf))
+    if (kind !== "claim" || haveClaims) results.set(`${kind} ${name}`, { kind, name });
+  return {
+    parameters,
+    quantities: settingQuantities(scenarios[0]!, parameters),
+    withCoverage: Array.from(
+      new Set(
+        scenarios.flatMap(({ metrics }) =>
+          metrics.filter(({ name }) => findMetric(name)?.coverage !== undefined).map(({ text }) => text),
+        ),
+      ),
+    ),
+    results: Array.from(results.values()),
+  };
+}
+
+/**
+ * Returns the columns of a sweep's table in order. A parameter with a unit has two: the value as written, and `NAME [UNIT]` with the
+ * number. A metric with a unit is followed by `NAME unit`, and a latency or an availability by
+ * `NAME coverage` (a fraction of the requests) and `NAME in flight` (a count). Names are unique: a claim called "seed" becomes `claim: seed`.
+ */
+export function tableColumns({ parameters, quantities, withCoverage, results }: SweepColumns): TableColumn[] {
+  const taken = new Set([...BEFORE_RESULTS, ...AFTER_RESULTS].map(({ name }) => name));
+  const column = (
+    kind: string,
+    name: string,
+    type: TableColumn["type"],
+    valueOf: TableColumn["valueOf"],
+  ): TableColumn => {
+    const unique = taken.has(name) ? `${kind}: ${name}` : name;
+    taken.add(unique);
+    return { name: unique, type, valueOf };
+  };
+  const parameterColumns = parameters.flatMap((name, index) => {
+    const quantity = quantities[index];
+    const text = ({ set }: SweepRow): string => set[index]![1];
+    if (quantity === undefined) return [column("parameter", name, "text", text)];
+    const number = (row: SweepRow): number | null => parseQuantity(text(row), quantity.unit) ?? null;
+    return quantity.isPlainNumber
+      ? [column("parameter", name, "number", number)]
+      : [
+          column("parameter", name, "text", text),
+          column("parameter", `${name} [${quantity.unit}]`, "number", number),
+        ];
+  });
+  const resultColumns = results.flatMap(({ kind, name }) => {
+    // The columns are fixed before the first run. A failed self-check of the simulator makes `verdict` invalid.
+    if (kind === "check" && isSelfCheck(name)) return [];
+    if (kind !== "metric")
+      return [
+        column(kind, name, "text", (row) => (kind === "check" ? row.verdicts : row.claims)[name] ?? null),
+      ];
+    const value = column(kind, name, "number", ({ metrics }) => metrics[name] ?? null);
+    const unit = unitOfMetric(name);
+    const own = unit === "" ? [value] : [value, column(kind, `${name} unit`, "text", () => unit)];
+    if (!withCoverage.includes(name)) return own;
+    return [
+      ...own,
+      column(kind, `${name} coverage`, "number", ({ coverage }) => {
+        const { requests = 0, covered = 0 } = coverage?.[name] ?? {};
+        return requests === 0 ? null : covered / requests;
+      }),
+      column(kind, `${name} in flight`, "number", ({ coverage }) => coverage?.[name]?.inFlight ?? null),
+    ];
+  });
+  return [...parameterColumns, ...BEFORE_RESULTS, ...resultColumns, ...AFTER_RESULTS];
+}
+
+/** The header of a sweep's CSV. */
+export function csvHeader(columns: SweepColumns): string {
+  return csvLine(tableColumns(columns).map(({ name }) => name));
+}
+
+/** Returns one line of CSV per run, without line ends. A missing value is an empty field. */
+export function csvRows(columns: SweepColumns, rows: readonly SweepRow[]): string[] {
+  const table = tableColumns(columns);
+  return rows.map((row) => csvLine(table.map(({ valueOf }) => String(valueOf(row) ?? ""))));
+}
+
+/** Returns the unit of each metric and of each parameter that is a quantity. */
+export function unitsOf({
+  parameters,
+  quantities,
+  results,
+}: SweepColumns): Record<"parameters" | "metrics", Record<string, string>> {
+  return {
+    parameters: Object.fromEntries(
+      parameters.flatMap((name, index) => (quantities[index] ? [[name, quantities[index].unit]] : [])),
+    ),
+    metrics: Object.fromEntries(
+      results.flatMap(({ kind, name }) =>
+        kind === "metric" ? [[name, unitOfMetric(name) || "number"]] : [],
+      ),
+    ),
+  };
+}
+
+/** Returns each parameter that is a quantity as a number in its unit; null for a value such as a distribution. */
+export function quantitiesOf({ quantities }: SweepColumns, set: SweepSet): Record<string, number | null> {
+  return Object.fromEntries(
+    set.flatMap(([name, text], index) =>
+      quantities[index] ? [[name, parseQuantity(text, quantities[index].unit) ?? null]] : [],
+    ),
+  );
+}

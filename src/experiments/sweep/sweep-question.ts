@@ -1,0 +1,130 @@
+import { err, faultWords, ok, type InputError, type Result } from "../../base/index.ts";
+import {
+  ENGINE,
+  isYesOrNo,
+  metricNames,
+  metricWarningsOf,
+  plannedFaults,
+  settablePaths,
+  unitOfMetric,
+  type Param,
+  type Scenario,
+  type Unit,
+} from "../../scenario/index.ts";
+import { sweepColumns, type SweepColumns } from "./sweep-columns.ts";
+import {
+  combinationAt,
+  combinationsOf,
+  countCombinations,
+  findVariedConflicts,
+  readCombination,
+  type SweepSet,
+  type SweepSource,
+  type Variations,
+} from "./sweep.ts";
+
+/** What a form for sweeps has to know of a document. */
+export interface Sweepable {
+  readonly title: string;
+  readonly engine: string;
+  readonly params: readonly Param[];
+  /** Document paths that can be varied, too. */
+  readonly paths: readonly string[];
+  /** Metrics that the document need not name to be measured. */
+  readonly metrics: readonly string[];
+  /** The faults in words. */
+  readonly faults: readonly string[];
+  readonly untilUs: number;
+}
+
+export function readSweepable(source: SweepSource): Result<Sweepable, readonly InputError[]> {
+  const read = readCombination(source, []);
+  if (!read.ok) return read;
+  const { title, params, document, untilUs, seed } = read.value;
+  const faults = plannedFaults(read.value, seed).filter(({ muted }) => !muted);
+  return ok({
+    title,
+    engine: ENGINE,
+    params,
+    paths: settablePaths(document).filter((path) => !path.startsWith("params")),
+    metrics: metricNames,
+    faults: faults.map(({ text }) => faultWords(text)),
+    untilUs,
+  });
+}
+
+/** A sweep that can begin. */
+export interface PreparedSweep {
+  readonly source: SweepSource;
+  readonly columns: SweepColumns;
+  /** Of each metric. */
+  readonly units: Readonly<Record<string, Unit>>;
+  /** Warnings about metrics that can mislead in at least one of the combinations that were read. */
+  readonly warnings: readonly string[];
+}
+
+/** Combinations that cannot be run. */
+export interface RefusedSweep {
+  /** Of the first of them. */
+  readonly errors: readonly InputError[];
+  readonly refused: number;
+  readonly tried: number;
+  /** A few that can be run. */
+  readonly accepted: readonly SweepSet[];
+}
+
+const MOST_READ = 100;
+const MOST_ACCEPTED = 3;
+
+/**
+ * Reads combinations of values before any is run: all, where there are at most `most`; otherwise each value once, and as many
+ * combinations spread over all.
+ */
+export function prepareSweep(
+  source: SweepSource,
+  vary: Variations,
+  most = MOST_READ,
+): Result<PreparedSweep, RefusedSweep> {
+  const conflicts = findVariedConflicts(
+    source,
+    vary.map(([path]) => path),
+  );
+  if (conflicts.length > 0) return err({ errors: conflicts, refused: 1, tried: 1, accepted: [] });
+  const scenarios: Scenario[] = [];
+  const accepted: SweepSet[] = [];
+  const refusals: (readonly InputError[])[] = [];
+  for (const set of combinationsToRead(vary, most)) {
+    const read = readCombination(source, set);
+    if (read.ok) scenarios.push(read.value);
+    else refusals.push(read.error);
+    if (read.ok && accepted.length < MOST_ACCEPTED) accepted.push(set);
+  }
+  const [errors] = refusals;
+  const tried = scenarios.length + refusals.length;
+  if (errors !== undefined) return err({ errors, refused: refusals.length, tried, accepted });
+  const columns = sweepColumns(
+    vary.map(([path]) => path),
+    scenarios,
+  );
+  const units = columns.results
+    .filter(({ kind }) => kind === "metric")
+    .map(({ name }) => [name, isYesOrNo(name) ? "1 or 0" : unitOfMetric(name)] as const);
+  const warnings = Array.from(new Set(scenarios.flatMap(metricWarningsOf)));
+  return ok({ source, columns, units: Object.fromEntries(units), warnings });
+}
+
+/** The golden section: its multiples spread evenly, in step with no number of values. */
+const GOLDEN = 0.6180339887498949;
+
+function combinationsToRead(vary: Variations, most: number): SweepSet[] {
+  const count = countCombinations(vary);
+  if (count <= most) return combinationsOf(vary);
+  const first = combinationAt(vary, 0);
+  const each = vary.flatMap(([path, values, together], index) =>
+    together === undefined ? values.slice(0, most).map((value) => first.with(index, [path, value])) : [],
+  );
+  const spread = Array.from({ length: most }, (_, index) =>
+    combinationAt(vary, Math.floor((((index + 1) * GOLDEN) % 1) * count)),
+  );
+  return [...each, ...spread];
+}

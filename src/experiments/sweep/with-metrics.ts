@@ -1,0 +1,22 @@
+import type { InputError, Result } from "../../base/index.ts";
+import type { Scenario } from "../../scenario/index.ts";
+import { combinationAt, readCombination, type SweepSource, type Variations } from "./sweep.ts";
+
+/** The setting that gives a scenario these metrics beside its own; a metric that it has stays where it is. */
+export function metricsSetting({ metrics }: Scenario, more: readonly string[]): readonly [string, string] {
+  const all = new Set([...metrics.map(({ text }) => text), ...more]);
+  return ["metrics", JSON.stringify(Array.from(all))];
+}
+
+/** Adds metrics to those that the first combination has; a scenario that is wrong is refused later. */
+export function withMetrics(
+  source: Result<SweepSource, readonly InputError[]>,
+  metrics: readonly string[],
+  vary: Variations = [],
+): Result<SweepSource, readonly InputError[]> {
+  if (!source.ok || metrics.length === 0) return source;
+  const first = readCombination(source.value, combinationAt(vary, 0));
+  if (!first.ok) return first;
+  const set = [...source.value.set, metricsSetting(first.value, metrics)];
+  return { ok: true, value: { ...source.value, set } };
+}

@@ -1,0 +1,422 @@
+import { ln } from "../../base/index.ts";
+import type { Experiment } from "../experiment.ts";
+import { addRequests, type RequestCounts } from "../failed-requests.ts";
+import { LongRunCheck, widenScope, type LongRunResult, type Scope } from "../long-runs.ts";
+import type { SweepJob, SweepRow } from "../sweep/sweep.ts";
+import type { BoundaryPlan } from "./boundary-plan.ts";
+import { hasHeld } from "./condition.ts";
+import { locateBoundary, oriented, reconcile, toleranceAt, type Known } from "./locate-boundary.ts";
+import { rangeValue, roundStep } from "./range.ts";
+import { findReversal, type Reversal } from "./reversal.ts";
+import { safeProbability, SafeValueSearch, type SafeValue } from "./safe-value.ts";
+import { addTrial, pool, type Trials } from "./trials.ts";
+
+/** The advice of a recovery verdict about a system that is unhealthy without the fault. */
+const BASELINE_ADVICE =
+  /\. (Remove [^.]* to get a healthy baseline|If that is normal behavior.*?remove its cause)/;
+
+export interface BoundaryResult extends Scope {
+  /**
+   * `found`: the condition holds on one side of `point`. `everywhere`, `nowhere`: in at least the share, or less than it, of the
+   * runs at every value of the range. `not-monotone`: there is more than one boundary. `undecided`: too few runs could tell.
+   */
+  readonly kind: "found" | "everywhere" | "nowhere" | "not-monotone" | "undecided";
+  /** `up-to`: it holds below the boundary; `from`: above it. */
+  readonly holds: "up-to" | "from";
+  readonly confidence: number;
+  /** A value short of the threshold at which additional runs confirmed that the condition holds with high probability. */
+  readonly safe?: SafeValue;
+  /** The requests of the runs at the safe value. */
+  readonly requestsAtSafe?: RequestCounts;
+  /** Why there is no safe value although the condition holds in part of the range: none qualifies, or the runs were used up. */
+  readonly noSafeValue?: "unreliable" | "too-few-runs";
+  /** At this value it holds in about the share of runs that was asked for. */
+  readonly point?: number;
+  /** The interval that covers the boundary; without an end where it may lie beyond the range. */
+  readonly low?: number;
+  readonly high?: number;
+  /** What the interval assumes of the response: only that it falls, or also that it is a logistic curve near the boundary. */
+  readonly assumes?: "falling" | "logistic";
+  readonly precision: number;
+  readonly isPrecise: boolean;
+  readonly reversal?: Reversal;
+  /** Every value that was tried, ascending. */
+  readonly trials: readonly Trials[];
+  readonly runs: number;
+  /** Runs that could not tell whether the condition held: the interval has room for either. */
+  readonly undecided: number;
+  /** Why the last of those could not tell. */
+  readonly undecidedReason?: string;
+  /** Runs that were repeated with a later end because recovery was still in progress or the run ended in a transient. */
+  readonly extended: number;
+  /** Values at which long runs contradict those of the scenario's duration. They are not part of `trials`. */
+  readonly contradictions: readonly (LongRunResult & { readonly at: number })[];
+  /** Why the long runs at some value were skipped, if they exceeded the budget or the load had ended. */
+  readonly longRunsSkipped?: string;
+  /** A backlog that the condition does not measure, and that kept growing in the last run in which one did although the condition held. */
+  readonly growingBacklog?: { readonly at: number; readonly description: string };
+}
+
+/** One finished run. `didHold` is undefined if it was inconclusive. */
+interface Outcome {
+  readonly at: number;
+  readonly didHold: boolean | undefined;
+}
+
+interface Probe {
+  readonly at: number;
+  readonly check: LongRunCheck;
+}
+
+/** Values of the first look over the whole range, and runs at each. */
+const FIRST_VALUES = 9;
+const FIRST_RUNS = 4;
+/** Runs at each value where the first look finds the condition to hold again, to tell chance from a second boundary. */
+const SECOND_RUNS = 12;
+/** A rise that is looked at again: one that may be chance, but not easily. */
+const SUSPICIOUS = 5;
+/** Runs of a later look: while the interval is wide; then, and as a share of those that are done. */
+const WIDE_RUNS = 8;
+const NARROW_RUNS = 16;
+const MORE_RUNS = 0.1;
+/** How far from the boundary these are at least where the response is a logistic curve, in widths of it: its slope shows there. */
+const AWAY = 0.5;
+/** Runs reserved for verifying a safe value, in units of 1 / (1 - safe probability). Enough for about three candidates. */
+const SAFE_RESERVE = 15;
+/** Runs at a value that should be safer than the safe one, but at which a run failed. */
+const RECHECK_RUNS = 32;
+/** Long runs probe only values at which this fraction of the runs has the same outcome, so that chance rarely contradicts them. */
+const CLEAR_MAJORITY = 0.75;
+
+/**
+ * Searches for the value of a parameter up to which (or from which) a condition holds in at least a share of the runs.
+ *
+ * After a look over the whole range, runs are placed in pairs on both sides of the boundary, as far from it as the interval may
+ * reach: there they decide most. Each run has a seed of its own, so runs do not depend on each other. Where the next ones are
+ * placed follows from the results alone. The two sides always get the same number: to stop on the side that has decided first would
+ * make the interval cover too seldom.
+ *
+ * Then it looks for a safe value (`SafeValueSearch`), and repeats any failure beyond it to see whether the response is monotonic.
+ * Long runs check the safe value and both sides of the threshold.
+ */
+export class BoundarySearch implements Experiment {
+  readonly #plan: BoundaryPlan;
+  readonly #trials = new Map<number, Trials>();
+  readonly #requests = new Map<number, RequestCounts>();
+  #placed: readonly number[] = [];
+  #runs = 0;
+  #undecided = 0;
+  /** True when hardly a run of the last look could tell: more of them would not, either. */
+  #isStuck = false;
+  /** True once values that looked like a second boundary were looked at again. */
+  #isSecondLook = false;
+  #hasSkirted = false;
+  /** What is known after the last runs. */
+  #known: Known | undefined;
+  /** Defined once the boundary is located; `#known` no longer changes then. */
+  #safe: SafeValueSearch | undefined;
+  #undecidedReason: string | undefined;
+  #longRunsSkipped: string | undefined;
+  #growingBacklog: BoundaryResult["growingBacklog"];
+  #extended = 0;
+  #scope: Scope = {};
+  /** The check that the last runs belong to, if they were long ones. */
+  #probe: Probe | undefined;
+  /** Long-run checks that confirm the result on each side of the threshold. Undefined until all other runs are done. */
+  #probes: readonly Probe[] | undefined;
+  readonly #contradictions: BoundaryResult["contradictions"][number][] = [];
+
+  constructor(plan: BoundaryPlan) {
+    this.#plan = plan;
+  }
+
+  get progress(): Experiment["progress"] {
+    return { runs: this.#runs, expected: this.#expected() };
+  }
+
+  next(): SweepJob[] {
+    const { parameter, range, mostRuns } = this.#plan;
+    const values = this.#probes === undefined ? this.#place() : [];
+    const probe = values.length === 0 ? this.#nextProbe() : undefined;
+    this.#probe = probe;
+    this.#placed = (probe ? repeated(probe.at, probe.check.wantedRuns) : values).slice(
+      0,
+      mostRuns - this.#runs,
+    );
+    return this.#placed.map((value, index) => ({
+      index,
+      seed: String(this.#runs + index + 1),
+      set: [[parameter, rangeValue(range, value)]],
+      isSearch: true,
+      ...(probe && { isLong: true }),
+    }));
+  }
+
+  take(rows: readonly SweepRow[]): void {
+    this.#runs += rows.length;
+    if (this.#probe !== undefined) return this.#takeLongRuns(this.#probe, rows);
+    const undecidedBefore = this.#undecided;
+    for (const [index, row] of rows.entries()) {
+      this.#scope = widenScope(this.#scope, row);
+      const at = this.#placed[index]!;
+      const didHold = hasHeld(this.#plan.condition, row);
+      if (didHold === undefined) {
+        this.#undecided++;
+        this.#undecidedReason =
+          row.evidence && `at ${this.#plan.parameter} = ${rangeValue(this.#plan.range, at)}, ${row.evidence}`;
+      }
+      if (row.growingBacklog !== undefined) this.#growingBacklog = { at, description: row.growingBacklog };
+      if (row.extendedTo !== undefined) this.#extended++;
+      this.#requests.set(at, addRequests(this.#requests.get(at), row));
+      record(this.#trials, { at, didHold });
+    }
+    if (this.#safe === undefined) {
+      this.#isStuck = (this.#undecided - undecidedBefore) * 2 > rows.length;
+      this.#known = this.#locate(this.#sorted());
+    } else if (this.#safe.remainingRuns > 0) {
+      this.#safe.take(rows.filter((row) => hasHeld(this.#plan.condition, row) === true).length, rows.length);
+    }
+  }
+
+  /** @param pending - Finished runs of the current batch, which `take` has not received yet. They do not affect later runs. */
+  result(pending: readonly Outcome[] = []): BoundaryResult {
+    const { confidence, precision } = this.#plan;
+    const trials = this.#sorted(this.#probe === undefined ? pending : []);
+    const located = this.#safe === undefined ? this.#locate(trials) : this.#known;
+    const known = located && reconcile(located, trials, this.#plan);
+    // If other values pass, the varied parameter is what makes the baseline unhealthy, and the scenario needs no repair.
+    const undecidedReason = trials.some(({ held }) => held > 0)
+      ? this.#undecidedReason?.replace(BASELINE_ADVICE, "")
+      : this.#undecidedReason;
+    const common = {
+      holds: known?.isFalling === false ? "from" : "up-to",
+      confidence,
+      precision,
+      runs: this.#runs + pending.length,
+      undecided: trials.reduce((sum, { undecided }) => sum + undecided, 0),
+      ...(undecidedReason === undefined ? {} : { undecidedReason }),
+      extended: this.#extended,
+      ...(this.#growingBacklog === undefined ? {} : { growingBacklog: this.#growingBacklog }),
+      ...(this.#longRunsSkipped === undefined ? {} : { longRunsSkipped: this.#longRunsSkipped }),
+      ...this.#scope,
+      contradictions: this.#contradictions.toSorted((one, other) => one.at - other.at),
+      trials,
+    } as const;
+    if (known === undefined) return { kind: "undecided", ...common, isPrecise: false };
+    const reversal = this.#reversal(known, trials);
+    if (reversal !== undefined)
+      return { kind: "not-monotone", ...common, isPrecise: false, reversal: asMeasured(reversal, trials) };
+    const kind = this.#kindOf(known);
+    const safe = this.#hasSafeSide(known) ? this.#safeResult() : {};
+    if (kind !== "found") return { kind, ...common, ...safe, isPrecise: kind !== "undecided" };
+    const { low, high, point, assumes, isPrecise } = known;
+    const ends = { ...(low === undefined ? {} : { low }), ...(high === undefined ? {} : { high }) };
+    return { kind, ...common, ...safe, point, ...ends, assumes, isPrecise };
+  }
+
+  #takeLongRuns({ at, check }: Probe, rows: readonly SweepRow[]): void {
+    for (const row of rows) check.take(row);
+    this.#longRunsSkipped ??= check.skipped;
+    const { result } = check;
+    if (result?.contradiction === undefined) return;
+    this.#contradictions.push({ at, ...result });
+    if (check === this.#safe?.longRuns) this.#safe.reject();
+  }
+
+  /** Returns the check that needs runs next: that of the safe value, then those on each side of the threshold. */
+  #nextProbe(): Probe | undefined {
+    const known = this.#known;
+    // A metric that is 1 or 0 has no time span to move.
+    if (this.#plan.condition.kind === "metric" || known === undefined) return undefined;
+    if (this.#reversal(known) !== undefined) return undefined;
+    const check = this.#safe?.longRuns;
+    if (check !== undefined && check.wantedRuns > 0) return { at: this.#safe!.result!.value, check };
+    this.#probes ??= this.#thresholdProbes(known);
+    return this.#probes.find((probe) => probe.check.wantedRuns > 0);
+  }
+
+  /** Returns checks of the nearest values with a clear outcome on each side of the threshold, or of both ends if nothing holds. */
+  #thresholdProbes(known: Known): readonly Probe[] {
+    const { trials, isFalling, low = -Infinity, high = Infinity } = known;
+    const probe = (side: readonly Trials[], kind: "holds" | "fails"): Probe[] => {
+      const clear = side.find(
+        ({ held, runs, undecided }) =>
+          (kind === "holds" ? held : runs - held) >= CLEAR_MAJORITY * (runs + undecided),
+      );
+      return clear === undefined ? [] : [{ at: clear.at, check: new LongRunCheck({ kind }) }];
+    };
+    const kind = this.#kindOf(known);
+    if (kind === "nowhere") return [...probe(trials, "fails"), ...probe(trials.toReversed(), "fails")];
+    // The check of the safe value covers only one end, and if all runs held, the other can be the worse one.
+    if (kind === "everywhere" && this.#contradictions.length === 0)
+      return probe(isFalling ? trials : trials.toReversed(), "holds");
+    if (kind !== "found") return [];
+    const below = trials.filter(({ at }) => at <= low).toReversed();
+    const above = trials.filter(({ at }) => at >= high);
+    // A rejected safe value has already shown that the threshold does not last.
+    const holding = this.#contradictions.length > 0 ? [] : isFalling ? below : above;
+    return [...probe(holding, "holds"), ...probe(isFalling ? above : below, "fails")];
+  }
+
+  #kindOf({ trials, isFalling, low, high }: Known): Exclude<BoundaryResult["kind"], "not-monotone"> {
+    const { range } = this.#plan;
+    const { held, runs } = pool(trials);
+    const undecided = trials.reduce((sum, one) => sum + one.undecided, 0);
+    if (undecided > runs) return "undecided";
+    if (low === range.high) return isFalling ? "everywhere" : "nowhere";
+    if (high === range.low) return isFalling ? "nowhere" : "everywhere";
+    // A boundary needs runs with both outcomes.
+    return held === 0 || held === runs ? "undecided" : "found";
+  }
+
+  #hasSafeSide(known: Known): boolean {
+    return pool(known.trials).held > 0 && this.#kindOf(known) !== "nowhere";
+  }
+
+  #safeResult(): Pick<BoundaryResult, "safe" | "requestsAtSafe" | "noSafeValue"> {
+    const safe = this.#safe?.result;
+    if (safe !== undefined) return { safe, requestsAtSafe: this.#requests.get(safe.value)! };
+    return { noSafeValue: this.#safe?.isExhausted === true ? "unreliable" : "too-few-runs" };
+  }
+
+  #locate(trials: readonly Trials[]): Known | undefined {
+    return trials.length < 2 ? undefined : locateBoundary(trials, this.#plan);
+  }
+
+  #sorted(pending: readonly Outcome[] = []): Trials[] {
+    const trials = new Map(this.#trials);
+    for (const outcome of pending) record(trials, outcome);
+    return Array.from(trials.values()).sort((one, other) => one.at - other.at);
+  }
+
+  #reversal({ isFalling }: Known, trials = this.#sorted()): Reversal | undefined {
+    return findReversal(oriented(trials, isFalling));
+  }
+
+  /** The values of the next runs; none when there is nothing left to find out. */
+  #place(): readonly number[] {
+    if (this.#runs === 0) return firstValues(this.#plan).flatMap((value) => repeated(value, FIRST_RUNS));
+    const known = this.#known;
+    if (known === undefined) return [];
+    if (this.#safe === undefined) {
+      const values = this.#placeForBoundary(known).slice(0, Math.max(0, this.#boundaryBudget() - this.#runs));
+      if (values.length > 0 || !this.#hasSafeSide(known) || this.#reversal(known) !== undefined)
+        return values;
+      this.#safe = new SafeValueSearch(this.#plan, known);
+    }
+    const safe = this.#safe.result;
+    if (safe === undefined) return this.#safe.next();
+    const doubtful = this.#sorted().filter(
+      ({ at, held, runs }) => held < runs && (known.isFalling ? at < safe.value : at > safe.value),
+    );
+    return doubtful.flatMap(({ at, runs, undecided }) =>
+      repeated(at, Math.max(0, RECHECK_RUNS - runs - undecided)),
+    );
+  }
+
+  #placeForBoundary(known: Known): readonly number[] {
+    if (this.#isStuck || this.#hasSkirted) return this.#skirtUndecided(known);
+    if (this.#runs <= FIRST_VALUES * FIRST_RUNS && !this.#isSecondLook) {
+      const rise = findReversal(known.falling, SUSPICIOUS);
+      this.#isSecondLook = rise !== undefined;
+      if (rise !== undefined)
+        return [...rise.lower, ...rise.higher].flatMap(({ at }) => repeated(at, SECOND_RUNS));
+    }
+    if (this.#isSecondLook && findReversal(known.falling) !== undefined) return [];
+    if (!known.isSettled) return this.#pairs(known);
+    return [...this.#skirtUndecided(known), ...this.#balanceEnds(known)];
+  }
+
+  /**
+   * While all runs agree, the direction of the response is unknown, so either end of the range can be the worse one. Returns runs at the
+   * end that the other stages leave out: as many as at the opposite end, and if the condition holds, enough to show that it is safe.
+   */
+  #balanceEnds({ trials }: Known): readonly number[] {
+    const { held, runs } = pool(trials);
+    if (held > 0 && held < runs) return [];
+    const { share, confidence } = this.#plan;
+    const [first, last] = [trials[0]!, trials.at(-1)!];
+    const [end, opposite] = held === 0 ? [last, first] : [first, last];
+    const safeRuns = held === 0 ? 0 : Math.ceil(ln(1 - confidence) / ln(safeProbability(share)));
+    return repeated(end.at, Math.max(0, Math.max(opposite.runs, safeRuns) - end.runs - end.undecided));
+  }
+
+  /** If undecided runs keep the interval wide, places one last look halfway between them and each end of the interval. */
+  #skirtUndecided({ trials, low, high, point, isPrecise }: Known): readonly number[] {
+    if (isPrecise || this.#hasSkirted) return [];
+    this.#hasSkirted = true;
+    const inside = trials.filter(
+      ({ at, undecided }) => undecided > 0 && at > (low ?? -Infinity) && at < (high ?? Infinity),
+    );
+    const tolerance = toleranceAt(point, this.#plan);
+    const step = Math.max(this.#plan.isWhole ? 1 : 0, roundStep(tolerance / 2));
+    return [
+      [low, inside[0]?.at],
+      [inside.at(-1)?.at, high],
+    ].flatMap(([from, to]) =>
+      from === undefined || to === undefined || to - from <= Math.max(tolerance, step)
+        ? []
+        : repeated(Number((Math.round((from + to) / 2 / step) * step).toPrecision(12)), WIDE_RUNS),
+    );
+  }
+
+  /** The runs that locating the boundary may use. It gets all of them if half would be too few for a safe value. */
+  #boundaryBudget(): number {
+    const { mostRuns, share } = this.#plan;
+    const reserve = Math.round(SAFE_RESERVE / (1 - safeProbability(share)));
+    return mostRuns / 2 < reserve / 3 ? mostRuns : mostRuns - Math.min(reserve, Math.floor(mostRuns / 2));
+  }
+
+  /** Half of the runs below the boundary, half above it. */
+  #pairs({ point, width, low, high, assumes }: Known): readonly number[] {
+    const { range, isWhole } = this.#plan;
+    const tolerance = toleranceAt(point, this.#plan);
+    const half = ((high ?? range.high) - (low ?? range.low)) / 2;
+    const isWide = half > 4 * tolerance;
+    const away = isWide
+      ? Math.max(tolerance, Math.min(half / 2, 1.5 * width))
+      : Math.max(0.95 * tolerance, assumes === "logistic" ? AWAY * width : 0);
+    const step = isWhole ? Math.max(1, roundStep(tolerance / 2)) : roundStep(tolerance / 2);
+    const below = Math.min(Math.ceil((point - away) / step), Math.floor(point / step)) * step;
+    const above = Math.max(Math.floor((point + away) / step) * step, below + step);
+    const each = isWide ? WIDE_RUNS / 2 : Math.ceil(Math.max(NARROW_RUNS, this.#runs * MORE_RUNS) / 2);
+    return [below, above].flatMap((value) => {
+      const exact = Number(value.toPrecision(12));
+      return repeated(Math.min(range.high, Math.max(range.low, exact)), each);
+    });
+  }
+
+  /** The interval narrows at least with the root of the runs. */
+  #expected(): number {
+    const { range, mostRuns } = this.#plan;
+    if (this.#known === undefined) return mostRuns;
+    if (this.#safe !== undefined) return Math.min(mostRuns, this.#runs + this.#safe.remainingRuns);
+    const { low = range.low, high = range.high, point, isPrecise } = this.#known;
+    if (isPrecise) return this.#runs;
+    const ratio = (high - low) / 2 / toleranceAt(point, this.#plan);
+    return Math.min(mostRuns, Math.ceil(this.#runs * Math.max(1, Math.min(8, ratio * ratio))));
+  }
+}
+
+/** Evenly over the range, its ends among them. */
+function firstValues({ range, isWhole }: BoundaryPlan): readonly number[] {
+  const step = (range.high - range.low) / (FIRST_VALUES - 1);
+  const values = Array.from({ length: FIRST_VALUES }, (_, index) => range.low + index * step);
+  const exact = values.map((value) => (isWhole ? Math.round(value) : Number(value.toPrecision(12))));
+  return Array.from(new Set(exact));
+}
+
+function record(trials: Map<number, Trials>, { at, didHold }: Outcome): void {
+  trials.set(at, addTrial(trials.get(at) ?? { at, held: 0, runs: 0, undecided: 0 }, didHold));
+}
+
+function repeated(value: number, times: number): number[] {
+  return Array.from({ length: times }, () => value);
+}
+
+/** A reversal with the numbers of runs that held, whichever way the response runs. */
+function asMeasured({ lower, higher }: Reversal, trials: readonly Trials[]): Reversal {
+  const measured = (some: readonly Trials[]): readonly Trials[] =>
+    some.map(({ at }) => trials.find((one) => one.at === at)!);
+  return { lower: measured(lower), higher: measured(higher) };
+}

@@ -1,0 +1,169 @@
+import { keyText, type Value } from "../../value.ts";
+import { readEtcdHistory, revisionName, type EtcdHistory } from "./etcd-history.ts";
+import { errorOf, keyOf, textOf, toFields, toList, writtenBy, type Fields } from "./etcd-request.ts";
+import type { Meaning, RecordedCall } from "./recorded-call.ts";
+
+/** A call and its meaning; a call may have several, or none that a model of keys and values knows. */
+export interface Meant {
+  readonly call: RecordedCall;
+  readonly meaning: Meaning;
+}
+
+export interface EtcdMeanings {
+  readonly meant: readonly Meant[];
+  /** Requests that say nothing about present values. */
+  readonly left: number;
+  /** Requests over several keys. */
+  readonly joint: number;
+}
+
+/**
+ * The operations of etcd's robustness tests, key by key. A condition on the revision of a key is one on its value: who wrote that
+ * revision is told by the answers to writes and by reads. A revoked lease may have deleted whatever was put under it.
+ *
+ * Decision: a request over several keys becomes an operation on each. Linearizability is local: where the whole history is
+ * linearizable, that of every key is. What is lost is whether such a request took effect at once.
+ */
+export function etcdMeanings(calls: readonly RecordedCall[]): EtcdMeanings {
+  const history = readEtcdHistory(calls);
+  const meant: Meant[] = [];
+  let left = 0;
+  let joint = 0;
+  for (const call of calls) {
+    const isRevocation = toFields(call.input).Type === "leaseRevoke";
+    const meanings = meaningsOf(call, history);
+    if (meanings.length === 0) left++;
+    if (meanings.length > 1 && !isRevocation) joint++;
+    for (const [part, meaning] of meanings.entries())
+      meant.push({ call: isRevocation ? openCall(call) : partOfCall(call, part), meaning });
+  }
+  return { meant, left, joint };
+}
+
+/** A call of nobody that never returned: it may have done its work at any time, or none. */
+function openCall(call: RecordedCall): RecordedCall {
+  return { ...call, client: null, returnedAt: undefined };
+}
+
+/** The parts of one call ran at once, so each but the first is made by a client of its own. */
+function partOfCall(call: RecordedCall, part: number): RecordedCall {
+  return part === 0 ? call : { ...call, client: `${keyText(call.client)}.${part + 1}` };
+}
+
+function meaningsOf(call: RecordedCall, history: EtcdHistory): readonly Meaning[] {
+  const { Type: type, Range: range, Txn: txn, LeaseRevoke: revoke } = toFields(call.input);
+  if (type === "range") return readsOf(toFields(range), call, history);
+  if (type === "txn") return transactionOf(toFields(txn), call, history);
+  if (type !== "leaseRevoke") return [];
+  const deleted = history.leased.get(toFields(revoke).LeaseID ?? null) ?? [];
+  return deleted.map(([key, value]) => ({ ...casOf(key, value, null, "info"), output: null }));
+}
+
+/** Reads of the keys of a range as they are now; of an old revision nothing is told. */
+function readsOf(range: Fields, { output }: RecordedCall, { keys }: EtcdHistory): readonly Meaning[] {
+  const { Start: key, End: end = "", Revision: revision = 0 } = range;
+  if (typeof key !== "string" || revision !== 0) return [];
+  const error = errorOf(output);
+  if (error === undefined)
+    return foundIn(range, toFields(toFields(output).Range), keys).map(([one, value]) => readOf(one, value));
+  return end === "" ? [{ f: "read", key, input: null, type: "fail", output: null, error }] : [];
+}
+
+/** What is under each key of a range, also where that is nothing. A limited answer ends at its last key. */
+function foundIn(
+  { Start: start, End: end = "" }: Fields,
+  { KVs: pairs, Count: count }: Fields,
+  keys: readonly string[],
+): (readonly [key: string, value: Value])[] {
+  const found = toList(pairs).map(toFields);
+  if (typeof start !== "string" || typeof end !== "string") return [];
+  if (end === "") return [[start, found[0] === undefined ? null : textOf(found[0].Value)]];
+  const values = new Map(found.map(({ Key: key, Value: value }) => [key, textOf(value)]));
+  const isWhole = typeof count !== "number" || count <= found.length;
+  const last = isWhole ? undefined : (found.at(-1)?.Key ?? "");
+  const isAsked = (key: string): boolean =>
+    key >= start && (end === "\0" || key < end) && (typeof last !== "string" || key <= last);
+  return keys.filter(isAsked).map((key) => [key, values.get(key) ?? null]);
+}
+
+/** What a transaction found under a key, and what it left there; undefined where that is not told. */
+interface Effect {
+  readonly found?: Value;
+  readonly left?: Value;
+}
+
+function transactionOf(
+  { Conditions: conditions, OperationsOnSuccess: onSuccess, OperationsOnFailure: onFailure }: Fields,
+  { output }: RecordedCall,
+  history: EtcdHistory,
+): readonly Meaning[] {
+  const { Failure: hasFailed, Results: results } = toFields(toFields(output).Txn);
+  const error = errorOf(output);
+  const isRefused = hasFailed === true && error === undefined;
+  const expected = toList(conditions).map(toFields);
+  const effects = new Map<string, Effect>();
+  const see = (key: Value | undefined, found: Value | undefined): void => {
+    if (typeof key === "string" && found !== undefined && !effects.has(key)) effects.set(key, { found });
+  };
+  if (!isRefused) for (const condition of expected) see(condition.Key, expectedValue(condition, history));
+  for (const [at, step] of toList(isRefused ? onFailure : onSuccess)
+    .map(toFields)
+    .entries()) {
+    const answer = toFields(toList(results)[at]);
+    const key = keyOf(step);
+    if (step.Type === "range-operation") {
+      if (error !== undefined) continue;
+      for (const [one, value] of foundIn(toFields(step.Range), answer, history.keys)) see(one, value);
+    } else if (step.Type === "delete-operation" && error === undefined && answer.Deleted === 0) {
+      see(key, null);
+    } else if (typeof key === "string") {
+      effects.set(key, { ...effects.get(key), left: writtenBy(step) });
+    }
+  }
+  const told = Array.from(effects).flatMap(([key, effect]) => meaningOf(key, effect, error));
+  return isRefused && told.length === 0 ? refusalOf(expected, toList(onSuccess), history) : told;
+}
+
+function meaningOf(key: string, { found, left }: Effect, error: string | undefined): Meaning[] {
+  if (left === undefined) return found === undefined || error !== undefined ? [] : [readOf(key, found)];
+  const type = error === undefined ? "ok" : "info";
+  const meaning =
+    found === undefined
+      ? ({ f: "write", key, input: left, type, output: left } as const)
+      : casOf(key, found, left, type);
+  return [error === undefined ? meaning : { ...meaning, error }];
+}
+
+/** A transaction that did nothing because the one value that it asked for was not there. */
+function refusalOf(
+  expected: readonly Fields[],
+  onSuccess: readonly Value[],
+  history: EtcdHistory,
+): readonly Meaning[] {
+  const [condition] = expected;
+  const key = condition?.Key;
+  const old = condition === undefined ? undefined : expectedValue(condition, history);
+  if (expected.length !== 1 || typeof key !== "string" || old === undefined) return [];
+  const write = onSuccess
+    .map(toFields)
+    .find((step) => step.Type !== "range-operation" && keyOf(step) === key);
+  return [casOf(key, old, write === undefined ? old : writtenBy(write), "fail")];
+}
+
+function readOf(key: string, value: Value): Meaning {
+  return { f: "read", key, input: null, type: "ok", output: value };
+}
+
+function casOf(key: string, old: Value, value: Value, type: Meaning["type"]): Meaning {
+  return { f: "cas", key, input: [old, value], type, output: [old, value] };
+}
+
+/** The value that a condition asks for; undefined when nobody saw who wrote that revision. */
+function expectedValue(
+  { Key: key, ExpectedRevision: revision = 0, ExpectedVersion: version = 0 }: Fields,
+  { revisions }: EtcdHistory,
+): Value | undefined {
+  if (revision === 0) return version === 0 ? null : undefined;
+  if (typeof revision !== "number" || typeof key !== "string") return undefined;
+  return revisions.get(revisionName(revision, key));
+}

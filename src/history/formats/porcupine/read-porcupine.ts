@@ -1,0 +1,212 @@
+import { err, ok, shorten, type InputError, type Result } from "../../../base/index.ts";
+import type { LocatedEntry } from "../../entry.ts";
+import { readJsonLines } from "../json-lines.ts";
+import type { OtherField, RawEntry } from "../../normalize/raw-entry.ts";
+import { createPlaces, errorOf, SyntaxProblem, type Places } from "../source.ts";
+import { withoutTime } from "../../normalize/transaction-entry.ts";
+import { keyText, valueText, type Value } from "../../value.ts";
+import { etcdMeanings, type Meant } from "./etcd-meaning.ts";
+import { isEtcdRequest } from "./etcd-request.ts";
+import { findMoments } from "./moments.ts";
+import { findOmitted, isCourseInput, plainMeaning } from "./plain-meaning.ts";
+import { bareName, type RecordedCall } from "./recorded-call.ts";
+import { readTimes } from "./times.ts";
+import { toTimeline } from "./timeline.ts";
+import { readToldOperation } from "./told-operation.ts";
+
+export type PorcupineFormat = "porcupine-operations" | "porcupine-events";
+
+export interface ReadPorcupine {
+  readonly format: PorcupineFormat;
+  readonly entries: LocatedEntry[];
+  readonly notes: readonly string[];
+  readonly initial?: Value;
+}
+
+export interface NamedText {
+  readonly name: string;
+  readonly text: string;
+}
+
+/** Tells by the names of its first object whether a text holds porcupine's `Operation`s or `Event`s as JSON. */
+export function findPorcupine(text: string): PorcupineFormat | undefined {
+  if (!/^\s*\[?\s*\{/.test(text.slice(0, 4096))) return undefined;
+  const names = fieldsOfFirst(text);
+  const has = (...wanted: readonly string[]): boolean => wanted.every((name) => names.has(name));
+  const { call, end } = findMoments(names);
+  if (call !== undefined && (end !== undefined || has("input"))) return "porcupine-operations";
+  return has("kind", "value", "id") && !has("type") ? "porcupine-events" : undefined;
+}
+
+/**
+ * Porcupine's histories as Go writes them: one `Operation` with `ClientId`, `Input`, `Call`, `Output` and `Return` an object, or one `Event`
+ * with `Kind` (true for a return), `Value` and `Id`. Of the files of several clients every one holds a part of the same history.
+ */
+export function readPorcupine(
+  files: readonly NamedText[],
+  format: PorcupineFormat,
+): Result<ReadPorcupine, InputError[]> {
+  const calls: RecordedCall[] = [];
+  const errors: InputError[] = [];
+  let isTimed = true;
+  for (const { name, text } of files) {
+    const places = createPlaces(name, text);
+    try {
+      const raws = readObjects(text);
+      const read = format === "porcupine-events" ? joinEvents(raws, places) : readOperations(raws, places);
+      isTimed &&= read.hasTimes;
+      for (const call of read.calls) calls.push(call);
+    } catch (problem) {
+      if (!(problem instanceof SyntaxProblem)) throw problem;
+      errors.push(errorOf(problem, places, text));
+    }
+  }
+  if (errors.length > 0) return err(errors);
+  const meaning = findMeanings(calls, files[0]!.name);
+  if (!meaning.ok) return meaning;
+  const { entries, overlapping } = toTimeline(meaning.value.meant);
+  const notes = [...meaning.value.notes, ...overlapping.flatMap(describeOverlapping)];
+  const timed = isTimed ? entries : entries.map(withoutTime);
+  const isCourse = calls.length > 0 && isCourseInput(calls[0]!.input);
+  return ok({ format, entries: timed, notes, ...(isCourse ? { initial: "" } : {}) });
+}
+
+function describeOverlapping(client: Value): string[] {
+  if (client === null) return [];
+  return [
+    `Client ${shorten(keyText(client))} has several operations at once: each counts as made by a process of its own.`,
+  ];
+}
+
+interface ReadCalls {
+  readonly calls: RecordedCall[];
+  /** False where times give an order only. */
+  readonly hasTimes: boolean;
+}
+
+interface Meanings {
+  readonly meant: readonly Meant[];
+  readonly notes: readonly string[];
+}
+
+function findMeanings(calls: readonly RecordedCall[], file: string): Result<Meanings, InputError[]> {
+  if (calls.some(({ input }) => isEtcdRequest(input))) {
+    const { meant, left, joint } = etcdMeanings(calls);
+    const notes = [
+      `${left} requests are left out that say nothing about present values, such as those of leases and of old revisions.`,
+      `${joint} requests over several keys are judged key by key, and not whether they took effect at once.`,
+    ];
+    return ok({ meant, notes: notes.filter((_, at) => [left, joint][at]! > 0) });
+  }
+  const meant: Meant[] = [];
+  const omitted = findOmitted(calls);
+  for (const call of calls) {
+    const meaning = plainMeaning(call, omitted);
+    if (meaning === undefined)
+      return err([misfitOf(call, file, "this operation does not tell what was asked, or what was answered")]);
+    meant.push({ call, meaning });
+  }
+  return ok({ meant, notes: [] });
+}
+
+function misfitOf({ input, line, column }: RecordedCall, file: string, problem: string): InputError {
+  const accepted = ['"Input": {"f": "write", "key": "x", "value": 1}', '"Input": {"f": "read", "key": "x"}'];
+  return { file, line, column, problem, found: shorten(valueText(input)), accepted };
+}
+
+type Fields = ReadonlyMap<string, OtherField>;
+
+interface ReadObject {
+  readonly offset: number;
+  readonly fields: Fields;
+}
+
+function readObjects(text: string): ReadObject[] {
+  const objects: ReadObject[] = [];
+  readJsonLines(text, (raw) => objects.push({ offset: raw.offset, fields: fieldsOfRaw(raw) }));
+  return objects;
+}
+
+function fieldsOfRaw({ fields, offsets, others }: RawEntry): Fields {
+  const found = new Map(others.map((field) => [bareName(field.name), field]));
+  for (const name of ["type", "process", "f", "key", "value", "time", "error"] as const) {
+    const value = fields[name];
+    if (value !== undefined) found.set(name, { name, value, offset: offsets[name] });
+  }
+  return found;
+}
+
+/** The fields of the first object; those before a mistake where it has one. */
+function fieldsOfFirst(text: string): Fields {
+  let fields: Fields = new Map();
+  try {
+    readJsonLines(text, (raw) => {
+      fields = fieldsOfRaw(raw);
+      throw new SyntaxProblem(0, "only the first is wanted");
+    });
+  } catch (problem) {
+    if (!(problem instanceof SyntaxProblem)) throw problem;
+  }
+  return fields;
+}
+
+function readOperations(objects: readonly ReadObject[], places: Places): ReadCalls {
+  const { times, isUnitless } = readTimes(
+    objects.map(({ offset, fields }) => ({ offset, ...findMoments(fields) })),
+  );
+  const calls = objects.map(({ offset, fields }, index) => {
+    const { calledAt, returnedAt } = times[index]!;
+    const { client, input, output: told } = readToldOperation(fields);
+    const output = returnedAt === undefined ? undefined : told;
+    const { line, column } = places.at(offset);
+    return { client, input, output, calledAt, returnedAt, line, column };
+  });
+  return { calls, hasTimes: !isUnitless };
+}
+
+/** Joins the event of a return with that of its call. Their places in the file are their times. */
+function joinEvents(objects: readonly ReadObject[], places: Places): ReadCalls {
+  const calls: RecordedCall[] = [];
+  const open = new Map<string, number>();
+  for (const [at, { offset, fields }] of objects.entries()) {
+    const [kind, value, id] = ["kind", "value", "id"].map((name) => fields.get(name)?.value ?? null);
+    const name = valueText(id!);
+    const call = open.get(name);
+    if (isReturn(kind!, fields.get("kind")?.offset ?? offset)) {
+      if (call === undefined)
+        throw new SyntaxProblem(offset, `operation ${name} returns, and was not called`);
+      calls[call] = { ...calls[call]!, returnedAt: at, output: value! };
+      open.delete(name);
+    } else {
+      if (call !== undefined)
+        throw new SyntaxProblem(offset, `operation ${name} is called again before it returned`);
+      open.set(name, calls.length);
+      const client = fields.get("clientid")?.value ?? 0;
+      calls.push({
+        client,
+        calledAt: at,
+        returnedAt: undefined,
+        input: value!,
+        output: undefined,
+        ...places.at(offset),
+      });
+    }
+  }
+  return { calls, hasTimes: false };
+}
+
+/** Go has `CallEvent` as false and `ReturnEvent` as true. */
+function isReturn(kind: Value, offset: number): boolean {
+  const name = typeof kind === "string" ? kind.toLowerCase().replace(/event$/, "") : kind;
+  if (name === true || name === 1 || name === "return") return true;
+  if (name === false || name === 0 || name === "call" || name === "invoke") return false;
+  const found = shorten(valueText(kind));
+  throw new SyntaxProblem(
+    offset,
+    `the kind of an event is false for a call and true for a return, not ${found}`,
+    {
+      found,
+      accepted: ["false", "true"],
+    },
+  );
+}

@@ -1,0 +1,71 @@
+import type { LocatedEntry } from "../../entry.ts";
+import { sortByTime } from "../../normalize/time-order.ts";
+import { keyText, type Value } from "../../value.ts";
+import type { Meant } from "./etcd-meaning.ts";
+
+/**
+ * The entries of such calls, in order of time. What touches was at once, as porcupine has it: a call at the very moment of another's
+ * return may have come before it.
+ *
+ * Porcupine asks for no client, and who leaves it out has 0 for all. So the calls of a client that has several at once say
+ * nothing about sessions, and each gets a process of its own.
+ */
+export function toTimeline(meant: readonly Meant[]): { entries: LocatedEntry[]; overlapping: Value[] } {
+  const byClient = new Map<string, Meant[]>();
+  const sorted = meant.toSorted((a, b) => a.call.calledAt - b.call.calledAt);
+  for (const one of sorted) {
+    const name = keyText(one.call.client);
+    const calls = byClient.get(name);
+    if (calls === undefined) byClient.set(name, [one]);
+    else calls.push(one);
+  }
+  const numbers = [...byClient.values()].map(([first]) => first!.call.client);
+  let free = numbers.reduce<number>((most, client) => Math.max(most, isNumber(client) ? client : -1), -1) + 1;
+  const entries: LocatedEntry[] = [];
+  const overlapping: Value[] = [];
+  for (const calls of byClient.values()) {
+    const { client } = calls[0]!.call;
+    const isOverlapping = calls.some(({ call }, at) => at > 0 && call.calledAt < endOf(calls[at - 1]!));
+    if (isOverlapping) overlapping.push(client);
+    const process = isNumber(client) ? client : free++;
+    const name = isNumber(client) || isOverlapping ? {} : { processName: keyText(client) };
+    for (const [at, one] of calls.entries())
+      addEntries(one, { process: isOverlapping && at > 0 ? free++ : process, ...name }, entries);
+  }
+  return { entries: sortByTime(entries), overlapping };
+}
+
+function isNumber(client: Value): client is number {
+  return typeof client === "number" && Number.isSafeInteger(client) && client >= 0;
+}
+
+function endOf({ call }: Meant): number {
+  return call.returnedAt ?? Infinity;
+}
+
+function addEntries(
+  { call, meaning }: Meant,
+  caller: Pick<LocatedEntry, "process" | "processName">,
+  entries: LocatedEntry[],
+): void {
+  const { f, key, input, type, output, error } = meaning;
+  const { calledAt, returnedAt, line, column } = call;
+  const { process, processName } = caller;
+  const add = (ended: LocatedEntry["type"], value: Value, timeNs: number): void => {
+    const timeUs = timeNs / 1000;
+    // Written out for the usual entry: spreads cost many times as much.
+    if (processName === undefined && key !== undefined)
+      entries.push({ type: ended, process, f, key, value, timeUs, line, column });
+    else {
+      const named = {
+        ...(processName === undefined ? {} : { processName }),
+        ...(key === undefined ? {} : { key }),
+      };
+      entries.push({ type: ended, process, ...named, f, value, timeUs, line, column });
+    }
+  };
+  add("invoke", input, calledAt);
+  if (returnedAt === undefined) return;
+  add(type, output, returnedAt);
+  if (error !== undefined) entries.push({ ...entries.pop()!, error });
+}

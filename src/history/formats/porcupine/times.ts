@@ -1,0 +1,68 @@
+import { shorten } from "../../../base/index.ts";
+import { dateUs } from "../../normalize/date-us.ts";
+import { SyntaxProblem } from "../source.ts";
+import { valueText } from "../../value.ts";
+import type { Moment } from "./moments.ts";
+
+interface TimeFields {
+  readonly offset: number;
+  readonly call?: Moment;
+  readonly end?: Moment;
+}
+
+interface Times {
+  readonly calledAt: number;
+  /** Undefined for an operation that never returned. */
+  readonly returnedAt: number | undefined;
+}
+
+/** The largest time of Go: that of an operation that never returned. */
+const NEVER = 0x7fffffffffffffffn;
+
+/**
+ * The times of operations in nanoseconds. Times since 1970 are too large for a number, so they are counted from the first call of the
+ * file. `isUnitless`: some have no known unit, or a fraction as seconds have, so they give an order and no durations.
+ */
+export function readTimes(fields: readonly TimeFields[]): { times: Times[]; isUnitless: boolean } {
+  const isLarge = fields.some(({ call }) => typeof call?.value === "string" && /^\d+$/.test(call.value));
+  const base = isLarge ? toInteger(fields[0]!.call!) : 0n;
+  let isUnitless = false;
+  const toNumber = (field: Moment): number => {
+    isUnitless ||= field.isHybrid ?? false;
+    const date = typeof field.value === "string" ? dateUs(field.value) : undefined;
+    if (date !== undefined) return date * 1000;
+    if (typeof field.value === "number" && (field.unit ?? 1) > 1) return field.value * field.unit!;
+    if (isLarge || typeof field.value !== "number") return Number(toInteger(field) - base);
+    isUnitless ||= field.unit === undefined || !Number.isInteger(field.value);
+    return field.value;
+  };
+  const times = fields.map(({ offset, call, end }) => {
+    if (call === undefined || call.value === null)
+      throw new SyntaxProblem(offset, "this operation does not say when it was called", {
+        accepted: ["Call"],
+      });
+    const calledAt = toNumber(call);
+    if (end === undefined || end.value === null || isNever(end)) return { calledAt, returnedAt: undefined };
+    const returnedAt = toNumber(end);
+    if (returnedAt >= calledAt) return { calledAt, returnedAt };
+    throw new SyntaxProblem(end.offset, "this operation returned before it was called", {
+      found: shorten(valueText(end.value)),
+      accepted: [`a time from ${valueText(call.value)} on`],
+    });
+  });
+  return { times, isUnitless };
+}
+
+function isNever({ value, isHybrid }: Moment): boolean {
+  return !isHybrid && typeof value === "string" && /^\d+$/.test(value) && BigInt(value) >= NEVER;
+}
+
+function toInteger({ value, offset }: Moment): bigint {
+  if (typeof value === "number" && Number.isInteger(value)) return BigInt(value);
+  if (typeof value === "string" && /^-?\d+$/.test(value)) return BigInt(value);
+  const found = shorten(valueText(value));
+  throw new SyntaxProblem(offset, `a time is a number of nanoseconds, not ${found}`, {
+    found,
+    accepted: ["a number"],
+  });
+}

@@ -1,0 +1,70 @@
+import { decimalValue } from "../number-text.ts";
+import { excerptOfLine, SyntaxProblem } from "../source.ts";
+import type { MicroOperation } from "../../transaction.ts";
+import type { SessionHistory, SessionTransaction } from "./session-history.ts";
+
+const TRANSACTION = /[ \t]*\[([^\][\n]*)\](!?)/y;
+const STEP = /^(\w+)(?::=(\d+)|==(\d+|\?))$/u;
+
+/** True for a line that begins with a transaction such as `[x:=1 y==?]`. */
+export function isBracketedLine(line: string): boolean {
+  return /^\s*\[\s*\w+(?::=\d|==[\d?])/u.test(line);
+}
+
+/**
+ * The text format of dbcop (`.hist`): `[x:=1 y==2]` is a transaction that writes x and reads y, `x==?` a read of nothing yet, and
+ * `!` behind it says that it did not commit. A line of dashes is between sessions, `//` begins a comment.
+ */
+export function readBracketedSessions(text: string): SessionHistory {
+  const transactions: SessionTransaction[] = [];
+  let session = 1;
+  let start = 0;
+  for (const [index, whole] of text.split("\n").entries()) {
+    const line = whole.replace(/\r$/, "");
+    if (/^\s*-+\s*$/.test(line)) session++;
+    else if (!/^\s*(?:\/\/|$)/.test(line)) readLine(line, { session, line: index + 1, start }, transactions);
+    start += whole.length + 1;
+  }
+  return { transactions, initial: 0, notes: [] };
+}
+
+interface Place {
+  readonly session: number;
+  readonly line: number;
+  readonly start: number;
+}
+
+function readLine(text: string, { session, line, start }: Place, transactions: SessionTransaction[]): void {
+  let offset = 0;
+  while (text.slice(offset).trim() !== "") {
+    TRANSACTION.lastIndex = offset;
+    const match = TRANSACTION.exec(text);
+    if (match === null) {
+      const at = offset + text.slice(offset).search(/\S/);
+      throw new SyntaxProblem(start + at, "a transaction stands in square brackets", {
+        found: excerptOfLine(text, at),
+        accepted: ["[x:=1 y==2]", "[x:=1]! for one that did not commit"],
+      });
+    }
+    const column = offset + match[0].indexOf("[") + 1;
+    const steps = match[1]!
+      .trim()
+      .split(/\s+/)
+      .filter(Boolean)
+      .map((step) => readStep(step, start + column));
+    transactions.push({ session, type: match[2] === "!" ? "fail" : "ok", steps, line, column });
+    offset += match[0].length;
+  }
+}
+
+function readStep(text: string, offset: number): MicroOperation {
+  const match = STEP.exec(text);
+  if (match === null)
+    throw new SyntaxProblem(offset, `${text} is neither a read nor a write`, {
+      found: text,
+      accepted: ["x:=1", "x==1", "x==?"],
+    });
+  const [, key, written, read] = match;
+  if (written !== undefined) return ["w", key!, decimalValue(written)];
+  return ["r", key!, read === "?" ? null : decimalValue(read!)];
+}

@@ -1,0 +1,110 @@
+import { ByteReader } from "../byte-reader.ts";
+import { SyntaxProblem } from "../source.ts";
+import type { MicroOperation } from "../../transaction.ts";
+import type { SessionHistory, SessionTransaction } from "./session-history.ts";
+
+/** The letters that records begin with. */
+const RECORD = { start: 0x53, commit: 0x43, write: 0x57, read: 0x52 };
+const NUMBER_BYTES = 8;
+
+/** Writers that are none: a value from before the test, and no value at all. */
+const NO_WRITER: readonly (number | string)[] = [0xbebeebee, 0xdeadbeef];
+/** Reads that tell nothing of a writer: of a deleted key, and of those that Cobra's own bookkeeping writes. */
+const UNTOLD: readonly (number | string)[] = [0xabcdefab, 0x23332333, 0x66666666];
+
+/** A start record, after which another record begins; perhaps with a time between them. */
+export function isCobraLog(bytes: Uint8Array): boolean {
+  return bytes[0] === RECORD.start && (isRecordAt(bytes, 1 + NUMBER_BYTES) || hasTimes(bytes));
+}
+
+/**
+ * One client's log of Cobra (`T0.log`): records of a letter and integers of 8 bytes, big-endian. `S` and `C` begin and commit a
+ * transaction, `W` has the write's number, key and value, `R` the transaction and the write that were read, key and value. Keys and
+ * values are hashes, so the numbers of writes, of which each is unique, stand for the values. Aborted transactions are not in the
+ * log.
+ */
+export function readCobraLog(bytes: Uint8Array, session: number | string): SessionHistory {
+  const reader = new ByteReader(bytes, "big-endian");
+  const times = hasTimes(bytes);
+  const transactions: SessionTransaction[] = [];
+  let untold = 0;
+  while (!reader.isAtEnd) {
+    const line = transactions.length + 1;
+    const { steps, isCommitted, left } = readTransaction(reader, `transaction ${line}`, times);
+    untold += left;
+    transactions.push({ session, type: isCommitted ? "ok" : "info", steps, line, column: 1 });
+  }
+  const notes = [
+    ...(times ? ["The times in Cobra's logs come from the clients' own clocks, and are not read."] : []),
+    ...(untold === 0 ? [] : [`${untold} reads that do not tell what they saw are left out.`]),
+  ];
+  return { transactions, initial: null, notes };
+}
+
+interface Read {
+  readonly steps: readonly MicroOperation[];
+  readonly isCommitted: boolean;
+  /** Reads that were left out. */
+  readonly left: number;
+}
+
+function readTransaction(reader: ByteReader, what: string, isTimed: boolean): Read {
+  const steps: MicroOperation[] = [];
+  let left = 0;
+  const number = readBoundary(reader, RECORD.start, what, isTimed);
+  while (!reader.isAtEnd) {
+    const start = reader.offset;
+    const letter = reader.byte(what);
+    if (letter === RECORD.write) steps.push(readWrite(reader, what));
+    else if (letter === RECORD.read) {
+      const step = readRead(reader, what);
+      if (step === undefined) left++;
+      else steps.push(step);
+    } else {
+      reader.offset = start;
+      const committed = readBoundary(reader, RECORD.commit, what, isTimed);
+      if (committed === number) return { steps, isCommitted: true, left };
+      throw new SyntaxProblem(start, `${what} has the number ${number}, and ${committed} is committed`);
+    }
+  }
+  return { steps, isCommitted: false, left };
+}
+
+/** The number of the transaction that begins or commits here. */
+function readBoundary(reader: ByteReader, letter: number, what: string, isTimed: boolean): number | string {
+  const start = reader.offset;
+  const found = reader.byte(what);
+  if (found !== letter) {
+    const accepted = [letter === RECORD.start ? "S" : "R, W or C"];
+    const byte = `byte 0x${found.toString(16).padStart(2, "0")}`;
+    throw new SyntaxProblem(start, `in ${what} no record begins with ${byte}`, { found: byte, accepted });
+  }
+  const number = reader.integer(what);
+  if (isTimed) reader.integer(what);
+  return number;
+}
+
+function readWrite(reader: ByteReader, what: string): MicroOperation {
+  const write = reader.integer(what);
+  const key = reader.integer(what);
+  reader.integer(what);
+  return ["w", key, write];
+}
+
+function readRead(reader: ByteReader, what: string): MicroOperation | undefined {
+  reader.integer(what);
+  const write = reader.integer(what);
+  const key = reader.integer(what);
+  reader.integer(what);
+  if (UNTOLD.includes(write)) return undefined;
+  return ["r", key, NO_WRITER.includes(write) ? null : write];
+}
+
+function hasTimes(bytes: Uint8Array): boolean {
+  return !isRecordAt(bytes, 1 + NUMBER_BYTES) && isRecordAt(bytes, 1 + 2 * NUMBER_BYTES);
+}
+
+function isRecordAt(bytes: Uint8Array, offset: number): boolean {
+  const letter = bytes[offset];
+  return letter !== undefined && letter !== RECORD.start && Object.values(RECORD).includes(letter);
+}

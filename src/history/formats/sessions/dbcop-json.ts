@@ -1,0 +1,103 @@
+import { readJsonValue, type Cursor } from "../json-syntax.ts";
+import { walkArray, walkObject } from "../json-walk.ts";
+import { createPlaces, SyntaxProblem } from "../source.ts";
+import type { MicroOperation } from "../../transaction.ts";
+import { valueText, type Value } from "../../value.ts";
+import { shorten } from "../../../base/index.ts";
+import type { SessionHistory, SessionTransaction } from "./session-history.ts";
+
+/** True for a text that begins with sessions, or with an object that holds them. */
+export function isDbcopJson(head: string): boolean {
+  return (
+    /^\{\s*"(?:params|data)"\s*:/.test(head) || /^\[\s*\[\s*(?:\]\s*,\s*\[\s*)*\{\s*"events"\s*:/.test(head)
+  );
+}
+
+/**
+ * dbcop's histories as JSON: an array of sessions, each an array of transactions `{"events": […], "committed": true}`, alone or as
+ * the field `data` of an object. Events have one of the forms that its versions wrote, see `readEvent`.
+ */
+export function readDbcopJson(text: string): SessionHistory {
+  const cursor: Cursor = { text, offset: text.search(/\S/) };
+  const transactions: SessionTransaction[] = [];
+  if (text[cursor.offset] === "[") readSessions(cursor, transactions);
+  else
+    walkObject(cursor, "the history", (name) => {
+      if (name === "data") readSessions(cursor, transactions);
+      else readJsonValue(cursor);
+    });
+  const rest = text.slice(cursor.offset).search(/\S/);
+  if (rest >= 0) throw new SyntaxProblem(cursor.offset + rest, "something follows the history");
+  return { transactions, initial: 0, notes: [] };
+}
+
+function readSessions(cursor: Cursor, transactions: SessionTransaction[]): void {
+  const places = createPlaces("", cursor.text);
+  let session = 0;
+  walkArray(cursor, "the list of sessions", () => {
+    session++;
+    walkArray(cursor, "a session", () => {
+      const place = places.at(cursor.offset);
+      transactions.push({ session, ...readTransaction(cursor), ...place });
+    });
+  });
+}
+
+function readTransaction(cursor: Cursor): Pick<SessionTransaction, "type" | "steps"> {
+  const start = cursor.offset;
+  let steps: MicroOperation[] | undefined;
+  let isCommitted: Value | undefined;
+  walkObject(cursor, "a transaction", (name) => {
+    if (name === "events") steps = readEvents(cursor);
+    else if (name === "committed" || name === "success") isCommitted = readJsonValue(cursor);
+    else readJsonValue(cursor);
+  });
+  if (steps === undefined || typeof isCommitted !== "boolean")
+    throw new SyntaxProblem(start, "a transaction has events, and says whether it committed", {
+      accepted: ['{"events": […], "committed": true}'],
+    });
+  return { type: isCommitted ? "ok" : "fail", steps };
+}
+
+function readEvents(cursor: Cursor): MicroOperation[] {
+  const steps: MicroOperation[] = [];
+  walkArray(cursor, "the list of events", () => {
+    const offset = cursor.offset;
+    const event = readJsonValue(cursor);
+    const step = readEvent(event);
+    if (step === undefined) {
+      const found = shorten(valueText(event));
+      throw new SyntaxProblem(offset, `${found} is neither a read nor a write`, {
+        found,
+        accepted: ['{"Write": {"variable": 1, "version": 2}}', '["r", 1, 2]'],
+      });
+    }
+    if (step !== "failed") steps.push(step);
+  });
+  return steps;
+}
+
+type Fields = { readonly [name: string]: Value };
+
+/**
+ * `{"Read": {"variable": 1, "version": null}}`, `["r", 1, null]`, or, from 2019, `{"write": false, "variable": 1, "value": 0, "success":
+ * true}`, of which one that did not succeed did nothing.
+ */
+function readEvent(event: Value): MicroOperation | "failed" | undefined {
+  if (Array.isArray(event)) {
+    const [f, key, value] = event as readonly Value[];
+    return (f === "r" || f === "w") && event.length === 3 ? [f, key!, value!] : undefined;
+  }
+  if (typeof event !== "object" || event === null) return undefined;
+  const { Read: read, Write: write, ...flat } = event as Fields;
+  if (read !== undefined) return fromFields("r", read as Fields);
+  if (write !== undefined) return fromFields("w", write as Fields);
+  const { write: isWrite, variable, value, success } = flat;
+  if (variable === undefined || value === undefined) return undefined;
+  return success === false ? "failed" : [isWrite === true ? "w" : "r", variable, value];
+}
+
+function fromFields(f: "r" | "w", fields: Fields | null): MicroOperation | undefined {
+  const { variable, version = null } = fields ?? {};
+  return variable === undefined || (f === "w" && version === null) ? undefined : [f, variable, version];
+}

@@ -1,0 +1,112 @@
+import { numberProcesses } from "../../caller.ts";
+import type { LocatedEntry } from "../../entry.ts";
+import { changeEntry } from "../../normalize/transaction-entry.ts";
+import { TRANSACTION, type MicroOperation } from "../../transaction.ts";
+import { valueText, type Value } from "../../value.ts";
+
+/**
+ * One transaction of a file that knows sessions and no time. `line` and `column` are its place there; in a file without lines,
+ * its number among the transactions.
+ */
+export interface SessionTransaction {
+  readonly session: number | string;
+  /** Whether it committed, was aborted, or nobody knows. */
+  readonly type: "ok" | "fail" | "info";
+  readonly steps: readonly MicroOperation[];
+  readonly line: number;
+  readonly column: number;
+}
+
+/** What such a file holds. The transactions of each session are in the order in which it made them. */
+export interface SessionHistory {
+  readonly transactions: readonly SessionTransaction[];
+  /** The value that every key holds before the first transaction. */
+  readonly initial: Value;
+  readonly notes: readonly string[];
+}
+
+/**
+ * The entries of such a history: first all invocations, then all completions in the same order. So no transaction ended before
+ * another began, and nothing is said about time; the order of a process's transactions is that of its invocations.
+ * `toOperations` joins the first completion of a process with its first invocation, and so on.
+ */
+export function toEntries(transactions: readonly SessionTransaction[]): LocatedEntry[] {
+  const completions = inPlausibleOrder(transactions).map(toCompletion);
+  return withoutClock(numberProcesses(completions).entries);
+}
+
+/** Completions that were all invoked before the first of them. */
+export function withoutClock(completions: readonly LocatedEntry[]): LocatedEntry[] {
+  const invocations = completions.map((entry) => changeEntry(entry, { type: "invoke" }));
+  return [...invocations, ...completions];
+}
+
+/**
+ * Normalizes reads of the initial value in formats that denote it by both 0 and nothing. Every key starts at 0, unless the file
+ * distinguishes the two by reading nothing from a key to which it also writes 0. Then every key starts empty.
+ */
+export function withInitialZero({ transactions, notes }: SessionHistory): SessionHistory {
+  const written = new Set<string>();
+  for (const { steps } of transactions)
+    for (const [f, key, value] of steps) if (f === "w" && value === 0) written.add(valueText(key));
+  const startsEmpty = transactions.some(({ steps }) =>
+    steps.some(([f, key, value]) => f === "r" && value === null && written.has(valueText(key))),
+  );
+  const initial = startsEmpty ? null : 0;
+  const isInitial = ([f, key, value]: MicroOperation): boolean =>
+    f === "r" && value !== initial && (value === null || (value === 0 && !written.has(valueText(key))));
+  const settled = transactions.map((transaction) =>
+    transaction.steps.some(isInitial)
+      ? {
+          ...transaction,
+          steps: transaction.steps.map((step) =>
+            isInitial(step) ? (["r", step[1], initial] as const) : step,
+          ),
+        }
+      : transaction,
+  );
+  const note = "A key to which 0 is written is also read as empty, so keys start empty instead of at 0.";
+  return { transactions: settled, initial, notes: startsEmpty ? [...notes, note] : notes };
+}
+
+/** The session number of the initial transaction, which some tools write into the file. */
+const INITIAL_SESSION = -1;
+
+/** Removes the initial transaction. A write of the initial value by any other session is an ordinary write. */
+export function withoutInitialSession(history: SessionHistory): SessionHistory {
+  const { transactions, initial, notes } = history;
+  const own = transactions.filter(({ session }) => session === INITIAL_SESSION);
+  const isInitial = own.every(({ steps }) => steps.every(([f, , value]) => f === "w" && value === initial));
+  if (!isInitial || own.length === 0 || own.length === transactions.length) return history;
+  const note = `Session ${INITIAL_SESSION} gives every key its initial value ${valueText(initial)}, and is left out.`;
+  return {
+    transactions: transactions.filter(({ session }) => session !== INITIAL_SESSION),
+    initial,
+    notes: [...notes, note],
+  };
+}
+
+function toCompletion({ session, type, steps, line, column }: SessionTransaction): LocatedEntry {
+  const process = typeof session === "number" ? { process: session } : { process: -1, processName: session };
+  return { type, ...process, f: TRANSACTION, value: steps, line, column };
+}
+
+/**
+ * Many files hold one session after the other. Sessions ran beside each other, so a transaction in the middle of one probably
+ * ran while others were in their middle, too: a search that tries this order first is soon done.
+ */
+function inPlausibleOrder(transactions: readonly SessionTransaction[]): SessionTransaction[] {
+  const counts = new Map<number | string, number>();
+  const places = transactions.map(({ session }) => {
+    const place = counts.get(session) ?? 0;
+    counts.set(session, place + 1);
+    return place;
+  });
+  return transactions
+    .map((transaction, index) => ({
+      transaction,
+      share: (places[index]! + 0.5) / counts.get(transaction.session)!,
+    }))
+    .sort((a, b) => a.share - b.share)
+    .map(({ transaction }) => transaction);
+}

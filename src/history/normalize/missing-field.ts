@@ -1,0 +1,47 @@
+import { nearestName, type InputError } from "../../base/index.ts";
+import type { FieldName, RawEntry } from "./raw-entry.ts";
+import { errorAt, type Places } from "../formats/source.ts";
+import { isOtherNameOf } from "./aliases.ts";
+import type { Value } from "../value.ts";
+import { withoutColon } from "../words.ts";
+
+/** The error of an entry without a field that it needs, with what its other fields tell of the reason. */
+export function missing(
+  raw: RawEntry,
+  places: Places,
+  name: FieldName,
+  accepted: readonly string[],
+): InputError {
+  if (raw.others.some((other) => other.name === "valid?"))
+    return errorAt(places, raw.offset, "this is what Jepsen found (results.edn), not what it recorded", {
+      accepted: ["history.edn", "history.txt", "jepsen.log"],
+    });
+  const around = raw.others.find(({ value }) => holdsEntries(value));
+  if (around !== undefined)
+    return errorAt(
+      places,
+      around.offset,
+      `the entries stand inside of \`${around.name}\` here, and not alone`,
+      {
+        found: around.name,
+        accepted: ["the array of entries without what is around it", "one entry a line"],
+      },
+    );
+  const names = raw.others.map((other) => other.name);
+  const near =
+    names.find((other) => nearestName(other, [name]) !== undefined) ??
+    names.find((other) => isOtherNameOf(name, other));
+  const problem = `this entry has no \`${name}\`${near === undefined ? "" : `, but a \`${near}\``}`;
+  return errorAt(places, raw.offset, problem, {
+    ...(near === undefined ? {} : { found: near, nearest: name }),
+    accepted,
+  });
+}
+
+/** True for a list that begins with something that has the fields of an entry. */
+function holdsEntries(value: Value): boolean {
+  const first = Array.isArray(value) ? (value as readonly Value[])[0] : undefined;
+  if (typeof first !== "object" || first === null) return false;
+  const names = Object.keys(first).map(withoutColon);
+  return names.includes("type") && names.includes("process");
+}

@@ -1,0 +1,91 @@
+import type { EntryType, HistoryEntry, LocatedEntry } from "../entry.ts";
+import type { StepColumns } from "../formats/step-columns.ts";
+import { TRANSACTION, visitValue, type StepVisitor } from "../transaction.ts";
+import type { Value } from "../value.ts";
+
+/** All of an entry but its value. */
+type Fields = Pick<LocatedEntry, "type" | "process" | "f" | "line" | "column"> & {
+  readonly [name in "processName" | "key" | "timeUs" | "error" | "index"]?: LocatedEntry[name] | undefined;
+};
+
+/** An entry whose steps are in columns. Its `value` is a property like any other, and made each time it is asked for. */
+class TransactionEntry implements LocatedEntry {
+  static readonly #value: PropertyDescriptor & ThisType<TransactionEntry> = {
+    get(): Value {
+      return this.#steps.read(this.#place);
+    },
+    enumerable: true,
+    configurable: true,
+  };
+
+  readonly type: EntryType;
+  readonly process: number;
+  readonly f: string;
+  declare readonly value: Value;
+  readonly line: number;
+  readonly column: number;
+  declare readonly processName?: string;
+  declare readonly key?: string;
+  declare readonly timeUs?: number;
+  declare readonly error?: string;
+  declare readonly index?: number;
+  readonly #steps: StepColumns;
+  readonly #place: number;
+
+  constructor(entry: Fields, steps: StepColumns, place: number) {
+    this.type = entry.type;
+    this.process = entry.process;
+    this.f = entry.f;
+    Object.defineProperty(this, "value", TransactionEntry.#value);
+    this.line = entry.line;
+    this.column = entry.column;
+    this.#steps = steps;
+    this.#place = place;
+    if (entry.timeUs !== undefined) this.timeUs = entry.timeUs;
+    if (entry.processName !== undefined) this.processName = entry.processName;
+    if (entry.key !== undefined) this.key = entry.key;
+    if (entry.error !== undefined) this.error = entry.error;
+    if (entry.index !== undefined) this.index = entry.index;
+  }
+
+  visitSteps(visit: StepVisitor): void {
+    this.#steps.visit(this.#place, visit);
+  }
+
+  with(changes: Partial<Fields>): TransactionEntry {
+    const { type, process, f, line, column, processName, key, timeUs, error, index } = this;
+    const fields = { type, process, f, line, column, processName, key, timeUs, error, index, ...changes };
+    return new TransactionEntry(fields, this.#steps, this.#place);
+  }
+}
+
+/** The same entry; that of a transaction with its steps in columns, where they can be, or are `known` to be. */
+export function inColumns(entry: LocatedEntry, steps: StepColumns, known?: number): LocatedEntry {
+  const place = known ?? (entry.f === TRANSACTION ? steps.add(entry.value) : undefined);
+  return place === undefined ? entry : new TransactionEntry(entry, steps, place);
+}
+
+/** Visits the steps of an entry that is a transaction. */
+export function visitEntry(entry: HistoryEntry, visit: StepVisitor): void {
+  if (entry instanceof TransactionEntry) entry.visitSteps(visit);
+  else visitValue(entry.value, visit);
+}
+
+/** True for an entry whose value is made anew each time, and so better asked for when it is needed. */
+export function hasColumns(entry: object | undefined): boolean {
+  return entry instanceof TransactionEntry;
+}
+
+/** The same entry with another process or type. Steps in columns stay where they are. */
+export function changeEntry(
+  entry: LocatedEntry,
+  changes: Partial<Pick<LocatedEntry, "process" | "type">>,
+): LocatedEntry {
+  return entry instanceof TransactionEntry ? entry.with(changes) : { ...entry, ...changes };
+}
+
+export function withoutTime(entry: LocatedEntry): LocatedEntry {
+  if (entry instanceof TransactionEntry) return entry.with({ timeUs: undefined });
+  const { timeUs: _, ...rest } = entry;
+  return rest;
+}

@@ -1,0 +1,97 @@
+import type { ClientRequest, ClientResponse, Value } from "../runtime/index.ts";
+import type { Call, EndedCall } from "./call.ts";
+import type { Caller, Route } from "./caller.ts";
+import { createRequest } from "./request.ts";
+
+/** Sends the request of a call to its node, and waits for the answer. Gives the call's session. */
+export function attempt(caller: Caller, place: number, call: Call, route: Route, nowUs: number): number {
+  const { ctx } = route;
+  const { timeoutUs, deadlineUs, hasToken } = caller.options;
+  const { tenant, priority } = call.origin ?? caller.options;
+  const leftUs = call.sinceUs + deadlineUs - nowUs;
+  if (call.attempts > 0) {
+    (call.earlier ??= []).push({ sentUs: call.sentUs, pausedUs: call.pausedUs });
+    caller.resent++;
+  }
+  call.sentUs = nowUs;
+  call.attempts++;
+  if (call.isReadOnly) caller.readsSent++;
+  const session = sessionOf(caller, place, route);
+  const request = createRequest(session, call.id, call.attempts > 1 ? call.attempts : undefined, call);
+  if (tenant !== undefined) request.tenant = tenant;
+  if (priority !== undefined) request.priority = priority;
+  if (call.origin?.isResent) request.isResent = true;
+  if (hasToken === true) request.token = caller.tokens.get(place) ?? null;
+  ctx.send<ClientRequest>(call.node, request);
+  ctx.setTimer("timeout", Math.max(1, Math.min(timeoutUs, leftUs)), place);
+  return session;
+}
+
+/** Returns true for a response without an error, which includes a `cas` that found another value. */
+export function isSuccess({ outcome, error }: ClientResponse): boolean {
+  return outcome === "ok" || (outcome === "fail" && error === undefined);
+}
+
+/**
+ * Records a response, and attributes it to an attempt. A store does not name the attempt, so its response counts for the latest
+ * one that was sent before the response arrived.
+ */
+export function tellAnswered(call: Call, response: ClientResponse, nowUs: number): void {
+  const { attempt: number = 1, spent, isStateless } = response;
+  call.timing = response;
+  call.isStateless = isStateless === true;
+  const arrivedUs = arrivalUs(response, nowUs);
+  if (spent !== undefined) {
+    if (number < call.attempts) Object.assign(call, call.earlier![number - 1]);
+  } else if (call.sentUs > arrivedUs) {
+    const answered = call.earlier!.findLast(({ sentUs }) => sentUs <= arrivedUs);
+    Object.assign(call, answered);
+  }
+}
+
+/** Returns when a response reached the caller's node, µs. It is before `nowUs` if the node was paused or its CPU was busy. */
+export function arrivalUs({ queuedUs = 0, cpuUs = 0 }: ClientResponse, nowUs: number): number {
+  return nowUs - queuedUs - cpuUs;
+}
+
+/** No node is known that would take the call now: it is repeated after a while. Gives the call if there are no repeats. */
+export function backOff(caller: Caller, place: number, call: Call, route: Route): EndedCall | undefined {
+  const { retry, backoffUs } = caller.options;
+  caller.hasNeededRetry = true;
+  if (!retry) return giveUp(caller, place, call, "no-leader", route);
+  const factor = Math.min(16, 1 << Math.min(call.waits, 4));
+  caller.hasBackedOff = true;
+  call.waits++;
+  call.hops = 0;
+  call.pausedSinceUs = route.ctx.monotonicTime();
+  route.ctx.cancelTimer("timeout", place);
+  route.ctx.setTimer("backoff", Math.max(1, Math.round(backoffUs * factor * (0.5 + call.jitter))), place);
+  return undefined;
+}
+
+/** A redirect speaks for one copy of one attempt; another copy may be in a log already. Only a read is harmless. */
+export function giveUp(caller: Caller, place: number, call: Call, error: string, route: Route): EndedCall {
+  return endCall(caller, place, call, call.isReadOnly ? "fail" : "info", call.value, error, route);
+}
+
+/** Forgets a call; its session is free for the next one unless the outcome is unknown. */
+export function endCall(
+  caller: Caller,
+  place: number,
+  call: Call,
+  type: EndedCall["type"],
+  value: Value,
+  error: string | undefined,
+  route: Route,
+): EndedCall {
+  route.ctx.cancelTimer("timeout", place);
+  if (call.waits > 0) route.ctx.cancelTimer("backoff", place);
+  caller.calls.delete(place);
+  if (type === "info") caller.tokens.delete(place);
+  else caller.idle.push(place);
+  return { session: sessionOf(caller, place, route), call, type, value, error };
+}
+
+export function sessionOf({ options }: Caller, place: number, { callers }: Route): number {
+  return options.index + place * callers;
+}

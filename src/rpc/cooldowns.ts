@@ -1,0 +1,79 @@
+import type { Cooldown, Reaction } from "../runtime/index.ts";
+import type { Caller } from "./caller.ts";
+import { borrowedRequests, isWindowFull, type Limit, type LimitPolicy } from "./policy/limit.ts";
+
+/** Whether a caller's policy reacts to the outcomes of earlier calls. */
+export function isAdaptiveCaller({ options: { policy } }: Caller): boolean {
+  return (policy?.budget ?? policy?.breaker ?? policy?.throttle ?? policy?.limit) !== undefined;
+}
+
+/** Returns the reactions of a caller's circuit breaker and rate limit. */
+export function reactionsOf({ layers, options: { policy } }: Caller): Reaction[] {
+  const reactions = limitReactions(layers?.limit === undefined ? [] : [layers.limit], policy?.limit);
+  if (layers?.breaker === undefined) return reactions;
+  const outageUs = policy!.breaker!.openForUs[0]!;
+  return [
+    ...reactions,
+    {
+      name: "the opening of a circuit breaker",
+      count: layers.breaker.trips,
+      outageUs,
+      hasNoCause: layers.breaker.failedUs === 0,
+    },
+  ];
+}
+
+/** Returns the reaction of rate limits that block their callers. */
+export function limitReactions(limits: Iterable<Limit>, policy: LimitPolicy | undefined): Reaction[] {
+  const all = Array.from(limits);
+  if (policy === undefined || policy.blockUs === 0 || all.length === 0) return [];
+  const count = all.reduce((sum, { blocks }) => sum + blocks, 0);
+  return [{ name: "a rate limit block", count, outageUs: policy.blockUs }];
+}
+
+/** Returns the start time of each call in flight, µs. */
+export function outstandingOf({ calls }: Caller): number[] {
+  return Array.from(calls.values(), ({ sinceUs }) => sinceUs);
+}
+
+/** Returns the name of a reserve that a caller has partly spent: a retry budget that is neither nearly full nor exhausted. */
+export function spentReserveOf({ layers, options: { policy } }: Caller): string | undefined {
+  if (layers === undefined || policy?.budget === undefined) return undefined;
+  const { tokens: maxTokens, retry, above } = policy.budget;
+  // In a steady state, the balance stays within a few retries of its upper or its lower bound.
+  const margin = 10 * retry;
+  const { tokens } = layers.budget;
+  return tokens < maxTokens - margin && tokens > above * maxTokens + margin ? "retry budget" : undefined;
+}
+
+/** Returns the calls that a caller has sent in excess of the sustained rate of its own rate limit. */
+export function callerBurst({ layers, options: { policy } }: Caller, nowUs: number): number {
+  return layers?.limit === undefined ? 0 : borrowedRequests(layers.limit, policy!.limit!, nowUs);
+}
+
+/** A window that is ahead of its sustained rate by more than this many requests, or a tenth of its quota, may run out. */
+const MAX_BORROWED_REQUESTS = 10;
+
+/** Returns a cooldown for each rate limit that is blocking its caller at `nowUs`, or whose quota for this window is or may soon be used up. */
+export function limitCooldowns(
+  limits: Iterable<Limit>,
+  policy: LimitPolicy | undefined,
+  nowUs: number,
+): Cooldown[] {
+  if (policy === undefined) return [];
+  const all = Array.from(limits);
+  const cooldowns: Cooldown[] = [];
+  if (all.some(({ blockedUntilUs }) => blockedUntilUs > nowUs))
+    cooldowns.push({ name: "rate limit block", durationUs: policy.blockUs });
+  if (all.some((limit) => isWindowFull(limit, policy)))
+    cooldowns.push({ name: "rate limit window", durationUs: policy.perUs, isPeriodic: true });
+  const maxBorrowed = 1 + Math.min(MAX_BORROWED_REQUESTS, policy.calls / 10);
+  if (policy.by !== "bucket" && all.some((limit) => borrowedRequests(limit, policy, nowUs) > maxBorrowed))
+    cooldowns.push({
+      name: "partly used rate limit window",
+      durationUs: policy.perUs,
+      isPeriodic: true,
+      isLatent: true,
+    });
+  return cooldowns;
+}

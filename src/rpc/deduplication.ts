@@ -1,0 +1,73 @@
+import {
+  createAppendList,
+  foldList,
+  forkList,
+  pushTo,
+  valueAt,
+  valuesOf,
+  type AppendList,
+} from "../base/index.ts";
+import type { ClientRequest, Disk, Durable } from "../runtime/index.ts";
+
+/** The idempotency keys that a server has accepted and that have not expired yet. Plain data. */
+export interface DeduplicationWindow {
+  readonly lifetimeUs: number;
+  /** In order of arrival. A durable window has the same list in a file. */
+  readonly entries: AppendList<Entry>;
+  /** The index of the oldest entry that has not expired. */
+  oldest: number;
+  readonly byOperation: Map<number | undefined, Entry>;
+}
+
+/** The first request that carried an operation. */
+interface Entry extends Pick<ClientRequest, "operationId" | "session" | "id"> {
+  readonly expiresUs: number;
+}
+
+const FILE = "idempotency keys";
+/** Expired entries are released in batches of this size. */
+const BATCH = 1_024;
+
+/** Creates a window. After a restart, it has the keys on `durable`, with their original expiry. */
+export function createWindow(lifetimeUs: number, durable?: Durable): DeduplicationWindow {
+  const stored = durable?.files[FILE] as AppendList<Entry> | undefined;
+  const entries = stored === undefined ? createAppendList<Entry>() : forkList(stored);
+  const oldest = entries.fold?.count ?? 0;
+  const byOperation = new Map(valuesOf(entries, oldest).map((entry) => [entry.operationId, entry]));
+  return { lifetimeUs, entries, oldest, byOperation };
+}
+
+/** Returns the request that first carried the same operation; undefined if there was none, or its key has expired. */
+export function findOriginal(
+  window: DeduplicationWindow,
+  { operationId }: ClientRequest,
+  nowUs: number,
+): Pick<ClientRequest, "session" | "id"> | undefined {
+  const { entries, byOperation } = window;
+  for (; (valueAt(entries, window.oldest)?.expiresUs ?? Infinity) <= nowUs; window.oldest++) {
+    const expired = valueAt(entries, window.oldest)!;
+    // The list can have an expired and a current entry for one operation.
+    if (byOperation.get(expired.operationId)?.expiresUs === expired.expiresUs)
+      byOperation.delete(expired.operationId);
+  }
+  // After a backward clock step, an entry can expire before older ones.
+  const original = operationId === undefined ? undefined : byOperation.get(operationId);
+  return original !== undefined && original.expiresUs > nowUs ? original : undefined;
+}
+
+/** Adds the request's idempotency key. If `disk` is given, the key becomes durable with the next sync. */
+export function remember(
+  window: DeduplicationWindow,
+  { operationId, session, id }: ClientRequest,
+  nowUs: number,
+  disk: Disk | undefined,
+): void {
+  const { entries, oldest } = window;
+  const entry = { operationId, session, id, expiresUs: nowUs + window.lifetimeUs };
+  pushTo(entries, entry);
+  window.byOperation.set(operationId, entry);
+  disk?.append(FILE, entry);
+  if (oldest < (entries.fold?.count ?? 0) + BATCH) return;
+  foldList(entries, oldest, null);
+  disk?.fold(FILE, oldest, null);
+}

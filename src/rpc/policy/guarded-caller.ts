@@ -1,0 +1,616 @@
+import { dequeue } from "../../base/index.ts";
+import type { ClientResponse, NodeId, Operation } from "../../runtime/index.ts";
+import { arrivalUs, endCall, isSuccess } from "../attempt.ts";
+import type { Call, EndedCall, Manner } from "../call.ts";
+import type { Caller, Route } from "../caller.ts";
+import { firstNode, forgetNode, learn, nextNode } from "../target.ts";
+import { tellFailure, tellSuccess } from "./budget.ts";
+import type { CallPolicy } from "./call-policy.ts";
+import { drawFor } from "./draw.ts";
+import {
+  findAnswered,
+  hasOwnDeadline,
+  openAttempts,
+  unlink,
+  type Attempt,
+  type GuardedCall,
+} from "./guarded-call.ts";
+import { createLayers, enter, leave } from "./layers.ts";
+import { planRetry } from "./plan-retry.ts";
+import type { Failure } from "./retry.ts";
+import { attemptTimeoutUs, cancel, sendAttempt } from "./send-attempt.ts";
+import { tellThrottle } from "./throttle.ts";
+
+/**
+ * A caller with a policy. An attempt passes the layers, is sent, and is answered, times out or loses its connection; then its
+ * call ends, or another attempt follows. Each step takes constant time, however many calls are under way.
+ */
+export function beginGuarded(
+  caller: Caller,
+  place: number,
+  { f, key, value, operationId }: Operation,
+  { isReadOnly, isDrawn, jitter, node, origin }: Manner,
+  route: Route,
+): void {
+  const policy = caller.options.policy!;
+  const nowUs = route.ctx.monotonicTime();
+  const call: GuardedCall = {
+    id: ++caller.begun,
+    f,
+    key,
+    value,
+    operationId,
+    isReadOnly,
+    sinceUs: nowUs,
+    jitter,
+    isDrawn,
+    node: firstNode(caller, route, isReadOnly, node),
+    attempts: 0,
+    hops: 0,
+    waits: 0,
+    sentUs: nowUs,
+    pausedUs: 0,
+    pausedSinceUs: 0,
+    pooledUs: 0,
+    earlier: undefined,
+    timing: undefined,
+    isStateless: false,
+    origin,
+    untilUs: Math.min(nowUs + policy.deadlineUs, (policy.propagates && origin?.untilUs) || Infinity),
+    open: undefined,
+    pass: undefined,
+    queueDeadlineUs: Infinity,
+    rounds: 0,
+    copies: 0,
+    hedgeUs: Infinity,
+    hedgedAt: undefined,
+    waitedUs: 0,
+    price: 0,
+    isUncertain: false,
+    armedUs: Infinity,
+    isBackingOff: false,
+    ending: undefined,
+  };
+  caller.calls.set(place, call);
+  start(caller, place, call, route, nowUs);
+}
+
+/** Takes a call that has sent nothing through the layers outside of its retries, and begins its first round. */
+function start(caller: Caller, place: number, call: GuardedCall, route: Route, nowUs: number): void {
+  const policy = caller.options.policy!;
+  if (policy.outside.length === 0) {
+    endSoon(place, call, beginRound(caller, place, call, route), route);
+    return;
+  }
+  call.pass = { ticket: 0, standing: "outside" };
+  const random = drawFor(call.jitter, caller.options.ordinal, call.id, 0);
+  const entered = enter(caller.layers!, policy, policy.outside, 0, call.pass, place, call.id, random, nowUs);
+  if (entered === "waits") {
+    call.queueDeadlineUs = nowUs + policy.room!.waitUs;
+    arm(place, call, route, nowUs);
+  } else if (entered !== undefined) endSoon(place, call, failCall(caller, call, entered, nowUs), route);
+  else endSoon(place, call, beginRound(caller, place, call, route), route);
+}
+
+/**
+ * Replaces the caller's policy. The circuit breaker, rate limit and retry budget start afresh. Calls keep their deadlines, and
+ * attempts that were sent keep their timeouts and count toward the new bulkhead. Whatever waited for the old bulkhead passes
+ * through the new layers, oldest first.
+ */
+export function changePolicy(caller: Caller, policy: CallPolicy, route: Route): void {
+  const nowUs = route.ctx.monotonicTime();
+  const { counts, triggered } = caller.layers!;
+  const layers = { ...createLayers(policy, nowUs), counts, triggered };
+  caller.options = { ...caller.options, policy };
+  caller.layers = layers;
+  const calls = Array.from(caller.calls as Iterable<[number, GuardedCall]>).sort(
+    ([, a], [, b]) => a.id - b.id,
+  );
+  for (const [, call] of calls) {
+    const hasSeat = policy.outside.includes("room") && call.attempts > 0;
+    call.pass = hasSeat ? { ticket: 0, standing: "inside" } : undefined;
+    call.queueDeadlineUs = Infinity;
+    if (hasSeat) layers.inside++;
+    if (call.copies >= (policy.hedge?.attempts ?? 0)) call.hedgeUs = Infinity;
+    for (const attempt of openAttempts(call)) {
+      attempt.ticket = 0;
+      attempt.standing = policy.inside.includes("room") && attempt.number > 0 ? "inside" : "outside";
+      if (attempt.standing === "inside") layers.inside++;
+    }
+  }
+  for (const [place, call] of calls)
+    if (call.ending === undefined) reenter(caller, place, call, route, nowUs);
+}
+
+/** Takes the parts of a call that were not sent yet through the layers of a new policy. */
+function reenter(caller: Caller, place: number, call: GuardedCall, route: Route, nowUs: number): void {
+  if (call.attempts === 0) {
+    if (call.isBackingOff) route.ctx.cancelTimer("backoff", place);
+    Object.assign(call, { open: undefined, rounds: 0, pausedUs: 0, hedgeUs: Infinity, isBackingOff: false });
+    start(caller, place, call, route, nowUs);
+    return;
+  }
+  const policy = caller.options.policy!;
+  arm(place, call, route, nowUs);
+  for (const attempt of openAttempts(call).filter(({ number }) => number === 0)) {
+    attempt.dueUs = policy.timesQueue ? attempt.begunUs + attemptTimeoutUs(policy, call) : Infinity;
+    endSoon(place, call, passOn(caller, place, call, attempt, 0, route), route);
+  }
+}
+
+/** Errors of a call that layers of its own caller refused, or that got no answer. */
+const OWN_ERRORS: Readonly<Record<Failure, string>> = {
+  error: "error",
+  throttled: "throttled",
+  refused: "refused",
+  timeout: "timed-out",
+  disconnected: "disconnected",
+  breaker: "breaker-open",
+  limit: "over-limit",
+  room: "no-room",
+  throttle: "throttled-here",
+};
+
+/** Reports a call's final failure to the layers outside of its retries, and returns the error that ends the call. */
+function failCall(
+  { layers, options }: Caller,
+  { pass }: GuardedCall,
+  failure: Failure,
+  nowUs: number,
+): string {
+  if (pass !== undefined) leave(layers!, options.policy!, pass, failure, nowUs);
+  return OWN_ERRORS[failure];
+}
+
+/** An attempt, and with hedges the copies that may follow it. Like all below it gives the error that ends the call, if it does. */
+function beginRound(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
+  const policy = caller.options.policy!;
+  const { hedge } = policy;
+  const nowUs = route.ctx.monotonicTime();
+  // Before its first attempt a call only waits for room.
+  if (call.rounds === 0) call.pooledUs = nowUs - call.sinceUs;
+  else call.pausedUs += nowUs - call.pausedSinceUs;
+  call.rounds++;
+  if (attemptTimeoutUs(policy, call) !== policy.timeoutUs) caller.layers!.triggered.grows = true;
+  call.copies = 1;
+  call.hedgedAt = undefined;
+  if (hedge !== undefined) call.hedgeUs = nowUs + hedge.afterUs;
+  return beginAttempt(caller, place, call, route);
+}
+
+function beginAttempt(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
+  const policy = caller.options.policy!;
+  const nowUs = route.ctx.monotonicTime();
+  const attempt: Attempt = {
+    ticket: 0,
+    standing: "outside",
+    number: 0,
+    node: call.node,
+    dueUs: policy.timesQueue ? nowUs + attemptTimeoutUs(policy, call) : Infinity,
+    begunUs: nowUs,
+    sentUs: nowUs,
+    next: call.open,
+  };
+  call.open = attempt;
+  return passOn(caller, place, call, attempt, 0, route);
+}
+
+/** Takes an attempt through the layers that are left, and sends it. */
+function passOn(
+  caller: Caller,
+  place: number,
+  call: GuardedCall,
+  attempt: Attempt,
+  from: number,
+  route: Route,
+): string | undefined {
+  const policy = caller.options.policy!;
+  const layers = caller.layers!;
+  const nowUs = route.ctx.monotonicTime();
+  if (from < policy.inside.length) {
+    const random =
+      policy.throttle === undefined
+        ? 0
+        : drawFor(call.jitter, caller.options.ordinal, call.id, 3 * (call.rounds + call.copies));
+    const entered = enter(layers, policy, policy.inside, from, attempt, place, call.id, random, nowUs);
+    if (entered === "waits") {
+      attempt.dueUs = Math.min(attempt.dueUs, nowUs + policy.room!.waitUs);
+      arm(place, call, route, nowUs);
+      return undefined;
+    }
+    if (entered !== undefined) return fail(caller, place, call, attempt, entered, undefined, route);
+  }
+  sendAttempt(caller, place, call, attempt, route, nowUs);
+  arm(place, call, route, nowUs);
+  return undefined;
+}
+
+/** An attempt has failed: the call's next copy, its next attempt, or its end. */
+function fail(
+  caller: Caller,
+  place: number,
+  call: GuardedCall,
+  attempt: Attempt,
+  failure: Failure,
+  response: ClientResponse | undefined,
+  route: Route,
+): string | undefined {
+  const policy = caller.options.policy!;
+  const layers = caller.layers!;
+  const { hedge, budget, throttle } = policy;
+  const nowUs = route.ctx.monotonicTime();
+  const wasSent = attempt.number > 0;
+  unlink(call, attempt);
+  leave(layers, policy, attempt, failure, nowUs);
+  if (wasSent) {
+    (call.earlier ??= []).push({ sentUs: attempt.sentUs, pausedUs: call.pausedUs });
+    if (response === undefined || response.outcome !== "fail") call.isUncertain = true;
+    if (budget !== undefined) {
+      tellFailure(layers.budget, budget);
+      layers.triggered["budget.failure"] = true;
+    }
+    if (response === undefined) {
+      forgetNode(caller, route, attempt.node);
+      if (throttle !== undefined) tellThrottle(layers.throttle!, throttle, false, nowUs);
+    }
+  }
+  if (hedge !== undefined && call.copies < hedge.attempts) {
+    layers.triggered["hedge.atFailure"] = true;
+    if (hedge.atFailure) return sendCopy(caller, place, call, route);
+  }
+  if (call.open !== undefined) {
+    arm(place, call, route, nowUs);
+    return undefined;
+  }
+  call.hedgeUs = Infinity;
+  const waitUs = planRetry(caller, policy, layers, call, failure, response?.retryAfterUs);
+  if (waitUs < 0) {
+    const error = failCall(caller, call, failure, nowUs);
+    return response?.error ?? error;
+  }
+  call.node = nodeForRetry(caller, call, route);
+  call.isBackingOff = true;
+  call.pausedSinceUs = nowUs;
+  route.ctx.setTimer("backoff", Math.max(1, Math.round(waitUs)), place);
+  arm(place, call, route, nowUs);
+  return undefined;
+}
+
+/** Hedges: the same request once more, to a node that has no copy yet if there is one. */
+function sendCopy(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
+  const policy = caller.options.policy!;
+  const layers = caller.layers!;
+  const { afterUs, attempts } = policy.hedge!;
+  call.copies++;
+  layers.counts.hedges++;
+  // Reaching the limit counts as an effect, because a higher limit might have allowed another hedge.
+  layers.triggered["hedge.attempts"] ||= call.copies > 2 || call.copies === attempts;
+  call.hedgeUs = call.copies < attempts ? route.ctx.monotonicTime() + afterUs : Infinity;
+  (call.hedgedAt ??= []).push(call.node);
+  call.node = otherNode(caller, call, route, call.hedgedAt);
+  return beginAttempt(caller, place, call, route);
+}
+
+/** The node that answered last or was named as leader, where that is the target; otherwise the next one. */
+function nodeForRetry(caller: Caller, call: GuardedCall, route: Route): NodeId {
+  const { hint, options } = caller;
+  return options.target === "leader-hint" && hint !== undefined ? hint : otherNode(caller, call, route);
+}
+
+function otherNode(caller: Caller, call: GuardedCall, route: Route, excluded?: readonly NodeId[]): NodeId {
+  return nextNode(
+    caller,
+    route,
+    call,
+    drawFor(call.jitter, caller.options.ordinal, call.id, -2 - call.attempts),
+    excluded,
+  );
+}
+
+export function onGuardedResponse(
+  caller: Caller,
+  place: number,
+  begun: Call,
+  from: NodeId,
+  response: ClientResponse,
+  route: Route,
+): EndedCall | undefined {
+  const call = begun as GuardedCall;
+  const attempt = findAnswered(call, from, response);
+  const { outcome, error, token } = response;
+  if (attempt === undefined) {
+    if (isSuccess(response)) caller.late++;
+    return undefined;
+  }
+  if (isSuccess(response)) caller.timely++;
+  const policy = caller.options.policy!;
+  const layers = caller.layers!;
+  if (token !== undefined && caller.options.hasToken === true) caller.tokens.set(place, token);
+  const isTurnedAway = error === "throttled" || error === "refused";
+  if (policy.throttle !== undefined)
+    tellThrottle(layers.throttle!, policy.throttle, !isTurnedAway, route.ctx.monotonicTime());
+  let ended: EndedCall | undefined;
+  if (outcome === "redirect") {
+    if (follow(caller, place, call, attempt, from, response, route)) return undefined;
+    ended = end(caller, place, call, fail(caller, place, call, attempt, "refused", response, route), route);
+  } else if (outcome === "ok" || (outcome === "fail" && (error === undefined || error === "unsupported"))) {
+    learn(caller, from);
+    ended = succeed(caller, place, call, attempt, response, route);
+  } else {
+    const failure = isTurnedAway ? error : "error";
+    ended = end(caller, place, call, fail(caller, place, call, attempt, failure, response, route), route);
+  }
+  admit(caller, route);
+  return ended;
+}
+
+/** The request goes on to the node that was named, as the same attempt; but two nodes that name each other are not asked for ever. */
+function follow(
+  caller: Caller,
+  place: number,
+  call: GuardedCall,
+  attempt: Attempt,
+  from: NodeId,
+  { leader, token }: ClientResponse,
+  route: Route,
+): boolean {
+  learn(caller, leader);
+  const isPointless = leader === from && token === undefined;
+  if (leader === undefined || isPointless || call.hops >= 2 || caller.options.target === "named")
+    return false;
+  call.hops++;
+  attempt.node = leader;
+  sendAttempt(caller, place, call, attempt, route, undefined);
+  return true;
+}
+
+/** The first answer counts. */
+function succeed(
+  caller: Caller,
+  place: number,
+  call: GuardedCall,
+  attempt: Attempt,
+  response: ClientResponse,
+  route: Route,
+): EndedCall {
+  const { outcome, value, error, spent, isStateless, executesRetries } = response;
+  const policy = caller.options.policy!;
+  const layers = caller.layers!;
+  if (policy.inside.length > 0) leave(layers, policy, attempt, "ok", route.ctx.monotonicTime());
+  if (policy.budget !== undefined) {
+    layers.triggered["budget.success"] ||=
+      layers.budget.tokens < policy.budget.tokens && !(policy.budget.refund && call.price > 0);
+    tellSuccess(layers.budget, policy.budget, call.price);
+    layers.triggered["budget.refund"] ||= call.rounds > 1;
+  }
+  unlink(call, attempt);
+  attributeResponse(call, attempt, arrivalUs(response, route.ctx.monotonicTime()));
+  call.timing = response;
+  call.isStateless = isStateless === true;
+  // Most stores deduplicate attempts. A service does not, so a failed `cas` may have seen the effect of its own other attempt.
+  const isAmbiguous =
+    outcome === "fail" && (spent !== undefined || executesRetries === true) && !call.isReadOnly;
+  if (isAmbiguous && (call.isUncertain || openAttempts(call).some(({ number }) => number > 0)))
+    return finish(caller, place, call, "info", call.value, error ?? "unknown", "ok", route);
+  const type = outcome === "ok" ? "ok" : "fail";
+  return finish(
+    caller,
+    place,
+    call,
+    type,
+    type === "ok" ? (value ?? call.value) : call.value,
+    error,
+    "ok",
+    route,
+  );
+}
+
+/**
+ * Sets the call's times to those of the attempt that a response answers. A store does not name the attempt, so `matched` can have
+ * been sent while the response was already waiting at the caller. The response then counts for one that was sent before it arrived.
+ */
+function attributeResponse(call: GuardedCall, matched: Attempt, arrivedUs: number): void {
+  const attempt =
+    matched.sentUs <= arrivedUs
+      ? matched
+      : openAttempts(call).findLast(({ number, sentUs }) => number > 0 && sentUs <= arrivedUs);
+  if (attempt === undefined) {
+    const failed = call.earlier!.findLast(({ sentUs }) => sentUs <= arrivedUs);
+    Object.assign(call, failed);
+    return;
+  }
+  call.sentUs = attempt.sentUs;
+  call.pooledUs += attempt.sentUs - attempt.begunUs;
+}
+
+/** Ends a call that failed; nothing without an error. */
+function end(
+  caller: Caller,
+  place: number,
+  call: GuardedCall,
+  error: string | undefined,
+  route: Route,
+): EndedCall | undefined {
+  if (error === undefined) return undefined;
+  const type = call.isUncertain && !call.isReadOnly ? "info" : "fail";
+  return finish(caller, place, call, type, call.value, error, "error", route);
+}
+
+function finish(
+  caller: Caller,
+  place: number,
+  call: GuardedCall,
+  type: EndedCall["type"],
+  value: EndedCall["value"],
+  error: string | undefined,
+  result: "ok" | "error",
+  route: Route,
+): EndedCall {
+  const policy = caller.options.policy!;
+  const layers = caller.layers!;
+  for (let attempt = call.open; attempt !== undefined; attempt = attempt.next) {
+    cancel(caller, place, call, attempt, route);
+    leave(layers, policy, attempt, "unused", route.ctx.monotonicTime());
+  }
+  call.open = undefined;
+  if (call.pass !== undefined) leave(layers, policy, call.pass, result, route.ctx.monotonicTime());
+  if (call.isBackingOff || call.ending !== undefined) route.ctx.cancelTimer("backoff", place);
+  return endCall(caller, place, call, type, value, error, route);
+}
+
+/** The same for calls that a handler cannot give: as an event of its own, at once. */
+function endSoon(place: number, call: GuardedCall, error: string | undefined, route: Route): void {
+  if (error === undefined) return;
+  call.ending = error;
+  route.ctx.cancelTimer("timeout", place);
+  route.ctx.setTimer("backoff", 0, place);
+}
+
+export function onGuardedTimer(
+  caller: Caller,
+  name: string,
+  place: number,
+  begun: Call,
+  route: Route,
+): EndedCall | undefined {
+  const call = begun as GuardedCall;
+  let error: string | undefined;
+  if (name === "backoff") {
+    call.isBackingOff = false;
+    error = call.ending ?? beginRound(caller, place, call, route);
+  } else {
+    call.armedUs = Infinity;
+    error = onDue(caller, place, call, route);
+  }
+  const ended = end(caller, place, call, error, route);
+  admit(caller, route);
+  return ended;
+}
+
+/** The deadline has passed, or the time-out of an attempt, or a hedge is due. */
+function onDue(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
+  const policy = caller.options.policy!;
+  const layers = caller.layers!;
+  const nowUs = route.ctx.monotonicTime();
+  // After a pause, several deadlines may have passed, not only the one that this timer was set for.
+  if (nowUs >= call.hedgeUs) {
+    layers.triggered["hedge.after"] = true;
+    layers.triggered["hedge.attempts"] ||= call.copies > 1;
+  }
+  if (nowUs >= call.queueDeadlineUs) layers.triggered["room.wait"] = true;
+  if (nowUs >= call.untilUs) {
+    layers.triggered[hasOwnDeadline(call, policy) ? "deadline" : "propagates"] = true;
+    for (let attempt = call.open; attempt !== undefined; attempt = attempt.next) {
+      if (attempt.dueUs < call.untilUs) layers.triggered.timeout = true;
+      if (attempt.number === 0) {
+        layers.triggered["room.wait"] ||= attempt.dueUs <= nowUs;
+        continue;
+      }
+      call.isUncertain = true;
+      layers.counts.timeouts++;
+      leave(layers, policy, attempt, "timeout", nowUs);
+      if (policy.throttle !== undefined) tellThrottle(layers.throttle!, policy.throttle, false, nowUs);
+    }
+    return OWN_ERRORS.timeout;
+  }
+  if (nowUs >= call.queueDeadlineUs) {
+    layers.counts.room++;
+    return failCall(caller, call, "room", nowUs);
+  }
+  let error: string | undefined;
+  for (let due = findDue(call, nowUs); due !== undefined; due = findDue(call, nowUs)) {
+    const isTooLong =
+      due.number === 0 && (!policy.timesQueue || due.dueUs < due.begunUs + attemptTimeoutUs(policy, call));
+    if (isTooLong) layers.counts.room++;
+    else layers.counts.timeouts++;
+    layers.triggered[isTooLong ? "room.wait" : "timeout"] = true;
+    cancel(caller, place, call, due, route);
+    error = fail(caller, place, call, due, isTooLong ? "room" : "timeout", undefined, route);
+  }
+  if (error === undefined && nowUs >= call.hedgeUs) error = sendCopy(caller, place, call, route);
+  if (error === undefined) arm(place, call, route, nowUs);
+  return error;
+}
+
+function findDue({ open }: GuardedCall, nowUs: number): Attempt | undefined {
+  for (let attempt = open; attempt !== undefined; attempt = attempt.next)
+    if (attempt.dueUs <= nowUs) return attempt;
+  return undefined;
+}
+
+/** Sets the one timer of a call to what comes first: its deadline, an attempt's time-out, or a hedge. */
+function arm(place: number, call: GuardedCall, { ctx }: Route, nowUs: number): void {
+  let dueUs = Math.min(call.untilUs, call.hedgeUs, call.queueDeadlineUs);
+  for (let attempt = call.open; attempt !== undefined; attempt = attempt.next)
+    if (attempt.dueUs < dueUs) dueUs = attempt.dueUs;
+  if (dueUs === call.armedUs) return;
+  call.armedUs = dueUs;
+  if (dueUs === Infinity) ctx.cancelTimer("timeout", place);
+  else ctx.setTimer("timeout", Math.max(1, dueUs - nowUs), place);
+}
+
+/** Lets those in that wait for room, as far as there is some. */
+function admit(caller: Caller, route: Route): void {
+  const policy = caller.options.policy!;
+  const layers = caller.layers!;
+  while (layers.waiting > 0 && layers.inside < policy.room!.calls) {
+    const { place, id, queuedUs } = dequeue(layers.queue)!;
+    const call = caller.calls.get(place) as GuardedCall | undefined;
+    if (call?.id !== id) continue;
+    const isWhole = call.pass?.standing === "waits";
+    const pass = isWhole ? call.pass : findWaiting(call, queuedUs);
+    if (pass === undefined) continue;
+    layers.waiting--;
+    layers.inside++;
+    pass.standing = "inside";
+    endSoon(place, call, letIn(caller, place, call, isWhole ? undefined : (pass as Attempt), route), route);
+  }
+}
+
+function letIn(
+  caller: Caller,
+  place: number,
+  call: GuardedCall,
+  attempt: Attempt | undefined,
+  route: Route,
+): string | undefined {
+  const policy = caller.options.policy!;
+  const layers = caller.layers!;
+  if (attempt !== undefined)
+    return passOn(caller, place, call, attempt, policy.inside.indexOf("room") + 1, route);
+  call.queueDeadlineUs = Infinity;
+  const from = policy.outside.indexOf("room") + 1;
+  const nowUs = route.ctx.monotonicTime();
+  const entered = enter(layers, policy, policy.outside, from, call.pass!, place, call.id, call.jitter, nowUs);
+  return entered === undefined
+    ? beginRound(caller, place, call, route)
+    : failCall(caller, call, entered as Failure, nowUs);
+}
+
+/** Returns the attempt of a queue entry. A retry does not inherit the position of an attempt that left the queue. */
+function findWaiting({ open }: GuardedCall, queuedUs: number): Attempt | undefined {
+  for (let attempt = open; attempt !== undefined; attempt = attempt.next)
+    if (attempt.standing === "waits" && attempt.begunUs <= queuedUs) return attempt;
+  return undefined;
+}
+
+/** The connection to a node is no more: attempts that wait for its answer have failed. Gives the calls that end by it. */
+export function onGuardedDisconnect(caller: Caller, node: NodeId, route: Route): readonly EndedCall[] {
+  forgetNode(caller, route, node);
+  const ended: EndedCall[] = [];
+  for (const [place, call] of caller.calls as Iterable<[number, GuardedCall]>) {
+    for (let attempt = call.open; attempt !== undefined; attempt = attempt.next) {
+      if (attempt.node !== node || attempt.number === 0) continue;
+      const one = end(
+        caller,
+        place,
+        call,
+        fail(caller, place, call, attempt, "disconnected", undefined, route),
+        route,
+      );
+      if (one !== undefined) ended.push(one);
+    }
+  }
+  admit(caller, route);
+  return ended;
+}

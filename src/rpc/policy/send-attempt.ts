@@ -1,0 +1,63 @@
+import type { Cancel, ClientRequest } from "../../runtime/index.ts";
+import { sessionOf } from "../attempt.ts";
+import type { Caller, Route } from "../caller.ts";
+import { createRequest } from "../request.ts";
+import type { CallPolicy } from "./call-policy.ts";
+import { hasOwnDeadline, type Attempt, type GuardedCall } from "./guarded-call.ts";
+
+/** Sends an attempt that has passed all layers; its time-out begins now, unless `nowUs` is left out. */
+export function sendAttempt(
+  caller: Caller,
+  place: number,
+  call: GuardedCall,
+  attempt: Attempt,
+  route: Route,
+  nowUs: number | undefined,
+): void {
+  const policy = caller.options.policy!;
+  const session = sessionOf(caller, place, route);
+  caller.layers!.counts.attempts++;
+  attempt.number = ++call.attempts;
+  if (attempt.number > 1) caller.resent++;
+  if (call.isReadOnly) caller.readsSent++;
+  call.node = attempt.node;
+  if (nowUs !== undefined) {
+    attempt.sentUs = nowUs;
+    attempt.dueUs = (policy.timesQueue ? attempt.begunUs : nowUs) + attemptTimeoutUs(policy, call);
+  }
+  const request = createRequest(session, call.id, attempt.number, call);
+  if (caller.options.hasToken === true) request.token = caller.tokens.get(place) ?? null;
+  const { tenant, priority } = call.origin ?? caller.options;
+  if (tenant !== undefined) request.tenant = tenant;
+  if (priority !== undefined) request.priority = priority;
+  if (call.origin?.isResent) request.isResent = true;
+  if (policy.propagates) {
+    const leftUs = Math.min(attempt.dueUs, call.untilUs) - route.ctx.monotonicTime();
+    if (leftUs < Infinity) {
+      request.deadlineUs = Math.max(0, leftUs);
+      if (attempt.dueUs < call.untilUs) caller.layers!.triggered["timeout.sent"] = true;
+      else if (hasOwnDeadline(call, policy)) caller.layers!.triggered["deadline.sent"] = true;
+    }
+  }
+  route.ctx.send<ClientRequest>(attempt.node, request);
+}
+
+/** Returns the timeout of the attempts in a call's current round, µs. */
+export function attemptTimeoutUs({ timeoutUs, grows }: CallPolicy, { rounds }: GuardedCall): number {
+  return timeoutUs * grows[Math.min(rounds, grows.length) - 1]!;
+}
+
+/** Tells the server of an attempt that nobody waits for it any more, if the policy says so and the server listens. */
+export function cancel(
+  caller: Caller,
+  place: number,
+  call: GuardedCall,
+  attempt: Attempt,
+  route: Route,
+): void {
+  const { policy, canCancel } = caller.options;
+  if (!policy!.cancels || canCancel !== true || attempt.number === 0) return;
+  caller.layers!.triggered.cancels = true;
+  const session = sessionOf(caller, place, route);
+  route.ctx.send<Cancel>(attempt.node, { kind: "Cancel", session, id: call.id, attempt: attempt.number });
+}

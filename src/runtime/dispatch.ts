@@ -1,0 +1,205 @@
+import type { Cluster } from "./cluster.ts";
+import { numberIn } from "./network/connection-table.ts";
+import { answer, hearOfDisconnect, receivePacket } from "./network/connections.ts";
+import { eventCpuUs } from "./node/cpu-queue.ts";
+import { completeSync, format } from "./node/disk.ts";
+import { ARRIVED, EventKind, kindOf, PROCESSED } from "./event-kind.ts";
+import { applyFault } from "./faults/fault-effects.ts";
+import type { FaultPayload } from "./faults/fault-schedule.ts";
+import { answerHeartbeat, isHeartbeat } from "./program/heartbeat.ts";
+import { recordFate } from "./network/message-outcome.ts";
+import { DropReason } from "./network/network.ts";
+import type { Node } from "./node/node.ts";
+import type { Message, NodeId } from "./program/program.ts";
+import {
+  addReceiverTime,
+  countCpuRequest,
+  countDelayed,
+  holdRequest,
+  wasHeld,
+  withoutRecounting,
+} from "./recording/samples.ts";
+import { flushInterval } from "./node/syncs.ts";
+import { register, unregister } from "./node/timers.ts";
+import { markUsed } from "./faults/unused-faults.ts";
+
+/** Pops and handles one event due by `untilUs`; false when there is none. An event that must wait counts as handled. */
+export function next(cluster: Cluster, untilUs: number): boolean {
+  const queue = cluster.kernel.queue;
+  const slot = queue.pop(untilUs);
+  if (slot < 0) return false;
+  const kind = queue.kind[slot]!;
+  const nodeId = queue.node[slot]!;
+  const peer = queue.peer[slot]!;
+  const tag = queue.tag[slot]!;
+  const extra = queue.extra[slot]!;
+  const cause = queue.cause[slot]!;
+  const payload = queue.payload[slot];
+  queue.release(slot);
+  cluster.samples.levels?.beforeEvent(kind === EventKind.fault ? undefined : nodeId, queue.nowUs);
+  if (kind === EventKind.fault) {
+    cluster.kernel.record(kind, nodeId, peer, tag, cause, payload);
+    applyFault(cluster, payload as FaultPayload);
+    return true;
+  }
+  // Most events are messages with nothing in their way. Written out here, each takes a tenth less than by the questions below.
+  const context = cluster.contexts[nodeId]!;
+  if (
+    kind === EventKind.deliver &&
+    extra === 0 &&
+    context.status === "up" &&
+    context.costUs === 0 &&
+    cluster.network.conditions.length === 0 &&
+    !isHeartbeat(payload as Message)
+  ) {
+    recordFate(cluster, kind, nodeId, peer, tag, cause, payload);
+    context.program.onMessage(context.state, peer, payload as Message, context);
+    if (cluster.isWatched) cluster.watch(cluster.nodes[nodeId]!);
+    return true;
+  }
+  const node = cluster.nodes[nodeId]!;
+  const hasWaited =
+    kindOf(kind) === EventKind.deliver && ((kind & ARRIVED) !== 0 || extra === DropReason.crash);
+  const arrivalUs = hasWaited ? queue.since[slot]! : queue.nowUs;
+  countCpuRequest(node, kind, payload, -1);
+  if (kind !== EventKind.deliver) unregister(cluster, node, slot, kind, tag, extra);
+  if (numberIn(extra) > 0 && (kind === EventKind.deliver || kind === EventKind.disconnect)) {
+    const packet = { slot, kind, node: nodeId, peer, tag, extra, cause, payload };
+    if (receivePacket(cluster, cluster.connections!, packet)) return true;
+  }
+  if (node.status === "paused" || (node.costUs > 0 && (kind & PROCESSED) === 0)) {
+    if (hasToWait(cluster, node, kind, peer, tag, extra, cause, payload, arrivalUs)) return true;
+  }
+  handle(cluster, kind, node, peer, tag, extra, cause, payload);
+  if (hasWaited) cluster.kernel.trace.recordWait(queue.nowUs - arrivalUs);
+  return true;
+}
+
+function handle(
+  cluster: Cluster,
+  queued: number,
+  node: Node,
+  peer: number,
+  tag: number,
+  extra: number,
+  cause: number,
+  payload: unknown,
+): void {
+  const context = cluster.contexts[node.id]!;
+  const { kernel } = cluster;
+  const kind = kindOf(queued);
+  switch (kind) {
+    case EventKind.deliver: {
+      const fate = fateOf(cluster, queued, node, peer, extra);
+      recordFate(cluster, fate, node.id, peer, tag, cause, payload);
+      if (fate !== EventKind.deliver) return;
+      if (numberIn(extra) > 0) answer(cluster, cluster.connections!, peer, node.id, extra);
+      const message = payload as Message;
+      if (isHeartbeat(message)) answerHeartbeat(node, peer, message);
+      else if (wasHeld(message)) deliverHeld(node, peer, message, cluster);
+      else node.program.onMessage(node.state, peer, message, context);
+      break;
+    }
+    case EventKind.timer: {
+      kernel.record(kind, node.id, peer, tag, cause, payload);
+      const name = cluster.tagNames[tag]!;
+      node.firedTimerMask |= 1 << node.program.timers.indexOf(name);
+      node.program.onTimer(node.state, name, context, extra);
+      break;
+    }
+    case EventKind.disk:
+      kernel.record(kind, node.id, peer, tag, cause, payload);
+      if ((queued & ARRIVED) === 0) completeSync(node.disk, flushInterval(cluster, node));
+      node.program.onDisk?.(node.state, extra, context);
+      break;
+    case EventKind.disconnect:
+      if (node.status === "down") return;
+      kernel.record(kind, node.id, peer, tag, cause, payload);
+      hearOfDisconnect(cluster, node, peer, tag, extra);
+      break;
+    default:
+      kernel.record(kind, node.id, peer, tag, cause, payload);
+      if (node.program.formatDisk !== undefined)
+        format(node.disk, node.program.formatDisk(node.spec.options, context));
+      node.state = node.program.init(node.spec.options, context);
+  }
+  cluster.watch(node);
+}
+
+function deliverHeld(node: Node, from: NodeId, message: Message, { contexts, nowUs }: Cluster): void {
+  withoutRecounting(node, nowUs, () => node.program.onMessage(node.state, from, message, contexts[node.id]!));
+}
+
+/** The outcome of a message that arrives now, or did before: the event kind under which it is recorded. */
+function fateOf(
+  { network }: Cluster,
+  queued: number,
+  node: Node,
+  from: NodeId,
+  dropReason: number,
+): EventKind {
+  if ((queued & ARRIVED) !== 0) return EventKind.deliver;
+  if (dropReason === DropReason.crash) return EventKind.dropDown;
+  if (dropReason === DropReason.loss) return EventKind.dropLoss;
+  if (dropReason === DropReason.cut) return EventKind.dropCut;
+  if (dropReason === DropReason.overflow) return EventKind.dropOverflow;
+  if (dropReason === DropReason.fault) return EventKind.dropFault;
+  if (network.conditions.length > 0 && network.isBlocked(from, node.id)) return EventKind.dropCut;
+  return node.status === "down" ? EventKind.dropDown : EventKind.deliver;
+}
+
+/** Puts the event aside when its node is paused or its processor busy. */
+function hasToWait(
+  cluster: Cluster,
+  node: Node,
+  kind: number,
+  peer: number,
+  tag: number,
+  extra: number,
+  cause: number,
+  payload: unknown,
+  arrivalUs: number,
+): boolean {
+  if (node.status === "down" || kind === EventKind.start) return false;
+  let queued = kind;
+  if (kind === EventKind.deliver) {
+    if (fateOf(cluster, kind, node, peer, extra) !== EventKind.deliver) return false;
+    queued |= ARRIVED;
+    if (node.status === "paused" || node.busyUntilUs > cluster.nowUs) countDelayed(node, payload as Message);
+  } else if (kind === EventKind.disconnect) {
+    queued |= ARRIVED;
+  } else if (kind === EventKind.disk) {
+    // A disk works on while its node does not: the writes are durable now, the program hears of it later.
+    completeSync(node.disk, flushInterval(cluster, node));
+    queued |= ARRIVED;
+  }
+  if (node.status === "paused") {
+    markUsed(cluster, node, "paused");
+    if (kind === EventKind.deliver) holdRequest(node, payload as Message, cluster.nowUs);
+    node.backlog.push({
+      kind: queued,
+      node: node.id,
+      peer,
+      tag,
+      extra,
+      cause,
+      payload,
+      dueUs: cluster.nowUs,
+      arrivalUs,
+    });
+    return true;
+  }
+  const queue = cluster.kernel.queue;
+  markUsed(cluster, node, "cost");
+  const waitUs = Math.max(0, node.busyUntilUs - queue.nowUs);
+  const cpuUs = eventCpuUs(node);
+  node.busyUntilUs = queue.nowUs + waitUs + cpuUs;
+  if (kind === EventKind.timer && waitUs > 0) node.hadQueuedTimer = true;
+  const timed =
+    kindOf(kind) === EventKind.deliver ? addReceiverTime(payload as Message, waitUs, cpuUs) : payload;
+  const slot = queue.schedule(node.busyUntilUs, queued | PROCESSED, node.id, peer, tag, extra, cause, timed);
+  queue.since[slot] = arrivalUs;
+  register(cluster, node, slot, kind, tag, extra);
+  countCpuRequest(node, queued | PROCESSED, payload, 1);
+  return true;
+}

@@ -1,0 +1,377 @@
+import { NO_NODE } from "../../kernel/index.ts";
+import { stepClock } from "../node/clock.ts";
+import type { Cluster } from "../cluster.ts";
+import type { Fault } from "./fault.ts";
+import { scheduleFaultEnd, type FaultPayload } from "./fault-schedule.ts";
+import { ask, execute, invoke } from "../node/lifecycle.ts";
+import { addOutage, endOutages, type Outage } from "./outages.ts";
+import { affectMessages } from "./message-faults.ts";
+import { endsOf, hasLink, isEmpty, linksAcross, linksBetween, type LinkSet } from "../network/link-set.ts";
+import type { Condition } from "../network/network.ts";
+import type { Node } from "../node/node.ts";
+import type { FaultNote } from "../recording/recorder.ts";
+import { takeStep } from "../planned-steps.ts";
+import { resolveEnds, resolveGroups, resolveNodes } from "./select-nodes.ts";
+import { stallDisk } from "../node/syncs.ts";
+import { UNUSED_REASONS } from "./unused-faults.ts";
+
+/** The undoing of a fault, with its nodes already known: what a queued end of a fault carries. */
+export type Effect =
+  | { readonly do: "release"; readonly node: number; readonly outage: number }
+  | { readonly do: "lift"; readonly condition: number };
+
+/**
+ * A fault takes effect, or one that was to last for a while ends. Its span is noted (`fault`, then `fault-end` with the
+ * same value), so that timelines can draw it.
+ */
+export function applyFault(cluster: Cluster, payload: FaultPayload): void {
+  if (payload.planned === undefined) {
+    for (const effect of payload.effects ?? []) undo(cluster, effect);
+    cluster.recorder.note(NO_NODE, "fault-end", payload.text, payload.id);
+    return;
+  }
+  const { fault } = payload.planned;
+  const id = ++cluster.conditionCount;
+  const reason = UNUSED_REASONS[fault.do];
+  if (reason !== undefined) cluster.recorder.unusedFaults.set(id, reason);
+  const { undoing = [], words, ...details } = startFault(cluster, fault, id);
+  const found = details.missed ?? words;
+  const text = found === undefined ? payload.text : `${payload.text} [${found}]`;
+  cluster.recorder.noteFault({ fault, ...details }, text, id);
+  if ("forUs" in fault && fault.forUs !== undefined && undoing.length > 0) {
+    scheduleFaultEnd(cluster, fault.forUs, { text: `end of ${payload.text}`, effects: undoing, id });
+  }
+}
+
+/** The effect of a fault at the moment at which it is due. */
+interface Impact extends Omit<FaultNote, "fault"> {
+  readonly undoing?: readonly Effect[];
+  /** The nodes or messages that it met, where the plan does not name them. */
+  readonly words?: string | undefined;
+}
+
+function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
+  switch (fault.do) {
+    case "crash":
+      return putNodesOut(cluster, fault.nodes, { id, kind: "down" });
+    case "restart":
+      return freeNodes(cluster, fault.nodes, "down");
+    case "pause":
+      return putNodesOut(cluster, fault.nodes, { id, kind: "paused" });
+    case "resume":
+      return freeNodes(cluster, fault.nodes, "paused");
+    case "heal":
+      return heal(cluster, fault.what);
+    case "reseed":
+      cluster.kernel.streams.reseed(fault.seed);
+      for (const node of cluster.nodes)
+        if (node.status === "up") node.program.onReseed?.(node.state, cluster.contexts[node.id]!);
+      return { nodes: [] };
+    case "clock-step":
+      return onNodes(cluster, fault.nodes, (node) => {
+        stepClock(node.clock, cluster.nowUs, fault.byUs);
+        if (fault.byUs !== 0) node.unreadClockFaults.push(id);
+      });
+    case "clock-drift":
+      return putNodesOut(cluster, fault.nodes, { id, kind: "drift", ppm: fault.ppm });
+    case "disk-stall":
+      return onNodes(cluster, fault.nodes, (node) => stallDisk(cluster, node, fault.forUs, id));
+    case "disk-slow": {
+      const { factor, addUs } = fault;
+      return putNodesOut(cluster, fault.nodes, { id, kind: "slow-disk", factor, addUs });
+    }
+    case "disk-lose":
+      return putNodesOut(cluster, fault.nodes, { id, kind: "lie" });
+    case "slow-node":
+      return putNodesOut(cluster, fault.nodes, {
+        id,
+        kind: "cost",
+        costUs: fault.costUs,
+        factor: fault.factor,
+      });
+    case "load": {
+      const clients = resolveNodes(cluster, fault.nodes).filter(
+        ({ program }) => program.onLoad !== undefined,
+      );
+      const impact = putNodesOut(cluster, fault.nodes, {
+        id,
+        kind: "load",
+        perUs: fault.perUs / clients.length,
+        overUs: fault.overUs,
+        sinceUs: cluster.nowUs,
+      });
+      if (clients.length === 0) return { ...impact, missed: "these clients have no `rate` to change" };
+      const haveFinished = clients.every(
+        ({ program, state, status }) => status !== "down" && program.hasFinished?.(state, cluster.nowUs),
+      );
+      return haveFinished
+        ? { ...impact, missed: "these clients have reached their `operations` or `until`" }
+        : impact;
+    }
+    case "change": {
+      const nodes = resolveNodes(cluster, fault.nodes);
+      if (nodes.length === 0) return { nodes: [], missed: whyNobody(cluster, fault.nodes) };
+      if (nodes.every((node) => hasSettings(node, fault.settings)))
+        return { nodes: idsOf(nodes), missed: "the settings already have these values" };
+      const differing = nodes.filter((node) => !hasSettings(node, ownSettings(node, fault.settings)));
+      if (differing.length > 0 && differing.every(({ status }) => status !== "up"))
+        cluster.recorder.unusedFaults.set(id, NOT_APPLIED);
+      return affectNodes(nodes, fault.nodes, (node) => change(node, fault.settings, id));
+    }
+    case "ask":
+      return sendCommand(cluster, fault);
+    case "operation":
+      return onNodes(cluster, fault.nodes, (node) => invoke(cluster, node, fault));
+    case "drop-message":
+    case "delay-message": {
+      const kinds = affectMessages(cluster, fault);
+      const nodes = idsOf([...resolveNodes(cluster, fault.from), ...resolveNodes(cluster, fault.to)]);
+      if (kinds.length === 0) return { nodes, missed: "no such message is on its way" };
+      return { nodes, words: kinds.join(" ") === fault.type ? undefined : kinds.join(" ") };
+    }
+    case "deliver": {
+      const nodes = idsOf(resolveNodes(cluster, [...fault.from, ...fault.to]));
+      return takeStep(cluster, fault) === undefined ? { nodes, missed: NOTHING_PENDING } : { nodes };
+    }
+    case "fire":
+    case "sync": {
+      const targets = resolveNodes(cluster, fault.nodes);
+      const taken = targets.filter(
+        ({ name }) => takeStep(cluster, { ...fault, nodes: [name] }) !== undefined,
+      );
+      return taken.length === 0
+        ? { nodes: idsOf(targets), missed: NOTHING_PENDING }
+        : { nodes: idsOf(taken) };
+    }
+    default:
+      return layCondition(cluster, fault, id);
+  }
+}
+
+const NOTHING_PENDING = "there is nothing that waits for it";
+const NOT_APPLIED = "the node was down or paused, and did not restart or resume with these settings";
+
+/** Sends an admin command once for each node in `about`. It is without effect only if it has none for any of them. */
+function sendCommand(cluster: Cluster, { nodes, request, about }: Extract<Fault, { do: "ask" }>): Impact {
+  const targets = about.length === 0 ? [undefined] : idsOf(resolveNodes(cluster, about));
+  if (targets.length === 0) return { nodes: [], missed: whyNobody(cluster, about) };
+  const commands: [node: number, about?: number][] = [];
+  const impact = onNodes(cluster, nodes, (node) => {
+    const reasons = targets.map((target) => {
+      const reason = ask(cluster, node, request, target);
+      if (reason === undefined) commands.push(target === undefined ? [node.id] : [node.id, target]);
+      return reason;
+    });
+    return reasons.includes(undefined) ? undefined : reasons[0];
+  });
+  return { ...impact, commands };
+}
+
+type LinkFault = Extract<
+  Fault,
+  { do: "isolate" | "partition" | "cut" | "slow" | "lossy" | "duplicate" | "reorder" }
+>;
+
+function layCondition(cluster: Cluster, fault: LinkFault, id: number): Impact {
+  const condition = toCondition(cluster, fault, id);
+  cluster.network.lay(condition);
+  const undoing: readonly Effect[] = [{ do: "lift", condition: id }];
+  const { groups, links } = condition;
+  if (isEmpty(links)) return { undoing, nodes: [], missed: whyNoLink(cluster, fault) };
+  const nodes = endsOf(links);
+  if ("from" in fault) {
+    // All senders have the same receivers.
+    const senders = nodes.filter((node) => links[node] !== undefined);
+    return { undoing, nodes, senders, receivers: nodes.filter((node) => hasLink(links, senders[0]!, node)) };
+  }
+  if (groups === undefined) return { undoing, nodes };
+  const words = groups.map((group) => group.map((node) => cluster.nameOf(node)).join(" ")).join(" | ");
+  const isNamed = fault.do === "partition" && wordsOf(fault.groups) === words;
+  return { undoing, nodes, groups, words: isNamed ? undefined : words };
+}
+
+function whyNoLink(cluster: Cluster, fault: LinkFault): string {
+  if (fault.do === "isolate" && resolveNodes(cluster, fault.nodes).length > 0)
+    return "there is no other replica, and `isolate` does not cut a node off from its clients";
+  const selectors = selectorsOf(fault);
+  return selectors.includes("all") && resolveNodes(cluster, ["all"]).length === 1
+    ? "there is only one replica, and `all` does not include clients"
+    : whyNobody(cluster, selectors);
+}
+
+function wordsOf(groups: Extract<Fault, { do: "partition" }>["groups"]): string {
+  return typeof groups === "string" ? groups : groups.map((group) => group.join(" ")).join(" | ");
+}
+
+function selectorsOf(fault: LinkFault): readonly string[] {
+  if ("from" in fault) return [...fault.from, ...fault.to];
+  if (fault.do === "isolate") return fault.nodes;
+  return typeof fault.groups === "string" ? [] : fault.groups.flat();
+}
+
+/** Why a fault meets nothing. */
+function whyNobody(cluster: Cluster, selector: readonly string[]): string {
+  return selector.includes("leader") && resolveNodes(cluster, ["leader"]).length === 0
+    ? "nobody leads"
+    : "there is no such node or link";
+}
+
+function idsOf(nodes: readonly Node[]): readonly number[] {
+  return Array.from(new Set(nodes.map(({ id }) => id)));
+}
+
+function toCondition(cluster: Cluster, fault: LinkFault, id: number): Condition {
+  const count = cluster.nodes.length;
+  if (fault.do === "isolate") {
+    const inside = new Set(resolveNodes(cluster, fault.nodes));
+    const outside = cluster.nodes.filter((node) => node.isReplica && !inside.has(node));
+    const groups = [...[...inside].map((node) => [node.id]), outside.map((node) => node.id)];
+    return { id, kind: "partition", groups, links: linksBetween(groups, count) };
+  }
+  if (fault.do === "partition") return { id, kind: "partition", ...partitionLinks(cluster, fault.groups) };
+  const [from, to] = resolveEnds(cluster, fault.from, fault.to);
+  const links = linksAcross(from!, to!, count);
+  if (fault.do === "cut") return { id, kind: "cut", links };
+  if (fault.do === "slow") return { id, kind: "slow", links, factor: fault.factor, addUs: fault.addUs };
+  return { id, kind: fault.do, links, probability: fault.probability };
+}
+
+function partitionLinks(
+  cluster: Cluster,
+  shape: Extract<Fault, { do: "partition" }>["groups"],
+): Pick<Condition, "links" | "groups"> {
+  const count = cluster.nodes.length;
+  const replicas = cluster.nodes.filter((node) => node.isReplica).map((node) => node.id);
+  if (shape === "bridge") {
+    const middle = Math.floor(replicas.length / 2);
+    const groups = [replicas.slice(0, middle), replicas.slice(middle + 1)];
+    return { groups, links: linksBetween(groups, count) };
+  }
+  if (shape === "majority-ring") return { links: majorityRing(replicas, count) };
+  const groups = resolveGroups(cluster, shape);
+  return { groups, links: linksBetween(groups, count) };
+}
+
+/** Replicas on a circle; each still reaches only the nearest ones that make a majority with it. */
+function majorityRing(replicas: readonly number[], count: number): LinkSet {
+  const reach = Math.ceil(Math.floor(replicas.length / 2) / 2);
+  const links = new Array<Uint8Array | undefined>(count).fill(undefined);
+  replicas.forEach((from, i) => {
+    const receivers = new Uint8Array(count);
+    replicas.forEach((to, j) => {
+      const apart = Math.min(Math.abs(i - j), replicas.length - Math.abs(i - j));
+      if (apart > reach) receivers[to] = 1;
+    });
+    links[from] = receivers;
+  });
+  return links;
+}
+
+/** `all` also ends what degrades a node; a node that is down or paused needs its own word. */
+function heal(cluster: Cluster, what: "all" | "partitions" | "links"): Impact {
+  const isPartition = (condition: Condition): boolean =>
+    condition.kind === "partition" || condition.kind === "cut";
+  const healed = cluster.network.conditions.filter(
+    (condition) => what === "all" || isPartition(condition) === (what === "partitions"),
+  );
+  const ids = new Set(healed.map((condition) => condition.id));
+  cluster.network.lift((condition) => ids.has(condition.id));
+  if (what === "all") {
+    const isMended = ({ kind }: Outage): boolean => kind !== "down" && kind !== "paused" && kind !== "load";
+    for (const node of cluster.nodes) {
+      for (const outage of node.outages) if (isMended(outage)) ids.add(outage.id);
+      endOutages(cluster, node, isMended);
+    }
+  }
+  for (const id of ids) cluster.recorder.note(NO_NODE, "fault-end", `heal ${what}`, id);
+  if (ids.size > 0) return { nodes: [] };
+  return { nodes: [], missed: `there is nothing to heal; ${HEAL_SCOPES[what]}` };
+}
+
+const HEAL_SCOPES = {
+  all: "crashed and paused nodes need `restart` and `resume`, and a `disk-stall` or `load` ends only with its `for`",
+  partitions: "`partitions` ends only `partition`, `isolate` and `cut`",
+  links: "`links` ends only `slow`, `lossy`, `duplicate` and `reorder`",
+};
+
+function undo(cluster: Cluster, effect: Effect): void {
+  if (effect.do === "lift") {
+    cluster.network.lift((condition) => condition.id === effect.condition);
+    return;
+  }
+  endOutages(cluster, cluster.nodes[effect.node]!, (outage) => outage.id === effect.outage);
+}
+
+/** The same outage for every node that is meant; its end releases them all. */
+function putNodesOut(cluster: Cluster, selector: readonly string[], outage: Outage): Impact {
+  let isRedundant = outage.kind === "down";
+  const impact = onNodes(cluster, selector, (node) => {
+    isRedundant &&= node.status === "down";
+    return addOutage(cluster, node, outage);
+  });
+  // A second crash still matters if it outlasts the first.
+  if (isRedundant) cluster.recorder.unusedFaults.set(outage.id, "the node was already down");
+  const undoing = impact.nodes.map((node): Effect => ({ do: "release", node, outage: outage.id }));
+  return { ...impact, undoing };
+}
+
+/** Ends all outages of one kind of these nodes. */
+function freeNodes(cluster: Cluster, selector: readonly string[], kind: Outage["kind"]): Impact {
+  return onNodes(cluster, selector, (node) => {
+    const isOut = node.outages.some((outage) => outage.kind === kind);
+    endOutages(cluster, node, (outage) => outage.kind === kind);
+    return isOut;
+  });
+}
+
+/** A node that is down begins with the new settings. */
+function change(node: Node, settings: Readonly<Record<string, unknown>>, id: number): boolean {
+  const to = ownSettings(node, settings);
+  if (Object.keys(to).length === 0) return false;
+  if (node.status !== "up") {
+    const parts = Object.entries(to).map(([setting, value]) => ({
+      id,
+      change: { setting, value },
+      isRedundant: hasSettings(node, { [setting]: value }),
+    }));
+    node.unapplied = [...node.unapplied, ...parts];
+  }
+  node.changed = { ...node.changed, ...to };
+  execute(node, { kind: "change", to });
+  return true;
+}
+
+/** Returns the settings that a node accepts. A selector such as `all` can cover programs with different settings. */
+function ownSettings(
+  { program }: Node,
+  settings: Readonly<Record<string, unknown>>,
+): Record<string, unknown> {
+  return Object.fromEntries(Object.entries(settings).filter(([name]) => program.changes?.includes(name)));
+}
+
+function hasSettings({ spec, changed }: Node, settings: Readonly<Record<string, unknown>>): boolean {
+  const current: Record<string, unknown> = { ...(spec.options as object), ...changed };
+  return Object.keys(settings).every((key) => JSON.stringify(current[key]) === JSON.stringify(settings[key]));
+}
+
+/** `affect` returns false if the status of a node prevents an effect, or a string with any other reason. */
+function onNodes(cluster: Cluster, selector: readonly string[], affect: (node: Node) => unknown): Impact {
+  const found = resolveNodes(cluster, selector);
+  if (found.length === 0) return { nodes: [], missed: whyNobody(cluster, selector) };
+  return affectNodes(found, selector, affect);
+}
+
+function affectNodes(
+  found: readonly Node[],
+  selector: readonly string[],
+  affect: (node: Node) => unknown,
+): Impact {
+  const reasons = found.flatMap((node) => {
+    const result = affect(node);
+    return result === false ? `${node.name} is ${node.status}` : typeof result === "string" ? result : [];
+  });
+  const nodes = idsOf(found);
+  if (reasons.length === found.length) return { nodes, missed: [...new Set(reasons)].join(", ") };
+  const names = found.map(({ name }) => name).join(" ");
+  return { nodes, words: names === selector.join(" ") ? undefined : names };
+}

@@ -1,0 +1,78 @@
+import { assert, createDigest, mixString } from "../../base/index.ts";
+import { NO_CAUSE, NO_NODE } from "../../kernel/index.ts";
+import type { Cluster } from "../cluster.ts";
+import { EventKind } from "../event-kind.ts";
+import { describeFault, type PlannedFault } from "./fault.ts";
+import type { Effect } from "./fault-effects.ts";
+
+/** The payload of a queued fault event: a fault of the plan, or the end of one. */
+export interface FaultPayload {
+  readonly text: string;
+  readonly planned?: PlannedFault;
+  readonly effects?: readonly Effect[];
+  readonly id: number;
+}
+
+/**
+ * Sequence numbers below this are kept for the plan's faults, so that adding one never re-ranks other events. Nodes
+ * start before any fault: their starts are ranked below 0.
+ */
+export const FAULT_SEQUENCES = 65_536;
+const DRAWN_FAULTS_FROM = 32_768;
+
+/** Schedules the faults of the cluster's plan that are later than `afterUs`. */
+export function planFaults(cluster: Cluster, afterUs: number): void {
+  const { faults, drawnFaults = [] } = cluster.spec;
+  schedule(cluster, faults, 0, afterUs);
+  schedule(cluster, drawnFaults, DRAWN_FAULTS_FROM, afterUs);
+}
+
+/** Replaces the waiting faults later than now by those of this cluster's own plan. */
+export function replanFaults(cluster: Cluster, nowUs: number): void {
+  const { queue } = cluster.kernel;
+  const isReplaced = (slot: number): boolean =>
+    queue.kind[slot] === EventKind.fault &&
+    queue.time[slot]! > nowUs &&
+    (queue.payload[slot] as FaultPayload).planned !== undefined;
+  for (const slot of queue.waiting(isReplaced)) queue.cancel(slot);
+  planFaults(cluster, nowUs);
+}
+
+export function scheduleFaultEnd(cluster: Cluster, delayUs: number, payload: FaultPayload): void {
+  const { queue, current } = cluster.kernel;
+  const tag = hashTag(payload.text);
+  queue.schedule(queue.nowUs + delayUs, EventKind.fault, NO_NODE, NO_NODE, tag, 0, current, payload);
+}
+
+/** Faults of one time are ranked by their index in the plan. */
+function schedule(
+  cluster: Cluster,
+  faults: readonly PlannedFault[],
+  firstSequence: number,
+  afterUs: number,
+): void {
+  assert(faults.length <= DRAWN_FAULTS_FROM, "more than 32768 faults in one plan");
+  faults.forEach((planned, index) => {
+    if (planned.atUs > afterUs) scheduleFault(cluster, planned, firstSequence + index);
+  });
+}
+
+export function scheduleFault(cluster: Cluster, planned: PlannedFault, sequence: number): void {
+  const text = describeFault(planned.fault);
+  cluster.kernel.queue.scheduleRanked(planned.atUs, sequence, {
+    kind: EventKind.fault,
+    node: NO_NODE,
+    peer: NO_NODE,
+    tag: hashTag(text),
+    extra: 0,
+    cause: NO_CAUSE,
+    payload: { text, planned, id: -1 } satisfies FaultPayload,
+  });
+}
+
+/** A 16-bit name for a fault in traces, from its words, so that it does not depend on the rest of the plan. */
+function hashTag(text: string): number {
+  const digest = createDigest();
+  mixString(digest, text);
+  return (digest.low ^ (digest.low >>> 16)) & 0xffff;
+}

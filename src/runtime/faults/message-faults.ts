@@ -1,0 +1,53 @@
+import type { Cluster } from "../cluster.ts";
+import { endOf, numberIn, reasonIn } from "../network/connection-table.ts";
+import { EventKind } from "../event-kind.ts";
+import type { MessageFault } from "./fault.ts";
+import { DropReason } from "../network/network.ts";
+import { resolveNodes } from "./select-nodes.ts";
+
+/**
+ * Drops or delays messages in flight. A dropped message is lost when it would have arrived. A delayed one arrives later by
+ * that time, even on a FIFO link. Nothing is drawn, and among events of one time a message keeps its rank, so all other
+ * draws stay as they were.
+ *
+ * On a connection a dropped message is sent again, and whatever has not arrived when one is delayed waits for it.
+ *
+ * Returns the kinds of the affected messages; none when no such message is in flight.
+ */
+export function affectMessages(cluster: Cluster, fault: MessageFault): string[] {
+  const { queue } = cluster.kernel;
+  const slots = findInFlight(cluster, fault);
+  for (const slot of slots) {
+    if (fault.do === "delay-message") delay(cluster, slot, queue.time[slot]! + fault.byUs);
+    else if (reasonIn(queue.extra[slot]!) === DropReason.none) queue.extra[slot]! |= DropReason.fault;
+  }
+  return slots.map((slot) => cluster.tagNames[queue.tag[slot]!]!);
+}
+
+function delay({ kernel: { queue }, connections }: Cluster, slot: number, timeUs: number): void {
+  queue.postpone(slot, timeUs);
+  const [from, to, id] = [queue.peer[slot]!, queue.node[slot]!, numberIn(queue.extra[slot]!)];
+  const connection = [connections?.at(from, to), connections?.at(to, from)].find((one) => one?.id === id);
+  if (connection === undefined) return;
+  const end = endOf(connection, from);
+  end.resendUs = Math.max(end.resendUs, timeUs);
+}
+
+/** The slots of the messages that are meant, in the order in which they were sent. */
+function findInFlight(cluster: Cluster, { from, to, sentUs, type, nth }: MessageFault): number[] {
+  const { queue } = cluster.kernel;
+  const senders = new Set(resolveNodes(cluster, from).map((node) => node.id));
+  const receivers = new Set(resolveNodes(cluster, to).map((node) => node.id));
+  const found = queue
+    .waiting(
+      (slot) =>
+        queue.kind[slot] === EventKind.deliver &&
+        queue.extra[slot] !== DropReason.crash &&
+        queue.since[slot] === sentUs &&
+        senders.has(queue.peer[slot]!) &&
+        receivers.has(queue.node[slot]!) &&
+        (type === undefined || cluster.tagNames[queue.tag[slot]!] === type),
+    )
+    .sort((a, b) => queue.sequence[a]! - queue.sequence[b]!);
+  return nth === undefined ? found : found.slice(nth - 1, nth);
+}

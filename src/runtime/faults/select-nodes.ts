@@ -1,0 +1,112 @@
+import { isLeadingRole } from "../../base/index.ts";
+import type { Cluster } from "../cluster.ts";
+import { SELECTOR_WORDS, type Selector } from "./fault.ts";
+import type { Node } from "../node/node.ts";
+
+/** The nodes that a selector means at this moment, without repetition, in the selector's order. */
+export function resolveNodes(cluster: Cluster, selector: Selector): Node[] {
+  return resolveTogether(cluster, [selector])[0]!;
+}
+
+/** The groups of a partition as node ids; `rest` is every replica that no other group has. */
+export function resolveGroups(cluster: Cluster, groups: readonly Selector[]): number[][] {
+  const named = groups.map((group) => group.filter((word) => word !== "rest"));
+  const resolved = resolveTogether(cluster, named).map((group) => group.map((node) => node.id));
+  const taken = new Set(resolved.flat());
+  groups.forEach((group, index) => {
+    if (!group.includes("rest")) return;
+    for (const node of cluster.nodes) {
+      if (node.isReplica && !taken.has(node.id)) resolved[index]!.push(node.id);
+    }
+  });
+  return resolved;
+}
+
+/** The senders and receivers of a link fault as node ids. If one end is a single node, `random` at the other end avoids it. */
+export function resolveEnds(cluster: Cluster, from: Selector, to: Selector): number[][] {
+  const ends = [from, to];
+  const isSingle = (end: Selector): boolean =>
+    end.length === 1 && (isRandom(end[0]!) || resolveNodes(cluster, end).length === 1);
+  const resolved = ends.every(isSingle)
+    ? resolveTogether(cluster, ends)
+    : ends.map((end) => resolveNodes(cluster, end));
+  return resolved.map((end) => end.map((node) => node.id));
+}
+
+/** Each `random` draws a node that is up and that no other word of these selectors has selected. */
+function resolveTogether(cluster: Cluster, selectors: readonly Selector[]): Node[][] {
+  const matches = selectors.map((selector) => selector.map((word) => resolveWord(cluster, word)));
+  const taken = new Set(
+    selectors.flatMap((selector, i) =>
+      selector.flatMap((word, j) => (isRandom(word) ? [] : matches[i]![j]!)),
+    ),
+  );
+  const draw = (candidates: readonly Node[]): readonly Node[] => {
+    const free = candidates.filter((node) => !taken.has(node));
+    const random = cluster.kernel.streams.get("fault");
+    const node = free[Math.floor(random() * free.length)];
+    if (node !== undefined) taken.add(node);
+    return listOf(node);
+  };
+  return selectors.map((selector, i) => [
+    ...new Set(selector.flatMap((word, j) => (isRandom(word) ? draw(matches[i]![j]!) : matches[i]![j]!))),
+  ]);
+}
+
+/** Whether resolving a word of a selector draws a random number. */
+export function isRandom(word: string): boolean {
+  return word === "random" || word.endsWith(".random");
+}
+
+/** `n1`, `leader`, `store`, `store.leader`. For `random`, returns the candidates. */
+function resolveWord(cluster: Cluster, word: string): readonly Node[] {
+  if (SELECTOR_WORDS.includes(word)) {
+    const replicas = cluster.nodes.filter((node) => node.isReplica);
+    return resolveRole(replicas, word);
+  }
+  const node = cluster.nodeNamed(word);
+  if (node !== undefined) return [node];
+  const dot = word.indexOf(".");
+  const group = dot < 0 ? word : word.slice(0, dot);
+  const members = cluster.nodes.filter(({ spec }) => spec.group === group);
+  return dot < 0 ? members : resolveRole(members, word.slice(dot + 1));
+}
+
+function resolveRole(members: readonly Node[], word: string): readonly Node[] {
+  switch (word) {
+    case "leader":
+      return listOf(leaderOf(members));
+    case "follower":
+      return listOf(followersOf(members).find((node) => node.status === "up"));
+    case "followers":
+      return followersOf(members);
+    case "random":
+      return members.filter((node) => node.status === "up");
+    default:
+      return members;
+  }
+}
+
+/** Nodes of systems without roles, such as services, are not followers. */
+function followersOf(members: readonly Node[]): readonly Node[] {
+  const leader = leaderOf(members);
+  return members.filter((node) => node.program.roleOf !== undefined && node !== leader);
+}
+
+function leaderOf(members: readonly Node[]): Node | undefined {
+  let leader: Node | undefined;
+  let highest = -1;
+  for (const node of members) {
+    if (node.status !== "up" || node.program.roleOf === undefined) continue;
+    const { role, term } = node.program.roleOf(node.state);
+    if (isLeadingRole(role) && term > highest) {
+      leader = node;
+      highest = term;
+    }
+  }
+  return leader;
+}
+
+function listOf(node: Node | undefined): readonly Node[] {
+  return node === undefined ? [] : [node];
+}

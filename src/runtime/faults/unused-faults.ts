@@ -1,0 +1,71 @@
+import type { Cluster } from "../cluster.ts";
+import type { Fault } from "./fault.ts";
+import type { Node } from "../node/node.ts";
+import type { Outage } from "./outages.ts";
+import type { Note } from "../recording/recorder.ts";
+
+/** Faults that matter only if the run later does something specific, with the reason to report if it does not. */
+export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
+  pause: "the node had nothing to do while it was paused, or another fault had stopped it",
+  load: "the clients were paused, and did not resume while it was in force",
+  "clock-step": "the node did not act on its wall clock afterward, or the step is 0",
+  "clock-drift":
+    "the node did not act on its wall clock or set a timer on it, or the drift changed too little to matter",
+  "disk-stall": "the node did not sync its disk during the stall, or an earlier stall outlasted it",
+  "disk-slow": "no sync became slower: there was none, or `factor` multiplies a `disk.sync` of 0",
+  "disk-lose": "the node did not crash with writes that its disk had failed to keep",
+  "slow-node":
+    "nothing became slower: the node was idle, paused or down, or `factor` multiplies a `work` and `cpu` of 0",
+};
+
+/** Returns why the fault that a note records has had no effect so far; undefined if it has had one, or for other notes. */
+export function whyMissed(
+  { recorder, network, spec }: Cluster,
+  { fault: note, value: id, timeUs }: Note,
+): string | undefined {
+  if (note === undefined || note.missed !== undefined) return note?.missed;
+  const isUnusedCondition = network.unusedConditions.has(id);
+  if (!isUnusedCondition && !recorder.unusedFaults.has(id)) return undefined;
+  if (timeUs === spec.untilUs) return "it starts when the run ends";
+  if (!isUnusedCondition) return recorder.unusedFaults.get(id);
+  const { fault } = note;
+  if ("probability" in fault && fault.probability === 0) return "the probability is 0";
+  const idle = `no message crossed these links${spec.faults.length > 1 ? ", or another fault blocked them" : ""}`;
+  if (fault.do === "isolate") return `${idle}; \`isolate\` does not cut a node off from its clients`;
+  if (fault.do === "duplicate") return `${idle}, or they use connections, which discard duplicates`;
+  return fault.do === "slow" && fault.addUs === 0 ? `${idle}, or \`factor\` multiplies a latency of 0` : idle;
+}
+
+/** Records that a node's current outages of one kind have had an effect. Of several pauses or crashes, only the oldest has. */
+export function markUsed({ recorder }: Cluster, { outages }: Node, kind: Outage["kind"]): void {
+  for (const outage of outages) {
+    if (outage.kind !== kind) continue;
+    recorder.unusedFaults.delete(outage.id);
+    if (kind === "paused" || kind === "down") return;
+  }
+}
+
+/** A fault, or one setting of a `change`, that a node can apply only when it restarts or resumes. */
+export interface UnappliedFault {
+  readonly id: number;
+  /** The setting and its new value; undefined for an outage. */
+  readonly change?: { readonly setting: string; readonly value: unknown };
+  /** An earlier fault or the options already gave the setting this value. */
+  readonly isRedundant?: boolean;
+  /** It was no longer in force when the node restarted or resumed, so it will never apply. */
+  readonly isDropped?: true;
+}
+
+/** Records the effect of the deferred faults that a node applies as it restarts or resumes. It drops the others. */
+export function settleUnapplied({ recorder }: Cluster, node: Node, event: "restart" | "resume"): void {
+  // A node that resumes executes every change in order. A new process gets only the latest settings, and no `load`.
+  const applies = ({ id, change }: UnappliedFault): boolean =>
+    change === undefined
+      ? node.outages.some((outage) => outage.id === id && (event === "resume" || outage.kind !== "load"))
+      : event === "resume" || JSON.stringify(node.changed![change.setting]) === JSON.stringify(change.value);
+  node.unapplied = node.unapplied.flatMap((fault) => {
+    if (fault.isDropped || !applies(fault)) return { ...fault, isDropped: true };
+    if (fault.isRedundant !== true) recorder.unusedFaults.delete(fault.id);
+    return [];
+  });
+}

@@ -1,0 +1,56 @@
+import type { NodeId } from "../program/program.ts";
+
+/**
+ * A set of directed links, as plain data: by sender, one byte for each receiver. Senders with the same receivers share
+ * their row, so a partition of 800 nodes in two halves is two rows instead of 320,000 pairs.
+ */
+export type LinkSet = readonly (Uint8Array | undefined)[];
+
+export function hasLink(links: LinkSet, from: NodeId, to: NodeId): boolean {
+  return links[from]?.[to] === 1;
+}
+
+/** Links from each of `from` to each of `to`, among `count` nodes. */
+export function linksAcross(from: readonly NodeId[], to: readonly NodeId[], count: number): LinkSet {
+  const links = new Array<Uint8Array | undefined>(count).fill(undefined);
+  addLinks(links, from, to);
+  return links;
+}
+
+/** Links between different groups, both ways. */
+export function linksBetween(groups: readonly (readonly NodeId[])[], count: number): LinkSet {
+  const links = new Array<Uint8Array | undefined>(count).fill(undefined);
+  groups.forEach((group, index) => {
+    const others = groups.filter((_, other) => other !== index).flat();
+    addLinks(links, group, others);
+  });
+  return links;
+}
+
+/** The links one by one, by sender and receiver; a node's link to itself is none. */
+export function* eachLink(links: LinkSet): Generator<readonly [from: NodeId, to: NodeId]> {
+  for (let from = 0; from < links.length; from++) {
+    if (links[from] === undefined) continue;
+    for (let to = 0; to < links.length; to++) if (from !== to && hasLink(links, from, to)) yield [from, to];
+  }
+}
+
+/** The nodes at either end of the links, in order. */
+export function endsOf(links: LinkSet): NodeId[] {
+  const rows = new Set(links.filter((row) => row !== undefined));
+  const isReceiver = (node: NodeId): boolean => Array.from(rows).some((row) => row[node] === 1);
+  return Array.from(links.keys()).filter((node) => links[node] !== undefined || isReceiver(node));
+}
+
+export function isEmpty(links: LinkSet): boolean {
+  return eachLink(links).next().done === true;
+}
+
+function addLinks(links: (Uint8Array | undefined)[], from: readonly NodeId[], to: readonly NodeId[]): void {
+  const receivers = new Uint8Array(links.length);
+  for (const node of to) receivers[node] = 1;
+  for (const node of from) {
+    const known = links[node];
+    links[node] = known === undefined ? receivers : known.map((has, other) => has | receivers[other]!);
+  }
+}

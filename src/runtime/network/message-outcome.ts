@@ -1,0 +1,97 @@
+import { pushTo, valuesOf } from "../../base/index.ts";
+import type { Cluster } from "../cluster.ts";
+import { ARRIVED, EventKind, kindOf } from "../event-kind.ts";
+import type { ClientReply, ClientRequest, NodeId } from "../program/program.ts";
+
+/** Records the end of a message's way: it arrived, or was dropped and why. */
+export function recordFate(
+  cluster: Cluster,
+  fate: EventKind,
+  to: NodeId,
+  from: NodeId,
+  tag: number,
+  cause: number,
+  payload: unknown,
+): void {
+  cluster.kernel.record(fate, to, from, tag, cause, payload);
+  cluster.arrivals[fate]!++;
+  if (fate !== EventKind.deliver && cluster.nodes[to]!.program.answersFirst && isSuccess(payload))
+    pushTo(cluster.recorder.droppedReplies, { from, to, id: payload.id });
+  cluster.observer?.onArrival(cluster.kernel.nowUs, from, to, fate);
+}
+
+function isSuccess(payload: unknown): payload is ClientReply {
+  return (payload as ClientReply).kind === "Response" && (payload as ClientReply).outcome === "ok";
+}
+
+/** Implements `Context.callsInDoubt`. */
+export function callsInDoubt(
+  cluster: Cluster,
+  caller: NodeId,
+  callee: NodeId,
+  isOwn: (session: number) => boolean,
+): Set<number> {
+  const ids = new Set<number>();
+  for (const { from, to, id } of valuesOf(cluster.recorder.droppedReplies))
+    if (from === callee && to === caller) ids.add(id);
+  for (const { from, to, payload } of pendingMessages(cluster)) {
+    const { kind, id, process } = payload as ClientRequest;
+    // A request for a particular process is ignored by its successor.
+    const isDeliverable = from === caller && to === callee && kind === "Request" && process === undefined;
+    if (isDeliverable || (from === callee && to === caller && isSuccess(payload))) ids.add(id);
+  }
+  const { program, state } = cluster.nodes[callee]!;
+  for (const held of state === undefined ? [] : (program.owes?.(state, cluster.nowUs) ?? []))
+    if (held.session !== undefined && isOwn(held.session)) ids.add(held.id!);
+  return ids;
+}
+
+/** A message that has been sent but not yet handled or dropped. The trace has no record of it. */
+export interface PendingMessage {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly tag: number;
+  /** The event that sent it. */
+  readonly cause: number;
+  /** The earliest time at which it can be handled or dropped. */
+  readonly dueUs: number;
+  /** When it reached its node, or is due to. */
+  readonly arrivalUs: number;
+  /** True if it has reached its node, which is busy or paused. */
+  readonly isQueued: boolean;
+  readonly payload: unknown;
+}
+
+/** Returns the messages in the network and those queued at a node, in the order of the events that sent them. */
+export function pendingMessages({ kernel: { queue }, nodes }: Cluster): PendingMessage[] {
+  const pending: PendingMessage[] = [];
+  queue.forEachWaiting((slot) => {
+    const kind = queue.kind[slot]!;
+    if (kindOf(kind) !== EventKind.deliver) return;
+    const isQueued = (kind & ARRIVED) !== 0;
+    pending.push({
+      from: queue.peer[slot]!,
+      to: queue.node[slot]!,
+      tag: queue.tag[slot]!,
+      cause: queue.cause[slot]!,
+      dueUs: queue.time[slot]!,
+      arrivalUs: (isQueued ? queue.since : queue.time)[slot]!,
+      isQueued,
+      payload: queue.payload[slot],
+    });
+  });
+  for (const { id, backlog } of nodes)
+    for (const { kind, peer, tag, cause, arrivalUs, payload } of backlog)
+      if (kindOf(kind) === EventKind.deliver)
+        pending.push({
+          from: peer,
+          to: id,
+          tag,
+          cause,
+          dueUs: queue.nowUs,
+          arrivalUs,
+          isQueued: true,
+          payload,
+        });
+  return pending.sort((a, b) => a.cause - b.cause || a.to - b.to || a.dueUs - b.dueUs || a.tag - b.tag);
+}

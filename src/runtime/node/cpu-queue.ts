@@ -1,0 +1,90 @@
+// A node's CPU handles one event at a time, in order of arrival. An event that waits for it is in the kernel's queue, marked
+// `PROCESSED` and due when its CPU time ends. These due times hold only while the CPU keeps its speed.
+import type { Cluster } from "../cluster.ts";
+import { EventKind, kindOf, PROCESSED } from "../event-kind.ts";
+import type { Node, WaitingEvent } from "./node.ts";
+import type { ClientRequest, Message } from "../program/program.ts";
+import { addReceiverTime } from "../recording/samples.ts";
+import { register, unregister } from "./timers.ts";
+import { markUsed } from "../faults/unused-faults.ts";
+
+/** Returns the CPU time of one event at the node's current speed, µs. */
+export function eventCpuUs({ costUs, costFactor }: Node): number {
+  return Math.round(costUs * costFactor);
+}
+
+/** Removes the events that have or wait for a node's CPU from the kernel's queue, and returns them in order. */
+export function suspendCpu(cluster: Cluster, node: Node): WaitingEvent[] {
+  const { queue } = cluster.kernel;
+  const { nowUs } = queue;
+  if (node.busyUntilUs < nowUs) return [];
+  node.busyUntilUs = nowUs;
+  const cpuUs = eventCpuUs(node);
+  return queue
+    .waiting((slot) => queue.node[slot] === node.id && (queue.kind[slot]! & PROCESSED) !== 0)
+    .map((slot) => {
+      const kind = queue.kind[slot]!;
+      const leftUs = queue.time[slot]! - nowUs;
+      const ownUs = Math.min(leftUs, cpuUs);
+      const payload = queue.payload[slot];
+      const event: WaitingEvent = {
+        kind,
+        node: node.id,
+        peer: queue.peer[slot]!,
+        tag: queue.tag[slot]!,
+        extra: queue.extra[slot]!,
+        cause: queue.cause[slot]!,
+        // The message was charged in advance for time that has not passed yet.
+        payload: isMessage(kind) ? addReceiverTime(payload as Message, ownUs - leftUs, -ownUs) : payload,
+        dueUs: nowUs,
+        arrivalUs: queue.since[slot]!,
+        cpuTurns: leftUs === 0 ? 0 : leftUs / cpuUs,
+      };
+      unregister(cluster, node, slot, kind, event.tag, event.extra);
+      queue.cancel(slot);
+      return event;
+    });
+}
+
+/** Returns waiting events to the kernel's queue. Those from `suspendCpu` get their remaining CPU time at the current speed. */
+export function requeue(cluster: Cluster, node: Node, events: readonly WaitingEvent[]): void {
+  if (events.length === 0) return;
+  const { queue } = cluster.kernel;
+  const { nowUs } = queue;
+  const cpuUs = eventCpuUs(node);
+  // An event that reaches the node at this very instant must not overtake those that have waited.
+  const [tied] = queue.waiting((slot) => queue.node[slot] === node.id && queue.time[slot] === nowUs);
+  const tiedRank = tied === undefined ? undefined : queue.sequence[tied]!;
+  events.forEach((event, index) => {
+    const { kind, peer, tag, extra, cause, dueUs, cpuTurns = 0 } = event;
+    const leftUs = Math.round(cpuTurns * cpuUs);
+    const ownUs = Math.min(leftUs, cpuUs);
+    const payload = isMessage(kind)
+      ? addWait(event.payload as Message, kind, nowUs - dueUs + leftUs - ownUs, ownUs)
+      : event.payload;
+    const slot =
+      tiedRank === undefined || leftUs > 0
+        ? queue.schedule(nowUs + leftUs, kind, node.id, peer, tag, extra, cause, payload)
+        : queue.scheduleRanked(nowUs, tiedRank - 1 + (index + 1) / (events.length + 1), {
+            ...event,
+            payload,
+          });
+    queue.since[slot] = event.arrivalUs;
+    register(cluster, node, slot, kind, tag, extra);
+    node.busyUntilUs = Math.max(node.busyUntilUs, nowUs + leftUs);
+    if (leftUs > 0) markUsed(cluster, node, "cost");
+  });
+}
+
+/** Records in a message how long it waits for its receiver, and the CPU time that it still needs. */
+function addWait(message: Message, kind: number, waitUs: number, cpuUs: number): Message | ClientRequest {
+  const timed = addReceiverTime(message, waitUs, cpuUs);
+  // `holdRequest` has not counted a request that was already queued for the CPU.
+  if (timed.kind !== "Request" || (kind & PROCESSED) !== 0) return timed;
+  const request = timed as ClientRequest;
+  return { ...request, pausedUs: (request.pausedUs ?? 0) + waitUs };
+}
+
+function isMessage(kind: number): boolean {
+  return kindOf(kind) === EventKind.deliver;
+}

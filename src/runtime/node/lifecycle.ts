@@ -1,0 +1,161 @@
+import type { Cluster } from "../cluster.ts";
+import { closeAll } from "../network/connections.ts";
+import { requeue, suspendCpu } from "./cpu-queue.ts";
+import { loseUnsynced, readDurable } from "./disk.ts";
+import { ARRIVED, EventKind, kindOf } from "../event-kind.ts";
+import type { Operation } from "../faults/fault.ts";
+import { DropReason } from "../network/network.ts";
+import { untriggeredOptions, type Node } from "./node.ts";
+import type { Load, NodeId } from "../program/program.ts";
+import { discountPause, releaseRequests, saveTotals } from "../recording/samples.ts";
+import { flushInterval } from "./syncs.ts";
+import { disarm, updateWorkClock } from "./timers.ts";
+import { markUsed, settleUnapplied } from "../faults/unused-faults.ts";
+
+/** Volatile state and unsynced writes are lost, timers are disarmed, connections closed, whatever waited for the node is gone. */
+export function crash(cluster: Cluster, node: Node): void {
+  if (node.status === "down") return;
+  const { state } = node;
+  saveTotals(node, cluster.nowUs);
+  node.untriggered = untriggeredOptions(node, cluster.nowUs);
+  node.status = "down";
+  node.state = undefined;
+  node.deferred = [];
+  node.outages = node.outages.filter((outage) => outage.kind !== "paused");
+  disarm(cluster, node);
+  updateWorkClock(cluster, node);
+  if (loseUnsynced(node.disk, flushInterval(cluster, node))) markUsed(cluster, node, "lie");
+  if (state !== undefined)
+    node.accounting = node.program.saveAccounting?.(state, readDurable(node.disk), node.context);
+  dropQueued(cluster, node);
+  closeAll(cluster, node);
+  cluster.recorder.note(node.id, "status", "down", 0);
+}
+
+/** Discards the events that wait for a node's CPU or for its pause to end. Each message among them is recorded as dropped. */
+function dropQueued({ kernel: { queue } }: Cluster, node: Node): void {
+  const drop = (
+    kind: number,
+    peer: number,
+    tag: number,
+    cause: number,
+    payload: unknown,
+    arrivalUs: number,
+  ): void => {
+    if (kindOf(kind) !== EventKind.deliver) return;
+    const slot = queue.schedule(
+      queue.nowUs,
+      EventKind.deliver,
+      node.id,
+      peer,
+      tag,
+      DropReason.crash,
+      cause,
+      payload,
+    );
+    queue.since[slot] = arrivalUs;
+  };
+  for (const { kind, peer, tag, cause, payload, arrivalUs } of node.backlog)
+    drop(kind, peer, tag, cause, payload, arrivalUs);
+  if (node.busyUntilUs >= queue.nowUs) {
+    const slots = queue.waiting(
+      (slot) => queue.node[slot] === node.id && (queue.kind[slot]! & ARRIVED) !== 0,
+    );
+    for (const slot of slots) {
+      drop(
+        queue.kind[slot]!,
+        queue.peer[slot]!,
+        queue.tag[slot]!,
+        queue.cause[slot]!,
+        queue.payload[slot],
+        queue.since[slot]!,
+      );
+      queue.cancel(slot);
+    }
+  }
+  node.backlog = [];
+  node.held = undefined;
+  node.cpuRequests = 0;
+  node.busyUntilUs = 0;
+}
+
+export function restart(cluster: Cluster, node: Node): void {
+  if (node.status !== "down") return;
+  node.status = "up";
+  node.startedUs = cluster.nowUs;
+  cluster.recorder.note(node.id, "status", "up", 0);
+  cluster.monitors.onRestart(node.id);
+  const context = cluster.contexts[node.id]!;
+  node.state = node.program.onRestart(readDurable(node.disk), context, node.spec.options, node.accounting);
+  if (node.changed !== undefined) node.program.onChange!(node.state, node.changed, context);
+  settleUnapplied(cluster, node, "restart");
+  cluster.watch(node);
+}
+
+/** The node stops where it is: its work makes no progress, and other events that become due wait. */
+export function pause(cluster: Cluster, node: Node): void {
+  if (node.status !== "up") return;
+  node.status = "paused";
+  node.backlog = suspendCpu(cluster, node);
+  if (node.backlog.length > 0) markUsed(cluster, node, "paused");
+  updateWorkClock(cluster, node);
+  cluster.recorder.note(node.id, "status", "paused", 0);
+}
+
+/** The CPU continues where it stopped. The events that became due during the pause follow, in order. */
+export function resume(cluster: Cluster, node: Node): void {
+  if (node.status !== "paused") return;
+  discountPause(node, cluster.nowUs);
+  node.status = "up";
+  cluster.recorder.note(node.id, "status", "up", 0);
+  releaseRequests(node, cluster.nowUs);
+  const expired = node.backlog.flatMap(({ kind, tag }) =>
+    kind === EventKind.timer ? cluster.tagNames[tag]! : [],
+  );
+  requeue(cluster, node, node.backlog);
+  node.backlog = [];
+  updateWorkClock(cluster, node);
+  node.program.onResume?.(node.state, expired, node.context);
+  const { deferred } = node;
+  node.deferred = [];
+  for (const command of deferred) execute(node, command);
+  settleUnapplied(cluster, node, "resume");
+}
+
+/** A change that a fault plan makes to a running program. */
+export type Command =
+  | { readonly kind: "change"; readonly to: Readonly<Record<string, unknown>> }
+  | { readonly kind: "load"; readonly load: Load | undefined };
+
+/** Runs the command's handler. A paused node runs no code, so it does so when it resumes. */
+export function execute(node: Node, command: Command): void {
+  const { program, state, status, context } = node;
+  if (status === "down") return;
+  if (status === "paused") node.deferred = [...node.deferred, command];
+  else if (command.kind === "change") program.onChange!(state, command.to, context);
+  else program.onLoad!(state, command.load, context);
+}
+
+/** Sends an admin command to a node. If it has no effect, returns the reason. */
+export function ask(
+  cluster: Cluster,
+  node: Node,
+  request: string,
+  about: NodeId | undefined,
+): string | undefined {
+  const { name, status, program } = node;
+  markUsed(cluster, node, "paused");
+  if (status !== "up") return `${name} is ${status}`;
+  if (program.requests?.includes(request) !== true) return `${name} does not support this command`;
+  const reason = program.onAsk!(node.state, request, about, cluster.contexts[node.id]!);
+  cluster.watch(node);
+  return reason;
+}
+
+/** A client issues an operation that its workload did not choose; false when it cannot now. */
+export function invoke(cluster: Cluster, node: Node, operation: Operation): boolean {
+  markUsed(cluster, node, "paused");
+  if (node.status !== "up" || node.program.onOperation === undefined) return false;
+  node.program.onOperation(node.state, operation, cluster.contexts[node.id]!);
+  return true;
+}

@@ -1,0 +1,80 @@
+import { drawUs, type Distribution } from "../../kernel/index.ts";
+import type { Cluster } from "../cluster.ts";
+import { issueSync, type DiskSpec } from "./disk.ts";
+import { EventKind } from "../event-kind.ts";
+import type { Node } from "./node.ts";
+import { forgetSlot } from "./timers.ts";
+import { markUsed } from "../faults/unused-faults.ts";
+
+/** Issues a sync of a node's disk; it takes as long as the cluster's disks take, unless given a `latency`. */
+export function sync(cluster: Cluster, node: Node, token: number, latency?: Distribution): void {
+  const { sync: usual, flushUs } = diskOf(cluster, node);
+  const stream = (node.diskStream ??= cluster.kernel.streams.find(`disk:${node.name}`));
+  const drawnUs = drawUs(latency ?? usual, stream);
+  const latencyUs = slowedSyncUs(node, drawnUs);
+  if (latencyUs !== drawnUs) markUsed(cluster, node, "slow-disk");
+  if (cluster.nowUs < node.disk.stalledUntilUs) cluster.recorder.unusedFaults.delete(node.disk.stalledBy!);
+  const isReal = flushUs !== undefined && latency !== undefined;
+  const doneUs = issueSync(node.disk, token, isReal, cluster.nowUs, latencyUs);
+  scheduleSync(cluster, node, doneUs, token, cluster.kernel.current);
+}
+
+/** The number of the interval between two flushes; nodes flush one after the other. Undefined where each sync is real. */
+export function flushInterval(cluster: Cluster, node: Node): number | undefined {
+  const { flushUs } = diskOf(cluster, node);
+  if (flushUs === undefined) return undefined;
+  const { index, replicas } = node.context;
+  const intervalAt = (timeUs: number): number => Math.floor(timeUs / flushUs + index / replicas.length);
+  const { stalledSinceUs, stalledUntilUs, stalledBy, unflushed } = node.disk;
+  const current = intervalAt(cluster.nowUs);
+  if (cluster.nowUs >= stalledUntilUs) return current;
+  // A stalled disk flushes nothing, so the interval in which the stall began continues.
+  const stalled = intervalAt(stalledSinceUs!);
+  if (stalled !== current && node.disk.interval === stalled && unflushed.length > 0)
+    cluster.recorder.unusedFaults.delete(stalledBy!);
+  return stalled;
+}
+
+function diskOf({ spec }: Cluster, node: Node): DiskSpec {
+  return node.spec.disk ?? spec.disk;
+}
+
+/** Syncs that are under way or will be issued complete only after the stall. */
+export function stallDisk(cluster: Cluster, node: Node, forUs: number, faultId: number): void {
+  const { queue } = cluster.kernel;
+  const endUs = queue.nowUs + forUs;
+  const longerUs = endUs - Math.max(queue.nowUs, node.disk.stalledUntilUs);
+  if (longerUs <= 0) return;
+  if (queue.nowUs >= node.disk.stalledUntilUs) node.disk.stalledSinceUs = queue.nowUs;
+  node.disk.stalledUntilUs = endUs;
+  node.disk.stalledBy = faultId;
+  // A sync that has completed and waits for the processor has a mark on its kind: the disk is done with it.
+  const underWay = node.syncSlots.filter((slot) => queue.kind[slot] === EventKind.disk);
+  if (underWay.length > 0) cluster.recorder.unusedFaults.delete(faultId);
+  underWay.sort((a, b) => queue.time[a]! - queue.time[b]! || queue.sequence[a]! - queue.sequence[b]!);
+  for (const slot of underWay) {
+    const dueUs = queue.time[slot]! + longerUs;
+    scheduleSync(cluster, node, dueUs, queue.extra[slot]!, queue.cause[slot]!);
+    forgetSlot(node.syncSlots, slot);
+    queue.cancel(slot);
+    node.disk.busyUntilUs = Math.max(node.disk.busyUntilUs, dueUs);
+  }
+}
+
+function scheduleSync(cluster: Cluster, node: Node, doneUs: number, token: number, cause: number): void {
+  const { queue } = cluster.kernel;
+  const slot = queue.schedule(doneUs, EventKind.disk, node.id, node.id, 0, token, cause, undefined);
+  node.syncSlots.push(slot);
+}
+
+/** The latency of a sync that is issued now, given the disk's own. */
+function slowedSyncUs({ outages }: Node, latencyUs: number): number {
+  let factor = 1;
+  let addUs = 0;
+  for (const outage of outages) {
+    if (outage.kind !== "slow-disk") continue;
+    factor *= outage.factor;
+    addUs += outage.addUs;
+  }
+  return Math.round(latencyUs * factor) + addUs;
+}

@@ -1,0 +1,176 @@
+import { BugError, DenseMap } from "../../base/index.ts";
+import { toVirtualUs } from "./clock.ts";
+import type { Cluster } from "../cluster.ts";
+import { EventKind, kindOf } from "../event-kind.ts";
+import type { Node } from "./node.ts";
+import { readWorkClock, workDurationUs, type SuspendedTimer } from "./work-clock.ts";
+import { markUsed } from "../faults/unused-faults.ts";
+
+/** Arms a timer of a node, `delayUs` on its own clock. The same name and key again re-arm it. */
+export function setTimer(cluster: Cluster, node: Node, name: string, delayUs: number, key: number): void {
+  const index = numberOf(name, node);
+  if (index < 0 || key !== (key & 0x7fff_ffff)) throw badTimer(node, name, key);
+  cancel(cluster, node, index, key);
+  const { queue, current } = cluster.kernel;
+  const waitUs = virtualDelayUs(node, index, delayUs);
+  if (node.outages.length > 0 && delayUs > 0 && Math.abs(waitUs - delayUs) >= 1)
+    markUsed(cluster, node, ((node.workTimerMask >> index) & 1) === 0 ? "drift" : "cost");
+  const dueUs = queue.nowUs + waitUs;
+  const tag = cluster.tags.timerTags[node.id]! + index;
+  const slot = queue.schedule(dueUs, EventKind.timer, node.id, node.id, tag, key, current, undefined);
+  if (key === 0) node.timerSlots[index] = slot;
+  else (node.keyedTimers[index] ??= new DenseMap()).set(key, slot);
+}
+
+/** Converts a delay from the clock that the timer runs on to virtual time. */
+function virtualDelayUs(node: Node, index: number, delayUs: number): number {
+  if (((node.workTimerMask >> index) & 1) !== 0) return workDurationUs(node.workClock, delayUs);
+  if (delayUs <= 0) return 0;
+  const drifts = node.clock.driftPpm !== 0 && node.program.ignoresWallClock !== true;
+  // However fast the clock, a delay takes time: a program that waits for its clock to move would otherwise wait for ever.
+  return Math.max(1, Math.round(drifts ? toVirtualUs(node.clock, delayUs) : delayUs));
+}
+
+/** True when the timer was armed. */
+export function cancelTimer(cluster: Cluster, node: Node, name: string, key: number): boolean {
+  return cancel(cluster, node, numberOf(name, node), key);
+}
+
+/** The timer's place in `Program.timers`, −1 for none. A loop of its own is three times as fast as `indexOf` for a few names. */
+function numberOf(name: string, { program: { timers } }: Node): number {
+  let index = timers.length - 1;
+  while (index >= 0 && timers[index] !== name) index--;
+  return index;
+}
+
+function cancel(cluster: Cluster, node: Node, index: number, key: number): boolean {
+  if (key === 0) {
+    const slot = node.timerSlots[index]!;
+    if (slot >= 0) cluster.kernel.queue.cancel(slot);
+    node.timerSlots[index] = -1;
+    return slot >= 0;
+  }
+  const slots = node.keyedTimers[index];
+  const slot = slots?.get(key);
+  if (slot === undefined) return false;
+  cluster.kernel.queue.cancel(slot);
+  slots!.delete(key);
+  return true;
+}
+
+/** Cancels every timer and sync of a node. */
+export function disarm(cluster: Cluster, node: Node): void {
+  const { queue } = cluster.kernel;
+  for (const slot of node.timerSlots) if (slot >= 0) queue.cancel(slot);
+  for (const slots of node.keyedTimers) slots?.forEach((slot) => queue.cancel(slot));
+  for (const slot of node.syncSlots) queue.cancel(slot);
+  node.timerSlots.fill(-1);
+  node.keyedTimers.length = 0;
+  node.syncSlots.length = 0;
+}
+
+/** Adjusts the clock to the node's status and cost factor, and reschedules the remainder of all work in progress. */
+export function updateWorkClock(cluster: Cluster, node: Node): void {
+  const before = node.workClock;
+  const slowdown = node.status === "paused" ? Infinity : node.costFactor;
+  if (slowdown === before.slowdown) return;
+  const { queue } = cluster.kernel;
+  const { nowUs } = queue;
+  const timers = node.status === "down" ? [] : [...before.suspended, ...suspendTimers(cluster, node)];
+  const suspended = slowdown === Infinity ? timers : [];
+  node.workClock = { sinceUs: nowUs, workUs: readWorkClock(before, nowUs), slowdown, suspended };
+  if (timers.length > 0 && slowdown !== 1) markUsed(cluster, node, slowdown === Infinity ? "paused" : "cost");
+  if (slowdown === Infinity) return;
+  for (const { kind, peer, tag, extra, cause, payload, leftUs } of timers) {
+    const dueUs = nowUs + workDurationUs(node.workClock, leftUs);
+    const slot = queue.schedule(dueUs, kind, node.id, peer, tag, extra, cause, payload);
+    register(cluster, node, slot, kind, tag, extra);
+  }
+}
+
+/** Removes a node's work timers from the event queue. A timer that has fired and waits for the CPU stays there. */
+function suspendTimers(cluster: Cluster, node: Node): SuspendedTimer[] {
+  const { queue } = cluster.kernel;
+  return (node.program.workTimers ?? [])
+    .flatMap((name) => armedSlots(node, name))
+    .filter((slot) => queue.kind[slot] === EventKind.timer)
+    .sort((a, b) => queue.time[a]! - queue.time[b]! || queue.sequence[a]! - queue.sequence[b]!)
+    .map((slot) => {
+      const timer: SuspendedTimer = {
+        kind: EventKind.timer,
+        node: node.id,
+        peer: node.id,
+        tag: queue.tag[slot]!,
+        extra: queue.extra[slot]!,
+        cause: queue.cause[slot]!,
+        payload: undefined,
+        leftUs: (queue.time[slot]! - queue.nowUs) / node.workClock.slowdown,
+      };
+      unregister(cluster, node, slot, timer.kind, timer.tag, timer.extra);
+      queue.cancel(slot);
+      return timer;
+    });
+}
+
+function armedSlots(node: Node, name: string): number[] {
+  const index = numberOf(name, node);
+  const slots = node.timerSlots[index]! < 0 ? [] : [node.timerSlots[index]!];
+  node.keyedTimers[index]?.forEach((slot) => slots.push(slot));
+  return slots;
+}
+
+/** Remembers the slot of a timer or of a sync, to be found when it is cancelled. */
+export function register(
+  cluster: Cluster,
+  node: Node,
+  slot: number,
+  kind: number,
+  tag: number,
+  key: number,
+): void {
+  if (kindOf(kind) === EventKind.disk) node.syncSlots.push(slot);
+  if (kindOf(kind) !== EventKind.timer) return;
+  const index = tag - cluster.tags.timerTags[node.id]!;
+  if (key === 0) node.timerSlots[index] = slot;
+  else (node.keyedTimers[index] ??= new DenseMap()).set(key, slot);
+}
+
+/** Forgets the slot of an event that has left the queue. */
+export function unregister(
+  cluster: Cluster,
+  node: Node,
+  slot: number,
+  kind: number,
+  tag: number,
+  key: number,
+): void {
+  if (kindOf(kind) === EventKind.disk) forgetSlot(node.syncSlots, slot);
+  if (kindOf(kind) !== EventKind.timer) return;
+  const index = tag - cluster.tags.timerTags[node.id]!;
+  if (key === 0) node.timerSlots[index] = -1;
+  else node.keyedTimers[index]!.delete(key);
+}
+
+/** Registers whatever a restored queue holds. */
+export function registerAll(cluster: Cluster): void {
+  const { queue } = cluster.kernel;
+  queue.forEachWaiting((slot) => {
+    const kind = queue.kind[slot]!;
+    if (kind === EventKind.fault) return;
+    register(cluster, cluster.nodes[queue.node[slot]!]!, slot, kind, queue.tag[slot]!, queue.extra[slot]!);
+  });
+}
+
+/** Removes one slot; the others' order does not matter. */
+export function forgetSlot(slots: number[], slot: number): void {
+  slots[slots.indexOf(slot)] = slots[slots.length - 1]!;
+  slots.pop();
+}
+
+function badTimer({ program }: Node, name: string, key: number): Error {
+  const isDeclared = program.timers.includes(name);
+  const problem = isDeclared
+    ? `with the key ${key}, which is not 0 ≤ key < 2^31`
+    : "without declaring it in `timers`";
+  return new BugError(`program ${program.name} sets the timer "${name}" ${problem}`);
+}

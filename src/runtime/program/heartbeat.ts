@@ -1,0 +1,35 @@
+// Queues and streams send heartbeats to their consumers. The simulator responds for every program, so that any system can be a consumer.
+import { isExclusiveLeadingRole } from "../../base/index.ts";
+import type { Operation } from "../faults/fault.ts";
+import type { Node } from "../node/node.ts";
+import type { ClientReply, ClientRequest, Message, NodeId } from "./program.ts";
+
+/**
+ * Asks whether a process is running. The response waits for the CPU and for a pause to end, but not for the program's work. Its value
+ * is the time at which the process started to accept requests, in µs, so a different value means a restart. There is no response before then.
+ */
+export const HEARTBEAT: Operation = { f: "heartbeat", key: "", value: null };
+
+export interface HeartbeatReply extends ClientReply {
+  /** Set if the node considers itself the leader. */
+  readonly leaderTerm?: number;
+}
+
+export function isHeartbeat(message: Message): message is ClientRequest {
+  return message.kind === "Request" && (message as ClientRequest).f === HEARTBEAT.f;
+}
+
+export function answerHeartbeat(node: Node, from: NodeId, { session, id }: ClientRequest): void {
+  const readyUs = node.program.readySince?.(node.state, node.context) ?? 0;
+  if (readyUs === Infinity) return;
+  const role = node.program.roleOf?.(node.state);
+  const reply: HeartbeatReply = {
+    kind: "Response",
+    session,
+    id,
+    outcome: "ok",
+    value: Math.max(node.startedUs, readyUs),
+    ...(role !== undefined && isExclusiveLeadingRole(role.role) && { leaderTerm: role.term }),
+  };
+  node.context.send(from, reply);
+}

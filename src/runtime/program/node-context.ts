@@ -1,0 +1,194 @@
+import { BugError, foldList } from "../../base/index.ts";
+import { drawUs, stepAlea, type Distribution } from "../../kernel/index.ts";
+import { readClock } from "../node/clock.ts";
+import type { Cluster } from "../cluster.ts";
+import { issueWrite } from "../node/disk.ts";
+import type { Groups } from "../groups.ts";
+import { callsInDoubt } from "../network/message-outcome.ts";
+import type { Node, NodeStatus } from "../node/node.ts";
+import type { ClientReply, ClientResponse, Context, Disk, Message, NodeId, Program } from "./program.ts";
+import { sync } from "../node/syncs.ts";
+import { cancelTimer, setTimer } from "../node/timers.ts";
+import { readWorkClock } from "../node/work-clock.ts";
+import type { WrittenValue } from "../faults/fault.ts";
+import type { ClientEntry } from "../recording/recorder.ts";
+
+/** The cluster as a node's handlers see it: `Context`, bound to one node. */
+export class NodeContext implements Context {
+  // What every event at the node reads comes first, side by side: with a thousand nodes, the memory that an event touches is
+  // most of what it costs. The first four are the node's own fields.
+  status: NodeStatus = "up";
+  state: unknown = undefined;
+  readonly program: Program;
+  costUs: number;
+  readonly self: NodeId;
+  readonly #cluster: Cluster;
+  readonly #states: Float64Array;
+  readonly #at: number;
+  readonly #node: Node;
+  readonly traced: boolean;
+  readonly keepsPast: boolean;
+  readonly replicas: readonly NodeId[];
+  readonly index: number;
+  readonly disk: Disk;
+  #peers: readonly NodeId[] | undefined;
+  readonly #groups: Groups;
+
+  constructor(cluster: Cluster, node: Node, groups: Groups) {
+    this.program = node.program;
+    this.costUs = node.spec.costUs ?? 0;
+    this.self = node.id;
+    this.#cluster = cluster;
+    this.#states = node.stream.states;
+    this.#at = node.stream.at;
+    this.#node = node;
+    this.replicas = groups.replicasOf(node.spec);
+    this.index = groups.indexOf(node.id);
+    this.#groups = groups;
+    this.traced = cluster.kernel.trace.level !== "off";
+    this.keepsPast = cluster.observer === undefined;
+    this.disk = new NodeDisk(cluster, node);
+  }
+
+  /** Made when first asked for: in a crowd, all lists together would be the square of its size. */
+  get peers(): readonly NodeId[] {
+    return (this.#peers ??= this.replicas.filter((id) => id !== this.self));
+  }
+
+  resolve(group: string): readonly NodeId[] {
+    return this.#groups.named(group);
+  }
+
+  hasRoles(group: string): boolean {
+    const [first] = this.resolve(group);
+    return first !== undefined && this.#cluster.nodes[first]!.program.roleOf !== undefined;
+  }
+
+  cancels(group: string): boolean {
+    const [first] = this.resolve(group);
+    return first !== undefined && this.#cluster.nodes[first]!.program.cancels === true;
+  }
+
+  isStoppedSpare(id: NodeId): boolean {
+    const { spec, status } = this.#cluster.nodes[id]!;
+    // At time 0, all nodes are initialized before the spares crash.
+    return spec.isSpare === true && (status === "down" || this.#cluster.nowUs === 0);
+  }
+
+  callsInDoubt(callee: NodeId, isOwn: (session: number) => boolean): ReadonlySet<number> {
+    return callsInDoubt(this.#cluster, this.self, callee, isOwn);
+  }
+
+  nameOf(id: NodeId): string {
+    return this.#cluster.nameOf(id);
+  }
+
+  send(to: NodeId, message: Message): void {
+    this.#cluster.send(this.self, to, message);
+  }
+
+  respond(to: NodeId, response: ClientResponse): void {
+    this.#cluster.send(this.self, to, replyOf(response));
+  }
+
+  setTimer(name: string, delayUs: number, key = 0): void {
+    setTimer(this.#cluster, this.#node, name, delayUs, key);
+  }
+
+  cancelTimer(name: string, key = 0): boolean {
+    return cancelTimer(this.#cluster, this.#node, name, key);
+  }
+
+  random(): number {
+    return stepAlea(this.#states, this.#at);
+  }
+
+  drawUs(distribution: Distribution): number {
+    return drawUs(distribution, this.#node.stream);
+  }
+
+  localTime(): number {
+    const { unreadClockFaults } = this.#node;
+    while (unreadClockFaults.length > 0) this.#cluster.recorder.unusedFaults.delete(unreadClockFaults.pop()!);
+    return this.intervalStart();
+  }
+
+  intervalStart(): number {
+    return readClock(this.#node.clock, this.#cluster.nowUs);
+  }
+
+  monotonicTime(): number {
+    return this.#cluster.nowUs;
+  }
+
+  workTime(): number {
+    return readWorkClock(this.#node.workClock, this.#cluster.nowUs);
+  }
+
+  note(kind: string, text: string, value = 0): void {
+    const { name, notes } = this.#node.program;
+    if (notes?.includes(kind) === false)
+      throw new BugError(`${name} writes a note "${kind}", which it does not declare`);
+    this.#cluster.recorder.note(this.self, kind, text, value);
+  }
+
+  noteDiscard(key: string, dropped: WrittenValue, kept: WrittenValue): void {
+    this.#cluster.recorder.noteDiscard(this.self, { key, dropped, kept });
+  }
+
+  nextOperationId(): number {
+    return this.#cluster.recorder.begun;
+  }
+
+  record(entry: ClientEntry): void {
+    this.#cluster.recorder.recordHistory(this.self, entry);
+  }
+}
+
+/** A node's disk as its handlers see it. One class for all: closures of each node would never be inlined. */
+class NodeDisk implements Disk {
+  readonly #cluster: Cluster;
+  readonly #node: Node;
+
+  constructor(cluster: Cluster, node: Node) {
+    this.#cluster = cluster;
+    this.#node = node;
+  }
+
+  write(cell: string, value: unknown): void {
+    issueWrite(this.#node.disk, { do: "write", cell, value });
+  }
+
+  append(file: string, value: unknown): void {
+    issueWrite(this.#node.disk, { do: "append", file, value });
+  }
+
+  fold(file: string, count: number, result: unknown): void {
+    const values = this.#node.disk.files[file];
+    if (values !== undefined && values.length >= count) foldList(values, count, result);
+  }
+
+  truncate(file: string, length: number): void {
+    issueWrite(this.#node.disk, { do: "truncate", file, length });
+  }
+
+  sync(token: number, latency?: Distribution): void {
+    sync(this.#cluster, this.#node, token, latency);
+  }
+}
+
+/** The response as a message; written out, since every operation passes here and a spread is slow. */
+function replyOf(response: ClientResponse): ClientReply {
+  const { session, id, outcome, value, error, leader, token, retryAfterUs, attempt } = response;
+  const reply: { -readonly [field in keyof ClientReply]: ClientReply[field] } =
+    value === undefined
+      ? { kind: "Response", session, id, outcome }
+      : { kind: "Response", session, id, outcome, value };
+  if (error !== undefined) reply.error = error;
+  if (leader !== undefined) reply.leader = leader;
+  if (token !== undefined) reply.token = token;
+  if (retryAfterUs !== undefined) reply.retryAfterUs = retryAfterUs;
+  if (attempt !== undefined) reply.attempt = attempt;
+  if (response.executesRetries === true) reply.executesRetries = true;
+  return reply;
+}

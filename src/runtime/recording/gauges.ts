@@ -1,0 +1,159 @@
+import { countLeading, createAppendList, forkList, pushTo, type AppendList } from "../../base/index.ts";
+import type { Node } from "../node/node.ts";
+import type { NodeId } from "../program/program.ts";
+
+/** A level that a run follows event by event, because its samples would miss what happens between them. */
+export interface TrackedLevel {
+  /** The name of a `SampleColumn`. Between the events of a node, its value must not rise, unless it is an age. */
+  readonly measure: string;
+  /** True for an age in µs, which rises with time. It may drop without an event, but only at a fixed limit, such as a retention. */
+  readonly isAge?: boolean | undefined;
+  /** If given, the result is the first time at which the level is in this range, both ends included. Otherwise it is the maximum. */
+  readonly range?: { readonly atLeast: number; readonly atMost: number } | undefined;
+}
+
+/** A tracked level of one node. */
+export interface Probe extends TrackedLevel {
+  readonly node: Node;
+  readonly read: (nowUs: number) => number;
+}
+
+/** The results from the end of the previous interval until `endUs`, exclusive. */
+export interface LevelInterval {
+  readonly endUs: number;
+  /** By probe: a maximum, or a time in µs that is Infinity if the level was not in its range. */
+  readonly results: Float64Array;
+}
+
+export interface SavedLevels {
+  readonly intervals: AppendList<LevelInterval>;
+  readonly results: Float64Array;
+  readonly values: Float64Array;
+  readonly sinceUs: Float64Array;
+}
+
+/**
+ * Records exact maxima and first-crossing times of levels, for each interval between two samples.
+ *
+ * A maximum or a lower limit counts the level after every event. An upper limit counts only the level after the last event of an
+ * instant: a resumed node, for example, moves the requests that waited for it into its own queue one event at a time.
+ */
+export class LevelTracker {
+  readonly probes: readonly Probe[];
+  #intervals: AppendList<LevelInterval> = createAppendList();
+  /** By probe: the result of the open interval, the latest value, and the time of that value. */
+  #results: Float64Array;
+  #values: Float64Array;
+  #sinceUs: Float64Array;
+  /** Indexes of probes. */
+  readonly #all: readonly number[];
+  readonly #byNode: readonly number[][];
+  #affected: readonly number[] = [];
+
+  constructor(probes: readonly Probe[], nodeCount: number) {
+    this.probes = probes;
+    this.#results = this.#emptyResults();
+    this.#values = new Float64Array(probes.length);
+    this.#sinceUs = new Float64Array(probes.length);
+    this.#all = Array.from(probes.keys());
+    this.#byNode = Array.from({ length: nodeCount }, () => []);
+    probes.forEach(({ node }, index) => this.#byNode[node.id]!.push(index));
+  }
+
+  /** The closed intervals, in order of time. */
+  get intervals(): AppendList<LevelInterval> {
+    return this.#intervals;
+  }
+
+  /** `node` is undefined for a fault, which can affect any node. */
+  beforeEvent(node: NodeId | undefined, nowUs: number): void {
+    this.#affected = node === undefined ? this.#all : this.#byNode[node]!;
+    for (const index of this.#affected) this.#results[index] = this.#resultUntil(index, nowUs, nowUs - 1);
+  }
+
+  afterEvent(nowUs: number): void {
+    for (const index of this.#affected) {
+      const value = this.#read(index, nowUs);
+      const { range } = this.probes[index]!;
+      if (range === undefined) this.#results[index] = Math.max(this.#results[index]!, value);
+      else if (range.atMost === Infinity && value >= range.atLeast)
+        this.#results[index] = Math.min(this.#results[index]!, nowUs);
+    }
+  }
+
+  /** Ends the open interval, before any event at `endUs`. */
+  closeInterval(endUs: number): void {
+    this.beforeEvent(undefined, endUs);
+    pushTo(this.#intervals, { endUs, results: this.#results });
+    this.#results = this.#emptyResults();
+    for (const index of this.#all) this.#read(index, endUs);
+  }
+
+  /** Returns the results of the open interval up to and including `nowUs`. */
+  openResults(nowUs: number): Float64Array {
+    return this.#results.map((_, index) => this.#resultUntil(index, nowUs, nowUs));
+  }
+
+  checkpoint(): SavedLevels {
+    return {
+      intervals: forkList(this.#intervals),
+      results: this.#results.slice(),
+      values: this.#values.slice(),
+      sinceUs: this.#sinceUs.slice(),
+    };
+  }
+
+  restore({ intervals, results, values, sinceUs }: SavedLevels): void {
+    this.#intervals = forkList(intervals);
+    this.#results = results.slice();
+    this.#values = values.slice();
+    this.#sinceUs = sinceUs.slice();
+  }
+
+  #emptyResults(): Float64Array {
+    return Float64Array.from(this.probes, ({ range }) => (range === undefined ? 0 : Infinity));
+  }
+
+  #read(index: number, nowUs: number): number {
+    this.#sinceUs[index] = nowUs;
+    return (this.#values[index] = this.probes[index]!.read(nowUs));
+  }
+
+  /** Returns a probe's result including the time since its latest value, in which the node's state lasted through `lastUs`. */
+  #resultUntil(index: number, nowUs: number, lastUs: number): number {
+    const probe = this.probes[index]!;
+    const result = this.#results[index]!;
+    const value = this.#values[index]!;
+    const sinceUs = this.#sinceUs[index]!;
+    if (lastUs < sinceUs) return result;
+    if (probe.range !== undefined)
+      return result < Infinity ? result : firstTimeInRange(probe, value, sinceUs, lastUs);
+    const max = Math.max(result, value);
+    return probe.isAge === true ? maxAge(probe, max, sinceUs - value, nowUs) : max;
+  }
+}
+
+/** Returns the greater of `max` and the age that an item from `originUs` reaches by `nowUs`, or before it expires. */
+function maxAge({ read }: Probe, max: number, originUs: number, nowUs: number): number {
+  const isPresent = (timeUs: number): boolean => read(timeUs) === timeUs - originUs;
+  const recordUs = originUs + max + 1;
+  if (recordUs > nowUs || !isPresent(recordUs)) return max;
+  if (isPresent(nowUs)) return nowUs - originUs;
+  return max + countLeading(nowUs - recordUs, (us) => isPresent(recordUs + us));
+}
+
+/** Returns the first time up to `lastUs` at which a level is in its range, or Infinity. From `value` at `sinceUs`, it can only fall. */
+function firstTimeInRange(
+  { node, range, read }: Probe,
+  value: number,
+  sinceUs: number,
+  lastUs: number,
+): number {
+  const { atLeast, atMost } = range!;
+  // A crash empties a node without finishing its work.
+  if (value < atLeast || (atMost < Infinity && node.status === "down")) return Infinity;
+  if (value <= atMost) return sinceUs;
+  if (read(lastUs) > atMost) return Infinity;
+  const timeUs = sinceUs + countLeading(lastUs - sinceUs, (us) => read(sinceUs + us) > atMost);
+  return read(timeUs) >= atLeast ? timeUs : Infinity;
+}

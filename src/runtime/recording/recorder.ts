@@ -1,0 +1,224 @@
+import {
+  clone,
+  createAppendList,
+  createDigest,
+  forkList,
+  mix,
+  mixString,
+  mixValue,
+  pushTo,
+} from "../../base/index.ts";
+import type { AppendList, Digest } from "../../base/index.ts";
+import { valueText, type HistoryEntry, type Value } from "../../history/index.ts";
+import { NO_NODE, type Kernel } from "../../kernel/index.ts";
+import type { Fault, WrittenValue } from "../faults/fault.ts";
+import type { NodeId } from "../program/program.ts";
+import type { Observer, Recording } from "./recording.ts";
+
+/** A history entry as a client records it. */
+export interface ClientEntry extends Omit<HistoryEntry, "timeUs"> {
+  readonly update?: UpdateStep;
+  /**
+   * On the last entry of a successful request: its latency in µs, by `TIME_PART` of `calls`. Omitted if a store accounts for all of
+   * it. For measurements only.
+   */
+  readonly spent?: readonly number[];
+}
+
+/** Marks an entry as part of a read-modify-write. Checkers see its operations; metrics count it as one request. */
+export interface UpdateStep {
+  /** Unique within the run. */
+  readonly id: number;
+  /** `first` is the invocation of the first read. `last` is the completion after which the client sends nothing more. */
+  readonly position: "first" | "inner" | "last";
+}
+
+/** A history entry, with the event at which it was recorded and the client node that recorded it. */
+export interface RecordedEntry extends ClientEntry {
+  readonly timeUs: number;
+  readonly event: number;
+  readonly node: NodeId;
+}
+
+/** Something worth telling a person about an event: a role change, a commit, a fault. */
+export interface Note {
+  readonly event: number;
+  readonly timeUs: number;
+  /** NO_NODE when it concerns none in particular. */
+  readonly node: NodeId;
+  readonly kind: string;
+  readonly text: string;
+  readonly value: number;
+  /** Of notes `fault` only. */
+  readonly fault?: FaultNote;
+  /** Of notes `discard` only. */
+  readonly discard?: { readonly key: string; readonly dropped: WrittenValue; readonly kept: WrittenValue };
+}
+
+/** A fault that has taken effect, or had none. */
+export interface FaultNote {
+  readonly fault: Fault;
+  /** The nodes that it affects, itself or by their links. */
+  readonly nodes: readonly NodeId[];
+  /** The sides of a partition. */
+  readonly groups?: readonly (readonly NodeId[])[];
+  /** The ends of the links of a fault with `from` and `to`, such as `cut` or `slow`. */
+  readonly senders?: readonly NodeId[];
+  readonly receivers?: readonly NodeId[];
+  /** The admin commands of an `ask` that had an effect: the node that executed each, and the node that it was about. */
+  readonly commands?: readonly (readonly [node: NodeId, about?: NodeId])[];
+  /** Why it had no effect: no node, link or message was there for it. */
+  readonly missed?: string;
+}
+
+/** A recorder's content at a moment; immutable. Its size does not follow the past. */
+export interface Recorded {
+  readonly history: AppendList<RecordedEntry>;
+  readonly notes: AppendList<Note>;
+  readonly historyDigest: Digest;
+  readonly arrivals: readonly number[];
+  readonly droppedReplies: Recorder["droppedReplies"];
+  readonly begun: number;
+  readonly unusedFaults: ReadonlyMap<number, string>;
+  /** The observer's part. */
+  readonly observed: unknown;
+}
+
+const NO_ARRIVALS: readonly number[] = Array.from({ length: 16 }, () => 0);
+
+/** The only writer of a run's history and notes, and the counter of its messages by outcome. */
+export class Recorder {
+  history: AppendList<RecordedEntry> = createAppendList();
+  notes: AppendList<Note> = createAppendList();
+  /** Messages so far by outcome, as `EventKind`: delivered, or dropped and why. */
+  readonly arrivals: number[] = NO_ARRIVALS.slice();
+  /** The successful responses that did not reach a queue or stream, for `Context.callsInDoubt`. */
+  droppedReplies: AppendList<{ readonly from: NodeId; readonly to: NodeId; readonly id: number }> =
+    createAppendList();
+  /** Operations that clients have begun. */
+  begun = 0;
+  /**
+   * Faults that have begun but have not affected anything yet, by id (the value of their note), with the reason to report if they
+   * never do. The code that applies a fault to a sync, timer or event deletes its entry. See also `Network.unusedConditions`.
+   */
+  unusedFaults = new Map<number, string>();
+  /** Counts what is not kept; undefined where everything is. */
+  readonly observer: Observer | undefined;
+  #historyDigest: Digest = createDigest();
+  readonly #kernel: Kernel;
+  readonly #keptNotes: ReadonlySet<string> | undefined;
+
+  constructor(kernel: Kernel, recording?: Recording) {
+    this.#kernel = kernel;
+    this.observer = recording?.observer;
+    this.#keptNotes = recording?.notes;
+  }
+
+  note(node: NodeId, kind: string, text: string, value: number): void {
+    if (this.#keptNotes?.has(kind) === false) return;
+    const { current: event, queue } = this.#kernel;
+    pushTo(this.notes, { event, timeUs: queue.nowUs, node, kind, text, value });
+  }
+
+  noteDiscard(node: NodeId, discard: NonNullable<Note["discard"]>): void {
+    if (this.#keptNotes?.has("discard") === false) return;
+    const text = `keeps ${discard.key} = ${valueText(discard.kept.value)}, drops ${valueText(discard.dropped.value)}`;
+    pushTo(this.notes, { ...this.#place(node), kind: "discard", text, value: 0, discard });
+  }
+
+  noteFault(fault: FaultNote, text: string, value: number): void {
+    pushTo(this.notes, { ...this.#place(NO_NODE), kind: "fault", text, value, fault });
+  }
+
+  #place(node: NodeId): Pick<Note, "event" | "timeUs" | "node"> {
+    return { event: this.#kernel.current, timeUs: this.#kernel.queue.nowUs, node };
+  }
+
+  recordHistory(node: NodeId, entry: ClientEntry): void {
+    const { nowUs: timeUs } = this.#kernel.queue;
+    if (this.observer === undefined) this.#keep(node, entry, timeUs);
+    else this.observer.onEntry(timeUs, node, entry);
+    const { type, process, f, key, value } = entry;
+    if (type === "invoke") this.begun++;
+    const digest = this.#historyDigest;
+    mixString(digest, type);
+    mixString(digest, f);
+    mixString(digest, key ?? "");
+    mix(digest, process);
+    mixHistoryValue(digest, value);
+  }
+
+  #keep(node: NodeId, entry: ClientEntry, timeUs: number): void {
+    const { type, process, f, key, value, error, update, spent } = entry;
+    const event = this.#kernel.current;
+    // Written out: a spread followed by more fields is slow, and a field added later takes memory of its own.
+    const recorded: { -readonly [field in keyof RecordedEntry]: RecordedEntry[field] } =
+      key === undefined
+        ? { type, process, f, value, timeUs, event, node }
+        : { type, process, f, key, value, timeUs, event, node };
+    if (error !== undefined) recorded.error = error;
+    if (update !== undefined) recorded.update = update;
+    if (spent !== undefined) recorded.spent = spent;
+    pushTo(this.history, recorded);
+  }
+
+  /** Mixes the whole history into a run's fingerprint. */
+  mixInto(digest: Digest): void {
+    mix(digest, this.#historyDigest.high);
+    mix(digest, this.#historyDigest.low);
+  }
+
+  checkpoint(): Recorded {
+    return {
+      history: forkList(this.history),
+      notes: forkList(this.notes),
+      historyDigest: clone(this.#historyDigest),
+      arrivals: this.arrivals.slice(),
+      droppedReplies: forkList(this.droppedReplies),
+      begun: this.begun,
+      unusedFaults: new Map(this.unusedFaults),
+      observed: this.observer?.checkpoint(),
+    };
+  }
+
+  restore({
+    history,
+    notes,
+    historyDigest,
+    arrivals,
+    droppedReplies,
+    begun,
+    unusedFaults,
+    observed,
+  }: Recorded): void {
+    this.history = forkList(history);
+    this.notes = forkList(notes);
+    this.#historyDigest = clone(historyDigest);
+    arrivals.forEach((count, kind) => (this.arrivals[kind] = count));
+    this.droppedReplies = forkList(droppedReplies);
+    this.begun = begun;
+    this.unusedFaults = new Map(unusedFaults);
+    this.observer?.restore(observed);
+  }
+}
+
+/** Mixes a history value into the digest. An object counts as the multiset of its values, so field names and order do not matter. */
+function mixHistoryValue(digest: Digest, value: Value): void {
+  if (typeof value !== "object" || value === null) {
+    mixValue(digest, value);
+  } else if (Array.isArray(value)) {
+    mix(digest, 0x40);
+    mix(digest, value.length);
+    for (const element of value as readonly Value[]) mixHistoryValue(digest, element);
+  } else {
+    let [high, low] = [0, 0];
+    for (const field of Object.values(value)) {
+      const own = createDigest();
+      mixHistoryValue(own, field);
+      high = (high + own.high) | 0;
+      low = (low + own.low) | 0;
+    }
+    mix(digest, high);
+    mix(digest, low);
+  }
+}

@@ -1,0 +1,175 @@
+import type { CallPolicy } from "../../rpc/index.ts";
+import type { ClusterSpec, NodeSpec } from "../../runtime/index.ts";
+import { checksAskedFor } from "../claims/checks-asked-for.ts";
+import { samplingOf, trackedLevelsOf } from "./requested-metrics.ts";
+import { networkOf } from "./network.ts";
+import { withPlannedOrder } from "./planned-order.ts";
+import { planOf, strikingFaults } from "./plan.ts";
+import type { Scenario } from "../scenario.ts";
+import {
+  clientGroupsOf,
+  idLookup,
+  sparesOf,
+  systemsOf,
+  type ClusterSettings,
+  type ClientGroup,
+  type System,
+} from "../topology/systems.ts";
+import { programs } from "../programs.ts";
+import { workloadOf } from "./workload.ts";
+
+/** The cluster that a scenario describes, with its plan drawn. Equal arguments give equal clusters. */
+export function compile(scenario: Scenario, seed: string = scenario.seed): ClusterSpec {
+  return withPlan(withoutPlan(scenario), scenario, seed);
+}
+
+/** The same cluster with the plan that another seed draws: nothing else in it depends on the seed. */
+export function withPlan(
+  spec: Omit<ClusterSpec, "faults" | "drawnFaults">,
+  scenario: Scenario,
+  seed: string,
+): ClusterSpec {
+  const plan = planOf(scenario, seed);
+  const { document, untilUs } = scenario;
+  const started = new Set(plan.entries.flatMap(({ atUs, entry }) => (atUs <= untilUs ? entry : [])));
+  const lateFaults = document.faults.filter(({ muted }, entry) => !muted && !started.has(entry)).length;
+  return { ...spec, faults: strikingFaults(plan), drawnFaults: plan.drawn, lateFaults, untilUs };
+}
+
+function withoutPlan(scenario: Scenario): Omit<ClusterSpec, "faults" | "drawnFaults"> {
+  const { document, untilUs } = scenario;
+  const systems = systemsOf(document);
+  const { disk } = systems[0]!.settings;
+  const spec = {
+    nodes: [...replicaSpecs(systems, scenario), ...clientSpecs(systems, scenario)],
+    network: networkOf(scenario),
+    disk: toDisk(disk),
+    invariants: [...scenario.checks, ...checksAskedFor(scenario.claims)].filter((check) =>
+      check.includes("/"),
+    ),
+    untilUs,
+    sampling: samplingOf(scenario),
+    trackedLevels: trackedLevelsOf(scenario),
+  };
+  return document.run.order === "planned" ? withPlannedOrder(spec) : spec;
+}
+
+function toDisk({ sync, flush }: ClusterSettings["disk"]): ClusterSpec["disk"] {
+  return { sync, ...(flush === undefined ? {} : { flushUs: flush }) };
+}
+
+function replicaSpecs(systems: readonly System[], { replicaOptions }: Scenario): NodeSpec[] {
+  let id = 0;
+  const spares = new Set(systems.flatMap(sparesOf));
+  return systems.flatMap(({ name: group, program, settings, replicas }) =>
+    replicas.map((name): NodeSpec => ({
+      name,
+      kind: "replica",
+      program,
+      options: replicaOptions[id++],
+      ...(group === undefined ? {} : { group, disk: toDisk(settings.disk) }),
+      ...(spares.has(name) && { isSpare: true }),
+      ...clockOf(settings, name),
+      ...cpuOf(settings, name),
+    })),
+  );
+}
+
+/** Clients are ordered as their groups are in the document. */
+function clientSpecs(systems: readonly System[], { document, replicas, untilUs }: Scenario): NodeSpec[] {
+  const groups = clientGroupsOf(document);
+  const total = groups.reduce((sum, { clients }) => sum + clients.length, 0);
+  let before = 0;
+  const callerCounts = new Map<System, number>();
+  const roundLimits = timeLimitRounding(groups);
+  const workloadIds = new Map<string, number>();
+  const systemsByName = new Map(systems.map((system) => [system.name, system]));
+  const idsOf = idLookup(replicas);
+  return groups.flatMap((group) => {
+    const system = systemsByName.get(group.calls)!;
+    const others = { before, count: total - group.clients.length };
+    before += group.clients.length;
+    const earlierCallers = callerCounts.get(system) ?? 0;
+    callerCounts.set(system, earlierCallers + group.clients.length);
+    const directory = systemsByName.get(group.directory)?.replicas;
+    const surroundings = {
+      nodeIds: idsOf(system.replicas),
+      untilUs,
+      others,
+      earlierCallers,
+      ...(isService(system) ? { areAlike: true } : {}),
+      ...(system.program.cancels === true ? { canCancel: true } : {}),
+      ...(group.directory === undefined || directory === undefined
+        ? {}
+        : { directory: [...idsOf(directory).values()] }),
+    };
+    const clients = workloadOf(group.workload).build(group.workload, surroundings);
+    const key = workloadKey(group, roundLimits);
+    const workloadId = workloadIds.get(key) ?? workloadIds.size;
+    workloadIds.set(key, workloadId);
+    return clients.map(({ name, program, options }): NodeSpec => ({
+      name,
+      kind: "client",
+      program,
+      options,
+      ...(group.name === undefined ? {} : { group: group.name, calls: system.name!, workloadId }),
+      ...clockOf(system.settings, name),
+      ...(typeof system.settings.cpu === "number" ? {} : cpuOf(system.settings, name)),
+    }));
+  });
+}
+
+/** Client groups with rates up to this one, 10 per second, are too small to be distinguished by their rates. */
+const MAX_SMALL_RATE_PER_US = 1e-5;
+
+/** Timeouts and deadlines up to this multiple of a lower one do not distinguish client groups. */
+const MAX_SIMILAR_LIMIT_RATIO = 1.01;
+
+/** Returns a function that rounds the timeout and deadline of a policy down to the lowest similar value among the groups. */
+function timeLimitRounding(groups: readonly ClientGroup[]): (policy: CallPolicy) => object {
+  const limitsUs = groups.flatMap(({ workload }) => {
+    const { policy } = workload as { policy?: CallPolicy };
+    return [policy?.timeoutUs, policy?.deadlineUs].filter((limitUs) => limitUs !== undefined);
+  });
+  const rounded = new Map<number | undefined, number>();
+  let lowestUs = 0;
+  for (const limitUs of limitsUs.sort((a, b) => a - b)) {
+    if (limitUs > lowestUs * MAX_SIMILAR_LIMIT_RATIO) lowestUs = limitUs;
+    rounded.set(limitUs, lowestUs);
+  }
+  return (policy) => ({
+    ...policy,
+    timeoutUs: rounded.get(policy.timeoutUs),
+    deadlineUs: rounded.get(policy.deadlineUs),
+  });
+}
+
+/** Identifies the workload of a client group, apart from its number of clients and the exact values of a small rate and of time limits. */
+function workloadKey(
+  { kind, calls, directory, workload }: ClientGroup,
+  roundLimits: (policy: CallPolicy) => object,
+): string {
+  const { rate, policy } = workload as { rate?: unknown; policy?: CallPolicy };
+  const isSmall = typeof rate === "number" && rate > 0 && rate <= MAX_SMALL_RATE_PER_US;
+  return JSON.stringify([
+    kind,
+    calls,
+    directory,
+    { ...workload, clients: 0, rate: isSmall ? "small" : rate, policy: policy && roundLimits(policy) },
+  ]);
+}
+
+/** It keeps no data and has no leader. */
+function isService({ program, settings }: System): boolean {
+  return programs[settings.program]!.isFlat === true && program.roleOf === undefined;
+}
+
+function clockOf({ clocks }: ClusterSettings, name: string): Pick<NodeSpec, "clockOffsetUs" | "driftPpm"> {
+  const clock = Object.hasOwn(clocks, name) ? clocks[name] : undefined;
+  return clock === undefined ? {} : { clockOffsetUs: clock.offset, driftPpm: clock.drift };
+}
+
+function cpuOf({ cpu }: ClusterSettings, name: string): Pick<NodeSpec, "costUs"> {
+  const costUs = typeof cpu === "number" ? cpu : Object.hasOwn(cpu, name) ? cpu[name]! : 0;
+  return costUs === 0 ? {} : { costUs };
+}

@@ -1,0 +1,25 @@
+/** Maps the entries of `faults` to their lines in the scenario. */
+import { placeOfPath } from "../parse/source-location.ts";
+import type { Scenario } from "../scenario.ts";
+import { readYaml, type YamlText } from "../parse/yaml-text.ts";
+
+/** Computed once per scenario: every run of a sweep may miss the same fault. */
+const lines = new WeakMap<Scenario["document"], readonly number[]>();
+
+/** Records the line of each fault from the parsed text of the scenario, which saves parsing it again. */
+export function recordFaultLines({ document }: Scenario, yaml: YamlText): void {
+  lines.set(
+    document,
+    document.faults.map((_, index) => placeOfPath(yaml, ["faults", index])?.line ?? 0),
+  );
+}
+
+/** Returns the line of an entry of `faults`, or 0 if it is unknown. */
+export function lineOf(scenario: Scenario, entry: number): number {
+  if (!lines.has(scenario.document)) {
+    const yaml = readYaml(scenario.text, scenario.file);
+    if (!yaml.ok) return 0;
+    recordFaultLines(scenario, yaml.value);
+  }
+  return lines.get(scenario.document)![entry]!;
+}

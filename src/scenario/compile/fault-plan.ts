@@ -1,0 +1,194 @@
+import type { Fault, Operation, PlannedFault, Selector } from "../../runtime/index.ts";
+import { drawUs, type Distribution, type RandomStream } from "../../kernel/index.ts";
+import { workloads } from "../../workloads/index.ts";
+import type { FaultEntry } from "../schema/fault-schema.ts";
+import type { Path } from "../parse/source-location.ts";
+import { takesOperation } from "./workload.ts";
+
+/** A fault of the plan, and which entry of the document it comes from. */
+export interface PlannedEntry extends PlannedFault {
+  /** The entry's place in `faults`. */
+  readonly entry: number;
+  /** It is shown and has no effect. */
+  readonly muted: boolean;
+}
+
+/**
+ * The faults of a document in order, those that repeat spelt out; times that are distributions are drawn here, once, also for
+ * muted ones, so that muting leaves all other random choices as they are.
+ */
+export function planFaults(
+  entries: readonly FaultEntry[],
+  untilUs: number,
+  random: RandomStream,
+): PlannedEntry[] {
+  return entries.flatMap((one, entry) => {
+    const { at, every, until, muted } = one;
+    const planned = { entry, muted, fault: toFault(one) };
+    const firstUs = drawUs(at, random);
+    if (every === undefined || firstUs > untilUs) return [{ ...planned, atUs: firstUs }];
+    const repeated: PlannedEntry[] = [];
+    const endUs = Math.min(until ?? untilUs, untilUs);
+    for (let atUs = firstUs; atUs < endUs; atUs += every) repeated.push({ ...planned, atUs });
+    const isCutShort = firstUs + repeated.length * every < (until ?? Infinity);
+    const series = { everyUs: every, isEndless: until === undefined };
+    return isCutShort ? repeated.map((strike) => ({ ...strike, series })) : repeated;
+  });
+}
+
+/** Most faults of a plan: the cluster reserves this number of ranks. */
+export const MOST_FAULTS = 32_000;
+
+/** Greatest number of times that an entry takes effect. */
+export function countStrikes({ at, every, until }: FaultEntry, untilUs: number): number {
+  if (every === undefined) return 1;
+  return Math.max(0, Math.ceil((Math.min(until ?? untilUs, untilUs) - earliestUs(at)) / every));
+}
+
+/** The earliest time that a distribution can give, µs. */
+export function earliestUs(at: Distribution): number {
+  switch (at.kind) {
+    case "constant":
+      return Math.round(at.us);
+    case "uniform":
+      return at.lowUs;
+    case "pareto":
+      return at.scaleUs;
+    case "percentiles":
+      return at.points[0]![1];
+    case "mix":
+      return at.parts.reduce((least, [, part]) => Math.min(least, earliestUs(part)), Infinity);
+    case "sum":
+      return at.parts.reduce((total, part) => total + earliestUs(part), 0);
+    case "exponential":
+    case "normal":
+    case "lognormal":
+      return 0;
+  }
+}
+
+/** A document's form of a fault as the cluster's. */
+export function toFault(entry: FaultEntry): Fault {
+  const forUs = "for" in entry && entry.for !== undefined ? { forUs: entry.for } : {};
+  if ("crash" in entry) return { do: "crash", nodes: entry.crash, ...forUs };
+  if ("restart" in entry) return { do: "restart", nodes: entry.restart };
+  if ("pause" in entry) return { do: "pause", nodes: entry.pause, ...forUs };
+  if ("resume" in entry) return { do: "resume", nodes: entry.resume };
+  if ("isolate" in entry) return { do: "isolate", nodes: entry.isolate, ...forUs };
+  if ("partition" in entry) return { do: "partition", groups: entry.partition, ...forUs };
+  if ("cut" in entry) return { do: "cut", ...entry.cut, ...forUs };
+  if ("heal" in entry) return { do: "heal", what: entry.heal };
+  if ("slow" in entry) return { do: "slow", ...entry.slow, factor: entry.factor, addUs: entry.add, ...forUs };
+  if ("lossy" in entry) return { do: "lossy", ...entry.lossy, probability: entry.probability, ...forUs };
+  if ("duplicate" in entry)
+    return { do: "duplicate", ...entry.duplicate, probability: entry.probability, ...forUs };
+  if ("reorder" in entry)
+    return { do: "reorder", ...entry.reorder, probability: entry.probability, ...forUs };
+  if ("clock-step" in entry) return { do: "clock-step", nodes: entry["clock-step"], byUs: entry.by };
+  if ("clock-drift" in entry)
+    return { do: "clock-drift", nodes: entry["clock-drift"], ppm: entry.by, ...forUs };
+  if ("disk-stall" in entry) return { do: "disk-stall", nodes: entry["disk-stall"], forUs: entry.for };
+  if ("disk-slow" in entry)
+    return { do: "disk-slow", nodes: entry["disk-slow"], factor: entry.factor, addUs: entry.add, ...forUs };
+  if ("disk-lose" in entry) return { do: "disk-lose", nodes: entry["disk-lose"], ...forUs };
+  if ("slow-node" in entry) {
+    return { do: "slow-node", nodes: entry["slow-node"], costUs: entry.add, factor: entry.factor, ...forUs };
+  }
+  if ("ask" in entry) return { do: "ask", nodes: entry.ask, request: entry.to, about: entry.about ?? [] };
+  if ("change" in entry) return { do: "change", nodes: entry.change, settings: entry.to };
+  if ("load" in entry)
+    return { do: "load", nodes: entry.load, perUs: entry.to, overUs: entry.over, ...forUs };
+  if ("operation" in entry) return { do: "operation", nodes: [entry.operation], ...toOperation(entry.do) };
+  if ("reseed" in entry) return { do: "reseed", seed: entry.reseed };
+  if ("drop-message" in entry) return { do: "drop-message", ...entry["drop-message"], ...messageOf(entry) };
+  if ("delay-message" in entry)
+    return { do: "delay-message", ...entry["delay-message"], byUs: entry.by, ...messageOf(entry) };
+  if ("fire" in entry) return { do: "fire", nodes: entry.fire, timer: entry.timer, key: entry.key };
+  if ("sync" in entry) return { do: "sync", nodes: entry.sync };
+  const { deliver, type, nth, copy } = entry;
+  return {
+    do: "deliver",
+    ...deliver,
+    ...(type === undefined ? {} : { type }),
+    ...(nth === undefined ? {} : { nth }),
+    ...(copy ? { isCopy: true } : {}),
+  };
+}
+
+function messageOf({ sent, type, nth }: Extract<FaultEntry, { sent: number }>): {
+  sentUs: number;
+  type?: string;
+  nth?: number;
+} {
+  return {
+    sentUs: sent,
+    ...(type === undefined ? {} : { type }),
+    ...(nth === undefined ? {} : { nth }),
+  };
+}
+
+/** Of whichever workload writes it like this: that the document's own does is checked elsewhere. */
+export function toOperation(form: object): Operation {
+  return workloads.find((kind) => takesOperation(kind, form))!.toOperation(form);
+}
+
+/** A node's name or word in a fault, and where it stands below the entry. */
+export interface NamedNode {
+  readonly name: string;
+  readonly at: Path;
+  /** The fault can affect replicas only. */
+  readonly onlyReplicas: boolean;
+  /** The fault can affect clients only. */
+  readonly onlyClients: boolean;
+  /** A word that stands for a node is not enough. */
+  readonly onlyNames: boolean;
+}
+
+const FOR_REPLICAS = [
+  "crash",
+  "restart",
+  "disk-stall",
+  "disk-slow",
+  "disk-lose",
+  "ask",
+  "about",
+  "isolate",
+  "sync",
+];
+const FOR_ALL = ["change", "pause", "resume", "clock-step", "clock-drift", "slow-node", "fire"];
+const FOR_LINKS = ["cut", "slow", "lossy", "duplicate", "reorder"];
+const FOR_MESSAGES = ["drop-message", "delay-message", "deliver"];
+
+/** Every node that an entry names, with its place. */
+export function nodesNamedBy(entry: FaultEntry): NamedNode[] {
+  const found: NamedNode[] = [];
+  mapSelectors(entry, (selector, { at, ...limits }) => {
+    selector.forEach((name, index) => found.push({ name, at: [...at, index], ...limits }));
+    return selector;
+  });
+  return found;
+}
+
+/** Returns a copy of an entry in which each list of nodes is replaced by the result of `replace`. */
+export function mapSelectors(
+  entry: FaultEntry,
+  replace: (selector: Selector, position: Omit<NamedNode, "name">) => Selector,
+): FaultEntry {
+  const mapValue = (key: string, value: unknown): unknown => {
+    const limits = {
+      onlyReplicas: FOR_REPLICAS.includes(key),
+      onlyClients: key === "load",
+      onlyNames: FOR_MESSAGES.includes(key),
+    };
+    const map = (selector: unknown, ...at: number[]): Selector =>
+      replace(selector as Selector, { at: [key, ...at], ...limits });
+    if (limits.onlyReplicas || limits.onlyClients || FOR_ALL.includes(key)) return map(value);
+    if (key === "partition" && Array.isArray(value)) return value.map((group, index) => map(group, index));
+    if (!FOR_LINKS.includes(key) && !limits.onlyNames) return value;
+    const { from, to } = value as { readonly from: Selector; readonly to: Selector };
+    return { from: map(from, 0), to: map(to, 1) };
+  };
+  return Object.fromEntries(
+    Object.entries(entry).map(([key, value]) => [key, mapValue(key, value)]),
+  ) as FaultEntry;
+}

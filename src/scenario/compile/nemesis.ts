@@ -1,0 +1,130 @@
+import type { Fault, PlannedFault } from "../../runtime/index.ts";
+import { drawUs, meanUs, type RandomStream } from "../../kernel/index.ts";
+import { earliestUs } from "./fault-plan.ts";
+import type { Nemesis, NemesisKind } from "../schema/fault-schema.ts";
+
+/** The last 5 s are without faults unless the document says otherwise: the system can recover. */
+const QUIET_US = 5_000_000;
+/** Greatest accepted mean number of faults. */
+export const MOST_STRIKES = 10_000;
+/** A limit for distributions without a useful mean; other accepted ones never come near it. */
+const STOP_AFTER = 2 * MOST_STRIKES;
+
+/** Mean number of faults that a nemesis draws. */
+export function expectStrikes(nemesis: Nemesis, untilUs: number): number {
+  const gapUs = Math.max(1, meanUs(nemesis.every));
+  return Math.max(0, (endOf(nemesis, untilUs) - nemesis.from) / gapUs);
+}
+
+/** Whether the earliest possible fault falls before the end of the nemesis. */
+export function canStrike(nemesis: Nemesis, untilUs: number): boolean {
+  return nemesis.from + Math.max(1, earliestUs(nemesis.every)) < endOf(nemesis, untilUs);
+}
+
+function endOf(nemesis: Nemesis, untilUs: number): number {
+  return nemesis.until ?? Math.max(0, untilUs - (nemesis.quiet ?? QUIET_US));
+}
+
+/**
+ * The faults of a nemesis: drawn one after the other, each with its kind, nodes and length, all healed, resumed and
+ * restarted when it stops. Nodes are chosen here, except the leader, which is resolved when the fault takes effect.
+ */
+export function planNemesis(
+  nemesis: Nemesis,
+  replicas: readonly string[],
+  untilUs: number,
+  random: RandomStream,
+): PlannedFault[] {
+  const endUs = endOf(nemesis, untilUs);
+  if (!canStrike(nemesis, untilUs)) return [];
+  const planned: PlannedFault[] = [];
+  let atUs = nemesis.from;
+  while (planned.length < STOP_AFTER) {
+    atUs += Math.max(1, drawUs(nemesis.every, random));
+    if (atUs >= endUs) break;
+    const kind = nemesis.kinds[Math.floor(random() * nemesis.kinds.length)]!;
+    const forUs = Math.min(Math.max(1, drawUs(nemesis.for, random)), endUs - atUs);
+    planned.push({ atUs, fault: drawFault(kind, replicas, forUs, random) });
+  }
+  return [...planned, ...quiet(endUs, untilUs)];
+}
+
+/** Slow nodes, drifts and disks are not healed by a fault of their own, so their duration ends by then. */
+function quiet(endUs: number, untilUs: number): PlannedFault[] {
+  if (endUs >= untilUs) return [];
+  const all = ["all"];
+  const faults: Fault[] = [
+    { do: "heal", what: "all" },
+    { do: "resume", nodes: all },
+    { do: "restart", nodes: all },
+  ];
+  return faults.map((fault) => ({ atUs: endUs, fault }));
+}
+
+function drawFault(
+  kind: NemesisKind,
+  replicas: readonly string[],
+  forUs: number,
+  random: RandomStream,
+): Fault {
+  const one = (): string => replicas[Math.floor(random() * replicas.length)]!;
+  const everyone = { from: ["all"], to: ["all"] };
+  switch (kind) {
+    case "crash":
+    case "pause":
+    case "isolate":
+      return { do: kind, nodes: [one()], forUs };
+    case "crash-leader":
+      return { do: "crash", nodes: ["leader"], forUs };
+    case "pause-leader":
+      return { do: "pause", nodes: ["leader"], forUs };
+    case "isolate-leader":
+      return { do: "isolate", nodes: ["leader"], forUs };
+    case "partition":
+      return { do: "partition", groups: drawHalves(replicas, random), forUs };
+    case "bridge":
+    case "majority-ring":
+      return { do: "partition", groups: kind, forUs };
+    case "cut":
+      return { do: "cut", ...drawLink(replicas, random), forUs };
+    case "slow":
+      return {
+        do: "slow",
+        from: [one()],
+        to: ["all"],
+        factor: 1 + Math.floor(random() * 20),
+        addUs: 0,
+        forUs,
+      };
+    case "lossy":
+    case "duplicate":
+    case "reorder":
+      return { do: kind, ...everyone, probability: Math.round(random() * 50) / 100, forUs };
+    case "clock-step":
+      return { do: "clock-step", nodes: [one()], byUs: Math.round((random() - 0.5) * 2_000_000) };
+    case "clock-drift":
+      return { do: "clock-drift", nodes: [one()], ppm: Math.round((random() - 0.5) * 200_000), forUs };
+    case "disk-stall":
+      return { do: "disk-stall", nodes: [one()], forUs };
+    case "slow-node":
+      return { do: "slow-node", nodes: [one()], costUs: Math.floor(random() * 5_000), factor: 1, forUs };
+  }
+}
+
+/** A directed link between two replicas; of one replica, none. */
+function drawLink(replicas: readonly string[], random: RandomStream): { from: string[]; to: string[] } {
+  const from = Math.floor(random() * replicas.length);
+  const further = 1 + Math.floor(random() * (replicas.length - 1));
+  return { from: [replicas[from]!], to: [replicas[(from + further) % replicas.length]!] };
+}
+
+/** A shuffled row of the replicas, cut somewhere: each side has at least one. */
+function drawHalves(replicas: readonly string[], random: RandomStream): string[][] {
+  const row = replicas.slice();
+  for (let index = row.length - 1; index > 0; index--) {
+    const other = Math.floor(random() * (index + 1));
+    [row[index], row[other]] = [row[other]!, row[index]!];
+  }
+  const cut = 1 + Math.floor(random() * Math.max(1, row.length - 1));
+  return [row.slice(0, cut), row.slice(cut)];
+}

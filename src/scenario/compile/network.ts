@@ -1,0 +1,82 @@
+import type { LinkSpec, NetworkSpec, NodeId } from "../../runtime/index.ts";
+import type { ScenarioDocument } from "../schema/scenario-schema.ts";
+import type { Scenario } from "../scenario.ts";
+import { clientGroupsOf, systemsOf } from "../topology/systems.ts";
+
+type LinkSettings = ScenarioDocument["network"]["clients"] & object;
+
+/** Settings that apply to all messages from some nodes to others. */
+export interface LinkOverride {
+  readonly from: readonly NodeId[];
+  readonly to: readonly NodeId[];
+  /** `network.clients` or an entry of `network.links`. */
+  readonly link: LinkSettings;
+}
+
+/** The links of a scenario's nodes. */
+export function networkOf(scenario: Scenario): NetworkSpec {
+  return {
+    defaults: toLink(scenario.document.network) as LinkSpec,
+    overrides: linkOverrides(scenario).map(({ from, to, link }) => ({ from, to, link: toLink(link) })),
+  };
+}
+
+/** Returns the directed overrides of the network's defaults. Later ones take precedence. */
+export function linkOverrides({ document, replicas, clients }: Scenario): LinkOverride[] {
+  const { network } = document;
+  const systems = systemsOf(document);
+  const groups = clientGroupsOf(document);
+  const replicaIds = replicas.map((_, id) => id);
+  const clientIds = clients.map((_, index) => replicas.length + index);
+  const idsOf = (ends: readonly string[]): NodeId[] => {
+    const ids = ends.flatMap((end): NodeId[] => {
+      if (end === "replicas") return replicaIds;
+      if (end === "clients") return clientIds;
+      if (end === "all") return [...replicaIds, ...clientIds];
+      if (Object.hasOwn(network.regions, end)) return idsOf(network.regions[end]!);
+      const system = systems.find(({ name }) => name === end);
+      const group = groups.find(({ name }) => name === end);
+      if (system !== undefined || group !== undefined) return idsOf(system?.replicas ?? group!.clients);
+      const replica = replicas.indexOf(end);
+      return [replica >= 0 ? replica : replicas.length + clients.indexOf(end)];
+    });
+    return Array.from(new Set(ids));
+  };
+  const overrides: LinkOverride[] = [];
+  const add = (from: readonly NodeId[], to: readonly NodeId[], link: LinkSettings): void => {
+    overrides.push({ from, to, link });
+  };
+  if (network.clients !== undefined && clientIds.length > 0) {
+    add(clientIds, replicaIds, network.clients);
+    add(replicaIds, clientIds, network.clients);
+  }
+  for (const link of network.links) {
+    if ("within" in link) add(idsOf(link.within), idsOf(link.within), link);
+    else if ("between" in link) {
+      const [one, other] = link.between;
+      add(idsOf(one), idsOf(other), link);
+      add(idsOf(other), idsOf(one), link);
+    } else add(idsOf(link.from), idsOf(link.to), link);
+  }
+  return overrides;
+}
+
+/** A document's link settings under the engine's names; what it leaves out stays out. */
+function toLink(link: LinkSettings): Partial<LinkSpec> {
+  const { latency, latencyOf, loss, duplicate, reorder, reorderBy, fifo, bandwidth, buffer, connections } =
+    link;
+  return {
+    ...(latency === undefined ? {} : { latency }),
+    ...(latencyOf === undefined ? {} : { latencyOf }),
+    ...(loss === undefined ? {} : { loss }),
+    ...(duplicate === undefined ? {} : { duplicate }),
+    ...(reorder === undefined ? {} : { reorder }),
+    ...(reorderBy === undefined ? {} : { reorderBy }),
+    ...(fifo === undefined ? {} : { fifo }),
+    ...(bandwidth === undefined ? {} : { bandwidth }),
+    ...(buffer === undefined ? {} : { bufferBytes: buffer }),
+    ...(connections === undefined
+      ? {}
+      : { connections: { silenceUs: connections.silence, resendUs: connections.retransmission } }),
+  };
+}

@@ -1,0 +1,101 @@
+import { isMap, isSeq, type YAMLMap, type YAMLSeq } from "yaml";
+import { err, hashValue, ok, type InputError, type Result } from "../../base/index.ts";
+import { flowText } from "./flow-text.ts";
+import {
+  addItem,
+  changeMap,
+  endOf,
+  holds,
+  nodeOf,
+  removeItem,
+  splice,
+  startOf,
+  type Entry,
+  type Splice,
+} from "./yaml-edit.ts";
+import { readYaml, type YamlText } from "../parse/yaml-text.ts";
+
+/** The plain data of a document's text; nothing where it cannot be read, or is no map. */
+export function dataOf(text: string): Entry {
+  const yaml = readYaml(text, "");
+  return yaml.ok && isEntry(yaml.value.data) ? yaml.value.data : {};
+}
+
+/**
+ * A document's text with the data that `change` makes of it. Only lines whose values change are written, comments and layout of all
+ * others stay. What comes out is checked where it is opened.
+ */
+export function editData(
+  text: string,
+  file: string,
+  change: (data: Entry) => Entry,
+): Result<string, readonly InputError[]> {
+  const yaml = readYaml(text, file);
+  if (!yaml.ok) return yaml;
+  const { data, document } = yaml.value;
+  if (!isEntry(data) || !isMap(document.contents)) return refuse(file, "a scenario is a map");
+  const wanted = change(data);
+  const edited = splice(text, mapPieces(yaml.value, document.contents, data, wanted));
+  return holds(edited, wanted)
+    ? ok(edited)
+    : refuse(file, "the text is laid out in a way that only you can change: edit it as text");
+}
+
+function refuse(file: string, problem: string): Result<string, readonly InputError[]> {
+  return err([{ file, line: 0, column: 0, problem }]);
+}
+
+/** Goes down to the smallest maps that differ. */
+function mapPieces(yaml: YamlText, map: YAMLMap, before: Entry, after: Entry): readonly Splice[] {
+  const inner = map.items.flatMap(({ key, value }): readonly (readonly [string, readonly Splice[]])[] => {
+    const name = String(nodeOf(key).toJSON());
+    const pieces = innerPieces(yaml, value, before[name], after[name]);
+    return pieces === undefined ? [] : [[name, pieces]];
+  });
+  const kept = Object.fromEntries(inner.map(([name]) => [name, before[name]]));
+  return [...changeMap(yaml, map, before, { ...after, ...kept }), ...inner.flatMap(([, pieces]) => pieces)];
+}
+
+/** Undefined where the whole value is to be written anew. */
+function innerPieces(
+  yaml: YamlText,
+  node: unknown,
+  before: unknown,
+  after: unknown,
+): readonly Splice[] | undefined {
+  if (isMap(node) && isEntry(before) && isEntry(after) && Object.keys(after).length > 0)
+    return mapPieces(yaml, node, before, after);
+  return isSeq(node) && Array.isArray(before) && Array.isArray(after) && after.length > 0
+    ? listPieces(yaml, node, before, after)
+    : undefined;
+}
+
+/** Lists of the same length change entry by entry; others must have lost some entries, or got one at their end. */
+function listPieces(
+  yaml: YamlText,
+  list: YAMLSeq,
+  before: readonly unknown[],
+  after: readonly unknown[],
+): readonly Splice[] | undefined {
+  if (after.length === before.length)
+    return list.items.flatMap((item, index) => {
+      const node = nodeOf(item);
+      const whole = { from: startOf(node), to: endOf(yaml.text, node), text: flowText(after[index]) };
+      if (isSame(before[index], after[index])) return [];
+      return innerPieces(yaml, item, before[index], after[index]) ?? [whole];
+    });
+  if (after.length === before.length + 1 && before.every((item, index) => isSame(item, after[index])))
+    return [addItem(yaml, list, after.at(-1))];
+  const gone = before.flatMap((item, index) => (after.some((other) => isSame(item, other)) ? [] : [index]));
+  return before.length - gone.length === after.length
+    ? gone.map((index) => removeItem(yaml, list, index))
+    : undefined;
+}
+
+function isSame(one: unknown, other: unknown): boolean {
+  return hashValue(one) === hashValue(other);
+}
+
+function isEntry(value: unknown): value is Entry {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,65 @@
+import { isAlias, isMap, isSeq } from "yaml";
+import { hashValue } from "../../base/index.ts";
+import { flowText } from "./flow-text.ts";
+import { readValue } from "../settings/setting-value.ts";
+import { withValueAt, type Path } from "../parse/source-location.ts";
+import type { Setting } from "../settings/settings.ts";
+import { changeMap, endOf, nodeOf, splice, startOf, type Entry, type Splice } from "./yaml-edit.ts";
+import { readYaml, type YamlText } from "../parse/yaml-text.ts";
+
+/**
+ * A document's text with other values: only what stands at their paths is another text, comments and layout stay. Undefined
+ * where that is more than a piece of text, such as with aliases: somebody else must write the document then.
+ */
+export function withValues(text: string, settings: readonly Setting[]): YamlText | undefined {
+  let yaml = read(text);
+  for (const { path, value } of settings) {
+    if (yaml === undefined) return undefined;
+    const wanted = withValueAt(yaml.data, path, readValue(value));
+    const pieces = piecesFor(yaml, path, wanted);
+    const after: YamlText | undefined = pieces === undefined ? undefined : read(splice(yaml.text, pieces));
+    yaml = after !== undefined && hashValue(after.data) === hashValue(wanted) ? after : undefined;
+  }
+  return yaml;
+}
+
+/** Texts that were read last. A sweep changes one document again and again, and its first settings always alike. */
+const known = new Map<string, YamlText | undefined>();
+const MOST_KNOWN = 16;
+
+function read(text: string): YamlText | undefined {
+  const yaml = known.has(text) ? known.get(text) : readNew(text);
+  known.delete(text);
+  known.set(text, yaml);
+  if (known.size > MOST_KNOWN) known.delete(known.keys().next().value!);
+  return yaml;
+}
+
+function readNew(text: string): YamlText | undefined {
+  const yaml = readYaml(text, "");
+  return yaml.ok ? yaml.value : undefined;
+}
+
+/** Changes the map or list nearest to the value that is there already. */
+function piecesFor(yaml: YamlText, path: Path, wanted: unknown): Splice[] | undefined {
+  let node: unknown = yaml.document.contents;
+  let before: unknown = yaml.data;
+  let after = wanted;
+  for (const part of path) {
+    const child = isMap(node) || isSeq(node) ? node.get(part, true) : undefined;
+    if (isAlias(child)) return undefined;
+    const isLast = !isMap(child) && !isSeq(child);
+    if (isMap(node) && (isLast || part === path.at(-1)))
+      return changeMap(yaml, node, before as Entry, after as Entry);
+    if (isSeq(node) && child !== undefined && (isLast || part === path.at(-1))) {
+      const item = nodeOf(child);
+      const text = flowText((after as readonly unknown[])[Number(part)]);
+      return [{ from: startOf(item), to: endOf(yaml.text, item), text }];
+    }
+    if (isLast) return undefined;
+    node = child;
+    before = (before as Record<string | number, unknown>)[part];
+    after = (after as Record<string | number, unknown>)[part];
+  }
+  return undefined;
+}

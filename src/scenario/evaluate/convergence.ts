@@ -1,0 +1,133 @@
+import { formatDuration, valuesOf } from "../../base/index.ts";
+import type { Cluster, Node, NodeId } from "../../runtime/index.ts";
+import type { RunMetrics } from "../../metrics/index.ts";
+import type { CheckResult } from "./checks.ts";
+import { SETTLE_US } from "./convergence-description.ts";
+import { copiesOf, type Copy } from "./copies.ts";
+import { findDifference } from "./difference.ts";
+import { copyOf } from "../metrics/recovery/follow-up.ts";
+import { pendingUpdates } from "./pending-updates.ts";
+import type { Verdict } from "../scenario.ts";
+import { plainKeys } from "./store-histories.ts";
+import { callsOf } from "../topology/stores.ts";
+
+/** Empty replicas are trivially equal, which says nothing about convergence. */
+const NO_KEYS = { verdict: "inapplicable", why: "no replica that is up holds a key" } as const;
+
+/**
+ * Eventual convergence (Shapiro et al. 2011, §2.1: replicas that have delivered the same updates have equivalent state), as
+ * far as one run can show it: it looks at the moment at which the run ends, and disagreement is held against the store
+ * only when it had the time and the network to agree. Equal copies are taken for convergence however early.
+ */
+export function judgeConvergence(
+  cluster: Cluster,
+  lastUpdateUs: number,
+  untilUs: number,
+  /** The replicas of one system; all unless given. */
+  among?: ReadonlySet<NodeId>,
+  counted?: RunMetrics,
+): Pick<CheckResult, "verdict" | "why"> {
+  const copies = copiesOf(cluster, among);
+  const isEmpty = copies.every(({ contents }) => contents.size === 0);
+  if (copies.length < 2) {
+    const found = tooFew(cluster, copies, among);
+    return isEmpty && found.verdict === "valid" ? NO_KEYS : found;
+  }
+  if (isEmpty) return NO_KEYS;
+  const first = findDifference(copies);
+  if (first === undefined) return { verdict: "valid", why: agreement(copies) };
+  const isPending = isFedLater(cluster, among) ? pendingKeys(cluster, copies) : undefined;
+  const settled = isPending === undefined ? first : findDifference(copies, isPending);
+  const difference = settled ?? first;
+  const apart = findApart(cluster, copies);
+  if (apart !== undefined) return { verdict: "unknown", why: `${difference}, but ${apart}` };
+  const quietUs = untilUs - lastChangeUs(cluster, lastUpdateUs);
+  const since = `${quietUs === 0 ? "0s" : formatDuration(quietUs)} after the last update or fault`;
+  if (quietUs < SETTLE_US) return { verdict: "unknown", why: `${difference}, but the run ends ${since}` };
+  if (settled === undefined)
+    return { verdict: "unknown", why: `${difference}, but an update of that key is still pending` };
+  return isPending === undefined ||
+    isLasting({ cluster, untilUs, ...(counted && { counted }) }, difference, among, isPending)
+    ? { verdict: "invalid", why: `${difference}, ${since}` }
+    : {
+        verdict: "unknown",
+        why: `${difference}, but updates can reach the store after their acknowledgment, and the run does not show that this difference persists for another ${formatDuration(SETTLE_US)}`,
+      };
+}
+
+/**
+ * Returns true if a queue, cache or outbox can deliver an update long after the client's operation. The quiet time of the clients then
+ * proves nothing about the store behind it.
+ */
+function isFedLater({ nodes }: Cluster, among?: ReadonlySet<NodeId>): boolean {
+  return nodes.some(
+    (node) => node.program.owes !== undefined && (among?.has(node.id) === false || callsOf(node).length > 0),
+  );
+}
+
+/** Returns a function that tells whether an update of a key may still reach one of the copies. */
+function pendingKeys(cluster: Cluster, copies: readonly Copy[]): (key: string) => boolean {
+  const pending = pendingUpdates(cluster.withAllRestarted(), []);
+  const stores = new Set(copies.map(({ id }) => cluster.nodes[id]!.spec.group));
+  const keys = new Set(Array.from(stores).flatMap((store) => Array.from(pending.get(store)?.values() ?? [])));
+  const plainKey = plainKeys(cluster);
+  return (key) => keys.has(plainKey(key));
+}
+
+/** Continues a copy of the run and returns whether the difference remains. */
+function isLasting(
+  run: Parameters<typeof copyOf>[0],
+  difference: string,
+  among: ReadonlySet<NodeId> | undefined,
+  isPending: (key: string) => boolean,
+): boolean {
+  const { cluster } = run;
+  const copy = copyOf(run, run.untilUs + SETTLE_US);
+  // The run has lasted at least SETTLE_US, so this limit only stops an event storm.
+  const isFinished = copy.run(copy.spec.untilUs, 3 * cluster.events);
+  return isFinished && findDifference(copiesOf(copy, among), isPending) === difference;
+}
+
+function tooFew(
+  cluster: Cluster,
+  copies: readonly Copy[],
+  among?: ReadonlySet<NodeId>,
+): { verdict: Verdict; why: string } {
+  const replicas = cluster.nodes.filter(({ id, isReplica }) => isReplica && among?.has(id) !== false);
+  const gone = replicas.filter(({ status }) => status !== "up");
+  if (replicas.every(({ program }) => program.contents === undefined))
+    return { verdict: "unknown", why: `${replicas[0]?.program.name} does not say what its replicas hold` };
+  const left = copies.length === 0 ? "no replica with a copy is up" : `only ${copies[0]!.name} has a copy`;
+  return gone.length === 0
+    ? { verdict: "valid", why: `no other node must hold the same data as ${copies[0]?.name}` }
+    : {
+        verdict: "unknown",
+        why: `${left} at the end: ${namesOf(gone)} ${gone.length === 1 ? "is" : "are"} not up`,
+      };
+}
+
+function agreement(copies: readonly Copy[]): string {
+  const keys = new Set(copies.flatMap(({ contents }) => Array.from(contents.keys()))).size;
+  return `${namesOf(copies)} hold the same under ${keys} ${keys === 1 ? "key" : "keys"}`;
+}
+
+/** Two of them between which nothing passes one way or the other. */
+function findApart({ network }: Cluster, copies: readonly Copy[]): string | undefined {
+  for (const from of copies) {
+    for (const to of copies) {
+      if (from !== to && network.isCutOff(from.id, to.id)) return `${to.name} is cut off from ${from.name}`;
+    }
+  }
+  return undefined;
+}
+
+/** Time of the last update, or of the last beginning or end of a fault, µs. */
+function lastChangeUs(cluster: Cluster, lastUpdateUs: number): number {
+  const isChange = (kind: string): boolean => kind === "fault" || kind === "fault-end" || kind === "status";
+  const faults = valuesOf(cluster.notes).flatMap(({ kind, timeUs }) => (isChange(kind) ? [timeUs] : []));
+  return faults.reduce((last, timeUs) => Math.max(last, timeUs), lastUpdateUs);
+}
+
+function namesOf(nodes: readonly Pick<Node, "name">[]): string {
+  return nodes.map(({ name }) => name).join(", ");
+}

@@ -1,0 +1,57 @@
+import { valuesOf } from "../../base/index.ts";
+import type { Cluster, NodeId } from "../../runtime/index.ts";
+import type { Value } from "../../history/index.ts";
+import { replicaSplitter } from "../topology/published-stores.ts";
+import { keyNames } from "./store-histories.ts";
+import { calledReplicas, dataOf, frontsIn } from "../topology/stores.ts";
+
+/** The keys and values of one replica that is up, as its program gives them. */
+export interface Copy {
+  readonly id: NodeId;
+  readonly name: string;
+  readonly contents: ReadonlyMap<string, Value>;
+  /** Whether the key is assigned to this replica, even if the replica has no value for it. */
+  readonly keeps: (key: string) => boolean;
+}
+
+/**
+ * Returns the current copy of each replica that is up and keeps one. Keys have their names among all systems (see `keyNames`).
+ *
+ * @param among - Replicas of the same data, instead of all that clients see. Their keys are named after the first one.
+ */
+export function copiesOf(cluster: Cluster, among?: ReadonlySet<NodeId>): Copy[] {
+  const nameOf = keyNames(cluster);
+  const replicas =
+    among === undefined ? calledReplicas(cluster) : Array.from(among, (id) => cluster.nodes[id]!);
+  return replicas
+    .toSorted((one, other) => one.id - other.id)
+    .flatMap(({ id, name, status, program, state }) => {
+      const contents = status === "up" && state !== undefined ? program.contents?.(state) : undefined;
+      if (contents === undefined) return [];
+      const prefix = nameOf("", among === undefined ? id : replicas[0]!.id);
+      const keeps = (key: string): boolean =>
+        key.startsWith(prefix) && (program.keeps?.(state, key.slice(prefix.length)) ?? true);
+      return [{ id, name, contents: withPrefix(contents, prefix), keeps }];
+    });
+}
+
+/** Returns the sets of copies that must converge in a run with a history. */
+export function convergingCopies(cluster: Cluster): Copy[][] {
+  const writers = valuesOf(cluster.history)
+    .filter(({ f }) => f !== "read")
+    .map(({ node }) => cluster.nodes[node]!.spec.calls);
+  const splitByWrites = replicaSplitter(writers, cluster);
+  return frontsIn(cluster)
+    .flatMap((front) => splitByWrites(dataOf(front, cluster)))
+    .map((replicas) => copiesOf(cluster, new Set(replicas.map(({ id }) => id))));
+}
+
+function withPrefix(contents: Copy["contents"], prefix: string): Copy["contents"] {
+  if (prefix === "") return contents;
+  return new Map(Array.from(contents, ([key, value]) => [prefix + key, value] as const));
+}
+
+/** The copies of one key: those that are to hold it, and those that hold it all the same. */
+export function copiesWith(copies: readonly Copy[], key: string): Copy[] {
+  return copies.filter(({ contents, keeps }) => contents.has(key) || keeps(key));
+}

@@ -1,0 +1,146 @@
+/**
+ * An outbox forwards updates from one store to another. If clients call both, they form separate histories, but the clients of the
+ * second store also see the updates of the first.
+ */
+import { groupBy } from "../../base/index.ts";
+import type { Cluster, NodeId } from "../../runtime/index.ts";
+import type { Operation } from "../../history/index.ts";
+import { isUpdate } from "./missing-updates.ts";
+import { frontsOf, keyNames, plainKeys, type Store } from "./store-histories.ts";
+import { reachedByEveryWrite } from "../topology/request-paths.ts";
+import { allDataBehind, calledReplicas, frontsIn } from "../topology/stores.ts";
+
+type Run = Pick<Cluster, "nodes" | "history">;
+
+/** An update as it appears in the history of a store that its client did not call. */
+export interface ForwardedUpdate {
+  /** A replica of that store. */
+  readonly to: NodeId;
+  /** Indeterminate, in a process of its own, if the client's outcome says nothing about that store. */
+  readonly update: Operation;
+  /** Why the outcome was replaced, if it was. */
+  readonly doubt?: string;
+}
+
+/**
+ * Returns the updates that reach the clients of another store, in order of invocation, with their keys as the stores know them.
+ *
+ * @param operations - All operations, with the key names of `withKeyNames`.
+ */
+export function forwardedUpdates(operations: readonly Operation[], cluster: Run): ForwardedUpdate[] {
+  const routes = findRoutes(cluster);
+  if (Array.from(routes.values()).every(({ targets }) => targets.length === 0)) return [];
+  const frontOf = frontsOf(cluster);
+  const plainKey = plainKeys(cluster);
+  const updates = operations.filter(isUpdate).map((one) => ({ ...one, key: plainKey(one.key!) }));
+  const slotOf = (store: string, { key }: Operation): string => store + key!;
+  const sources = new Map<string, Set<string>>();
+  for (const update of updates) {
+    const { store, targets } = routes.get(frontOf(update))!;
+    for (const slot of [store, ...targets.map((one) => one.store)].map((one) => slotOf(one, update)))
+      sources.set(slot, (sources.get(slot) ?? new Set<string>()).add(store));
+  }
+  let process = operations.reduce((max, one) => Math.max(max, one.process), 0);
+  return updates.flatMap((update) =>
+    routes.get(frontOf(update))!.targets.map(({ to, store, isMandatory }): ForwardedUpdate => {
+      const isRejected = update.type === "fail" && update.error !== undefined;
+      // A compare-and-set is executed again, and can find another value if the key has other writers.
+      const isContended = update.f === "cas" && sources.get(slotOf(store, update))!.size > 1;
+      if (isRejected || (isMandatory && !isContended)) return { to, update };
+      const doubt = isMandatory
+        ? "a forwarded compare-and-set is executed again on a key that has other writers, so its outcome in this store is unknown"
+        : "a call's `share` or `only` forwards only some updates to this store, so a read need not return the latest one";
+      return { to, update: { ...update, type: "info", output: null, process: ++process }, doubt };
+    }),
+  );
+}
+
+/** Explains why some of the reads cannot be classified as fresh or stale; undefined if all can. */
+export function whyStalenessIsUnknown(
+  reads: readonly Operation[],
+  all: readonly Operation[],
+  cluster: Run,
+): string | undefined {
+  const nameOf = keyNames(cluster);
+  const doubts = new Map<string | undefined, string>();
+  for (const { to, update, doubt } of forwardedUpdates(all, cluster))
+    if (doubt !== undefined) doubts.set(nameOf(update.key!, to), doubt);
+  const read = doubts.size === 0 ? undefined : reads.find(({ f, key }) => f === "read" && doubts.has(key));
+  return read && doubts.get(read.key);
+}
+
+/** Adds the updates that are forwarded to each store to its operations. */
+export function storesWithForwarded(
+  stores: readonly Store[],
+  operations: readonly Operation[],
+  cluster: Run,
+): readonly Store[] {
+  const forwarded = groupBy(forwardedUpdates(operations, cluster), ({ to }) => to);
+  return stores.map((store) => {
+    const added = Array.from(store.replicas).flatMap((id) => forwarded.get(id) ?? []);
+    return {
+      ...store,
+      doubt: added.find(({ doubt }) => doubt !== undefined)?.doubt,
+      operations: merge(
+        store.operations,
+        added.map(({ update }) => update),
+      ),
+    };
+  });
+}
+
+/**
+ * Adds a copy of each forwarded update under the key's name in the receiving store.
+ *
+ * @param operations - All operations, with the key names of `withKeyNames`.
+ */
+export function withForwarded(operations: readonly Operation[], cluster: Run): readonly Operation[] {
+  const nameOf = keyNames(cluster);
+  return merge(
+    operations,
+    forwardedUpdates(operations, cluster).map(({ to, update }) => ({
+      ...update,
+      key: nameOf(update.key!, to),
+    })),
+  );
+}
+
+function merge(own: readonly Operation[], added: readonly Operation[]): readonly Operation[] {
+  return added.length === 0
+    ? own
+    : own.concat(added).sort((one, other) => one.invokeEntry - other.invokeEntry);
+}
+
+interface Route {
+  /** The key prefix that identifies the data that clients see. */
+  readonly store: string;
+  readonly targets: readonly { readonly store: string; readonly to: NodeId; readonly isMandatory: boolean }[];
+}
+
+/** Returns, for each system that clients call, the other called stores that its updates can reach. */
+function findRoutes(cluster: Run): ReadonlyMap<string | undefined, Route> {
+  const fronts = frontsIn(cluster);
+  if (fronts.length < 2) return new Map();
+  const nameOf = keyNames(cluster);
+  const called = new Set(calledReplicas(cluster));
+  const clients = groupBy(
+    cluster.nodes.filter(({ isReplica }) => !isReplica),
+    ({ spec }) => spec.calls,
+  );
+  return new Map(
+    fronts.map((front) => {
+      const store = nameOf("", clients.get(front)![0]!.id);
+      const reached = allDataBehind(front, cluster)
+        .map(([first]) => first!)
+        .filter((node) => called.has(node) && nameOf("", node.id) !== store);
+      const targets = Array.from(
+        groupBy(reached, ({ id }) => nameOf("", id)),
+        ([target, nodes]) => {
+          const mandatory = reachedByEveryWrite(front, cluster);
+          return { store: target, to: nodes[0]!.id, isMandatory: nodes.some((node) => mandatory.has(node)) };
+        },
+      );
+      return [front, { store, targets }];
+    }),
+  );
+}

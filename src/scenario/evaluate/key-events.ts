@@ -1,0 +1,88 @@
+import { valuesOf } from "../../base/index.ts";
+import { toOperations, type Operation } from "../../history/index.ts";
+import { RunMetrics } from "../../metrics/index.ts";
+import { computeMetric } from "../metrics/compute-metric.ts";
+import { discarded } from "../metrics/stores/discarded-writes.ts";
+import { electionMetrics } from "../metrics/stores/election-metrics.ts";
+import { partOf, type RunView } from "../metrics/metric.ts";
+import type { MetricRequest } from "../metrics/metric-request.ts";
+import { staleReads } from "../metrics/stores/stale-reads.ts";
+import { plannedFaults } from "../compile/planned-faults.ts";
+import { createRun, type Run } from "../run/run.ts";
+import type { Scenario } from "../scenario.ts";
+
+/** A place in a run. */
+export interface RunMoment {
+  readonly atUs: number;
+  /** The event that shows it, where it is one of several at that time. */
+  readonly event?: number;
+}
+
+/**
+ * The moment of a run to look at first: its first violation. Without any, what a metric's number is about: the end of the slowest
+ * operation, or the last thing that changed the number. For all other metrics the first fault, or the start.
+ */
+export function interestingMoment(scenario: Scenario, seed: string, metric: string): RunMoment {
+  const run = runUntil(scenario, seed, Infinity);
+  const violations = run.result().checks.filter(({ verdict }) => verdict === "invalid");
+  const event = Math.min(...violations.map((check) => check.event ?? Infinity));
+  if (event < Infinity) return { atUs: runUntil(scenario, seed, event + 1).cluster.nowUs, event };
+  const request = scenario.metrics.find(({ text }) => text === metric);
+  const atUs = request === undefined ? undefined : momentOfMetric(request, viewOf(run));
+  return { atUs: atUs ?? firstFaultUs(scenario, seed) };
+}
+
+function runUntil(scenario: Scenario, seed: string, maxEvents: number): Run {
+  const run = createRun(scenario, { seed, trace: "off" });
+  run.advance({ maxEvents });
+  return run;
+}
+
+function viewOf({ cluster }: Run): RunView {
+  const isCounted = cluster.observer instanceof RunMetrics;
+  return {
+    cluster,
+    fromUs: 0,
+    untilUs: cluster.spec.untilUs,
+    notes: valuesOf(cluster.notes),
+    operations: isCounted ? [] : toOperations(valuesOf(cluster.history)),
+  };
+}
+
+function momentOfMetric(request: MetricRequest, view: RunView): number | undefined {
+  const latency = /^(?:(read|write|cas) )?latency (?:mean|sd|max|p[\d.]+)$/.exec(request.name);
+  if (latency !== null) return slowestUs(request, view, latency[1]);
+  return SETTLING.has(request.name) ? lastChangeUs(request, view) : undefined;
+}
+
+function slowestUs(request: MetricRequest, view: RunView, kind: string | undefined): number | undefined {
+  const { fromUs, toUs } = request;
+  const tookUs = ({ completeUs = 0, invokeUs = completeUs }: Operation): number => completeUs - invokeUs;
+  const counted = partOf(view, { fromUs, toUs }).operations.filter(
+    ({ type, f }) => type === "ok" && (kind === undefined || f === kind),
+  );
+  return counted.toSorted((a, b) => tookUs(b) - tookUs(a))[0]?.completeUs;
+}
+
+/** Metrics whose number only changes when something happens: it is the same for a part of the run that holds the last such thing. */
+const SETTLING = new Set([...electionMetrics, staleReads, discarded].map(({ name }) => name));
+
+/** Where the part of the run ends that is just long enough for the number of the whole. */
+function lastChangeUs(request: MetricRequest, view: RunView): number | undefined {
+  const endUs = Math.min(view.untilUs, request.toUs ?? Infinity);
+  const valueAt = (toUs: number): number | null => computeMetric({ ...request, toUs }, view);
+  const value = valueAt(endUs);
+  if (value === null || value === 0) return undefined;
+  let [before, after] = [request.fromUs ?? 0, endUs];
+  while (after - before > 1) {
+    const middle = Math.floor((before + after) / 2);
+    if (valueAt(middle) === value) after = middle;
+    else before = middle;
+  }
+  return before;
+}
+
+function firstFaultUs(scenario: Scenario, seed: string): number {
+  const times = plannedFaults(scenario, seed).flatMap(({ atUs, muted }) => (muted ? [] : [atUs]));
+  return times.length === 0 ? 0 : Math.min(...times);
+}

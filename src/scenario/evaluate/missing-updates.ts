@@ -1,0 +1,108 @@
+import { groupBy } from "../../base/index.ts";
+import type { Cluster, Node, Note } from "../../runtime/index.ts";
+import type { Operation } from "../../history/index.ts";
+import { coalescedUpdates, pendingUpdates, type UpdateKeys } from "./pending-updates.ts";
+import { frontsOf } from "./store-histories.ts";
+import { receiptsFromLog, type Receipt, type Receipts } from "./store-logs.ts";
+import { reachedByEveryWrite, writtenStores } from "../topology/request-paths.ts";
+import { allDataBehind, frontsIn } from "../topology/stores.ts";
+
+/** How far the clients' updates got on their way to one store. Updates are identified by `Operation.index`. */
+export interface StoreTrace {
+  /** The first replica of the store. */
+  readonly store: Node;
+  /** The updates of the clients that can reach the store. */
+  readonly updates: readonly Operation[];
+  /** Whether the store must receive every update of at least one client. */
+  readonly isRequired: boolean;
+  /** Whether the store must receive an update. False if `only: reads` or `share` lets it bypass the store. */
+  readonly isDue: (update: Operation) => boolean;
+  readonly received: Receipts;
+  /** See {@link pendingUpdates}. */
+  readonly pending: UpdateKeys;
+  /** See {@link coalescedUpdates}. */
+  readonly coalesced: ReadonlyMap<number, number>;
+  /** The compare-and-sets that a service did not forward to the store, because they had failed in an earlier call. */
+  readonly skipped: ReadonlySet<number>;
+  /** The receipts of all stores that share a client with this one, including itself. */
+  readonly related: readonly Receipts[];
+}
+
+export function isUpdate({ f, key }: Operation): boolean {
+  return f !== "read" && key !== undefined;
+}
+
+export function isCommitted(receipt: Receipt): boolean {
+  return receipt.isCommitted;
+}
+
+/**
+ * Returns a trace for each store that the clients can reach.
+ *
+ * @param operations - All operations, with the key names of `withKeyNames`.
+ * @param receiptsOf - Lists what a store has received. A store for which it returns undefined is left out.
+ */
+export function traceUpdates(
+  cluster: Cluster,
+  notes: readonly Note[],
+  operations: readonly Operation[],
+  receiptsOf = receiptsFromLog,
+): StoreTrace[] {
+  const restarted = cluster.withAllRestarted();
+  const paths = frontsIn(cluster).flatMap((front) =>
+    allDataBehind(front, cluster).map((members) => ({ front, members })),
+  );
+  const stores = Array.from(groupBy(paths, ({ members }) => members[0]!)).flatMap(([store, own]) => {
+    const received = receiptsOf(own[0]!.members, notes, restarted);
+    return received === undefined ? [] : { store, received, fronts: own.map(({ front }) => front) };
+  });
+  if (stores.length === 0) return [];
+  const frontOf = frontsOf(cluster);
+  const pendingByStore = pendingUpdates(restarted, operations);
+  const skippedCalls = groupBy(
+    notes.filter(({ kind }) => kind === "skipped-call"),
+    ({ text }) => text,
+  );
+  return stores.map(({ store, received, fronts }) => {
+    const { group } = store.spec;
+    const required = fronts.filter((front) => reachedByEveryWrite(front, cluster).has(store));
+    const pending = pendingByStore.get(group) ?? new Map<number, string>();
+    const isReceivedOrPending = (id: number): boolean => received.has(id) || pending.has(id);
+    return {
+      store,
+      updates: operations.filter((one) => isUpdate(one) && fronts.includes(frontOf(one))),
+      isRequired: required.length > 0,
+      isDue: (update) => required.includes(frontOf(update)),
+      received,
+      pending,
+      coalesced: coalescedUpdates(cluster, notes, operations, group, isReceivedOrPending),
+      skipped: new Set(
+        Array.from(skippedCalls)
+          .filter(([callee]) => writtenStores(callee, cluster).includes(group))
+          .flatMap(([, skips]) => skips.map(({ value }) => value)),
+      ),
+      related: stores
+        .filter((other) => other.fronts.some((front) => fronts.includes(front)))
+        .map((other) => other.received),
+    };
+  });
+}
+
+/**
+ * Returns the updates that were acknowledged or took effect in a related store, but did not take effect in this store and no longer can.
+ * A compare-and-set that failed in this store, or in a call on the way to it, is missing only if it succeeded in another store.
+ *
+ * @param isFinal - Selects the receipts that cannot be rolled back. Any other receipt leaves the outcome of its update open.
+ */
+export function findMissing(
+  { updates, received, pending, coalesced, skipped, related }: StoreTrace,
+  isFinal: (receipt: Receipt) => boolean = isCommitted,
+): Operation[] {
+  return updates.filter(({ index, type }) => {
+    const own = received.get(index) ?? [];
+    if (own.some((one) => one.hasEffect || !isFinal(one))) return false;
+    if (pending.has(index) || coalesced.has(index)) return false;
+    if (related.some((other) => other.get(index)?.some((one) => one.hasEffect && isFinal(one)))) return true;
+    return type === "ok" && own.length === 0 && !skipped.has(index);
+  });
+}

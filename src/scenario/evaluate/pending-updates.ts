@@ -1,0 +1,125 @@
+import { groupBy } from "../../base/index.ts";
+import {
+  pendingMessages,
+  type ClientRequest,
+  type Cluster,
+  type Message,
+  type Note,
+  type PendingUpdate,
+} from "../../runtime/index.ts";
+import type { Operation } from "../../history/index.ts";
+import { frontsOf, plainKeys } from "./store-histories.ts";
+import { writtenStores } from "../topology/request-paths.ts";
+
+/** The key of each update, by its `operationId`. */
+export type UpdateKeys = ReadonlyMap<number, string>;
+
+/**
+ * Returns the updates that may still reach each store, by the store's name: those that a client, a message in flight or a component
+ * in front of the store still holds. They are censored, not lost.
+ *
+ * @param cluster - The result of `Cluster.withAllRestarted`, so that the disks of crashed nodes are included.
+ * @param operations - All operations, with the key names of `withKeyNames`.
+ */
+export function pendingUpdates(
+  cluster: Cluster,
+  operations: readonly Operation[],
+): ReadonlyMap<string | undefined, UpdateKeys> {
+  const byHolder = new Map<string | undefined, Map<number, string>>();
+  const add = (system: string | undefined, { f, key, operationId }: Omit<PendingUpdate, "value">): void => {
+    if (f === "read" || operationId === undefined) return;
+    if (!byHolder.has(system)) byHolder.set(system, new Map());
+    byHolder.get(system)!.set(operationId, key);
+  };
+  const busyLinks = new Set<string>();
+  for (const { from, to, payload } of pendingMessages(cluster))
+    if ((payload as Message).kind === "Request") add(cluster.nodes[to]!.spec.group, payload as ClientRequest);
+    else busyLinks.add(`${from} ${to}`);
+  for (const { id, spec, program, state } of cluster.nodes) {
+    if (state === undefined) continue;
+    for (const update of program.owes?.(state, cluster.nowUs) ?? []) {
+      const { to, sentTo } = update;
+      // The receiver has restarted since. A response from its previous process can still make the sender redeliver.
+      const isGone =
+        sentTo &&
+        cluster.nodes[sentTo.node]!.startedUs > sentTo.atUs &&
+        !busyLinks.has(`${sentTo.node} ${id}`);
+      if (!isGone) for (const system of to ?? [spec.group]) add(system, update);
+    }
+  }
+  const [frontOf, plainKey] = [frontsOf(cluster), plainKeys(cluster)];
+  for (const operation of operations) {
+    const { f, key = "", index, completeEntry } = operation;
+    if (completeEntry < 0) add(frontOf(operation), { f, key: plainKey(key), operationId: index });
+  }
+
+  const byStore = new Map<string | undefined, Map<number, string>>();
+  for (const [holder, held] of byHolder)
+    for (const store of writtenStores(holder, cluster)) {
+      const updates = byStore.get(store) ?? new Map<number, string>();
+      byStore.set(store, updates);
+      for (const [operationId, key] of held) updates.set(operationId, key);
+    }
+  return byStore;
+}
+
+/** The index of the history entry that acknowledges an operation; Infinity if there is none. */
+export function acknowledgedAt({ type, completeEntry }: Operation): number {
+  return type === "ok" ? completeEntry : Infinity;
+}
+
+/**
+ * Returns the writes that need not be applied, because a write-behind cache replaced them with a later or concurrent write that reached
+ * the store or still can. Maps the ID of each to the ID of that write. A duplicate of an earlier write excuses nothing.
+ *
+ * @param operations - All operations.
+ * @param store - The name of the store. Only the caches on the way to it count.
+ */
+export function coalescedUpdates(
+  cluster: Cluster,
+  notes: readonly Note[],
+  operations: readonly Operation[],
+  store: string | undefined,
+  isStoredOrPending: (operationId: number) => boolean,
+): ReadonlyMap<number, number> {
+  const bySystem = groupBy(
+    notes.filter(
+      ({ kind, node }) =>
+        (kind === "discard" || kind === "buffered") &&
+        cluster.nodes[node]!.program.defersWrites !== undefined,
+    ),
+    ({ node }) => cluster.nodes[node]!.spec.group,
+  );
+  const newestFirst = Array.from(bySystem)
+    .filter(([system]) => writtenStores(system, cluster).includes(store))
+    .flatMap(([, own]) => findReplacements(own))
+    .reverse();
+  // A replacement may itself have been replaced. Of the chains that lead to the store, keep the one whose first acknowledgment is latest.
+  const chains = new Map<number, { readonly last: number; readonly firstAcknowledged: number }>();
+  for (let hasChanged = true; hasChanged;) {
+    hasChanged = false;
+    for (const [dropped, kept] of newestFirst) {
+      const rest = isStoredOrPending(kept) ? { last: kept, firstAcknowledged: Infinity } : chains.get(kept);
+      if (rest === undefined) continue;
+      const firstAcknowledged = Math.min(rest.firstAcknowledged, acknowledgedAt(operations[kept]!));
+      if (firstAcknowledged <= (chains.get(dropped)?.firstAcknowledged ?? operations[dropped]!.invokeEntry))
+        continue;
+      chains.set(dropped, { last: rest.last, firstAcknowledged });
+      hasChanged = true;
+    }
+  }
+  return new Map(Array.from(chains, ([dropped, { last }]) => [dropped, last]));
+}
+
+/** Returns the writes that a cache replaced, each with its replacement, unless that is a duplicate of a write that arrived earlier. */
+function findReplacements(notes: readonly Note[]): (readonly [dropped: number, kept: number])[] {
+  const firstArrival = new Map<number, number>();
+  return notes.flatMap(({ discard, value }, index) => {
+    if (discard === undefined) {
+      if (!firstArrival.has(value)) firstArrival.set(value, index);
+      return [];
+    }
+    const [dropped, kept] = [discard.dropped.operationId!, discard.kept.operationId!];
+    return firstArrival.get(kept)! < firstArrival.get(dropped)! ? [] : [[dropped, kept] as const];
+  });
+}

@@ -1,0 +1,186 @@
+import { valueAt, valuesOf } from "../../base/index.ts";
+import {
+  checkLevels,
+  judgeNothing,
+  models,
+  type LevelResult,
+  type LevelWitness,
+} from "../../checkers/index.ts";
+import { unmetCondition, type Cluster } from "../../runtime/index.ts";
+import type { Operation } from "../../history/index.ts";
+import type { RunMetrics } from "../../metrics/index.ts";
+import { CONVERGENCE, judgementOf, levelNamesOf, NO_HISTORY, type CheckResult } from "./checks.ts";
+import { judgeConvergence } from "./convergence.ts";
+import { DELIVERY_CHECKS } from "./delivery-checks.ts";
+import { deliveriesOf, judgeDelivery, type Delivery, whyUninspected } from "./delivery.ts";
+import { isUpdate } from "./missing-updates.ts";
+import { replicaSetsOf } from "../topology/published-stores.ts";
+import { frontsOf, type Store } from "./store-histories.ts";
+
+/** The input of checks. */
+interface CheckedRun {
+  readonly cluster: Cluster;
+  /** The counted operations of a run that keeps no history. */
+  readonly counted: RunMetrics | undefined;
+  /** The systems that clients call, each judged by itself. */
+  readonly stores: readonly Store[];
+  /** All operations, with the names that their keys have among all systems. */
+  readonly operations: readonly Operation[];
+  /** The time up to which the run is computed, µs. */
+  readonly untilUs: number;
+  /** True when wall time is up. */
+  readonly shouldStop?: () => boolean;
+}
+
+type Found = Omit<CheckResult, "name">;
+type Finding = readonly [store: Pick<Store, "name">, found: Found];
+
+/** The verdicts of checks over a run, or over as much of it as there is. */
+export function runChecks(names: readonly string[], run: CheckedRun): CheckResult[] {
+  const isCounted = run.counted !== undefined;
+  const levels = (isCounted ? [] : run.stores).map((store) =>
+    judgeLevels(
+      names.filter((name) => levelNamesOf(store.kind).includes(name)),
+      store,
+      run,
+    ),
+  );
+  let known: readonly Delivery[] | undefined;
+  const deliveries = (): readonly Delivery[] =>
+    (known ??= deliveriesOf(run.cluster, valuesOf(run.cluster.notes), run.operations));
+  return names.map((name) => {
+    if (name.includes("/")) return { name, ...findViolation(name, run.cluster) };
+    if (!isCounted && Object.hasOwn(DELIVERY_CHECKS, name))
+      return { name, ...judgeDelivery(name, deliveries(), whyUninspected(run.cluster)) };
+    if (isCounted && name !== CONVERGENCE) return { name, verdict: "inapplicable", why: NO_HISTORY };
+    if (name === CONVERGENCE) return { name, ...worstOf(judgeCopies(run), name, run) };
+    const found = run.stores.flatMap((store, index): Finding[] => {
+      const one = levels[index]![name];
+      return one === undefined ? [] : [[store, one]];
+    });
+    return { name, ...worstOf(found, name, run) };
+  });
+}
+
+function judgeCopies({ cluster, counted, stores, operations, untilUs }: CheckedRun): Finding[] {
+  const writers =
+    counted === undefined
+      ? operations.filter(isUpdate).map(frontsOf(cluster))
+      : Array.from(counted.writers, (id) => cluster.nodes[id]!.spec.calls);
+  return replicaSetsOf(stores, writers, cluster).map((set) => {
+    const lastUpdateUs = counted === undefined ? findLastUpdateUs(set.operations) : counted.lastUpdateUs;
+    const among = set.name === undefined ? undefined : set.replicas;
+    return [set, judgeConvergence(cluster, lastUpdateUs, untilUs, among, counted)];
+  });
+}
+
+/** Time of the last invocation or answer of an update that may have happened, µs; 0 for none. */
+function findLastUpdateUs(operations: readonly Operation[]): number {
+  return operations
+    .filter(({ f, type }) => f !== "read" && type !== "fail")
+    .reduce((last, { invokeUs = 0, completeUs = 0 }) => Math.max(last, invokeUs, completeUs), 0);
+}
+
+const GRAVITY = ["inapplicable", "valid", "unknown", "invalid"];
+
+/** Of several systems the gravest finding, with its name. */
+function worstOf(found: readonly Finding[], name: string, run: CheckedRun): Found {
+  if (found.length === 0) return judgeWithoutClients(name, run);
+  const [, worst] = found.reduce((first, next) =>
+    GRAVITY.indexOf(next[1].verdict) > GRAVITY.indexOf(first[1].verdict) ? next : first,
+  );
+  if (found.length === 1) return worst;
+  const alike = found.filter(([, { verdict }]) => verdict === worst.verdict);
+  const reasons = alike.map(([{ name: store }, { why }]) => `${store}: ${why}`);
+  return { ...worst, why: reasons.join(worst.why.endsWith(".") ? " " : "; ") };
+}
+
+/** Replicas can agree without clients; a level is a property of answers. */
+function judgeWithoutClients(name: string, { cluster, untilUs }: CheckedRun): Found {
+  return name === CONVERGENCE ? judgeConvergence(cluster, 0, untilUs) : nothingAnswered;
+}
+
+function findViolation(name: string, cluster: Cluster): Found {
+  // Another system of the same program may not promise it: that hides no violation.
+  const violation = cluster.violations.find((one) => one.invariant === name);
+  if (violation !== undefined) return { verdict: "invalid", why: violation.message, event: violation.event };
+  const unmet = unmetCondition(name, cluster.spec.nodes);
+  return unmet === undefined
+    ? { verdict: "valid", why: "it held after every event" }
+    : { verdict: "inapplicable", why: unmet };
+}
+
+/** A history without answers satisfies every model, which says nothing of the store. */
+const nothingAnswered: Found = { verdict: "inapplicable", why: "no operation was answered" };
+
+/** Answers without data are no results that could contradict each other. */
+function keepsNothing(program: string): Found {
+  return { verdict: "inapplicable", why: `${program} keeps no data` };
+}
+
+function judgeLevels(
+  names: readonly string[],
+  { operations, kind, replicas, doubt }: Store,
+  { cluster, shouldStop }: CheckedRun,
+): Readonly<Record<string, Found>> {
+  if (names.length === 0) return {};
+  const programs = Array.from(replicas, (id) => cluster.nodes[id]!.program);
+  if (programs.every(({ contents }) => contents === undefined))
+    return Object.fromEntries(names.map((name) => [name, keepsNothing(programs[0]!.name)]));
+  if (judgeNothing(operations) !== undefined)
+    return Object.fromEntries(names.map((name) => [name, nothingAnswered]));
+  const { family, model } = judgementOf(kind);
+  const { results } = checkLevels(operations, models[model]!, names, {
+    ...(family === undefined ? {} : { family }),
+    callerOf: nameCallers(cluster),
+    ...(shouldStop === undefined ? {} : { shouldStop }),
+  });
+  const resultOf = (name: string): LevelResult =>
+    doubt !== undefined && results[name]!.verdict === "valid"
+      ? { verdict: "unknown", why: doubt }
+      : results[name]!;
+  return Object.fromEntries(names.map((name) => [name, toFound(resultOf(name), cluster)]));
+}
+
+function toFound({ verdict, why, witness }: LevelResult, cluster: Cluster): Found {
+  if (witness === undefined) return { verdict, why };
+  const entries = witness.operations.flatMap(({ invokeEntry, completeEntry }) => [
+    invokeEntry,
+    completeEntry,
+  ]);
+  const event = valueAt(cluster.history, lastOf(witness).completeEntry)?.event;
+  return {
+    verdict,
+    why,
+    ...(event === undefined ? {} : { event }),
+    witness: Array.from(new Set(entries.filter((index) => index >= 0))).sort((a, b) => a - b),
+  };
+}
+
+/** The operation that makes a witness one: the last to complete of those that some arrow ends at. */
+function lastOf({ operations, relations }: LevelWitness): Operation {
+  const pointedAt = relations.map(({ to }) => operations[to]!);
+  const candidates = pointedAt.length > 0 ? pointedAt : operations;
+  return candidates.reduce((last, one) => (one.completeEntry > last.completeEntry ? one : last));
+}
+
+/** Names of callers: `c1`, or `process 4 of c1` where that client has several processes. */
+function nameCallers(cluster: Cluster): (operation: Operation) => string {
+  let crowded: ReadonlySet<number> | undefined;
+  return ({ invokeEntry, process }) => {
+    crowded ??= findCrowded(cluster);
+    const { node } = valueAt(cluster.history, invokeEntry)!;
+    return `${crowded.has(node) ? `process ${process} of ` : ""}${cluster.nameOf(node)}`;
+  };
+}
+
+/** Clients that have several processes. */
+function findCrowded(cluster: Cluster): Set<number> {
+  const processes = new Map<number, number>();
+  const crowded = new Set<number>();
+  for (const { node, process } of valuesOf(cluster.history)) {
+    if ((processes.get(node) ?? process) !== process) crowded.add(node);
+    processes.set(node, process);
+  }
+  return crowded;
+}

@@ -1,0 +1,89 @@
+import { groupBy, valuesOf } from "../../base/index.ts";
+import { describeFault, type Cluster } from "../../runtime/index.ts";
+import { lineOf } from "../compile/fault-lines.ts";
+import { toFault } from "../compile/fault-plan.ts";
+import { disturbancesOf } from "../metrics/recovery/disturbances.ts";
+import { missedReasons } from "../metrics/skipped-faults.ts";
+import { planOf } from "../compile/plan.ts";
+import type { Scenario } from "../scenario.ts";
+
+/** An entry of `faults` that had no effect at least once. */
+export interface MissedFault {
+  /** Its line in the scenario. */
+  readonly line: number;
+  /** The first time that it had no effect, µs. */
+  readonly timeUs: number;
+  /** `crash leader for 3s` */
+  readonly text: string;
+  /** `nobody leads` */
+  readonly why: string;
+  /** Times that it had no effect; more than 1 only for an entry that repeats. */
+  readonly count: number;
+  /** True if another repetition of the entry had an effect. */
+  readonly isPartial?: true;
+}
+
+/** The first entry of `faults` that had no effect at any time in a run. */
+export interface MissedEntry extends Pick<MissedFault, "text" | "why"> {
+  /** True if no other fault had an effect either. A repair, such as `resume`, is part of the fault that it ends. */
+  readonly areAllMissed: boolean;
+}
+
+/** In the order of their first miss. Faults that a nemesis draws are left out: it cannot know what it will find. */
+export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster): MissedFault[] {
+  const { faults } = scenario.document;
+  if (faults.length === 0) return [];
+  const reasons = missedReasons(cluster);
+  if (reasons.size === 0 && cluster.spec.lateFaults === 0) return [];
+  const { initial, entries } = planOf(scenario, seed);
+  // Equal faults at the same time start in the order of their entries.
+  const pending = groupBy(
+    entries.filter(({ muted }) => !muted).toReversed(),
+    ({ atUs, fault }) => `${atUs} ${describeFault(fault)}`,
+  );
+  const missed = new Map<number, MissedFault>();
+  const add = (entry: number, timeUs: number, text: string, why: string): void => {
+    const first = missed.get(entry) ?? { line: lineOf(scenario, entry), timeUs, text, why, count: 0 };
+    missed.set(entry, { ...first, count: first.count + 1 });
+  };
+  // The first fault of a run with spares is the crash that keeps them down.
+  for (const note of valuesOf(cluster.notes)
+    .filter(({ fault }) => fault !== undefined)
+    .slice(initial.length)) {
+    const text = describeFault(note.fault!.fault);
+    const entry = pending.get(`${note.timeUs} ${text}`)?.pop()?.entry;
+    const reason = reasons.get(note.value);
+    if (entry !== undefined && reason !== undefined) add(entry, note.timeUs, text, reason);
+  }
+  for (const { entry, atUs, fault, muted } of entries)
+    if (atUs > scenario.untilUs && !muted)
+      add(
+        entry,
+        atUs,
+        describeFault(fault),
+        `the ${faults[entry]!.at.kind === "constant" ? "" : "drawn "}time is after the end of the run`,
+      );
+  const planned = new Map<number, number>();
+  for (const { entry } of entries) planned.set(entry, (planned.get(entry) ?? 0) + 1);
+  faults.forEach((fault, entry) => {
+    if (!planned.has(entry) && !fault.muted)
+      add(
+        entry,
+        fault.until ?? scenario.untilUs,
+        describeFault(toFault(fault)),
+        "the drawn time is not before `until`",
+      );
+  });
+  return Array.from(missed, ([entry, fault]) =>
+    fault.count < (planned.get(entry) ?? 0) ? { ...fault, isPartial: true } : fault,
+  );
+}
+
+/** Reduces the `missedFaults` of a finished run to a constant size. Returns undefined if every entry had an effect at least once. */
+export function firstMissedEntry(cluster: Cluster, missed: readonly MissedFault[]): MissedEntry | undefined {
+  const first = missed.find(({ isPartial }) => !isPartial);
+  if (first === undefined) return undefined;
+  const { text, why } = first;
+  const faults = disturbancesOf(cluster, cluster.spec.untilUs).filter(({ id }) => id !== undefined);
+  return { text, why, areAllMissed: faults.every(({ hadEffect }) => !hadEffect) };
+}

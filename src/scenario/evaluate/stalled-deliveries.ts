@@ -1,0 +1,63 @@
+/** Finds acknowledged work that a queue, stream, write-behind cache or publishing store has held for long at the end of a run. */
+import { valuesOf } from "../../base/index.ts";
+import type { Cluster } from "../../runtime/index.ts";
+import { MAX_TRANSIT_US } from "./delivery.ts";
+import { sampledSystems, type Discards } from "../metrics/recovery/recovery-evidence.ts";
+import { findMissingDeliveries } from "../metrics/stream-metrics.ts";
+
+export interface StalledDeliveries {
+  /** The name of the system. */
+  readonly name: string;
+  /** The messages or writes that its stalled replicas hold. */
+  readonly count: number;
+  /** A lower bound on how long the oldest of them has waited, µs. */
+  readonly waitUs: number;
+}
+
+/** A shorter wait than this fraction of the run is taken for ordinary latency. */
+const MIN_WAIT_FRACTION = 0.1;
+
+/** Returns the systems of a finished run that have stalled deliveries, including those on the disks of crashed nodes. */
+export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
+  const { untilUs } = cluster.spec;
+  const minWaitUs = Math.max(MAX_TRANSIT_US, MIN_WAIT_FRACTION * untilUs);
+  const holders = cluster.nodes.filter(({ program }) => program.undelivered !== undefined);
+  const hasCrashed = holders.some(({ status }) => status === "down");
+  const { nodes } = hasCrashed ? cluster.withAllRestarted() : cluster;
+  const byName = new Map<string, StalledDeliveries>();
+  for (const { id, program, spec, status, name: nodeName } of holders) {
+    const missing = findMissingDeliveries(cluster.nodes[id]!, cluster);
+    const { count, sinceUs } = program.undelivered!(nodes[id]!.state, untilUs, missing);
+    if (count === 0) continue;
+    // A node that has stopped delivers nothing, whether or not it is due.
+    const stoppedUs =
+      status === "up"
+        ? Infinity
+        : valuesOf(cluster.notes).findLast(({ kind, node }) => kind === "status" && node === id)!.timeUs;
+    const waitUs = untilUs - Math.min(sinceUs, stoppedUs);
+    if (waitUs <= minWaitUs) continue;
+    const name = spec.group ?? nodeName;
+    const others = byName.get(name) ?? { count: 0, waitUs: 0 };
+    byName.set(name, { name, count: count + others.count, waitUs: Math.max(waitUs, others.waitUs) });
+  }
+  return Array.from(byName.values()).filter((one) => !isAlmostDrained(one, cluster, untilUs - minWaitUs));
+}
+
+/** Counts as unconfirmed the at-most-once deliveries that no consumer has, although their sender is still waiting. */
+export function withMissingDeliveries(discards: readonly Discards[], cluster: Cluster): Discards[] {
+  const missing = new Map<string, number>();
+  for (const node of cluster.nodes) {
+    const name = node.spec.group ?? node.name;
+    missing.set(name, (missing.get(name) ?? 0) + findMissingDeliveries(node, cluster).size);
+  }
+  return discards.map((one) => ({ ...one, unconfirmed: one.unconfirmed + (missing.get(one.name) ?? 0) }));
+}
+
+/** Whether a system's work has only fallen since `fromUs`, and by more than what is left. */
+function isAlmostDrained({ name, count }: StalledDeliveries, cluster: Cluster, fromUs: number): boolean {
+  const system = sampledSystems(cluster).find((one) => one.name === name);
+  if (system === undefined) return false;
+  const first = valuesOf(cluster.samples.taken).findIndex(({ timeUs }) => timeUs >= fromUs);
+  const held = system.backlog.map((waiting, row) => waiting + system.inFlight[row]!).slice(first);
+  return held[0]! > 2 * count && held.every((level, row) => row === 0 || level <= held[row - 1]!);
+}

@@ -1,0 +1,163 @@
+import { groupBy, isLeadingRole, valuesOf } from "../../base/index.ts";
+import type { ClientRequest, Cluster, Node, Note, Program } from "../../runtime/index.ts";
+import { createSessionStore, executeOnce } from "../../protocols/index.ts";
+import { scheduledFaults } from "../metrics/recovery/disturbances.ts";
+import { findLatestLeader } from "../metrics/stores/role-history.ts";
+
+/** One execution of an operation by a store. */
+export interface Receipt {
+  /** The index in the store's log. */
+  readonly position: number;
+  /** False for a read, and for a compare-and-set that found another value. */
+  readonly hasEffect: boolean;
+  /** False if no replica knows that the entry is committed. */
+  readonly isCommitted: boolean;
+}
+
+/** The executions of each operation by one store, by `operationId`, in log order. */
+export type Receipts = ReadonlyMap<number | undefined, readonly Receipt[]>;
+
+type Log = readonly (ClientRequest | null)[];
+
+/**
+ * Returns the executed entries of a store's latest log (see {@link findFinalLog}).
+ * Returns undefined if the store has no log, no running node or conflicting logs.
+ *
+ * @param restarted - The result of `Cluster.withAllRestarted`.
+ */
+export function receiptsFromLog(
+  members: readonly Node[],
+  notes: readonly Note[],
+  restarted: Cluster,
+): Receipts | undefined {
+  const { log, hasRival } = members.some(({ status }) => status === "up")
+    ? findFinalLog(members, notes, restarted)
+    : {};
+  if (log === undefined || hasRival) return undefined;
+  const committedLength = members
+    .filter(({ state }) => state !== undefined)
+    .reduce((max, { program, state }) => Math.max(max, program.committedCommands?.(state) ?? Infinity), 0);
+  return groupBy(
+    executedEntries(log, members[0]!.program).map((entry) => ({
+      ...entry,
+      isCommitted: entry.position < committedLength,
+    })),
+    ({ command }) => command.operationId,
+  );
+}
+
+/** Returns the writes that a last-write-wins store has assigned a timestamp to. Such a store has no log. */
+export function receiptsFromTimestamps(members: readonly Node[], notes: readonly Note[]): Receipts {
+  const ids = new Set(members.map(({ id }) => id));
+  return groupBy(
+    notes
+      .filter(({ kind, node }) => kind === "version" && ids.has(node))
+      .map(({ value }, position) => ({ operationId: value, position, hasEffect: true, isCommitted: true })),
+    ({ operationId }) => operationId,
+  );
+}
+
+/** Returns the log of a node that is not down; undefined if it keeps none. The log is empty until the node has started. */
+export function logOf({ program, state }: Node): Log | undefined {
+  return state === undefined ? program.commands && [] : program.commands?.(state);
+}
+
+/** Replays a log, and returns its entries except the retries and stale requests that the store's session table skips. */
+export function executedEntries(
+  log: Log,
+  { ignoresSessions }: Program,
+): (Pick<Receipt, "position" | "hasEffect"> & { readonly command: ClientRequest })[] {
+  const machine = createSessionStore();
+  return log.flatMap((command, position) => {
+    if (command === null) return [];
+    if (ignoresSessions) machine.sessions.delete(command.session);
+    const previous = machine.sessions.get(command.session);
+    const answer = executeOnce(machine, command);
+    if (answer === undefined || answer === previous) return [];
+    return { command, position, hasEffect: command.f !== "read" && answer.outcome === "ok" };
+  });
+}
+
+/**
+ * Returns the log of the latest leader. If that node no longer leads, returns the log that has the longest prefix in common with its own,
+ * and of several the longest. Paused nodes and the disks of crashed nodes count.
+ *
+ * `hasRival` is true if another replica may have committed entries that this log lacks, so that either log may prevail.
+ */
+function findFinalLog(
+  members: readonly Node[],
+  notes: readonly Note[],
+  restarted: Cluster,
+): { readonly log?: Log; readonly hasRival?: boolean } {
+  const leader = findLatestLeader(members, notes);
+  const logs = members.flatMap((node) => {
+    const log = logOf(restarted.nodes[node.id]!);
+    return log === undefined ? [] : { node, log };
+  });
+  const reference = logs.find(({ node }) => node.id === leader?.node)?.log;
+  const log = leader?.isRunning
+    ? reference
+    : logs
+        .map((one) => ({ ...one, common: commonLength(one.log, reference ?? []) }))
+        .sort((a, b) => b.common - a.common || b.log.length - a.log.length)[0]?.log;
+  if (log === undefined) return {};
+  const diverged = logs
+    .map((one) => ({ ...one, common: commonLength(one.log, log) }))
+    .filter((one) => one.log.length > one.common);
+  const alive = diverged.filter(({ node }) => node.status !== "down");
+  // A replica that has crashed no longer knows how much of its log was committed, and the others may never have learned it.
+  const mayBeCommitted = diverged.some(({ node }) =>
+    notes.some((note) => note.node === node.id && isCrash(note)),
+  );
+  const hasRival = mayBeCommitted
+    ? alive.length > 0 ||
+      leader?.supersedesStopped !== true ||
+      diverged.some(({ node }) => mayRestart(node, restarted))
+    : alive.some(
+        ({ node: { program, state }, common }) => (program.committedCommands?.(state) ?? Infinity) > common,
+      );
+  return { log, hasRival };
+}
+
+/** Whether a crashed node may restart after the end of the run. Without fencing, it can then take over again. */
+function mayRestart({ outages }: Node, cluster: Cluster): boolean {
+  return scheduledFaults(cluster).some(
+    ({ id, fault }) => fault?.do === "restart" || outages.some((outage) => outage.id === id),
+  );
+}
+
+/** Explains that a store has two conflicting logs at the end of the run; undefined if none among `replicas` does. */
+export function describeSplitBrain(replicas: readonly Node[], cluster: Cluster): string | undefined {
+  const notes = valuesOf(cluster.notes);
+  let restarted: Cluster | undefined;
+  const split = Array.from(groupBy(replicas, ({ spec }) => spec.group)).find(
+    ([store, members]) =>
+      hadCrashOrFailover(store, cluster, notes) &&
+      findFinalLog(members, notes, (restarted ??= cluster.withAllRestarted())).hasRival,
+  );
+  if (split === undefined) return undefined;
+  const store = split[0] === undefined ? "the store" : `"${split[0]}"`;
+  return `replicas of ${store} have conflicting logs, and either log may prevail. End the faults before the run ends`;
+}
+
+function commonLength(a: Log, b: Log): number {
+  const end = a.findIndex(
+    (command, at) => at >= b.length || command?.session !== b[at]?.session || command?.id !== b[at]?.id,
+  );
+  return end < 0 ? a.length : end;
+}
+
+function isCrash({ kind, text }: Note): boolean {
+  return kind === "status" && text === "down";
+}
+
+/** Whether a replica of the store has crashed, or more than one has been its leader. */
+export function hadCrashOrFailover(
+  store: string | undefined,
+  { nodes }: Cluster,
+  notes: readonly Note[],
+): boolean {
+  const own = notes.filter(({ node }) => nodes[node]?.isReplica && nodes[node].spec.group === store);
+  const leaders = own.filter(({ kind, text }) => kind === "role" && isLeadingRole(text));
+  return own.some(isCrash) || leaders.some(({ node }) => node !== leaders[0]!.node);
+}

@@ -1,0 +1,554 @@
+/** States the result of a run in words. The command line, the web app and the library all show these sentences. */
+import {
+  counted,
+  formatInstant,
+  formatList,
+  formatTime,
+  groupBy,
+  MAX_LISTED,
+  toPercent,
+} from "../../base/index.ts";
+import { formatLevelVerdict, LEVEL_NAMES } from "../../checkers/index.ts";
+import { formatRecovery, MAX_NORMAL_IN_FLIGHT, type Recovery } from "../../metrics/index.ts";
+import type { CheckResult } from "./checks.ts";
+import type { ClaimResult } from "../claims/claim.ts";
+import { DELIVERY_CHECKS } from "./delivery-checks.ts";
+import type { Outcomes } from "../metrics/operation-metrics.ts";
+import type { Discards } from "../metrics/recovery/recovery-evidence.ts";
+import type { CheckVerdict } from "../scenario.ts";
+import type { StalledDeliveries } from "./stalled-deliveries.ts";
+
+/** One finding about a run. Plain data. */
+export interface Conclusion {
+  /** How the simulated system did. Unlike the run's `verdict`, it is `failed` also when the scenario expects the failure. */
+  readonly status: "ok" | "degraded" | "failed" | "unknown";
+  /** A short phrase that is true without an icon, such as "Not linearizable (expected)". */
+  readonly title: string;
+  /** The reason or the underlying numbers; may be empty. */
+  readonly detail: string;
+}
+
+/** The main result of a run, and its other findings in order of importance. */
+export interface Summary extends Conclusion {
+  readonly others: readonly Conclusion[];
+}
+
+/** A count of one system, and the words that name that system. */
+type SystemCount = readonly [count: number, where: string];
+
+interface RunFacts {
+  readonly checks: readonly CheckResult[];
+  readonly claims: readonly ClaimResult[];
+  readonly requests: Outcomes;
+  /** True if a finished run sent no request, although it has clients or nothing else to show. */
+  readonly isIdle?: boolean;
+  /** The number of elections in each system that never had a leader. */
+  readonly failedElections?: readonly (readonly [count: number, system: string | undefined])[];
+  /** The nodes that an admin command promoted, but that never took over. */
+  readonly failedTakeovers?: readonly string[];
+  /** Scripted clients whose operations overlapped, and therefore ran in several sessions. */
+  readonly splitSessions?: readonly string[];
+  readonly recovery?: Recovery | undefined;
+  /** The requests in flight at the end that are older than any completed one of their kind. Undefined if they were not counted. */
+  readonly overdue?: number | undefined;
+  /** Given if the run ends in a total outage: the time since which no request has succeeded, µs. */
+  readonly outageSinceUs?: number | undefined;
+  /** Operations that the history lists as `fail` although they got a response: compare-and-sets that found another value. */
+  readonly mismatches?: number;
+  /** Describes a backlog that is still growing at the end of a run that has no recovery verdict. */
+  readonly growingBacklog?: string | undefined;
+  /** Describes a large backlog that remains at the end, unless `growingBacklog` is given. */
+  readonly largeBacklog?: string | undefined;
+  readonly stalled?: readonly StalledDeliveries[];
+  readonly discards?: readonly Discards[];
+  /** For each store with a log, the number of updates that it applied more than once. */
+  readonly duplicates?: readonly SystemCount[];
+  /** Acknowledged updates that the store no longer has. Undefined if they were not counted. */
+  readonly lostUpdates?: number | undefined;
+  /**
+   * What `lostUpdates` counts. `discarded` is that metric, which includes overwritten updates. The others are the metric `lost-updates`:
+   * `updates`, or `amount` if it includes counter increments or insertions of a size other than 1.
+   */
+  readonly lossKind?: "discarded" | "updates" | "amount";
+  /** Why lost updates cannot be counted, although some updates were acknowledged. */
+  readonly whyLossIsUnknown?: string | undefined;
+  /** Updates that a queue, a stream or a cache has yet to deliver, if some have waited for long. */
+  readonly undelivered?: number;
+  /** Consistency checks that were not run by default. */
+  readonly skippedChecks?: readonly CheckResult[];
+  /** Why the run did not reach its end; undefined if it did. */
+  readonly stoppedEarly: string | undefined;
+  /** True if the simulation reached its end, so that `stoppedEarly` is about its evaluation. */
+  readonly isSimulated?: boolean;
+  /** True if the scenario is about its checks, so that they lead when nothing is wrong. Otherwise recovery or availability leads. */
+  readonly isAboutChecks: boolean;
+}
+
+/** Availability below these fractions is `degraded` and `failed`. */
+const MIN_OK_AVAILABILITY = 0.99;
+const MIN_DEGRADED_AVAILABILITY = 0.5;
+
+/**
+ * Returns the main result of a run. Bad news comes first: a violated check, lost data, no recovery, an unfinished run, an outage. Claims
+ * and expectations describe the scenario rather than the simulated system, so they follow the findings about the system.
+ */
+export function summarizeRun(facts: RunFacts): Summary {
+  const checks = concludeChecks(facts.checks);
+  const requests = concludeRequests(facts);
+  const recovery = facts.recovery && concludeRecovery(facts.recovery, requests);
+  const stopped: Conclusion | undefined =
+    facts.stoppedEarly === undefined
+      ? undefined
+      : {
+          status: "unknown",
+          title: facts.isSimulated === true ? "Evaluation interrupted" : "Stopped early",
+          detail: facts.stoppedEarly,
+        };
+  const backlog = concludeBacklog(facts);
+  const unconfirmed = concludeUnconfirmed(facts);
+  const duplicates = concludeCounts(facts.duplicates ?? [], "update", "applied more than once");
+  const having = (status: Conclusion["status"], one: Conclusion | undefined): Conclusion | undefined =>
+    one?.status === status ? one : undefined;
+  const isHealthy = requests === undefined || requests.status === "ok" || recovery?.status === "ok";
+  const verdicts = new Set(reportedChecks(facts.checks).map(({ verdict }) => verdict));
+  const checksLead = verdicts.has("unknown") || (facts.isAboutChecks && verdicts.has("valid"));
+  const ranked = [
+    having("failed", checks),
+    concludeLoss(facts) ?? concludeUnflushed(facts),
+    having("failed", recovery),
+    stopped,
+    facts.isIdle === true ? IDLE : undefined,
+    recovery?.status === "ok" ? undefined : having("failed", requests),
+    concludeElections(facts),
+    concludeTakeovers(facts),
+    facts.growingBacklog === undefined
+      ? undefined
+      : {
+          status: "degraded" as const,
+          title: "Backlog is still growing at the end",
+          detail: facts.growingBacklog,
+        },
+    concludeDiscards(facts),
+    concludeUndelivered(facts),
+    // Rank a large backlog above every passing result, but below failed requests. A bad recovery verdict already reports it.
+    isHealthy && (recovery?.status ?? "ok") === "ok" ? backlog : undefined,
+    isHealthy ? unconfirmed : undefined,
+    concludeSessions(facts),
+    checksLead ? checks : undefined,
+    // No recovery signal covers duplicates, and a lasting fault can keep causing them.
+    recovery?.status === "ok" && facts.recovery?.kind === "recovered" && facts.recovery.hasLastingFault
+      ? duplicates
+      : undefined,
+    recovery,
+    requests?.status === "ok" ? undefined : requests,
+    recovery === undefined || recovery.status === "degraded" ? backlog : undefined,
+    unconfirmed,
+    duplicates,
+    requests,
+    concludeRefusals(facts),
+    checks,
+    facts.whyLossIsUnknown === undefined
+      ? undefined
+      : {
+          status: "unknown" as const,
+          title: facts.lostUpdates ? "More updates may be lost" : "Number of lost updates unknown",
+          detail: facts.whyLossIsUnknown,
+        },
+    // Without a count of lost updates, nothing else shows that the data is unverified. A check of another store may suggest the opposite.
+    concludeChecks(
+      (facts.skippedChecks ?? []).filter(
+        ({ name }) => facts.lostUpdates === undefined || facts.checks.some((check) => check.name === name),
+      ),
+    ),
+    ...concludeExpectations(facts),
+  ].filter((one) => one !== undefined);
+  const [main = COMPLETED, ...others] = new Set(ranked);
+  // A check that passes says nothing about the requests that got no response.
+  if (main === checks && main.status === "ok" && !isHealthy)
+    return {
+      status: requests.status === "unknown" ? "unknown" : "degraded",
+      title: `${main.title}; ${requests.title}`,
+      detail: requests.detail,
+      others: others.filter((one) => one !== requests),
+    };
+  return { ...main, others };
+}
+
+const IDLE: Conclusion = { status: "unknown", title: "No request was sent", detail: "" };
+
+const COMPLETED: Conclusion = {
+  status: "ok",
+  title: "Run completed",
+  detail: "it has no requests and no checks",
+};
+
+/** The phrases for checks that are neither consistency levels nor invariants. */
+const PHRASES: ReadonlyMap<string, readonly [valid: string, invalid: string, subject: string]> = new Map([
+  ["convergence", ["Replicas converged", "Replicas diverged", "Convergence"]],
+  ["delivered", ["No update lost", "Update lost", "At-least-once delivery"]],
+  ["delivered-once", ["No duplicate delivery", "Duplicate delivery", "At-most-once delivery"]],
+  ["delivered-in-order", ["Delivered in order", "Out-of-order delivery", "Ordered delivery"]],
+]);
+
+const STATUSES: Readonly<Record<CheckVerdict, Conclusion["status"]>> = {
+  valid: "ok",
+  invalid: "failed",
+  unknown: "unknown",
+  inapplicable: "unknown",
+};
+
+/** Returns what a passed delivery check shows. Its name would suggest that everything has been delivered. */
+export function labelOfCheck({ name, verdict }: Pick<CheckResult, "name" | "verdict">): string | undefined {
+  return verdict === "valid" && Object.hasOwn(DELIVERY_CHECKS, name) ? PHRASES.get(name)![0] : undefined;
+}
+
+/** States a check's verdict as a phrase that is true without an icon, such as "Duplicate delivery". */
+function formatCheck({ name, verdict, isSelfCheck }: CheckResult): string {
+  const phrases = PHRASES.get(name);
+  if (phrases === undefined && !name.includes("/")) return formatLevelVerdict(name, verdict);
+  const kind = isSelfCheck === true ? "Simulator self-check" : "Invariant";
+  const property = name.slice(name.indexOf("/") + 1);
+  // The verdict precedes the name, so that it survives truncation.
+  const [valid, invalid, noun] = phrases ?? [
+    `${kind} holds: ${property}`,
+    `${kind} violated: ${property}`,
+    `${kind} ${property}`,
+  ];
+  return { valid, invalid, unknown: `${noun} unknown`, inapplicable: `${noun} not checked` }[verdict];
+}
+
+/** Returns the checks that a report lists: a self-check of the simulator only if it fails or is expected to. */
+export function reportedChecks(checks: readonly CheckResult[]): CheckResult[] {
+  return checks.filter(
+    ({ isSelfCheck, verdict, expected }) =>
+      isSelfCheck !== true || verdict === "invalid" || expected !== undefined,
+  );
+}
+
+/** The most important check: an unexpected violation, an expected one, an undecided check, one that passed. */
+function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
+  const checks = reportedChecks(all);
+  const verdict = (["invalid", "unknown", "valid", "inapplicable"] as const).find((wanted) =>
+    checks.some((check) => check.verdict === wanted),
+  );
+  if (verdict === undefined) return undefined;
+  const alike = checks.filter((check) => check.verdict === verdict);
+  const unexpected = alike.filter(({ expected }) => expected !== verdict);
+  const candidates = unexpected.length > 0 ? unexpected : alike;
+  // What clients observe says more than a protocol's internal invariant.
+  const check = candidates.find(({ name }) => !name.includes("/")) ?? candidates[0]!;
+  if (verdict === "valid") {
+    const name = strongestPassed(check.name, alike);
+    const title =
+      name.includes("/") && alike.length > 1 ? "No invariant violated" : formatCheck({ ...check, name });
+    const { scope } = alike.find((one) => one.name === name)!;
+    return { status: "ok", title: scope === undefined ? title : `${title} in ${scope}`, detail: "" };
+  }
+  const more = verdict === "invalid" ? alike.length - 1 : 0;
+  const notes = [
+    ...(check.expected === verdict ? ["expected"] : []),
+    ...(more === 0 ? [] : [`${more} more ${more === 1 ? "violation" : "violations"}`]),
+  ];
+  const title = `${formatCheck(check)}${notes.length === 0 ? "" : ` (${notes.join("; ")})`}`;
+  return { status: STATUSES[verdict], title, detail: verdict === "invalid" ? "" : check.why };
+}
+
+/** If `name` is a consistency model, returns a passed model of its family that no other passed model implies. */
+function strongestPassed(name: string, passed: readonly CheckResult[]): string {
+  let strongest = name;
+  // Each family lists a model before those that it implies. `causal` belongs to both families.
+  for (const levels of Object.values(LEVEL_NAMES))
+    if (levels.includes(strongest))
+      strongest = levels.find((level) => passed.some((check) => check.name === level))!;
+  return strongest;
+}
+
+function concludeElections({ failedElections = [] }: RunFacts): Conclusion | undefined {
+  if (failedElections.length === 0) return undefined;
+  const counts = failedElections.map(
+    ([count, system]) => `${counted(count, "election")}${system === undefined ? "" : ` in "${system}"`}`,
+  );
+  return {
+    status: "failed",
+    title: "No leader was elected",
+    detail: `${formatList(counts, ", ", "system")} had no winner by the end of the run`,
+  };
+}
+
+function concludeTakeovers({ failedTakeovers = [] }: RunFacts): Conclusion | undefined {
+  if (failedTakeovers.length === 0) return undefined;
+  return {
+    status: "degraded",
+    title: "Leader change did not complete",
+    detail: `${formatList(failedTakeovers)} had not taken over as requested by the end of the run. Possible causes are an unreachable node, a missing majority, missing log entries and the election of another node`,
+  };
+}
+
+function concludeSessions({ splitSessions = [] }: RunFacts): Conclusion | undefined {
+  if (splitSessions.length === 0) return undefined;
+  const clients = formatList(
+    splitSessions.map((name) => `"${name}"`),
+    ", ",
+    "client",
+  );
+  return {
+    status: "unknown",
+    title: `Overlapping operations of ${clients} ran in separate sessions`,
+    detail: "sessions do not share a token, and session guarantees are checked only within each session",
+  };
+}
+
+function concludeRecovery(recovery: Recovery, requests: Conclusion | undefined): Conclusion {
+  const { title, reason } = formatRecovery(recovery);
+  const detail = [reason, formatIdleSpan(recovery), formatImpact(recovery)]
+    .filter((text) => text !== "")
+    .join("; ");
+  if (recovery.kind === "recovered" && recovery.isWithoutEffect)
+    return { status: "unknown", title, detail: reason };
+  if (recovery.kind === "recovered" && (recovery.stragglers?.inFlight ?? 0) > 0)
+    return { status: "degraded", title, detail };
+  if (recovery.kind === "recovered" && recovery.hasLastingFault && recovery.saturation !== undefined)
+    return { status: "degraded", title, detail };
+  if (recovery.kind === "recovered" && recovery.repeatingFault !== undefined) {
+    const isHarmful = recovery.recoveryTimeUs > 0 || (requests?.status ?? "ok") !== "ok";
+    if (isHarmful) return { status: "degraded", title, detail };
+  }
+  const status = ({ recovered: "ok", "not-recovered": "failed", inconclusive: "unknown" } as const)[
+    recovery.kind
+  ];
+  return { status, title, detail };
+}
+
+function formatIdleSpan(recovery: Recovery): string {
+  if (recovery.kind !== "recovered" || recovery.idleSpan === undefined) return "";
+  const { fromUs, toUs } = recovery.idleSpan;
+  return `no client request was in flight during the ${recovery.faults > 1 ? "faults" : "fault"} (${formatInstant(fromUs)} to ${formatInstant(toUs)})`;
+}
+
+/** A recovery time is about the time after the fault, and must not suggest that the fault was harmless. */
+function formatImpact(recovery: Recovery): string {
+  if (recovery.kind !== "recovered" || recovery.impact === undefined) return "";
+  return recovery.recoveryTimeUs === 0
+    ? `this covers only the time from ${formatInstant(recovery.faultEndUs)} on; ${recovery.impact}`
+    : recovery.impact;
+}
+
+function concludeLoss({ lostUpdates: count = 0, lossKind = "updates" }: RunFacts): Conclusion | undefined {
+  if (count === 0) return undefined;
+  const updates = counted(count, "acknowledged update");
+  const [title, fate] = (
+    {
+      discarded: [
+        `${updates} discarded`,
+        "dropped before or in the store. The count includes updates that later writes would have overwritten",
+      ],
+      updates: [`${updates} lost`, "missing from the final state; the count is a lower bound"],
+      amount: [
+        "Acknowledged updates lost",
+        `missing from the final state; their sizes (counter increments or characters) add up to at least ${count}`,
+      ],
+    } as const
+  )[lossKind];
+  return { status: "failed", title, detail: `reported to clients as successful, but ${fate}` };
+}
+
+function concludeUnflushed({ discards = [] }: RunFacts): Conclusion | undefined {
+  const counts = discards.map(({ name, unflushed }): SystemCount => [
+    unflushed,
+    `not yet flushed when "${name}" crashed, counting only the latest write of each key`,
+  ]);
+  const conclusion = concludeCounts(counts, "acknowledged write", "lost", true);
+  return conclusion && { ...conclusion, status: "failed" };
+}
+
+/** If a store is behind the sender, the count of lost updates settles what became of these deliveries. */
+function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusion | undefined {
+  const senders = discards.filter(
+    ({ unconfirmed, hasStore }) => unconfirmed > 0 && !(hasStore && lostUpdates !== undefined),
+  );
+  if (senders.length === 0) return undefined;
+  const total = senders.reduce((sum, { unconfirmed }) => sum + unconfirmed, 0);
+  return {
+    status: "unknown",
+    title: `${counted(total, "delivery", "deliveries")} unconfirmed`,
+    detail: `${formatList(
+      senders.map(({ name }) => `"${name}"`),
+      ", ",
+      "system",
+    )} got no successful response and cannot redeliver, so acknowledged work may be lost`,
+  };
+}
+
+function concludeUndelivered({ undelivered = 0 }: RunFacts): Conclusion | undefined {
+  if (undelivered === 0) return undefined;
+  const detail =
+    "still queued, in flight, dead-lettered or on the disk of a crashed node at the end of the run";
+  return { status: "degraded", title: `${counted(undelivered, "update")} undelivered`, detail };
+}
+
+/** Reports a large backlog or, failing that, one of any size that has waited for long. Undelivered updates replace both. */
+function concludeBacklog({ largeBacklog, undelivered = 0, stalled = [] }: RunFacts): Conclusion | undefined {
+  if (undelivered > 0) return undefined;
+  if (largeBacklog !== undefined)
+    return { status: "degraded", title: "Large backlog remains at the end", detail: largeBacklog };
+  const counts = stalled.map(({ name, count, waitUs }): SystemCount => [
+    count,
+    `in "${name}", the oldest for at least ${formatTime(Math.floor(waitUs / 1e6) * 1e6)}`,
+  ]);
+  return concludeCounts(counts, "message", "pending at the end");
+}
+
+function concludeDiscards({ discards = [], lostUpdates, lossKind }: RunFacts): Conclusion | undefined {
+  const losing = discards.filter(({ discarded }) => discarded > 0);
+  const isFailureOnly = ({ discarded, fates, hasStore, consumerGroups }: Discards): boolean =>
+    hasStore && consumerGroups === 1 && fates.lost === discarded;
+  // The calls of a consumer can take effect although it has timed out or crashed.
+  if (lostUpdates === 0 && lossKind === "discarded" && losing.every(isFailureOnly)) {
+    const failed = losing.map(({ name, discarded }): SystemCount => [discarded, `in "${name}"`]);
+    const conclusion = concludeCounts(failed, "message", "given up without a successful response");
+    return (
+      conclusion && {
+        ...conclusion,
+        detail: `${conclusion.detail}, but every update has reached the store or still can`,
+      }
+    );
+  }
+  const words = Array.from(new Set(discards.flatMap(({ fates }) => Object.keys(fates))));
+  const counts = discards.map(({ name, discarded, fates, consumerGroups }): SystemCount => {
+    const parts = Object.entries(fates).map(([fate, count]) => `${count} ${fate}`);
+    const scope = consumerGroups > 1 ? `, for the worst of its ${consumerGroups} consumer groups` : "";
+    return [discarded, `in "${name}"${scope}${words.length > 1 ? ` (${parts.join(", ")})` : ""}`];
+  });
+  const isLowerBound = discards.some(
+    ({ discarded, consumerGroups, unconfirmed }) => discarded > 0 && (consumerGroups > 1 || unconfirmed > 0),
+  );
+  return concludeCounts(counts, "message", words.join(" or "), isLowerBound);
+}
+
+function concludeRefusals({ discards = [] }: RunFacts): Conclusion | undefined {
+  const full = discards.filter(({ refused }) => refused > 0);
+  if (full.length === 0) return undefined;
+  const total = full.reduce((sum, { refused }) => sum + refused, 0);
+  const detail = `no room in ${formatList(
+    full.map(({ name }) => `"${name}"`),
+    ", ",
+    "system",
+  )}; every attempt counts, even if a retry succeeded`;
+  return { status: "degraded", title: `${counted(total, "send")} refused`, detail };
+}
+
+/** States the largest count. The counts are not added, because the same message or update can count in several systems. */
+function concludeCounts(
+  all: readonly SystemCount[],
+  noun: string,
+  fate: string,
+  isLowerBound = false,
+): Conclusion | undefined {
+  const counts = all.filter(([count]) => count > 0);
+  if (counts.length === 0) return undefined;
+  const most = counts.reduce((max, [count]) => Math.max(max, count), 0);
+  const title = `${isLowerBound || counts.length > 1 ? "At least " : ""}${counted(most, noun)} ${fate}`;
+  // An abridged list must include the count that the title states.
+  if (counts.length > MAX_LISTED) counts.sort(([a], [b]) => b - a);
+  const detail = formatList(
+    counts.map(([count, where]) => (counts.length === 1 ? where : `${count} ${where}`)),
+    "; ",
+    "system",
+  );
+  return { status: "degraded", title, detail };
+}
+
+function concludeRequests(facts: RunFacts): Conclusion | undefined {
+  const { requests, overdue = 0, mismatches = 0, outageSinceUs } = facts;
+  const { started, succeeded, failed } = requests;
+  if (started === 0) return undefined;
+  const inFlight = started - succeeded - failed;
+  const hasBacklog = inFlight > MAX_NORMAL_IN_FLIGHT * started;
+  const isInTitle = succeeded > 0 && hasBacklog && inFlight > failed;
+  const detail = [
+    `${succeeded} succeeded, ${failed} failed or timed out${inFlight === 0 || isInTitle ? "" : `, ${inFlight} in flight`}`,
+    ...(outageSinceUs === undefined || succeeded === 0
+      ? []
+      : [`none succeeded after ${formatInstant(outageSinceUs)}`]),
+    ...(mismatches === 0
+      ? []
+      : [
+          `${counted(mismatches, "compare-and-set")} found another value, which is "fail" in the history but a valid response`,
+        ]),
+  ].join("; ");
+  if (succeeded === 0)
+    return {
+      status: "failed",
+      title: failed === 0 ? "No request completed" : "No request succeeded",
+      detail,
+    };
+  const completed = succeeded + failed;
+  // A backlog lowers the status, but not the reported availability, which excludes requests in flight.
+  const fraction = succeeded / (hasBacklog ? started : completed);
+  // Overdue requests may never complete, and blocked clients send no more that could fail.
+  const mayBeStuck = fraction >= MIN_OK_AVAILABILITY && overdue > 0;
+  const isOk = fraction >= MIN_OK_AVAILABILITY && !mayBeStuck;
+  // A run that is short compared with the latency also ends with many requests in flight.
+  const isCensored =
+    hasBacklog &&
+    succeeded / completed >= MIN_OK_AVAILABILITY &&
+    facts.overdue === 0 &&
+    facts.growingBacklog === undefined &&
+    facts.recovery?.kind !== "not-recovered";
+  const severity = fraction >= MIN_DEGRADED_AVAILABILITY ? "degraded" : "failed";
+  const status = isOk ? "ok" : isCensored ? "unknown" : severity;
+  // Rounded down, so that 100% means every request.
+  const percent = toPercent(succeeded / completed, 1, Math.floor);
+  const amount = completed < 100 || percent === 0 ? `${succeeded} of ${completed}` : `${percent}% of`;
+  const qualifier = mayBeStuck || inFlight > started / 100 ? "completed " : "";
+  const title = `${amount} ${qualifier}${completed === 1 ? "request" : "requests"} succeeded`;
+  if (mayBeStuck)
+    return {
+      status,
+      title: `${title}, but ${overdue} ${overdue === 1 ? "is" : "are"} overdue`,
+      detail: `${detail}; ${overdue} waited for longer than any completed request of the same client group and operation`,
+    };
+  if (!isInTitle) return { status, title, detail };
+  const backlog = `${inFlight} of ${started} requests ${inFlight === 1 ? "is" : "are"} still in flight`;
+  return { status, title: `${backlog}; ${title}`, detail };
+}
+
+/** Claims that do not hold and expected violations that did not occur. Either one keeps the run's verdict from being valid. */
+function concludeExpectations({ checks, claims, stoppedEarly }: RunFacts): Conclusion[] {
+  if (stoppedEarly !== undefined) return [];
+  const missing = checks
+    .filter(
+      ({ expected, verdict }) =>
+        expected === "invalid" && (verdict === "valid" || verdict === "inapplicable"),
+    )
+    .map(({ name }): Conclusion => ({
+      status: "failed",
+      title: "Expected violation did not occur",
+      detail: name,
+    }));
+  const open = claims
+    .filter(({ verdict }) => verdict !== "valid")
+    .map(({ verdict, say, expect, failed = expect, isForOtherSettings }): Conclusion => {
+      if (isForOtherSettings)
+        return {
+          status: verdict === "invalid" ? "degraded" : STATUSES[verdict],
+          title: `Condition of a claim is ${verdict === "invalid" ? "not met" : "undecided"} with the changed settings`,
+          detail: failed,
+        };
+      const title = verdict === "invalid" ? "Claim is false" : "Claim is undecided";
+      return { status: STATUSES[verdict], title, detail: say };
+    });
+  return [...mergeRepeated(missing), ...mergeRepeated(open)];
+}
+
+/** Replaces many findings that have the same title with one that counts them. */
+function mergeRepeated(findings: readonly Conclusion[]): Conclusion[] {
+  return Array.from(groupBy(findings, ({ title }) => title)).flatMap(([title, alike]) => {
+    if (alike.length <= MAX_LISTED) return alike;
+    const detail = formatList(
+      alike.map((one) => one.detail),
+      "; ",
+    );
+    return { ...alike[0]!, title: `${title} (and ${counted(alike.length - 1, "more", "more")})`, detail };
+  });
+}

@@ -1,0 +1,615 @@
+/**
+ * Derives the faults, reconfigurations and load changes of a run from their effects, so that the spelling of a schedule does not
+ * matter: `for` or an explicit undo, and a `rate` curve, `load` faults or a client group with `from` and `until`.
+ */
+import { addToGroup, groupBy, rateAt, valuesOf } from "../../../base/index.ts";
+import {
+  EventKind,
+  whyMissed,
+  type Cluster,
+  type Fault,
+  type FaultPayload,
+  type Node,
+  type Note,
+  type PlannedFault,
+} from "../../../runtime/index.ts";
+import { REQUEST_BIN_US } from "../../../metrics/index.ts";
+import type { ClientOptions, ClientState } from "../../../workloads/index.ts";
+import { faultPeriods, isRepair, type FaultPeriod, type Target } from "./fault-periods.ts";
+import { loadOf } from "./load-plan.ts";
+import { findSubgraphs, isIn } from "./outages.ts";
+import { requestLog } from "../request-log.ts";
+
+/** Entries of `faults` that steer a run without disturbing the system. */
+export const HARMLESS: ReadonlySet<Fault["do"]> = new Set(["reseed", "operation", "deliver", "fire", "sync"]);
+/** The kinds of notes that show when a fault ends. A continuation must keep them. */
+export const FAULT_END_NOTES: ReadonlySet<string> = new Set(["fault-end", "status"]);
+/** The time that must lie between a change of the load and the first fault for the two to be separate, µs. */
+export const MIN_BASELINE_US = 2_000_000;
+/** A rise of the load that starts within this fraction of the time before the first fault sets the normal load. */
+const EARLY_FRACTION = 1 / 4;
+
+/** A fault, a reconfiguration or a change of the load. An entry of `faults` yields one disturbance for each time at which some of its targets are repaired. */
+export interface Disturbance {
+  /** Identifies a fault; undefined for a `rate` curve or a surge. */
+  readonly id?: number | undefined;
+  /** For a fault other than `load` and `change`: the entries that it stands for, which are several if they overlap. */
+  readonly entries?: FaultPeriod["entries"];
+  /** The JSON of its fault, which repetitions share; undefined for a `rate` curve. */
+  readonly key: string | undefined;
+  readonly kind: Fault["do"];
+  /** Undefined for a `rate` curve. */
+  readonly fault?: Fault;
+  /** For a part of an entry of `faults`, or an entry that another one cancels: the faults that produce only this disturbance. */
+  readonly plan?: readonly PlannedFault[];
+  /** The nodes that its admin command is about. */
+  readonly about?: readonly number[];
+  /** The nodes to which it applies; empty if it names none. */
+  readonly nodes: readonly number[];
+  readonly fromUs: number;
+  /** When it ends, which may be after the run; if it never ends, when it has taken full effect. */
+  readonly toUs: number;
+  readonly isLasting: boolean;
+  readonly isEndHidden?: FaultPeriod["isEndHidden"];
+  /** For a load change: what it adds to the rate of each client. A reduction is negative. Omitted for a whole client group. */
+  readonly addedRates?: readonly { readonly node: number; readonly perUs: number }[];
+  /** For a reconfiguration or a load reduction that is undone: when it has taken full effect, and when the undo begins. */
+  readonly held?: { readonly fromUs: number; readonly toUs: number };
+  /** For a reconfiguration or a load change: the ids of the earlier ones that it ends. */
+  readonly replaces?: readonly (number | undefined)[];
+  readonly hadEffect: boolean;
+}
+
+/** Returns the disturbances that start by `toUs`. */
+export function disturbancesOf(cluster: Cluster, toUs: number): Disturbance[] {
+  return derive(cluster)
+    .all.filter(({ id, fromUs }) => (id === undefined ? fromUs < toUs : fromUs <= toUs))
+    .sort((a, b) => a.fromUs - b.fromUs)
+    .map((one) =>
+      one.held !== undefined && toUs < Math.min(one.held.toUs, cluster.spec.untilUs) ? beforeUndo(one) : one,
+    );
+}
+
+/** Until it is undone, a reconfiguration or a load reduction is a lasting change. */
+export function beforeUndo(one: Disturbance): Disturbance {
+  return { ...one, toUs: one.held!.fromUs, isLasting: true };
+}
+
+/** Returns the spec of a run without some disturbances. The clients lose all their ramps and surges from the first excluded one on. */
+export function withoutDisturbances(
+  cluster: Cluster,
+  excluded: readonly Pick<Disturbance, "fromUs" | "key">[],
+): Cluster["spec"] {
+  const { spec } = cluster;
+  const { all, surges, replaced } = derive(cluster);
+  const entries = new Set(excluded.map(({ fromUs, key }) => `${fromUs} ${key}`));
+  const rampUs = excluded.reduce(
+    (us, one) => (one.key === undefined ? Math.min(us, one.fromUs) : us),
+    Infinity,
+  );
+  const isKept = ({ atUs, fault }: PlannedFault): boolean => {
+    const entry = `${atUs} ${JSON.stringify(fault)}`;
+    return !entries.has(entry) && !replaced.has(entry);
+  };
+  // The end of a `load` that belongs to the warm-up is a disturbance of its own.
+  const withoutEnd = (planned: PlannedFault): PlannedFault => {
+    const { atUs, fault } = planned;
+    if (fault.do !== "load" || fault.forUs === undefined) return planned;
+    const { forUs, ...lasting } = fault;
+    return entries.has(`${atUs + forUs} ${JSON.stringify(fault)}`) ? { ...planned, fault: lasting } : planned;
+  };
+  const parts = all.flatMap(({ fromUs, key, plan = [] }) => (entries.has(`${fromUs} ${key}`) ? [] : plan));
+  return {
+    ...spec,
+    faults: [...spec.faults.filter(isKept).map(withoutEnd), ...parts],
+    drawnFaults: spec.drawnFaults?.filter(isKept) ?? [],
+    nodes: withoutRateChanges(cluster, rampUs, surges),
+  };
+}
+
+/** Returns the specs of the nodes without those of the ramps and `surges` that start at or after `fromUs`. */
+export function withoutRateChanges(
+  cluster: Cluster,
+  fromUs: number,
+  surges: readonly Disturbance[],
+): Cluster["spec"]["nodes"] {
+  const silent = new Set(surges.flatMap((one) => (one.fromUs >= fromUs ? one.nodes : [])));
+  return cluster.nodes.map((node) =>
+    silent.has(node.id)
+      ? { ...node.spec, options: { ...(node.spec.options as ClientOptions), limit: 0 } }
+      : withoutRamps(node, fromUs),
+  );
+}
+
+/** Returns the client groups that count as a load change, because they start on top of other load. */
+export function surgesOf(cluster: Cluster): readonly Disturbance[] {
+  return derive(cluster).surges;
+}
+
+/** Returns the time spans from time 0 until the spares start. */
+export function sparePeriodsOf(cluster: Cluster): readonly FaultPeriod[] {
+  return derive(cluster).sparePeriods;
+}
+
+interface Derived {
+  readonly all: readonly Disturbance[];
+  readonly sparePeriods: readonly FaultPeriod[];
+  /** Those of them that are a whole client group. */
+  readonly surges: readonly Disturbance[];
+  /** The time and JSON of the entries of `faults` that the `plan` of some disturbances replaces. */
+  readonly replaced: ReadonlySet<string>;
+}
+
+/** The disturbances of runs, with the number of executed and pending events at the time. Each subgraph and stage reads them. */
+const derived = new WeakMap<Cluster, Derived & { events: number; pending: number }>();
+
+function derive(cluster: Cluster): Derived {
+  const [events, pending] = [cluster.events, cluster.kernel.queue.count];
+  const known = derived.get(cluster);
+  if (known?.events === events && known.pending === pending) return known;
+  const notes = valuesOf(cluster.notes);
+  // A fault that is healed early ends twice, and the first end counts.
+  const endsUs = new Map(
+    [
+      ...notes
+        .filter(({ kind }) => kind === "fault-end")
+        .map(({ value, timeUs }) => [value, timeUs] as const),
+      ...scheduledFaults(cluster).map(({ id, timeUs }) => [id, timeUs] as const),
+    ].toReversed(),
+  );
+  const started = notes.filter(
+    ({ fault }) => fault !== undefined && fault.missed === undefined && !HARMLESS.has(fault.fault.do),
+  );
+  const isSetting = ({ fault }: Note): boolean => fault!.fault.do === "load" || fault!.fault.do === "change";
+  const spares = started.find((note) => stopsSpares(note, cluster));
+  const sparePeriods = spares === undefined ? [] : faultPeriods(cluster, notes, [spares], endsUs);
+  const faultNotes = started.filter(
+    (note) => note !== spares && !isSetting(note) && !isRepair(note.fault!.fault, cluster),
+  );
+  const faults = faultPeriods(cluster, notes, faultNotes, endsUs)
+    .map((period) => fromPeriod(period, cluster))
+    .sort((a, b) => a.fromUs - b.fromUs);
+  const steps = [...loadSteps(cluster, started, endsUs), ...changeSteps(cluster, started)];
+  const settings = new Map(started.filter(isSetting).map((note) => [note.value, note]));
+  const firstFaultUs = faults.find((one) => one.hadEffect)?.fromUs ?? Infinity;
+  const isOnTop = overBackground(cluster, steps);
+  // A burst that is all the load of its system is the workload: there is no normal state to return to.
+  const changes = settingChanges(steps, firstFaultUs).flatMap((excursions) =>
+    fromExcursions(excursions, settings.get(excursions[0]!.step.id ?? -1), cluster).filter(
+      (one) =>
+        one.isLasting || one.kind !== "load" || excursions.some(({ before }) => before !== 0) || isOnTop(one),
+    ),
+  );
+  const surges = loadWindows(cluster).filter(
+    (one) =>
+      (one.isLasting ? one.fromUs >= firstFaultUs : !isWarmUp(one.fromUs, one.toUs, firstFaultUs)) &&
+      isOnTop(one),
+  );
+  const whole = new Set(faults.filter(({ plan }) => plan === undefined).map(({ id }) => id));
+  const replaced = [
+    ...faultNotes.filter(({ value }) => !whole.has(value)),
+    ...changes.filter(({ plan }) => plan !== undefined).map(({ id }) => settings.get(id!)!),
+  ].map(({ timeUs, fault }) => `${timeUs} ${JSON.stringify(fault!.fault)}`);
+  const result = {
+    events,
+    pending,
+    all: [...faults, ...changes, ...surges, ...spareStarts(sparePeriods, notes, faults)],
+    sparePeriods,
+    surges,
+    replaced: new Set(replaced),
+  };
+  derived.set(cluster, result);
+  return result;
+}
+
+/** Whether a note is the crash at time 0 that implements `down`. It is the initial state of the run, not a fault. */
+function stopsSpares({ fault, timeUs }: Note, { nodes }: Cluster): boolean {
+  return timeUs === 0 && fault?.fault.do === "crash" && fault.nodes.every((id) => nodes[id]!.spec.isSpare);
+}
+
+/** Returns a lasting reconfiguration for each `restart` that starts spares, unless it also ends one of the `faults`. */
+function spareStarts(
+  periods: readonly FaultPeriod[],
+  notes: readonly Note[],
+  faults: readonly Disturbance[],
+): Disturbance[] {
+  return periods.flatMap(({ targets, toUs }) => {
+    const nodes = targets.map(([node]) => node);
+    const restarts = notes.filter(({ fault, timeUs }) => timeUs === toUs && fault?.fault.do === "restart");
+    return restarts.flatMap(({ fault: note, value: id }): Disturbance[] => {
+      const { fault, nodes: named } = note!;
+      const own = nodes.filter((node) => named.includes(node));
+      const endsCrash = faults.some(
+        (one) =>
+          one.kind === "crash" &&
+          one.toUs === toUs &&
+          !one.isLasting &&
+          one.nodes.some((node) => named.includes(node)),
+      );
+      if (toUs === 0 || own.length === 0 || endsCrash) return [];
+      const key = JSON.stringify(fault);
+      return [
+        { id, key, kind: "restart", fault, nodes: own, fromUs: toUs, toUs, isLasting: true, hadEffect: true },
+      ];
+    });
+  });
+}
+
+/** Returns the faults and fault ends that lie after the end of the run, in time order. */
+export function scheduledFaults({
+  kernel: { queue },
+}: Cluster): { timeUs: number; text: string; id: number; fault: Fault | undefined }[] {
+  return queue
+    .waiting((slot) => queue.kind[slot] === EventKind.fault)
+    .map((slot) => {
+      const { text, id, planned } = queue.payload[slot] as FaultPayload;
+      return { timeUs: queue.time[slot]!, text, id, fault: planned?.fault };
+    });
+}
+
+/** Whether a later fault is of a kind and direction that can end a lasting disturbance. */
+export function canUndo(later: Fault, { kind, fault }: Disturbance, cluster: Cluster): boolean {
+  if (kind === "load" || kind === "change") return later.do === kind;
+  if (kind === "crash" || kind === "pause") return later.do === (kind === "crash" ? "restart" : "resume");
+  if (kind === "restart") return later.do === "crash";
+  if (kind === "ask") return later.do === kind && isRepair(later, cluster);
+  if (fault!.do === "clock-step") return later.do === "clock-step" && later.byUs * fault.byUs < 0;
+  if (later.do !== kind) return later.do === "heal";
+  return "factor" in later && "factor" in fault!
+    ? (later.factor - 1) * (fault.factor - 1) < 0
+    : kind === "clock-drift";
+}
+
+/** A time span in which a rate moves to `perUs`. */
+interface Ramp {
+  readonly fromUs: number;
+  readonly toUs: number;
+  readonly perUs: number;
+}
+
+/** Returns the time spans in which the `rate` curve of a client rises or falls without interruption, up to the client's `until`. */
+export function rampsOf(node: Node): Ramp[] {
+  const { rate: curve = [], untilUs = Infinity } = loadOf(node) ?? {};
+  const ramps: Ramp[] = [];
+  let direction = 0;
+  for (let index = 1; index < curve.length; index++) {
+    const [[fromUs, before], [toUs, perUs]] = [curve[index - 1]!, curve[index]!];
+    const sign = Math.sign(perUs - before);
+    if (sign !== 0) ramps.push({ fromUs: sign === direction ? ramps.pop()!.fromUs : fromUs, toUs, perUs });
+    direction = sign;
+  }
+  return ramps.filter(({ fromUs }) => fromUs < untilUs);
+}
+
+/** Returns the spec of a node whose `rate` curve lacks the ramps that start at or after `fromUs`. */
+function withoutRamps(node: Node, fromUs: number): Node["spec"] {
+  const ramps = rampsOf(node);
+  const count = ramps.findIndex((ramp) => ramp.fromUs >= fromUs);
+  if (count < 0) return node.spec;
+  const load = loadOf(node)!;
+  const { toUs = 0, perUs = load.rate![0]![1] } = ramps[count - 1] ?? {};
+  const last = load.rate!.findIndex((point) => point[0] >= toUs && point[1] === perUs);
+  const rate = load.rate!.slice(0, last + 1);
+  return { ...node.spec, options: { ...(node.spec.options as ClientOptions), load: { ...load, rate } } };
+}
+
+/** Returns a load change for each client group that starts after the run does. It is lasting if the group never stops. */
+function loadWindows(cluster: Cluster): Disturbance[] {
+  const late = cluster.nodes.filter((node) => (loadOf(node)?.fromUs ?? 0) > 0);
+  return Array.from(groupBy(late, ({ spec }) => spec.group).values()).flatMap((group) => {
+    const { fromUs } = loadOf(group[0]!)!;
+    const toUs = group.reduce((us, node) => Math.max(us, loadEndUs(node, cluster)), 0);
+    if (toUs <= fromUs) return [];
+    const nodes = group.map(({ id }) => id);
+    const isLasting = toUs === Infinity;
+    const common = { key: undefined, kind: "load", nodes, fromUs, isLasting, hadEffect: true } as const;
+    return { ...common, toUs: isLasting ? fromUs : toUs };
+  });
+}
+
+/** Returns the `until` of a client, or the end of its group's requests if it has used up its own, µs. */
+function loadEndUs(node: Node, cluster: Cluster): number {
+  const { untilUs = Infinity } = loadOf(node)!;
+  if ((node.state as ClientState | undefined)?.drawn !== (node.spec.options as ClientOptions).limit)
+    return untilUs;
+  const series =
+    requestLog(cluster)
+      .get(node.spec.group ?? "")
+      ?.values() ?? [];
+  const lastUs = Math.max(0, ...Array.from(series, ({ byStart }) => byStart.timesUs.at(-1) ?? 0));
+  return Math.min(untilUs, lastUs + REQUEST_BIN_US);
+}
+
+/** Returns a test of whether a burst adds to the load of a client of the same subgraph that starts before it and outlasts it. */
+function overBackground(cluster: Cluster, steps: readonly Step[]): (burst: Disturbance) => boolean {
+  const { nodes } = cluster;
+  const lastRates = new Map(steps.map(({ node, value }) => [node, value]));
+  let subgraphs: Set<string>[] | undefined;
+  return ({ nodes: [first], fromUs, toUs }) => {
+    const names = (subgraphs ??= findSubgraphs(nodes)).find((one) => isIn(nodes[first!]!, one));
+    return nodes.some((node) => {
+      const load = loadOf(node);
+      if (load === undefined || load.fromUs >= fromUs || loadEndUs(node, cluster) <= toUs) return false;
+      const { rate } = load;
+      const isActive = rate === undefined || lastRates.get(node.id) !== 0 || rateAt(rate, fromUs - 1) > 0;
+      return isActive && isIn(node, names);
+    });
+  };
+}
+
+/** Whether a load was established well before the first fault, and ends only after that fault has begun. */
+function isWarmUp(establishedUs: number, endUs: number, firstFaultUs: number): boolean {
+  return establishedUs + MIN_BASELINE_US <= firstFaultUs && firstFaultUs <= endUs;
+}
+
+function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
+  const { note, fault, targets, fromUs, toUs, isEndHidden, isWholeEntry, entries } = period;
+  const { nodes, groups } = note.fault!;
+  const isAlwaysHidden = isEndHidden === true && toUs === fromUs;
+  const plan = isAlwaysHidden ? [] : isWholeEntry ? undefined : planOf(period, cluster);
+  const ids = (part: readonly (number | undefined)[]): number[] =>
+    Array.from(new Set(part))
+      .filter((id) => id !== undefined)
+      .sort((a, b) => a - b);
+  const affected = ids(fault.do === "ask" ? targets.map(([node]) => node) : targets.flat());
+  return {
+    id: note.value,
+    entries,
+    key: JSON.stringify(plan?.map((one) => one.fault) ?? fault),
+    kind: fault.do,
+    fault,
+    ...(plan && { plan }),
+    ...(fault.do === "ask" && { about: ids(targets.map(([, about]) => about)) }),
+    // The last side of an isolation is every other replica.
+    nodes: fault.do === "isolate" ? groups!.slice(0, -1).flat() : targets.length > 0 ? affected : nodes,
+    hadEffect: !isAlwaysHidden && entries.some((one) => hadEffect(one.note, cluster)),
+    fromUs,
+    toUs: toUs < Infinity ? toUs : fromUs,
+    isLasting: toUs === Infinity,
+    ...(isEndHidden && { isEndHidden }),
+  };
+}
+
+/** Returns faults that produce one period. An admin command ends through the entry that undoes it. */
+function planOf({ fault, targets, fromUs, toUs }: FaultPeriod, cluster: Cluster): PlannedFault[] {
+  const { forUs: _, ...lasting } = { forUs: undefined, ...fault };
+  const timed = (toUs < Infinity ? { ...lasting, forUs: toUs - fromUs } : lasting) as Fault;
+  if (targets.length === 0) return [{ atUs: fromUs, fault: timed }];
+  const names = (part: readonly Target[], index: 0 | 1): string[] =>
+    part.flatMap((target) => (target[index] === undefined ? [] : cluster.nameOf(target[index])));
+  if (fault.do === "ask" || fault.do === "slow")
+    return Array.from(new Set(targets.map(([node]) => node)), (node) => {
+      const own = [cluster.nameOf(node)];
+      const others = names(
+        targets.filter((target) => target[0] === node),
+        1,
+      );
+      const part =
+        fault.do === "ask" ? { ...fault, nodes: own, about: others } : { ...timed, from: own, to: others };
+      return { atUs: fromUs, fault: part };
+    });
+  const nodes = names(targets, 0);
+  if (fault.do !== "clock-step") return [{ atUs: fromUs, fault: { ...timed, nodes } as Fault }];
+  return [
+    { atUs: fromUs, fault: { ...fault, nodes } },
+    { atUs: toUs, fault: { ...fault, nodes, byUs: -fault.byUs } },
+  ].filter(({ atUs }) => atUs < Infinity);
+}
+
+function hadEffect(note: Note, cluster: Cluster): boolean {
+  const { fault, nodes } = note.fault!;
+  const isClockFault = fault.do === "clock-step" || fault.do === "clock-drift";
+  if (isClockFault && nodes.every((id) => cluster.nodes[id]!.program.ignoresWallClock === true)) return false;
+  return whyMissed(cluster, note) === undefined;
+}
+
+/** A rate per µs, or the JSON of another setting. */
+type Value = number | string | undefined;
+
+/** One setting of one node gets a new value. */
+interface Step {
+  /** The steps of one fault, of its end, or of one ramp of a client group have the same cause. */
+  readonly cause: string;
+  readonly id: number | undefined;
+  readonly kind: "load" | "change";
+  readonly node: number;
+  readonly setting: string;
+  readonly initial: Value;
+  readonly value: Value;
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** The node was down or paused and has not applied it, so the setting keeps its value. */
+  readonly isUnapplied?: boolean;
+}
+
+function changeSteps({ nodes }: Cluster, notes: readonly Note[]): Step[] {
+  return notes.flatMap(({ fault: note, value: id, timeUs }) => {
+    const { fault, nodes: targets } = note!;
+    if (fault.do !== "change") return [];
+    return targets.flatMap((node) =>
+      Object.entries(fault.settings)
+        .filter(([setting]) => nodes[node]!.program.changes?.includes(setting))
+        .map(([setting, value]) => ({
+          cause: `${id}`,
+          id,
+          kind: "change" as const,
+          node,
+          setting,
+          initial: JSON.stringify((nodes[node]!.spec.options as Record<string, unknown>)[setting]),
+          value: JSON.stringify(value),
+          fromUs: timeUs,
+          toUs: timeUs,
+          isUnapplied: isUnapplied(nodes[node]!, id, setting),
+        })),
+    );
+  });
+}
+
+function isUnapplied({ unapplied }: Node, id: number | undefined, setting?: string): boolean {
+  return unapplied.some((one) => one.id === id && one.change?.setting === setting);
+}
+
+/** Returns the steps of each client's rate. The latest `load` fault that is in force replaces the earlier ones and the curve. */
+function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyMap<number, number>): Step[] {
+  type Source = Ramp & { readonly id?: number };
+  const loads = new Map<number, Source[]>();
+  for (const { fault: note, value: id, timeUs } of notes) {
+    const { fault, nodes: targets } = note!;
+    if (fault.do !== "load") continue;
+    const clients = targets.filter((node) => nodes[node]!.program.onLoad !== undefined);
+    const load = { id, fromUs: timeUs, toUs: timeUs + fault.overUs, perUs: fault.perUs / clients.length };
+    for (const node of clients) addToGroup(loads, node, load);
+  }
+  // The same rate can be divided among clients in several ways, with different rounding errors.
+  const round = (perUs: number): number => Number(perUs.toPrecision(12));
+  return nodes.flatMap((node) => {
+    const events = [...rampsOf(node), ...(loads.get(node.id) ?? [])]
+      .flatMap((source: Source) => {
+        const endUs = source.id === undefined ? undefined : endsUs.get(source.id);
+        const start = { source, timeUs: source.fromUs, isEnd: false };
+        return endUs === undefined ? [start] : [start, { source, timeUs: endUs, isEnd: true }];
+      })
+      .sort((a, b) => a.timeUs - b.timeUs);
+    const initial = loadOf(node)?.rate?.[0]![1] ?? 0;
+    const inForce: Source[] = [{ fromUs: 0, toUs: 0, perUs: initial }];
+    return events.flatMap(({ source, timeUs, isEnd }): Step[] => {
+      const toStep = ({ perUs, toUs }: Source): Step => ({
+        cause: `${source.id ?? node.spec.group ?? ""} ${timeUs} ${perUs}`,
+        id: source.id,
+        kind: "load",
+        node: node.id,
+        setting: "rate",
+        initial: round(initial),
+        value: round(perUs),
+        fromUs: timeUs,
+        toUs: Math.max(timeUs, toUs),
+      });
+      if (isUnapplied(node, source.id)) return isEnd ? [] : [{ ...toStep(source), isUnapplied: true }];
+      const before = inForce.at(-1);
+      if (isEnd) inForce.splice(inForce.lastIndexOf(source), 1);
+      else if (source.id === undefined) inForce[0] = source;
+      else inForce.push(source);
+      const current = inForce.at(-1)!;
+      return current === before ? [] : [toStep(current)];
+    });
+  });
+}
+
+/** A step that has moved a setting away from `before`, and the step that has moved it back, if any. */
+interface Excursion {
+  readonly step: Step;
+  readonly before: Value;
+  /** The ids of the earlier steps that `step` undoes. */
+  readonly replaces: readonly Step["id"][];
+  undo?: Step;
+}
+
+/** Pairs the steps of each setting, which must be in time order, with those that undo them. Returns the pairs of each cause. */
+function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion[][] {
+  const open = new Map<string, Excursion[]>();
+  const byCause = new Map<string, Excursion[]>();
+  const firstStepUs = steps.reduce(
+    (us, step) =>
+      step.fromUs < MIN_BASELINE_US || step.isUnapplied === true ? us : Math.min(us, step.fromUs),
+    Infinity,
+  );
+  for (const step of steps) {
+    const key = `${step.node} ${step.setting}`;
+    const stack = open.get(key) ?? open.set(key, []).get(key)!;
+    const isApplied = step.isUnapplied !== true;
+    const index = stack.findIndex(
+      (excursion) => isApplied && isUndoneBy(step, excursion, firstFaultUs, firstStepUs),
+    );
+    const undone = index >= 0 ? stack.splice(index) : [];
+    for (const one of undone) one.undo = step;
+    const before = stack.length === 0 ? step.initial : stack.at(-1)!.step.value;
+    if (step.value === before && index >= 0) continue;
+    // A step that does not change the value is an excursion of zero length, so no later step has to undo it.
+    const excursion = {
+      step,
+      before,
+      replaces: undone.map((one) => one.step.id),
+      ...((step.value === before || !isApplied) && { undo: step }),
+    };
+    if (excursion.undo === undefined) stack.push(excursion);
+    addToGroup(byCause, step.cause, excursion);
+  }
+  return Array.from(byCause.values());
+}
+
+/**
+ * Whether a step ends an excursion. A new value of a setting does, and so does any drop after a rise of a rate. What remains is a new
+ * excursion, so a value close to the earlier one gives the same times as that value itself.
+ *
+ * @param firstStepUs - When the first step after the initial load starts.
+ */
+function isUndoneBy(
+  { value, fromUs, toUs, id }: Step,
+  { step, before }: Excursion,
+  firstFaultUs: number,
+  firstStepUs: number,
+): boolean {
+  if (typeof value !== "number") return value !== step.value;
+  if (!isRise({ step, before })) return value >= (before as number);
+  const isInitial = step.fromUs < MIN_BASELINE_US;
+  // Shedding load after a fault does not turn the warm-up before that fault into a burst. The exceptions are a late rise that is
+  // reversed exactly, as by its `for`, and clients that send nothing else.
+  const isEarly = isInitial || step.fromUs <= EARLY_FRACTION * firstFaultUs;
+  if (
+    isWarmUp(step.toUs, fromUs, firstFaultUs) ||
+    (isInitial && isWarmUp(step.toUs, fromUs - 1, firstStepUs))
+  )
+    return value === before && (value > 0 ? !isEarly : id === step.id);
+  // A warm-up can overshoot.
+  const mayBeWarmUp = isInitial || (firstFaultUs < Infinity && toUs + MIN_BASELINE_US <= firstFaultUs);
+  return mayBeWarmUp ? value <= (before as number) : value < (step.value as number);
+}
+
+function isRise({ step, before }: Pick<Excursion, "step" | "before">): boolean {
+  return typeof step.value === "number" && step.value > (before as number);
+}
+
+/** Returns a disturbance for each set of nodes on which the excursions of one cause end together. */
+function fromExcursions(
+  excursions: readonly Excursion[],
+  note: Note | undefined,
+  cluster: Cluster,
+): Disturbance[] {
+  const fault = note?.fault!.fault;
+  const byNode = Array.from(groupBy(excursions, ({ step }) => step.node).values());
+  const parts = groupBy(byNode, (own) => {
+    const { toUs, isLasting, hadEffect: isEffective } = toDisturbance(own);
+    return `${toUs} ${isLasting} ${isEffective}`;
+  });
+  return Array.from(parts.values(), (part) => {
+    const one = { ...toDisturbance(part.flat()), ...(fault && { fault }) };
+    if (parts.size === 1 || one.fromUs !== note?.timeUs) return { ...one, key: JSON.stringify(fault) };
+    const nodes = one.nodes.map((id) => cluster.nameOf(id));
+    const rate = fault!.do === "load" && { perUs: (part[0]![0]!.step.value as number) * nodes.length };
+    const own = { ...fault!, nodes, ...rate } as Fault;
+    return { ...one, key: JSON.stringify([own]), plan: [{ atUs: one.fromUs, fault: own }] };
+  });
+}
+
+function toDisturbance(excursions: readonly Excursion[]): Omit<Disturbance, "key"> {
+  const { id, kind, fromUs, toUs } = excursions[0]!.step;
+  const nodes = Array.from(new Set(excursions.map(({ step }) => step.node)));
+  const addedRates = excursions.flatMap(({ step: { node, value }, before }) =>
+    typeof value === "number" ? { node, perUs: value - (before as number) } : [],
+  );
+  const common = {
+    id,
+    kind,
+    nodes,
+    fromUs,
+    addedRates,
+    replaces: excursions.flatMap(({ replaces }) => replaces),
+    hadEffect: excursions.some(({ step, undo }) => undo !== step),
+  };
+  if (excursions.some(({ undo }) => undo === undefined)) return { ...common, toUs, isLasting: true };
+  const last = excursions.map(({ undo }) => undo!).reduce((a, b) => (b.toUs > a.toUs ? b : a));
+  const ended = { ...common, toUs: last.toUs, isLasting: false };
+  return excursions.some(isRise)
+    ? ended
+    : { ...ended, held: { fromUs: Math.min(toUs, last.fromUs), toUs: last.fromUs } };
+}

@@ -1,0 +1,55 @@
+/** Executes the additional runs that check a verdict, such as a lookahead or a control run, within the limits of the run itself. */
+import type { Cluster } from "../../../runtime/index.ts";
+import { findExceeded, nextLook, type Budget } from "../../run/limits.ts";
+
+export interface ExtraRunOptions {
+  /** Applies to each additional run separately. */
+  readonly budget?: Budget;
+  /** Polled every few thousand events; true ends the additional run. */
+  readonly shouldStop?: (() => boolean) | undefined;
+  /** Names the limit that `shouldStop` enforces, if the user did not set it. */
+  readonly limitName?: string | undefined;
+  /** Called every few thousand events with the name of the additional run, and the virtual time at which it ends, µs. */
+  readonly onProgress?: ((name: string, cluster: Cluster, untilUs: number) => void) | undefined;
+}
+
+/** Why an additional run did not finish. */
+export interface Stop {
+  /** A clause, such as "the lookahead exceeded the budget of 1000 events". */
+  readonly reason: string;
+  /** An imperative sentence without a final period. */
+  readonly advice: string;
+  /** Whether it reached the `maxEvents` of the call, as opposed to a limit that the user controls. */
+  readonly isAtMaxEvents: boolean;
+}
+
+/** Runs a cluster until `untilUs`, or until it has `maxEvents` in total. Returns undefined if it reached `untilUs`. */
+export function runExtra(
+  name: string,
+  cluster: Cluster,
+  options: ExtraRunOptions | undefined,
+  untilUs: number,
+  maxEvents = Infinity,
+): Stop | undefined {
+  const { budget, shouldStop, limitName, onProgress } = options ?? {};
+  const stop = (what: string, advice: string, isAtMaxEvents = false): Stop => ({
+    reason: `the ${name} ${what}`,
+    advice,
+    isAtMaxEvents,
+  });
+  for (;;) {
+    if (shouldStop?.() === true)
+      return limitName === undefined
+        ? stop("was interrupted", "Use `lightcone run` without a time limit")
+        : stop(`reached ${limitName}`, "Use `lightcone run`, or reduce the load or run.until");
+    if (cluster.run(untilUs, Math.min(maxEvents, budget?.events ?? Infinity, nextLook(cluster.events))))
+      return undefined;
+    const exceeded = budget && findExceeded({ budget }, cluster);
+    if (exceeded !== undefined) return stop(`exceeded the budget of ${exceeded}`, RAISE_BUDGET);
+    if (cluster.events >= maxEvents) return stop(`exceeded ${maxEvents} events`, "Increase run.until", true);
+    onProgress?.(name, cluster, untilUs);
+  }
+}
+
+/** The advice for an additional run that exceeds the scenario's budget. */
+export const RAISE_BUDGET = "Raise run.budget, or reduce the load or run.until";

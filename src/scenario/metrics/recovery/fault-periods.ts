@@ -1,0 +1,394 @@
+/**
+ * Derives when faults are in force from the state that they leave on each node, link and backend. One entry of `faults` has several
+ * periods if its targets are repaired at different times, and none if it only undoes another entry.
+ */
+import { addToGroup, countLeading } from "../../../base/index.ts";
+import {
+  eachLink,
+  hasLink,
+  isUnitFactor,
+  linksAcross,
+  linksBetween,
+  type Cluster,
+  type Fault,
+  type LinkSet,
+  type Note,
+} from "../../../runtime/index.ts";
+
+/** A node, the sender and receiver of a link, or a node and the subject of its admin command. */
+export type Target = readonly [node: number, other?: number];
+
+/** A time span in which a fault is in force on some targets. */
+export interface FaultPeriod {
+  readonly note: Note;
+  /** The fault of the note, or what remains of an earlier slowdown that it reduces. */
+  readonly fault: Fault;
+  /** Empty if the fault can only begin and end as a whole. */
+  readonly targets: readonly Target[];
+  readonly fromUs: number;
+  /** Infinity if it never ends. */
+  readonly toUs: number;
+  /** True if it ends while faults of another kind hide it. `toUs` is then the time since which they do. */
+  readonly isEndHidden?: true;
+  /** Whether it covers the whole entry of `faults`, and no other entry changes its value. */
+  readonly isWholeEntry: boolean;
+  /** The fault and any overlapping ones that were merged into this period, each with the time at which it releases a target. */
+  readonly entries: readonly Release[];
+}
+
+interface Release {
+  readonly note: Note;
+  readonly endUs: number;
+}
+
+/** One entry of `faults` on one target. */
+interface Hold {
+  readonly note: Note;
+  readonly fault: Fault;
+  readonly target: Target | undefined;
+  /** When its `for`, a repair or a restart removes it; Infinity if none does. */
+  readonly endUs: number;
+  /** Given if other holds prolong it, or if it stands for them: the original holds. */
+  readonly joined?: readonly Release[];
+}
+
+/** Whether a fault only ends other faults. */
+export function isRepair(fault: Fault, { nodes }: Cluster): boolean {
+  if (fault.do !== "ask") return fault.do === "restart" || fault.do === "resume" || fault.do === "heal";
+  return nodes.some(({ program }) => Object.values(program.undoRequests ?? {}).includes(fault.request));
+}
+
+/**
+ * Returns the periods of some faults other than `load`, `change` and repairs, in the order of their notes.
+ *
+ * @param notes - All notes of the run.
+ * @param endsUs - When the `for` of a fault or a `heal` ends it, by its id.
+ */
+export function faultPeriods(
+  cluster: Cluster,
+  notes: readonly Note[],
+  faults: readonly Note[],
+  endsUs: ReadonlyMap<number, number>,
+): FaultPeriod[] {
+  const endOf = findEnds(cluster, notes);
+  // Without a speedup, no slowdown is undone on only some of its links, so the many links of a large cluster need no state.
+  const tracksLinks = faults.some(({ fault: note }) => note!.fault.do === "slow" && note!.fault.factor < 1);
+  const states = new Map<string, Hold[]>();
+  const periods = new Map<Note, Map<string, FaultPeriod & { targets: Target[]; entries: Release[] }>>();
+  const counts = new Map<Note, number>();
+  for (const note of faults) {
+    const { fault } = note.fault!;
+    const targets = targetsOf(note, tracksLinks);
+    periods.set(note, new Map());
+    counts.set(note, targets.length);
+    for (const target of targets.length > 0 ? targets : [undefined]) {
+      const endUs = Math.min(endsUs.get(note.value) ?? Infinity, endOf(note, target));
+      const key = `${BLOCKING.has(fault.do) ? "cut" : fault.do} ${target?.join() ?? (isSaturating(fault) ? "" : note.value)}`;
+      addToGroup(states, key, { note, fault, target, endUs });
+    }
+  }
+  const repairsUs = new Set(
+    notes.flatMap(({ fault, timeUs }) =>
+      fault !== undefined && isRepair(fault.fault, cluster) ? timeUs : [],
+    ),
+  );
+  const report = ({ note, fault, target, endUs, joined }: Hold, fromUs: number, toUs: number): void => {
+    const isWholeEntry =
+      joined === undefined && fault === note.fault!.fault && fromUs === note.timeUs && toUs === endUs;
+    const key = `${fromUs} ${toUs} ${isWholeEntry} ${valueOf(fault)}`;
+    const known = periods.get(note)!;
+    if (!known.has(key))
+      known.set(key, { note, fault, targets: [], fromUs, toUs, isWholeEntry, entries: [] });
+    for (const entry of joined ?? [{ note, endUs: toUs }]) known.get(key)!.entries.push(entry);
+    if (target !== undefined) known.get(key)!.targets.push(target);
+  };
+  for (const holds of states.values())
+    if (!isSaturating(holds[0]!.fault)) replay(holds, cluster, report);
+    else
+      for (const hold of joinOverlapping(holds, repairsUs, cluster))
+        report(hold, hold.note.timeUs, hold.endUs);
+  return endWhenHidden(
+    Array.from(periods.values())
+      .flatMap((known) => Array.from(known.values()))
+      .map((one) => (one.targets.length === counts.get(one.note) ? one : { ...one, isWholeEntry: false })),
+    cluster,
+  );
+}
+
+const BLOCKING: ReadonlySet<Fault["do"]> = new Set(["cut", "isolate", "partition"]);
+const SATURATING: ReadonlySet<Fault["do"]> = new Set([
+  ...BLOCKING,
+  "crash",
+  "pause",
+  "disk-stall",
+  "disk-lose",
+]);
+
+/** Whether a fault drops every message on its links. */
+export function isBlocking(fault: Fault): boolean {
+  return BLOCKING.has(fault.do) || (fault.do === "lossy" && fault.probability === 1);
+}
+
+/** Whether a second such fault adds nothing to the state of a target. Slowdowns and probabilities below 1 compound instead. */
+function isSaturating(fault: Fault): boolean {
+  return SATURATING.has(fault.do) || ("probability" in fault && fault.probability === 1);
+}
+
+/** Link faults that delay a message or its copy, which can then arrive after a restart. Only a permanent crash hides them. */
+const DELAYING: ReadonlySet<Fault["do"]> = new Set(["slow", "duplicate", "reorder"]);
+
+/** The kinds of faults that hide a fault on their nodes or links. */
+const HIDDEN_BY: Partial<Record<Fault["do"], readonly Fault["do"][]>> = Object.fromEntries([
+  ["pause", ["crash"]],
+  ...["slow-node", "disk-slow", "disk-stall"].map((kind) => [kind, ["crash", "pause"]]),
+  ...["lossy", ...DELAYING].map((kind) => [kind, ["crash", ...BLOCKING]]),
+  ...Array.from(BLOCKING, (kind) => [kind, ["crash"]]),
+]);
+
+/**
+ * Shortens each period whose end is hidden on all its targets. Control runs get the shortened fault too: the original one would stand in
+ * for the faults that hide it, and make them look harmless.
+ */
+function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): FaultPeriod[] {
+  const linksIn = cachedLinks(cluster);
+  const hides = ({ note, targets }: FaultPeriod, [node, other]: Target): boolean =>
+    targets.length === 0
+      ? hasLink(linksIn(note) ?? [], node, other!)
+      : // With connections, a link fault also keeps peers from noticing a crash.
+        (other === undefined || cluster.connections === undefined) &&
+        targets.some(([id]) => id === node || id === other);
+  const latestFirst = periods.toSorted((a, b) => b.fromUs - a.fromUs);
+  const hidersOf = new Map(
+    Object.entries(HIDDEN_BY).map(([kind, by]) => [
+      kind,
+      latestFirst.filter(
+        ({ fault, toUs }) =>
+          by.includes(fault.do) &&
+          (fault.do !== "crash" || toUs === Infinity || !DELAYING.has(kind as Fault["do"])),
+      ),
+    ]),
+  );
+  return periods.map((period) => {
+    const { note, fault, targets, fromUs, toUs } = period;
+    const hiders = hidersOf.get(fault.do)?.filter((one) => one.fromUs < toUs && one.toUs > fromUs) ?? [];
+    // A repair may still precede an end that lies ahead.
+    if (hiders.length === 0 || toUs > cluster.nowUs) return period;
+    let sinceUs: number | undefined;
+    for (const target of targets.length > 0 ? targets : eachLink(linksIn(note) ?? [])) {
+      const us = hiders.reduce(
+        (since, one) => (one.fromUs < since && since <= one.toUs && hides(one, target) ? one.fromUs : since),
+        toUs,
+      );
+      if (us === toUs) return period;
+      sinceUs = Math.max(sinceUs ?? fromUs, us);
+    }
+    return sinceUs === undefined
+      ? period
+      : { ...period, toUs: sinceUs, isEndHidden: true, isWholeEntry: false };
+  });
+}
+
+/**
+ * Prolongs each saturating hold for as long as others cover its node or all its links, because its own end changes nothing. It absorbs
+ * the holds that start on exactly the same target in that time. All holds are of one kind, in the order of their start.
+ *
+ * @param repairsUs - The times of repairs. A hold that starts at such a time follows the repair, so it prolongs nothing.
+ */
+function joinOverlapping(
+  holds: readonly Hold[],
+  repairsUs: ReadonlySet<number>,
+  cluster: Cluster,
+): readonly Hold[] {
+  if (holds.length < 2) return holds;
+  const linksIn = cachedLinks(cluster);
+  // Returns the first to end of some of `others` that together cover a hold; undefined if they do not.
+  const findCover = (others: readonly Hold[], { note, target }: Hold): Hold | undefined => {
+    if (target !== undefined) return others[0];
+    const links = linksIn(note);
+    if (links === undefined) return others.find((one) => linksIn(one.note) === undefined);
+    let first: Hold | undefined;
+    for (const [from, to] of eachLink(links)) {
+      const other = others.find((one) => hasLink(linksIn(one.note) ?? [], from, to));
+      if (other === undefined) return undefined;
+      if (other.endUs <= (first?.endUs ?? Infinity)) first = other;
+    }
+    return first;
+  };
+  const rank = ({ isEnd, timeUs }: HoldEvent): number => Number(isEnd !== repairsUs.has(timeUs));
+  const applied = new Set<Hold>();
+  const runs: { first: Hold; joined: Hold[]; endUs: number; cover?: Hold | undefined; nodes?: string }[] = [];
+  const open = new Set<(typeof runs)[number]>();
+  for (const { hold, timeUs, isEnd } of eventsOf(holds).sort(
+    (a, b) => a.timeUs - b.timeUs || rank(a) - rank(b),
+  )) {
+    if (isEnd) {
+      applied.delete(hold);
+      for (const run of open) {
+        if (run.cover !== hold || (run.cover = findCover(Array.from(applied), run.first)) !== undefined)
+          continue;
+        run.endUs = timeUs;
+        open.delete(run);
+      }
+    } else if (hold.endUs === timeUs) runs.push({ first: hold, joined: [hold], endUs: timeUs });
+    else {
+      applied.add(hold);
+      // Equal sets of links connect the same nodes, which are cheaper to compare.
+      const nodes = (hold.target ?? hold.note.fault!.nodes).join();
+      const same = Array.from(open).find(
+        (run) => run.nodes === nodes && findCover([run.first], hold) && findCover([hold], run.first),
+      );
+      if (same !== undefined) same.joined.push(hold);
+      else {
+        runs.push({ first: hold, joined: [hold], endUs: Infinity, cover: hold, nodes });
+        open.add(runs.at(-1)!);
+      }
+    }
+  }
+  return runs.map(({ first, joined, endUs }) =>
+    joined.length === 1 && endUs === first.endUs ? first : { ...first, endUs, joined },
+  );
+}
+
+/** Returns a function that gives the links of a network fault; undefined for a `majority-ring`, whose links are always the same. */
+export function cachedLinks({ nodes: { length } }: Cluster): (note: Note) => LinkSet | undefined {
+  const known = new Map<Note, LinkSet | undefined>();
+  return (note) => {
+    const { groups, senders, receivers } = note.fault!;
+    if (!known.has(note))
+      known.set(
+        note,
+        senders ? linksAcross(senders, receivers!, length) : groups && linksBetween(groups, length),
+      );
+    return known.get(note);
+  };
+}
+
+interface HoldEvent {
+  readonly hold: Hold;
+  readonly timeUs: number;
+  readonly isEnd: boolean;
+}
+
+function eventsOf(holds: readonly Hold[]): HoldEvent[] {
+  return holds.flatMap((hold) => [
+    { hold, timeUs: hold.note.timeUs, isEnd: false },
+    ...(hold.endUs < Infinity ? [{ hold, timeUs: hold.endUs, isEnd: true }] : []),
+  ]);
+}
+
+function targetsOf({ fault: note }: Note, tracksLinks: boolean): readonly Target[] {
+  const { fault, nodes, commands, senders, receivers } = note!;
+  if (fault.do === "ask") return commands!;
+  if (fault.do === "slow" && tracksLinks)
+    return senders!.flatMap((from) => receivers!.filter((to) => to !== from).map((to): Target => [from, to]));
+  return "nodes" in fault && fault.do !== "isolate" ? nodes.map((node) => [node]) : [];
+}
+
+/** Returns a function that tells when a fault ends on a target, apart from its `for` and `heal`. */
+function findEnds(
+  { nodes }: Cluster,
+  notes: readonly Note[],
+): (note: Note, target: Target | undefined) => number {
+  // The indexes of the notes of each event. Times would not order the events of one instant.
+  const events = new Map<string, number[]>();
+  const indexes = new Map<Note, number>();
+  notes.forEach((note, index) => {
+    const add = (event: string): void => addToGroup(events, event, index);
+    if (note.kind === "status") add(`${note.text} ${note.node}`);
+    if (note.fault === undefined) return;
+    indexes.set(note, index);
+    const { fault, commands = [] } = note.fault;
+    if (fault.do === "ask") for (const command of commands) add(`ask ${fault.request} ${command.join()}`);
+  });
+  return (note, target) => {
+    const nextUs = (event: string): number => {
+      const all = events.get(event) ?? [];
+      const index = all[countLeading(all.length, (at) => all[at]! < indexes.get(note)!)];
+      return index === undefined ? Infinity : notes[index]!.timeUs;
+    };
+    const { fault } = note.fault!;
+    if (fault.do === "crash" || fault.do === "pause") return nextUs(`up ${target![0]}`);
+    if (fault.do === "disk-stall") return note.timeUs + fault.forUs;
+    if (fault.do === "drop-message" || fault.do === "delay-message") return note.timeUs;
+    if (fault.do !== "ask") return Infinity;
+    const undo = nodes[target![0]]!.program.undoRequests?.[fault.request];
+    return undo === undefined
+      ? note.timeUs
+      : Math.min(nextUs(`ask ${undo} ${target!.join()}`), nextUs(`down ${target![0]}`));
+  };
+}
+
+/** Reports each time span in which a hold is in force on its target. All holds are of one kind and on one target. */
+function replay(
+  holds: readonly Hold[],
+  cluster: Cluster,
+  report: (hold: Hold, fromUs: number, toUs: number) => void,
+): void {
+  const events = eventsOf(holds).sort((a, b) => a.timeUs - b.timeUs);
+  const applied = new Set<Hold>();
+  const open = new Map<Note, { hold: Hold; fromUs: number }>();
+  const add = (state: readonly Hold[], hold: Hold): readonly Hold[] => combine(state, hold, cluster);
+  let state: readonly Hold[] = [];
+  for (const { hold, timeUs, isEnd } of events) {
+    if (isEnd) applied.delete(hold);
+    else applied.add(hold);
+    state = isEnd ? Array.from(applied).reduce(add, []) : add(state, hold);
+    const current = new Map(state.map((one) => [one.note, one.fault]));
+    for (const [note, { hold: held, fromUs }] of open) {
+      const fault = current.get(note);
+      if (fault === held.fault || (fault !== undefined && valueOf(fault) === valueOf(held.fault))) continue;
+      open.delete(note);
+      // A fault and its inverse that end together do not leave either in force.
+      if (fromUs < timeUs || fromUs === note.timeUs) report(held, fromUs, timeUs);
+    }
+    for (const one of state) if (!open.has(one.note)) open.set(one.note, { hold: one, fromUs: timeUs });
+  }
+  for (const { hold, fromUs } of open.values()) report(hold, fromUs, Infinity);
+}
+
+function valueOf(fault: Fault): string {
+  return "factor" in fault ? `${fault.factor} ${delayOf(fault)}` : "";
+}
+
+type Slowdown = Extract<Fault, { factor: number }>;
+
+function delayOf(fault: Slowdown): number {
+  return fault.do === "slow-node" ? fault.costUs : fault.addUs;
+}
+
+/** Returns the state of a target after one more hold. Factors multiply, clock steps add up, and the latest drift applies. */
+function combine(state: readonly Hold[], hold: Hold, cluster: Cluster): readonly Hold[] {
+  const { fault, target } = hold;
+  if (state.length === 0) return [hold];
+  if ("factor" in fault) return combineSlowdowns(state, hold, fault);
+  if (fault.do === "clock-drift") {
+    if (fault.ppm === (cluster.nodes[target![0]]!.spec.driftPpm ?? 0)) return [];
+    const index = state.findIndex((one) => (one.fault as typeof fault).ppm === fault.ppm);
+    if (index >= 0 && index < state.length - 1) return state.slice(0, index + 1);
+  }
+  if (fault.do === "clock-step") {
+    let sumUs = fault.byUs;
+    for (let index = state.length - 1; index >= 0; index--) {
+      const { byUs } = state[index]!.fault as typeof fault;
+      sumUs += byUs;
+      if (sumUs === 0) return state.slice(0, index);
+      if (byUs === -fault.byUs) return state.toSpliced(index, 1);
+    }
+  }
+  return [...state, hold];
+}
+
+/** A factor cancels its inverse. Any other factor below 1 replaces the latest slowdown with the product of the two. */
+function combineSlowdowns(state: readonly Hold[], hold: Hold, fault: Slowdown): readonly Hold[] {
+  const factors = state.map((one) => (one.fault as Slowdown).factor);
+  const inverse = factors.findLastIndex((one) => one !== 1 && isUnitFactor(one * fault.factor));
+  const index = inverse < 0 && fault.factor < 1 ? factors.findLastIndex((one) => one > 1) : inverse;
+  if (index < 0) return [...state, hold];
+  const others = state.toSpliced(index, 1);
+  const factor = inverse < 0 ? factors[index]! * fault.factor : 1;
+  const delayUs = delayOf(state[index]!.fault as Slowdown) + delayOf(fault);
+  if (factor === 1 && delayUs === 0) return others;
+  const rest: Slowdown =
+    fault.do === "slow-node" ? { ...fault, factor, costUs: delayUs } : { ...fault, factor, addUs: delayUs };
+  return combineSlowdowns(others, { ...hold, fault: rest }, rest);
+}

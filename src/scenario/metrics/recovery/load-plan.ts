@@ -1,0 +1,39 @@
+/** Reads the configured load of clients. The web app needs it at startup, so this module must not import the analyses. */
+import { isRandom, resolveNodes, type Cluster, type Node } from "../../../runtime/index.ts";
+import { withWarmUp, type ClientLoadPlan } from "../../../metrics/index.ts";
+import type { ClientOptions } from "../../../workloads/index.ts";
+
+export function loadOf({ isReplica, spec }: Node): ClientOptions["load"] {
+  return isReplica ? undefined : (spec.options as ClientOptions | undefined)?.load;
+}
+
+const plansBySpec = new WeakMap<Cluster["spec"], readonly ClientLoadPlan[]>();
+
+/** Returns the configured load of each node, by id, including a warm-up that is written as `load` faults. */
+export function loadPlansOf(cluster: Cluster): readonly ClientLoadPlan[] {
+  const known = plansBySpec.get(cluster.spec);
+  if (known !== undefined) return known;
+  const plans = cluster.nodes.map(loadPlanOf);
+  for (const { atUs, fault } of cluster.spec.faults.toSorted((a, b) => a.atUs - b.atUs)) {
+    if (fault.do !== "load" || fault.forUs !== undefined) continue;
+    // Resolving a random selector would consume a draw of the run.
+    if (fault.nodes.some(isRandom)) continue;
+    const clients = resolveNodes(cluster, fault.nodes).filter(({ program }) => program.onLoad !== undefined);
+    for (const { id } of clients)
+      plans[id] = withWarmUp(plans[id]!, atUs, fault.overUs, fault.perUs / clients.length);
+  }
+  plansBySpec.set(cluster.spec, plans);
+  return plans;
+}
+
+function loadPlanOf(node: Node): ClientLoadPlan {
+  const { fromUs = 0, untilUs, rate, mix } = loadOf(node) ?? {};
+  // An update, or a step of a workload with its own sequence, may consist of several requests.
+  return {
+    calls: node.spec.calls,
+    priorRate: (node.spec.options as ClientOptions | undefined)?.priorRate,
+    fromUs,
+    untilUs,
+    rate: mix === undefined || (mix["update"] ?? 0) > 0 ? undefined : rate,
+  };
+}

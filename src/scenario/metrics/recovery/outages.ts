@@ -1,0 +1,138 @@
+/** Determines which client groups and systems are connected by calls, and which depend on a system that is down. */
+import type { Node, SystemCall } from "../../../runtime/index.ts";
+import type { ClientGroupEvidence, Outage, RecoveryEvidence } from "../../../metrics/index.ts";
+import type { ClientOptions } from "../../../workloads/index.ts";
+import { callsOf } from "../../topology/stores.ts";
+
+/** The name under which the measures of clients without a group are summed. */
+export const UNGROUPED_CLIENTS = "workload";
+
+type Call = Pick<SystemCall, "system" | "only" | "share">;
+
+/** Returns `RecoveryEvidence.outages` of a subgraph for the current status of its nodes. */
+export function findOutages(
+  allNodes: readonly Node[],
+  names: ReadonlySet<string>,
+  groups: readonly ClientGroupEvidence[],
+): RecoveryEvidence["outages"] {
+  const nodes = nodesIn(allNodes, names);
+  const replicas = nodes.filter(({ isReplica }) => isReplica);
+  const running = new Set(replicas.filter(({ status }) => status === "up").map(nameOf));
+  const down = replicas.map(nameOf).filter((system) => !running.has(system));
+  if (down.length === 0) return new Map();
+
+  const caches = new Set(replicas.filter(({ program }) => program.storedData !== undefined).map(nameOf));
+  const incoming = new Map<string, { caller: string; call: Call }[]>();
+  for (const node of nodes) {
+    for (const call of outgoingCalls(node, allNodes)) {
+      if (!incoming.has(call.system)) incoming.set(call.system, []);
+      incoming.get(call.system)!.push({ caller: nameOf(node), call });
+    }
+  }
+  // A breadth-first search toward the clients, which returns the nearest down system of each caller.
+  const search = (passesCaches: boolean, follows: (call: Call) => boolean): Map<string, string> => {
+    const nearest = new Map(down.map((system) => [system, system]));
+    for (const [callee, system] of nearest) {
+      if (!passesCaches && callee !== system && caches.has(callee)) continue;
+      for (const { caller, call } of incoming.get(callee) ?? [])
+        if (!nearest.has(caller) && follows(call)) nearest.set(caller, system);
+    }
+    return nearest;
+  };
+  const searchFor = (kind: Call["only"]) => {
+    const applies = ({ only = kind }: Call): boolean => only === kind;
+    const isCertain = (call: Call): boolean => applies(call) && (call.share ?? 1) === 1;
+    return {
+      reachable: search(true, applies),
+      uncached: search(false, applies),
+      // No `share` below 1 is certain to fail requests, because a retry can avoid the call.
+      required: search(false, isCertain),
+      requiredOnMiss: search(true, isCertain),
+    };
+  };
+  const [reads, writes] = [searchFor("reads"), searchFor("writes")];
+  const sent = new Map(
+    groups.flatMap((group) =>
+      [group, ...(group.pool?.members ?? [])].map(({ name }) => [name, Array.from(group.operations.keys())]),
+    ),
+  );
+  const possible = new Map(Array.from(sent, ([name, operations]) => [name, new Set(operations)]));
+  for (const node of nodes.filter(({ isReplica }) => !isReplica))
+    possible.set(nameOf(node), new Set([...(possible.get(nameOf(node)) ?? []), ...possibleOperations(node)]));
+  const outages = new Map<string, Outage>();
+  for (const name of new Set([...reads.reachable.keys(), ...writes.reachable.keys()])) {
+    const nearest = (level: keyof typeof reads, byGroup: ReadonlyMap<string, Iterable<string>>) =>
+      (byGroup.has(name) ? [byGroup.get(name)!] : Array.from(byGroup.values()))
+        .flatMap((operations) => Array.from(operations))
+        .map((operation) => (operation === "read" ? reads : writes)[level].get(name))
+        .find((system) => system !== undefined);
+    const [required, uncached] = [nearest("required", sent), nearest("uncached", possible)];
+    const system = required ?? uncached ?? nearest("reachable", possible);
+    if (system !== undefined)
+      outages.set(name, {
+        system,
+        isBehindCache: uncached === undefined,
+        isRequired: required !== undefined,
+        isOptional: nearest("requiredOnMiss", possible) === undefined,
+      });
+  }
+  return outages;
+}
+
+/** Returns the operations that a client can send, however rarely. An update reads first. */
+function possibleOperations({ spec }: Node): string[] {
+  const mix = (spec.options as ClientOptions | undefined)?.load?.mix ?? { read: 1, write: 1 };
+  return Object.keys(mix)
+    .filter((operation) => mix[operation]! > 0)
+    .flatMap((operation) => (operation === "update" ? ["read", operation] : operation));
+}
+
+/** Returns the names of the client groups and systems in each connected component of the call graph. */
+export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
+  const neighbors = new Map(nodes.map((node) => [nameOf(node), new Set<string>()]));
+  const everything = new Set([...neighbors.keys(), UNGROUPED_CLIENTS]);
+  for (const node of nodes)
+    for (const { system } of outgoingCalls(node, nodes)) {
+      // A client that names no system calls all replicas.
+      if (system === "" || nameOf(node) === "" || !neighbors.has(system)) return [everything];
+      neighbors.get(nameOf(node))!.add(system);
+      neighbors.get(system)!.add(nameOf(node));
+    }
+  const subgraphs: Set<string>[] = [];
+  for (const first of neighbors.keys()) {
+    const names = new Set([first]);
+    for (const name of names) {
+      for (const neighbor of neighbors.get(name)!) names.add(neighbor);
+      neighbors.delete(name);
+    }
+    subgraphs.push(names);
+  }
+  // A system that no load reaches has no requests by which it could be judged separately.
+  const loaded = nodes
+    .filter(
+      ({ isReplica, spec }) => !isReplica && (spec.options as ClientOptions | undefined)?.load !== undefined,
+    )
+    .map(nameOf);
+  return subgraphs.every((names) => loaded.some((name) => names.has(name))) ? subgraphs : [everything];
+}
+
+/** Returns the nodes of the named client groups and systems; all nodes if there are no names. */
+export function nodesIn(nodes: readonly Node[], names: ReadonlySet<string> | undefined): Node[] {
+  return nodes.filter((node) => isIn(node, names));
+}
+
+/** Whether a node belongs to one of the named client groups and systems, or there are no names. */
+export function isIn(node: Node, names: ReadonlySet<string> | undefined): boolean {
+  return names?.has(nameOf(node)) !== false;
+}
+
+function outgoingCalls(node: Node, nodes: readonly Node[]): readonly Call[] {
+  if (node.isReplica) return callsOf(node).filter(({ share }) => share !== 0);
+  const directory = (node.spec.options as ClientOptions | undefined)?.directory?.[0];
+  const call = { system: node.spec.calls ?? "" };
+  return directory === undefined ? [call] : [call, { system: nameOf(nodes[directory]!) }];
+}
+
+function nameOf({ spec }: Node): string {
+  return spec.group ?? "";
+}

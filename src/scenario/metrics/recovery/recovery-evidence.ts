@@ -1,0 +1,1271 @@
+/** Collects what the recovery analysis needs from a finished run: its faults, requests, backlogs and pending timers. */
+import {
+  addToGroup,
+  countLeading,
+  formatDuration,
+  formatList,
+  formatTime,
+  valuesOf,
+} from "../../../base/index.ts";
+import { CALLER_TIMERS, hasTimeout, type CallPolicy } from "../../../rpc/index.ts";
+import {
+  describeFault,
+  isUnitFactor,
+  EventKind,
+  measureNode,
+  readWorkClock,
+  stepAt,
+  type Cluster,
+  type Cooldown,
+  type Countdown,
+  type Node,
+  type PlannedFault,
+  type Sample,
+} from "../../../runtime/index.ts";
+import {
+  countInFlight,
+  findDrainingBurst,
+  findFillingCache,
+  findGrowingBacklog,
+  findGrowingInFlight,
+  findLargeBacklog,
+  formatOwner,
+  formatSpan,
+  KEEP_SENDING,
+  lastCompletionUs,
+  MIN_REPORTED_BACKLOG,
+  MIN_REPORTED_WAIT_US,
+  normalSince,
+  OWN_OBJECTIVE,
+  sumBins,
+  isAliased,
+  truncateSeries,
+  type ClientGroupEvidence,
+  type FaultInterval,
+  type LastingEffects,
+  type RecoveryEvidence,
+  type SystemEvidence,
+} from "../../../metrics/index.ts";
+import type { ClientOptions, ClientState } from "../../../workloads/index.ts";
+import { copiesOf, copiesWith } from "../../evaluate/copies.ts";
+import { poolGroups } from "./client-pools.ts";
+import {
+  beforeUndo,
+  canUndo,
+  disturbancesOf,
+  HARMLESS,
+  MIN_BASELINE_US,
+  rampsOf,
+  scheduledFaults,
+  surgesOf,
+  withoutRateChanges,
+  type Disturbance,
+} from "./disturbances.ts";
+import { loadOf } from "./load-plan.ts";
+import type { RunView } from "../metric.ts";
+import { allDataBehind } from "../../topology/stores.ts";
+import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
+import { requestLog } from "../request-log.ts";
+
+/** Each stage between two faults takes a pass over the run, so a run with more has no recovery time. */
+const MAX_STAGES = 100;
+
+/**
+ * Returns the evidence of a subgraph for the time span from `fromUs` to `toUs`, or undefined if the run has no fault or no client with a rate or a
+ * think time. If given, `fromUs` replaces the end of the last fault.
+ *
+ * @param ignored - The keys of disturbances that are treated as if they had not occurred.
+ */
+export function recoveryEvidence(
+  cluster: Cluster,
+  names: ReadonlySet<string>,
+  fromUs: number | undefined,
+  toUs: number,
+  ignored?: ReadonlySet<Disturbance["key"]>,
+): RecoveryEvidence | undefined {
+  const evidenceBefore = (us: number) =>
+    collectEvidence(cluster, names, undefined, us - 1, ignored)?.evidence;
+  const collected = collectEvidence(cluster, names, fromUs, toUs, ignored);
+  if (collected === undefined) return undefined;
+  const { evidence, disturbances, relief } = collected;
+  const staged = [...relief, ...disturbances];
+  const baseline = laterBaseline(cluster, evidence, disturbances, evidenceBefore);
+  const firstUs = earliest(staged);
+  const stageEndsUs = Array.from(new Set(staged.flatMap((one) => [one.fromUs, one.held?.toUs ?? 0])))
+    .filter((us) => fromUs === undefined && us > firstUs && us <= toUs)
+    .sort((a, b) => a - b);
+  if (stageEndsUs.length >= MAX_STAGES) return { ...evidence, ...baseline, earlierStages: undefined };
+  const earlierStages = stageEndsUs
+    .flatMap((us) => evidenceBefore(us) ?? [])
+    .map((one) =>
+      baseline !== undefined && one.endUs >= baseline.faultStartUs ? { ...one, ...baseline } : one,
+    );
+  return { ...evidence, ...baseline, earlierStages };
+}
+
+/** Returns the longest time between two disturbances as the baseline, if it is healthy and longer than the time before the first. */
+function laterBaseline(
+  cluster: Cluster,
+  { baselineStartUs, faultStartUs, faultEndUs, names }: RecoveryEvidence,
+  disturbances: readonly Disturbance[],
+  evidenceBefore: (us: number) => RecoveryEvidence | undefined,
+): Pick<RecoveryEvidence, "baselineStartUs" | "faultStartUs"> | undefined {
+  const minUs = Math.max(MIN_BASELINE_US, faultStartUs - baselineStartUs);
+  let [longestUs, endUs, quietUs] = [minUs, 0, faultStartUs];
+  for (const { fromUs, toUs, isLasting } of disturbances.toSorted((a, b) => a.fromUs - b.fromUs)) {
+    if (fromUs <= faultEndUs && fromUs - quietUs > longestUs) [longestUs, endUs] = [fromUs - quietUs, fromUs];
+    // The time under a lasting fault is no baseline: several small steps could add up unnoticed.
+    if (isLasting) break;
+    quietUs = Math.max(quietUs, toUs);
+  }
+  const before = endUs === 0 ? undefined : evidenceBefore(endUs);
+  const normalUs = before && normalSince(before);
+  if (normalUs === undefined) return undefined;
+  // A baseline counts requests by their completion, so it must not include those that the incident delayed.
+  const startUs = Math.max(normalUs, lastCompletionUs(before!.groups, normalUs));
+  if (endUs - startUs <= minUs) return undefined;
+  return {
+    baselineStartUs: Math.max(startUs, settledLoadUs(cluster, names, endUs)),
+    faultStartUs: endUs,
+  };
+}
+
+/** Returns when the last client group of a subgraph started or stopped well before a fault, which changes the load, too. */
+function settledLoadUs({ nodes }: Cluster, names: ReadonlySet<string>, faultStartUs: number): number {
+  return nodesIn(nodes, names)
+    .flatMap((node) => loadOf(node) ?? [])
+    .flatMap((load) => [load.fromUs, load.untilUs ?? 0])
+    .reduce((last, us) => (us + MIN_BASELINE_US <= faultStartUs ? Math.max(last, us) : last), 0);
+}
+
+/**
+ * Returns the evidence with the time before the first fault as the baseline, and the disturbances that it covers. The `relief` is a
+ * warm-up that lowers a rate. It can end an overload, so it has a recovery time, although the baseline follows it.
+ */
+function collectEvidence(
+  cluster: Cluster,
+  names: ReadonlySet<string>,
+  fromUs: number | undefined,
+  toUs: number,
+  ignored: ReadonlySet<Disturbance["key"]> | undefined,
+): { evidence: RecoveryEvidence; disturbances: Disturbance[]; relief: Disturbance[] } | undefined {
+  if (cluster.nodes.every((node) => loadOf(node) === undefined)) return undefined;
+  const unpooled = clientGroups(cluster, toUs, names);
+  const groups = poolGroups(cluster, unpooled);
+  const started = disturbancesOf(cluster, toUs);
+  const isIgnored = ({ key }: Disturbance): boolean => ignored?.has(key) === true;
+  const noted = started.filter((one) => !isIgnored(one));
+  const faults = noted.filter(({ id }) => id !== undefined);
+  // Faults without an effect do not move the baseline or the observation of the others.
+  const effective = noted.filter((one) => one.hadEffect);
+  const applies = (one: Disturbance): boolean => appliesTo(one, cluster, names);
+  const hasUnusedFault = noted.some(
+    (one) => !one.hadEffect && (one.isLasting || one.toUs > toUs) && applies(one),
+  );
+  // A fault that is still in force may yet have an effect, whatever happens in other subgraphs.
+  const isUntested = effective.length === 0 || (hasUnusedFault && !effective.some(applies));
+  const all = isUntested ? noted.filter((one) => effective.length === 0 || applies(one)) : effective;
+  const disturbances = withoutWarmUps(all.filter(applies));
+  const everywhere = new Set([...withoutWarmUps(all), ...disturbances]);
+  if (everywhere.size === 0 && fromUs === undefined) return undefined;
+  const timed = disturbances.length > 0 || fromUs !== undefined ? disturbances : Array.from(everywhere);
+  const faultEndUs = fromUs ?? latest(timed);
+  const faultStartUs = Math.min(earliest(timed), faultEndUs);
+  const effects = lastingEffects(disturbances);
+  const counted = new Set(disturbances);
+  const warmUps = all.filter((one) => applies(one) && !counted.has(one));
+  const lowersRate = warmUps.some(({ addedRates = [] }) => addedRates.some(({ perUs }) => perUs < 0));
+  const relief = lowersRate && fromUs === undefined ? warmUps : [];
+  const isBystander = everywhere.size > 0 && disturbances.length === 0;
+  // Even a harmless warm-up changes what is normal.
+  const own = started.filter((one) => one.hadEffect && applies(one));
+  const afterWarmUp = new Set(withoutWarmUps(own));
+  const harmlessWarmUps = own.filter(
+    (one) => isIgnored(one) && !afterWarmUp.has(one) && one.toUs < faultStartUs,
+  );
+  const samples = valuesOf(cluster.samples.taken).filter(({ timeUs }) => timeUs <= toUs);
+  const elsewhere = new Set(faults.filter((one) => !applies(one)).flatMap(idsOf));
+  for (const id of faults.filter(applies).flatMap(idsOf)) elsewhere.delete(id);
+  const next =
+    toUs === cluster.spec.untilUs ? scheduledFaults(cluster).find(({ id }) => !elsewhere.has(id)) : undefined;
+  const delayed =
+    latentCooldown(cluster, names, toUs - faultEndUs) ??
+    // The requests that a slow link has held back add to the load when they arrive.
+    (toUs === cluster.spec.untilUs &&
+    disturbances.some(({ kind, isLasting }) => kind === "slow" && !isLasting)
+      ? delayedMessage(cluster, faultEndUs, names)
+      : undefined) ??
+    (effects.isLasting ? unexpiredData(cluster, names, faultEndUs, disturbances) : undefined) ??
+    (effects.isLasting || disturbances.some(({ kind }) => kind === "load")
+      ? deferredFlush(cluster, names, faultEndUs)
+      : undefined);
+  const evidence: RecoveryEvidence = {
+    names,
+    // A time span asks about the whole scenario, whatever its faults.
+    isDisturbed: fromUs !== undefined || !isBystander,
+    isBystander,
+    baselineStartUs: Math.max(
+      settledLoadUs(cluster, names, faultStartUs),
+      latest([...warmUps, ...harmlessWarmUps]),
+    ),
+    faultStartUs,
+    faultEndUs,
+    earlierStages: [],
+    intervals: fromUs === undefined ? [...relief, ...timed].map((one) => toInterval(one, cluster)) : [],
+    faults: new Set([...everywhere, ...relief]).size,
+    startsUs: faults.filter((one) => counted.has(one)).map((one) => one.fromUs),
+    periods: disturbances.map((one) => ({ fromUs: one.fromUs, toUs: one.toUs })),
+    isWithoutEffect: noted.length > 0 && isUntested && (fromUs === undefined || effective.length === 0),
+    hasUnusedFault,
+    repeatingFault: toUs < cluster.spec.untilUs ? undefined : repeatingFault(cluster, faults.filter(applies)),
+    endUs: toUs,
+    hasLoadLeft: nodesIn(cluster.nodes, names).some(
+      (node) => isSending(node, toUs) && !hasRateEnded(node, toUs, cluster),
+    ),
+    ...effects,
+    groups,
+    sampleTimesUs: samples.map(({ timeUs }) => timeUs),
+    systems: systems(cluster, samples, next === undefined ? abandonedReplicas(cluster) : undefined, names),
+    pendingEvents: samples.map(({ pendingEvents }) => pendingEvents),
+    cycleUs: nodesIn(cluster.nodes, names)
+      .flatMap((node) => cooldownsAt(node, cluster.spec.untilUs))
+      .reduce((maxUs, { isPeriodic, durationUs }) => (isPeriodic ? Math.max(maxUs, durationUs) : maxUs), 0),
+    delayUs: totalDelayUs(latentCooldowns(cluster, names).filter(({ node }) => node.program.answersFirst)),
+    pendingAction:
+      next === undefined
+        ? (pendingReaction(cluster, faultEndUs, names) ?? endingLoad(cluster, names, unpooled, faultEndUs))
+        : describeScheduled(next),
+    mask:
+      delayed !== undefined
+        ? { description: delayed }
+        : effects.hasLastingFault
+          ? maskOf(cluster, names, groups, faultEndUs, toUs)
+          : undefined,
+    outages: next === undefined ? findOutages(cluster.nodes, names, groups) : new Map(),
+  };
+  return { evidence, disturbances, relief };
+}
+
+function idsOf({ id, entries }: Disturbance): Disturbance["id"][] {
+  return entries?.map(({ note }) => note.value) ?? [id];
+}
+
+/** Describes a disturbance that would keep repeating in a longer run, preferably a lasting one. */
+function repeatingFault(
+  { spec, notes }: Cluster,
+  disturbances: readonly Disturbance[],
+): RecoveryEvidence["repeatingFault"] {
+  const find = (among: readonly Disturbance[]): PlannedFault | undefined => {
+    const entries = new Set(among.flatMap(idsOf));
+    const starts = new Set(
+      valuesOf(notes).flatMap(({ fault, value, timeUs }) =>
+        fault !== undefined && entries.has(value) ? `${timeUs} ${JSON.stringify(fault.fault)}` : [],
+      ),
+    );
+    return spec.faults.find(
+      (one) => one.series !== undefined && starts.has(`${one.atUs} ${JSON.stringify(one.fault)}`),
+    );
+  };
+  if (spec.faults.every(({ series }) => series === undefined)) return undefined;
+  const lasting = find(disturbances.filter(({ isLasting }) => isLasting));
+  const planned = lasting ?? find(disturbances);
+  return (
+    planned && {
+      description: describeSeries(planned),
+      isEndless: planned.series!.isEndless,
+      isCumulative: lasting !== undefined,
+    }
+  );
+}
+
+/** Describes an entry of `faults` whose repetitions after the end of the run can undo a lasting fault of the evidence. */
+export function repeatingUndo(cluster: Cluster, evidence: RecoveryEvidence): string | undefined {
+  const lasting = lastingIn(cluster, evidence);
+  const undo = cluster.spec.faults.find(
+    ({ fault, series }) =>
+      series !== undefined &&
+      lasting.some(
+        (one) => canUndo(fault, one, cluster) && JSON.stringify(fault) !== JSON.stringify(one.fault),
+      ),
+  );
+  return undo && describeSeries(undo);
+}
+
+function describeSeries({ fault, series }: PlannedFault): string {
+  return `"${describeFault(fault)}" keeps repeating every ${formatTime(series!.everyUs)}`;
+}
+
+function lastingIn(cluster: Cluster, { names, endUs }: RecoveryEvidence): Disturbance[] {
+  return disturbancesOf(cluster, endUs).filter(
+    (one) => one.isLasting && one.hadEffect && appliesTo(one, cluster, names),
+  );
+}
+
+function appliesTo({ nodes }: Disturbance, cluster: Cluster, names: ReadonlySet<string>): boolean {
+  return nodes.length === 0 || nodes.some((id) => isIn(cluster.nodes[id]!, names));
+}
+
+/** Returns when the faults of the evidence end in a continuation of its run, which can contain their undo. */
+export function faultEndIn(continuation: Cluster, { names, startsUs }: RecoveryEvidence): number {
+  const starts = new Set(startsUs);
+  return latest(
+    disturbancesOf(continuation, continuation.spec.untilUs).filter(
+      (one) => one.hadEffect && starts.has(one.fromUs) && appliesTo(one, continuation, names),
+    ),
+  );
+}
+
+/** Describes an entry of `faults` after the end of a continuation that can undo a lasting fault of the evidence. */
+export function scheduledUndo(continuation: Cluster, evidence: RecoveryEvidence): string | undefined {
+  const lasting = lastingIn(continuation, evidence);
+  const undo = scheduledFaults(continuation).find(
+    ({ fault }) => fault !== undefined && lasting.some((one) => canUndo(fault, one, continuation)),
+  );
+  return undo && describeScheduled(undo);
+}
+
+function describeScheduled({ text, timeUs }: { text: string; timeUs: number }): string {
+  return `"${text}" is scheduled for ${formatDuration(timeUs)}`;
+}
+
+/** The name of the event has no parameters, so that it does not depend on the spelling of the schedule. */
+function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
+  const { fromUs, toUs, key, kind, fault, nodes, about = [], isLasting, held } = one;
+  const request = fault?.do === "ask" ? ["to", fault.request] : [];
+  const subjects = about.length > 0 ? [`(${formatList(namesOf(about, cluster), " ")})`] : [];
+  const names = linkWords(one, cluster)?.join(" ") ?? formatList(namesOf(nodes, cluster), " ");
+  // A `rate` curve or a client group with `from` changes the load without a `load` fault.
+  const event =
+    kind === "load"
+      ? `the load change of ${names}`
+      : `"${[kind, ...(names === "" ? [] : [names]), ...request, ...subjects].join(" ")}"`;
+  const endEvent =
+    kind === "restart"
+      ? `${names} started`
+      : isLasting || toUs === fromUs
+        ? event
+        : `the end of ${one.isEndHidden ? "the effect of " : ""}${event}`;
+  const withoutUndo = held && !isLasting && { withoutUndo: toInterval(beforeUndo(one), cluster) };
+  return {
+    fromUs,
+    toUs,
+    key,
+    endEvent,
+    isReconfiguration: isReconfiguration(one),
+    isLoad: kind === "load",
+    isClientPause: kind === "pause" && nodes.every((id) => !cluster.nodes[id]!.isReplica),
+    ...withoutUndo,
+  };
+}
+
+/** Returns the direction of a link fault or the sides of a partition; undefined for other faults. */
+function linkWords({ fault, entries, nodes }: Disturbance, cluster: Cluster): string[] | undefined {
+  if (fault === undefined || entries === undefined) return undefined;
+  const { senders, receivers, groups } = entries[0]!.note.fault!;
+  const side = (ids: readonly number[]): string => {
+    // A `slow` fault can end on only some of its links.
+    const affected = new Set(nodes);
+    return namesOf(
+      ids.filter((id) => affected.has(id)),
+      cluster,
+    ).join(" ");
+  };
+  if (fault.do === "partition") return [groups?.map(side).join(" | ") ?? "majority-ring"];
+  if (!("from" in fault)) return undefined;
+  const end = (selector: readonly string[], ids: readonly number[] | undefined): string =>
+    ids === undefined || (selector.join() === "all" && ids.every((id) => nodes.includes(id)))
+      ? selector.join(" ")
+      : side(ids);
+  return [end(fault.from, senders), "to", end(fault.to, receivers)];
+}
+
+/** Returns the names of some nodes, or the name of their group if they are all of its several nodes. */
+function namesOf(ids: readonly number[], { nodes }: Cluster): string[] {
+  if (ids.length <= 1) return ids.map((id) => nodes[id]!.name);
+  const named = new Set(ids);
+  const partial = new Set(nodes.filter(({ id }) => !named.has(id)).map(({ spec }) => spec.group));
+  const names = ids.map((id) => {
+    const { name, spec } = nodes[id]!;
+    return partial.has(spec.group) ? name : (spec.group ?? name);
+  });
+  return Array.from(new Set(names));
+}
+
+function isReconfiguration({ kind }: Disturbance): boolean {
+  return kind === "change" || kind === "restart";
+}
+
+/** Returns when the first fault or load change after the warm-up starts, µs; Infinity if there is none. */
+export function endOfBaseline(cluster: Cluster): number {
+  return earliest(withoutWarmUps(disturbancesOf(cluster, cluster.nowUs).filter((one) => one.hadEffect)));
+}
+
+/**
+ * A load that settles well before the first fault is a warm-up, and the baseline follows it. So is the start of a spare, if that leaves
+ * a longer baseline.
+ */
+function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
+  const otherUs = earliest(
+    all.filter(({ kind, isLasting }) => kind !== "restart" && (kind !== "load" || !isLasting)),
+  );
+  const lateStarts = all.filter(
+    ({ kind, fromUs }) => kind === "restart" && (otherUs === Infinity || 2 * fromUs > otherUs),
+  );
+  const firstUs = Math.min(otherUs, earliest(lateStarts));
+  // A reconfiguration can be the response to a surge, so only a load that changes from the start is a warm-up for it.
+  const isFirstReconfiguration = all.some((one) => isReconfiguration(one) && one.fromUs === firstUs);
+  const isWarmUp = ({ kind, fromUs, toUs }: Disturbance): boolean =>
+    firstUs < Infinity &&
+    toUs + MIN_BASELINE_US <= firstUs &&
+    (fromUs === 0 || kind === "restart" || !isFirstReconfiguration);
+  return all.filter((one) => !isWarmUp(one));
+}
+
+function lastingEffects(disturbances: readonly Disturbance[]): LastingEffects {
+  const lasting = disturbances.filter(({ isLasting }) => isLasting);
+  const lastingFromUs = earliest(lasting.filter(({ kind }) => kind !== "load"));
+  const addedPerUs = new Map<number, number>();
+  for (const { node, perUs } of lasting.flatMap(({ addedRates = [] }) => addedRates))
+    addedPerUs.set(node, (addedPerUs.get(node) ?? 0) + perUs);
+  return {
+    isLasting: lasting.length > 0,
+    hasLastingFault: lastingFromUs < Infinity,
+    isLoadChanged: lasting.some(({ kind }) => kind === "load"),
+    isLoadRaised: lasting.some(
+      ({ kind, nodes }) => kind === "load" && nodes.some((id) => (addedPerUs.get(id) ?? Infinity) > 0),
+    ),
+    lastingFromUs,
+  };
+}
+
+/** Returns the spec of a run without the faults, ramps and surges that start at or after `fromUs`. Groups that never stop remain. */
+export function withoutFaults(cluster: Cluster, fromUs: number): Cluster["spec"] {
+  return {
+    ...keepingFaults(cluster.spec, ({ atUs }) => atUs < fromUs),
+    nodes: withoutRateChanges(
+      cluster,
+      fromUs,
+      surgesOf(cluster).filter(({ isLasting }) => !isLasting),
+    ),
+  };
+}
+
+/** Returns the spec of a run with its load changes, but without its other faults. */
+export function withOnlyLoadChanges({ spec }: Cluster): Cluster["spec"] {
+  return keepingFaults(spec, ({ fault }) => fault.do === "load");
+}
+
+function keepingFaults(spec: Cluster["spec"], isWanted: (one: PlannedFault) => boolean): Cluster["spec"] {
+  const isKept = (one: PlannedFault): boolean => isWanted(one) || HARMLESS.has(one.fault.do);
+  return { ...spec, faults: spec.faults.filter(isKept), drawnFaults: spec.drawnFaults?.filter(isKept) ?? [] };
+}
+
+function earliest(disturbances: readonly Pick<Disturbance, "fromUs">[]): number {
+  return disturbances.reduce((us, { fromUs }) => Math.min(us, fromUs), Infinity);
+}
+
+function latest(disturbances: readonly Disturbance[]): number {
+  return disturbances.reduce((us, { toUs }) => Math.max(us, toUs), 0);
+}
+
+/** Describes requests that succeeded before the first fault and not since the last one, although their clients have not finished. */
+export function unconfirmedRequests({
+  groups,
+  faultStartUs,
+  faultEndUs,
+}: RecoveryEvidence): string | undefined {
+  for (const group of groups.filter((one) => one.isSending))
+    for (const [operation, { byStart }] of group.operations)
+      if (
+        sumBins(byStart, 0, faultStartUs).succeeded > 0 &&
+        sumBins(byStart, faultEndUs, Infinity).succeeded === 0
+      )
+        return `no ${operation} request${formatOwner(group)} that started after the last fault has succeeded`;
+  return undefined;
+}
+
+/** Whether a finished run has generated load, and all of it stopped by `endUs` or used up its number of requests. */
+export function hasLoadEnded({ nodes }: Cluster, endUs: number): boolean {
+  return nodes.some((node) => loadOf(node) !== undefined) && !nodes.some((node) => isSending(node, endUs));
+}
+
+function isSending(node: Node, endUs: number): boolean {
+  const load = loadOf(node);
+  if (load === undefined || (load.untilUs ?? Infinity) <= endUs) return false;
+  return (node.state as ClientState | undefined)?.drawn !== (node.spec.options as ClientOptions).limit;
+}
+
+/** Whether the rate of a client has fallen to 0 by `endUs`, and no later fault can raise it. */
+function hasRateEnded(node: Node, endUs: number, cluster: Cluster): boolean {
+  const ramp = rampsOf(node).at(-1);
+  // A load fault replaces the curve of the workload.
+  const last = (node.state as ClientState | undefined)?.loads?.at(-1)?.curve.at(-1);
+  const isZero =
+    last === undefined ? ramp?.perUs === 0 && ramp.toUs <= endUs : last[1] === 0 && last[0] <= endUs;
+  return isZero && endUs >= cluster.spec.untilUs && scheduledFaults(cluster).length === 0;
+}
+
+function isLoadEnding(node: Node, endUs: number): boolean {
+  const load = loadOf(node);
+  if (load === undefined) return false;
+  const { limit } = node.spec.options as ClientOptions;
+  const hasRequestsLeft =
+    limit < Number.MAX_SAFE_INTEGER && (node.state as ClientState | undefined)?.drawn !== limit;
+  return (load.untilUs ?? 0) > endUs || hasRequestsLeft;
+}
+
+/** Returns the requests before `toUs` of each client group, or of the named ones. */
+export function clientGroups(
+  cluster: Cluster,
+  toUs: number,
+  names?: ReadonlySet<string>,
+): ClientGroupEvidence[] {
+  const nodes = nodesIn(cluster.nodes, names);
+  const closedLoopClients = new Map<string, number>();
+  for (const node of nodes) {
+    const group = node.spec.group ?? "";
+    if (loadOf(node)?.isClosedLoop === true)
+      closedLoopClients.set(group, (closedLoopClients.get(group) ?? 0) + 1);
+  }
+  const impaired = nodes.filter((node) => loadOf(node) !== undefined && node.outages.length > 0);
+  const impairedIn = (name: string): Node[] => impaired.filter(({ spec }) => (spec.group ?? "") === name);
+  const sending = new Set(
+    nodes
+      .filter((node) => isSending(node, toUs) && !hasRateEnded(node, toUs, cluster))
+      .map(({ spec }) => spec.group ?? ""),
+  );
+  // The end of a surge is the end of a load change, from which the system has to recover.
+  const surging = new Set(surgesOf(cluster).flatMap((one) => one.nodes));
+  const timed = new Set(
+    nodes
+      .filter((node) => loadOf(node) === undefined || canTimeOut(node))
+      .map(({ spec }) => spec.group ?? ""),
+  );
+  const loadEndsUs = new Map(
+    nodes.flatMap((node) => {
+      const load = loadOf(node);
+      return load === undefined || surging.has(node.id)
+        ? []
+        : [[node.spec.group ?? "", load.untilUs ?? Infinity] as const];
+    }),
+  );
+  const stoppedUs = (name: string, operations: ClientGroupEvidence["operations"]): number => {
+    const untilUs = loadEndsUs.get(name);
+    if (untilUs === undefined || sending.has(name)) return Infinity;
+    // Otherwise, the clients have used up their number of requests.
+    return untilUs <= toUs
+      ? untilUs
+      : Math.max(...Array.from(operations.values(), ({ byStart }) => byStart.timesUs.at(-1) ?? 0));
+  };
+  // A run includes the events at its last instant.
+  const beforeUs = toUs === cluster.spec.untilUs ? toUs + 1 : toUs;
+  const log = Array.from(requestLog(cluster)).filter(([name]) => names?.has(name) !== false);
+  return log.map(([name, operations]) => ({
+    name,
+    closedLoopClients: closedLoopClients.get(name) ?? 0,
+    stoppedClients: impairedIn(name).filter(({ status }) => status !== "up").length,
+    slowedClient: impairedIn(name).find(
+      ({ outages, costFactor, costUs, spec }) =>
+        (!isUnitFactor(costFactor) || costUs > (spec.costUs ?? 0)) &&
+        outages.some(({ kind, id }) => kind === "cost" && !cluster.recorder.unusedFaults.has(id)),
+    )?.name,
+    isSending: sending.has(name),
+    hasTimeout: timed.has(name),
+    stoppedUs: stoppedUs(name, operations),
+    operations: new Map(Array.from(operations, ([f, series]) => [f, truncateSeries(series, beforeUs)])),
+  }));
+}
+
+/** Whether a client has a timeout in its initial or its current options. One without a policy always does. */
+function canTimeOut({ spec, state }: Node): boolean {
+  return [spec, state ?? spec].some((holder) => {
+    const { policy } = (holder as { options: { policy?: CallPolicy } }).options;
+    return policy === undefined || hasTimeout(policy);
+  });
+}
+
+/** Describes a backlog that grows steadily in the second half of a finished run, in any system or in the named ones; undefined if there is none. */
+export function growingBacklog(cluster: Cluster, names?: ReadonlySet<string>): string | undefined {
+  const named = sampledSystems(cluster).filter(({ name }) => names?.has(name) !== false);
+  return findGrowingBacklog(named, sampleTimes(cluster), cluster.spec.untilUs);
+}
+
+/** Describes requests in flight that pile up in the second half of a finished run, wherever they wait; undefined if they do not. */
+export function growingInFlight(cluster: Cluster): string | undefined {
+  const groups = poolGroups(cluster, clientGroups(cluster, Infinity));
+  return findGrowingInFlight(groups, sampleTimes(cluster), cluster.spec.untilUs);
+}
+
+/** Describes a large backlog at the end of a finished run, apart from `abandonedReplicas`; undefined if there is none. */
+export function largeBacklog(cluster: Cluster): string | undefined {
+  const taken = valuesOf(cluster.samples.taken);
+  if (taken.length === 0) return undefined;
+  return findLargeBacklog(systems(cluster, taken, abandonedReplicas(cluster)), sampleTimes(cluster));
+}
+
+/** Describes a rate limit that is using up its burst allowance in the second half of a finished run; undefined if there is none. */
+export function drainingBurst(cluster: Cluster): string | undefined {
+  return findDrainingBurst(sampledSystems(cluster), sampleTimes(cluster), cluster.spec.untilUs);
+}
+
+/** Describes a cache that is still filling in the second half of a finished run; undefined if there is none. */
+export function fillingCache(cluster: Cluster): string | undefined {
+  return findFillingCache(sampledSystems(cluster), sampleTimes(cluster), cluster.spec.untilUs);
+}
+
+/** Returns the measures of each system, or of the named ones, over a whole run; no systems if the run took no samples. */
+export function sampledSystems(cluster: Cluster, names?: ReadonlySet<string>): SystemEvidence[] {
+  const taken = valuesOf(cluster.samples.taken);
+  return taken.length === 0 ? [] : systems(cluster, taken, undefined, names);
+}
+
+function sampleTimes({ samples }: Cluster): number[] {
+  return valuesOf(samples.taken).map(({ timeUs }) => timeUs);
+}
+
+/** What one queue, stream or write-behind cache has discarded or refused. See `Measure.fate`. */
+export interface Discards {
+  readonly name: string;
+  /** With several consumer groups, the count of the group that lost the most: a lower bound on the distinct messages. */
+  readonly discarded: number;
+  /** The parts of `discarded` that are not 0. */
+  readonly fates: Readonly<Partial<Record<"dropped" | "lost" | "dead-lettered", number>>>;
+  readonly refused: number;
+  readonly unflushed: number;
+  readonly unconfirmed: number;
+  readonly consumerGroups: number;
+  /** Whether its consumers reach a store, which shows the updates that were lost. */
+  readonly hasStore: boolean;
+  /** True for a queue or stream, false for a cache. */
+  readonly isBroker: boolean;
+}
+
+/** Returns the discards of each queue, stream and write-behind cache by the end of a run. Messages can expire after its last event. */
+export function discardsOf(view: RunView): Discards[] {
+  const { cluster, untilUs } = view.whole ?? view;
+  const byName = new Map<string, Discards>();
+  for (const node of cluster.nodes) {
+    const { program, spec } = node;
+    if (program.answersFirst !== true && program.defersWrites?.(spec.options) !== true) continue;
+    const name = spec.group ?? node.name;
+    const consumerGroups = program.consumerGroups?.(spec.options) ?? 1;
+    const counts = {
+      discarded: 0,
+      refused: 0,
+      unflushed: 0,
+      unconfirmed: 0,
+      ...byName.get(name),
+      name,
+      consumerGroups,
+      isBroker: program.answersFirst === true,
+      hasStore: byName.get(name)?.hasStore ?? allDataBehind(spec.group, cluster).length > 0,
+    };
+    const fates = { ...byName.get(name)?.fates };
+    const values = measureNode(node, untilUs);
+    Object.values(program.measures ?? {}).forEach(({ fate }, index) => {
+      const count = values[index]!;
+      if (fate === undefined || count === 0) return;
+      if (fate === "refused" || fate === "unflushed" || fate === "unconfirmed") counts[fate] += count;
+      else {
+        counts.discarded += count;
+        fates[fate] = (fates[fate] ?? 0) + count;
+      }
+    });
+    byName.set(name, { ...counts, fates });
+  }
+  return Array.from(byName.values());
+}
+
+/**
+ * Returns, for each replica that ends the run paused while others of its system are up, the first sample of that pause. Like those
+ * of a crashed replica, its requests matter only to their callers. The messages in a queue or stream have no caller that waits.
+ */
+function abandonedReplicas(cluster: Cluster): Map<number, number> {
+  const { nodes, notes } = cluster;
+  const running = new Set(
+    nodes.filter((node) => node.isReplica && node.status === "up").map(({ spec }) => spec.group),
+  );
+  const timesUs = sampleTimes(cluster);
+  const rows = new Map<number, number>();
+  for (const { kind, node, timeUs } of valuesOf(notes)) {
+    if (kind !== "status") continue;
+    const { status, program, spec } = nodes[node]!;
+    if (status === "paused" && program.answersFirst !== true && running.has(spec.group))
+      rows.set(
+        node,
+        countLeading(timesUs.length, (row) => timesUs[row]! < timeUs),
+      );
+  }
+  return rows;
+}
+
+function systems(
+  { nodes, samples, network }: Cluster,
+  taken: readonly Sample[],
+  abandoned?: ReadonlyMap<number, number>,
+  names?: ReadonlySet<string>,
+): SystemEvidence[] {
+  const nameOf = ({ isReplica, spec }: Pick<Node, "isReplica" | "spec">): string =>
+    spec.group ?? (isReplica ? "" : UNGROUPED_CLIENTS);
+  const rows = taken.map(({ values }) => values);
+  const waits = waitsByNode(taken, nodes);
+  const zeros = (): number[] => rows.map(() => 0);
+  const byName = new Map<
+    string,
+    SystemEvidence &
+      Record<"backlog" | "lag" | "inFlight" | "warmth" | "burst" | "completed" | "dropped", number[]> & {
+        waits: Waits;
+        droppedByFate: Map<string, number[]>;
+        unconfirmed?: number[];
+      }
+  >();
+  const ids = new Set<number>();
+  for (const { id, isReplica, spec, program } of nodesIn(nodes, names)) {
+    // Most clients have no signal of their own, and a run can have thousands of client groups.
+    const hasSignal = Object.values(program.measures ?? {}).some(
+      ({ role, canChange }) => role !== undefined && canChange?.(spec.options) !== false,
+    );
+    if (!isReplica && !hasSignal && !waits.has(id)) continue;
+    ids.add(id);
+    const name = nameOf({ isReplica, spec });
+    const isAsync = program.answersFirst === true;
+    if (!byName.has(name))
+      byName.set(name, {
+        name,
+        isAsync,
+        consumerGroups: program.consumerGroups?.(spec.options) ?? 1,
+        defersWrites: program.defersWrites?.(spec.options) === true,
+        holdsAcknowledged: program.undelivered !== undefined,
+        backlog: zeros(),
+        lag: zeros(),
+        inFlight: zeros(),
+        warmth: zeros(),
+        burst: zeros(),
+        completed: zeros(),
+        dropped: zeros(),
+        droppedByFate: new Map(),
+        waits: [],
+      });
+    byName.get(name)!.waits.push(...(waits.get(id) ?? []));
+  }
+  const offGridSums = new Map<number[], number[]>();
+  const offGridIndexes = new Map(samples.offGridColumns.map((column, index) => [column, index]));
+  samples.columns.forEach(({ node, name }, column) => {
+    if (!ids.has(node)) return;
+    const { isReplica, program, spec } = nodes[node]!;
+    const { role, fate = "lost", whilePaused } = program.measures?.[name] ?? {};
+    const system = byName.get(nameOf({ isReplica, spec }))!;
+    if (fate === "unconfirmed" && system.isAsync)
+      system.unconfirmed = rows.map((values, row) => values[column]! + (system.unconfirmed?.[row] ?? 0));
+    if (role === undefined) return;
+    if (role === "dropped" && system.isAsync) {
+      const others = system.droppedByFate.get(fate);
+      system.droppedByFate.set(
+        fate,
+        rows.map((values, row) => values[column]! + (others?.[row] ?? 0)),
+      );
+    }
+    const sums = system[role === "in-flight" ? "inFlight" : role];
+    // A backlog that counts the requests that a pause holds also counts those that wait for the CPU, as `queued` does.
+    const atCpu = ({ cpuQueues }: Pick<Sample, "cpuQueues">): number =>
+      role === "backlog" && whilePaused === "requests" ? (cpuQueues.get(node) ?? 0) : 0;
+    const pausedRow =
+      (role === "backlog" || role === "in-flight" ? abandoned?.get(node) : undefined) ?? rows.length;
+    // A paused replica that still receives requests has not been abandoned by its callers.
+    const isFrozen = rows[Math.floor((pausedRow + 3 * rows.length) / 4)]?.[column] === rows.at(-1)?.[column];
+    const counted = taken.slice(0, isFrozen ? pausedRow : rows.length);
+    counted.forEach((sample, row) => {
+      const value = sample.values[column]! + atCpu(sample);
+      sums[row] = role === "lag" ? Math.max(sums[row]!, value) : sums[row]! + value;
+    });
+    const index = offGridIndexes.get(column);
+    if (index === undefined) return;
+    const others = offGridSums.get(sums) ?? offGridSums.set(sums, zeros()).get(sums)!;
+    counted.forEach(({ offGrid }, row) => (others[row]! += offGrid.values[index]! + atCpu(offGrid)));
+  });
+  for (const system of byName.values()) {
+    const { backlog, inFlight, isAsync } = system;
+    const pairs = [backlog, inFlight].map((sums) => [sums, offGridSums.get(sums) ?? sums] as const);
+    // Work moves from one level to the other, so both must come from the same times. Only an asynchronous system limits both.
+    if (isAliased(...pairs[0]!) || (isAsync && isAliased(...pairs[1]!))) {
+      for (const pair of pairs) useOffGrid(...pair);
+      byName.set(system.name, { ...system, isOffGrid: true });
+    }
+  }
+  const stores = new Map(samples.stores.map(([id], store) => [nameOf(nodes[id!]!), store]));
+  return Array.from(byName.values(), (system) => {
+    const store = stores.get(system.name);
+    return store === undefined ? system : { ...system, ...replicationOf({ nodes, network }, taken, store) };
+  });
+}
+
+/** Replaces regular samples for the whole run, which keeps the baseline comparable. The last one stays, because verdicts quote it with its time. */
+function useOffGrid(regular: number[], offGrid: readonly number[]): void {
+  for (let row = 0; row < regular.length - 1; row++) regular[row] = offGrid[row]!;
+}
+
+/**
+ * Returns how many updates the replica that is furthest behind lacks, and the fewest that one has applied. A replica that ends the run
+ * down or paused is left out, because it serves no requests, and so is a `cutOffMinority`.
+ */
+function replicationOf(
+  { nodes, network }: Pick<Cluster, "nodes" | "network">,
+  taken: readonly Sample[],
+  store: number,
+):
+  | Pick<SystemEvidence, "isReplicated" | "isOffGrid" | "backlog" | "completed" | "laggingReplicas">
+  | undefined {
+  const minority = new Set(cutOffMinority({ nodes, network }, taken.at(-1)?.stores[store] ?? []));
+  const replicasIn = ({ stores }: Pick<Sample, "stores">): Sample["stores"][number] =>
+    stores[store]!.filter(({ node }) => nodes[node]!.status === "up" && !minority.has(node));
+  const maxMissing = (row: Sample["stores"][number]): number =>
+    Math.max(0, ...row.map(({ missing }) => missing));
+  const rows = taken.map(replicasIn);
+  if (rows.every(({ length }) => length === 0)) return undefined;
+  const backlog = rows.map(maxMissing);
+  const offGrid = taken.map((sample) => maxMissing(replicasIn(sample.offGrid)));
+  const isOffGrid = isAliased(backlog, offGrid);
+  if (isOffGrid) useOffGrid(backlog, offGrid);
+  const lagging = rows.at(-1)!.filter(({ missing }) => missing > backlog.at(-1)! / 2);
+  return {
+    isReplicated: true,
+    ...(isOffGrid && { isOffGrid }),
+    backlog,
+    completed: rows.map((row) => (row.length === 0 ? 0 : Math.min(...row.map(({ applied }) => applied)))),
+    laggingReplicas: lagging.map(({ node }) => nodes[node]!.name),
+  };
+}
+
+/**
+ * Returns the running replicas that lack updates and are cut off from the most advanced one, if their store uses consensus
+ * and they are a minority. Such a store is designed to work without them.
+ */
+function cutOffMinority(
+  { nodes, network }: Pick<Cluster, "nodes" | "network">,
+  replicas: Sample["stores"][number],
+): number[] {
+  const running = replicas.filter(({ node }) => nodes[node]!.status === "up");
+  const [first] = running.toSorted((a, b) => b.applied - a.applied);
+  if (first === undefined || nodes[first.node]!.program.usesConsensus !== true) return [];
+  const cutOff = running.filter(
+    ({ node, missing }) =>
+      missing > 0 && (network.isCutOff(first.node, node) || network.isCutOff(node, first.node)),
+  );
+  return cutOff.length * 2 < running.length ? cutOff.map(({ node }) => node) : [];
+}
+
+/** Describes the replicas whose progress no signal covers, so that a recovery does not imply that they have caught up. */
+export function unmeasuredReplication(cluster: Cluster): string[] {
+  const stores = new Map<string, Node[]>();
+  for (const node of cluster.nodes) {
+    const { group = "" } = node.spec;
+    if (node.program.contents !== undefined) addToGroup(stores, group, node);
+  }
+  const progress = valuesOf(cluster.samples.taken).at(-1)?.stores ?? [];
+  const minority = new Set(progress.flatMap((replicas) => cutOffMinority(cluster, replicas)));
+  return Array.from(stores).flatMap(([name, replicas]) => {
+    if (replicas.length < 2) return [];
+    if (
+      replicas.some(({ program, state }) => state !== undefined && program.appliedLogs?.(state) !== undefined)
+    )
+      return [
+        ...describeRemaining(
+          replicas.filter(({ status }) => status !== "up"),
+          "down or paused",
+        ),
+        ...describeRemaining(
+          replicas.filter(({ id }) => minority.has(id)),
+          "cut off and behind",
+        ),
+      ];
+    // The nodes of a store may be shards, or only forward requests.
+    const copies = copiesOf(cluster, new Set(replicas.map(({ id }) => id)));
+    const isShared = (key: string): boolean => copiesWith(copies, key).length > 1;
+    return copies.some(({ contents }) => Array.from(contents.keys()).some(isShared))
+      ? `this ignores the replication lag${name === "" ? "" : ` of "${name}"`}, which is not measured`
+      : [];
+  });
+}
+
+function describeRemaining(replicas: readonly Node[], state: string): string[] {
+  const names = formatList(replicas.map(({ name }) => name));
+  return replicas.length === 0 ? [] : [`${names} ${replicas.length === 1 ? "remains" : "remain"} ${state}`];
+}
+
+type Waits = SystemEvidence["waits"][number][];
+
+/** Returns the waits over time for the resources that are busy in the last sample, or that had a long wait before. */
+function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<number, Waits> {
+  const byNode = new Map<number, Waits>();
+  // The waiting work consists of pending events. A few slow ones are ordinary queueing.
+  const last = taken.at(-1);
+  const hasMany = taken.some(
+    ({ pendingEvents }) => last!.pendingEvents - pendingEvents >= MIN_REPORTED_BACKLOG,
+  );
+  const busy = new Set(hasMany ? last!.waits : []);
+  const long = taken.flatMap(({ waits }) => waits.filter(({ waitUs }) => waitUs >= MIN_REPORTED_WAIT_US));
+  const series = new Map<string, number[]>();
+  for (const wait of [...busy, ...long]) {
+    const { node, resource } = wait;
+    if (series.has(`${node} ${resource}`)) continue;
+    const waitsUs = taken.map(() => 0);
+    series.set(`${node} ${resource}`, waitsUs);
+    const label = `the ${resource} backlog of ${nodes[node]!.name}`;
+    addToGroup(byNode, node, { label, waitsUs, mayGrow: busy.has(wait) });
+  }
+  taken.forEach(({ waits }, row) => {
+    for (const { node, resource, waitUs } of waits)
+      series.get(`${node} ${resource}`)?.fill(waitUs, row, row + 1);
+  });
+  // A pause takes the work off a CPU. If a long wait disappears in one step and later returns at the same length, treat it as continuous.
+  for (const waitsUs of series.values()) {
+    let busyRow = 0;
+    waitsUs.forEach((waitUs, row) => {
+      if (waitUs === 0) return;
+      const leftUs = waitsUs[busyRow]! - 2 * stepAt(taken[row]!.timeUs);
+      if (leftUs > 0 && waitUs >= leftUs) waitsUs.fill(waitsUs[busyRow]!, busyRow, row);
+      busyRow = row;
+    });
+  }
+  return byNode;
+}
+
+/**
+ * Describes a reaction that the system began long ago and has not completed: an election timeout, an ejection, a lease, a cold
+ * start, an open circuit breaker. Until it completes, the run cannot show that the system stays down.
+ */
+export function pendingReaction(
+  cluster: Cluster,
+  faultEndUs: number,
+  names?: ReadonlySet<string>,
+): string | undefined {
+  const observedUs = cluster.spec.untilUs - faultEndUs;
+  // Cooldowns come first, because they name a cause. An old timer, such as the TTL of a waiting message, can be a mere symptom.
+  const cooldown = pendingCooldown(cluster, observedUs, names);
+  if (cooldown !== undefined) return cooldown;
+  // An old timeout is normal under overload. It matters only if the fault may have lost its request.
+  const timer = pendingTimer(
+    cluster,
+    names,
+    (sinceUs, name) => sinceUs <= (name === "timeout" ? faultEndUs : faultEndUs + observedUs / 2),
+  );
+  return timer === undefined ? delayedMessage(cluster, faultEndUs, names) : `${timer} ${MAY_BE_UNRELATED}`;
+}
+
+/**
+ * Describes a message that a fault delayed, or that a connection retransmits. One that waits for a CPU, or for a link whose backlog is
+ * no shorter now, is part of a backlog instead.
+ */
+function delayedMessage(
+  cluster: Cluster,
+  faultEndUs: number,
+  names?: ReadonlySet<string>,
+): string | undefined {
+  const {
+    kernel: { queue },
+    nodes,
+    spec,
+  } = cluster;
+  const observedUs = spec.untilUs - faultEndUs;
+  const waits = valuesOf(cluster.samples.taken).at(-1)?.waits ?? [];
+  const linkWaitsUs = new Map(
+    waits.filter(({ resource }) => resource === "network").map(({ node, waitUs }) => [node, waitUs]),
+  );
+  const [message] = queue.waiting(
+    (one) =>
+      queue.kind[one] === EventKind.deliver &&
+      isIn(nodes[queue.node[one]!]!, names) &&
+      queue.time[one]! - queue.since[one]! >
+        Math.max(observedUs / 4, linkWaitsUs.get(queue.peer[one]!) ?? 0) &&
+      queue.since[one]! <= faultEndUs + observedUs / 2,
+  );
+  if (message !== undefined)
+    return `a message to ${nodes[queue.node[message]!]!.name} does not arrive until ${formatEarliest(queue.time[message]!)}`;
+  return undefined;
+}
+
+/** Describes a cooldown that is in effect at the end of a run and lasts for more than a quarter of the observation. */
+export function pendingCooldown(
+  { nodes, spec }: Cluster,
+  observedUs: number,
+  names?: ReadonlySet<string>,
+): string | undefined {
+  for (const node of nodesIn(nodes, names)) {
+    const long = cooldownsAt(node, spec.untilUs).find(
+      ({ durationUs, isLatent }) => isLatent !== true && durationUs > observedUs / 4,
+    );
+    if (long !== undefined)
+      return `${describeCooldown(node, long)}${long.durationUs < observedUs ? `, more than a quarter of the ${formatDuration(observedUs)} observed` : ""}`;
+  }
+  return undefined;
+}
+
+function cooldownsAt({ program, state, workClock }: Node, nowUs: number): readonly Cooldown[] {
+  return state === undefined
+    ? []
+    : (program.cooldowns?.(state, nowUs, readWorkClock(workClock, nowUs)) ?? []);
+}
+
+function describeCooldown(node: Node, { name, durationUs }: Cooldown): string {
+  return `the ${name} of ${node.name} ${durationUs === Infinity ? "has not ended" : `lasts ${formatDuration(durationUs)}`}`;
+}
+
+/** Describes a countdown that is still advancing at the end of a continuation, compared with an earlier state of it. */
+export function runningCountdown(
+  earlier: Cluster,
+  later: Cluster,
+  names: ReadonlySet<string>,
+): string | undefined {
+  for (const { id, name } of nodesIn(later.nodes, names)) {
+    const before = countdownsAt(earlier, id);
+    const running = countdownsAt(later, id).find((countdown, index) => {
+      if ("elapsedUs" in countdown) return countdown.elapsedUs > later.nowUs / 4;
+      // A count over a shorter window has reached its steady state, and only fluctuates.
+      const { remaining, windowUs = Infinity } = countdown;
+      const old = before[index];
+      const wasRemaining = old !== undefined && "remaining" in old ? old.remaining : 0;
+      return windowUs > later.nowUs / 2 && remaining > 0 && remaining < wasRemaining;
+    });
+    if (running !== undefined) return `${name} is still approaching the ${running.name}`;
+  }
+  return undefined;
+}
+
+function countdownsAt(cluster: Cluster, id: number): readonly Countdown[] {
+  const { program, state } = cluster.nodes[id]!;
+  return state === undefined ? [] : (program.countdowns?.(state, cluster.localTime(id), cluster.nowUs) ?? []);
+}
+
+/** Qualifies timers that only their age selects. Their effect on the signals is unknown. */
+export const MAY_BE_UNRELATED = "(which may be unrelated)";
+
+/** Describes the next pending timer of each name that matches, given the time at which it was set; undefined if there is none. */
+export function pendingTimer(
+  { kernel: { queue }, nodes, tagNames }: Cluster,
+  names: ReadonlySet<string> | undefined,
+  matches: (sinceUs: number, name: string, node: Node) => boolean,
+): string | undefined {
+  const slots = queue.waiting((one) => {
+    if (queue.kind[one] !== EventKind.timer) return false;
+    const node = nodes[queue.node[one]!]!;
+    const name = tagNames[queue.tag[one]!]!;
+    // The other timers of a client generate its load.
+    if (!node.isReplica && !CALLER_TIMERS.includes(name)) return false;
+    return isIn(node, names) && matches(queue.since[one]!, name, node);
+  });
+  const byName = new Map<string, string>();
+  for (const slot of slots) {
+    const name = tagNames[queue.tag[slot]!]!;
+    if (byName.has(name)) continue;
+    const owner = nodes[queue.node[slot]!]!.name;
+    // Under processor sharing, one timer stands for the next completion. It corresponds to no setting.
+    const event =
+      name === "progress"
+        ? `no work in progress on ${owner} is due to finish`
+        : `the ${name} timer of ${owner} does not fire`;
+    byName.set(name, `${event} until ${formatEarliest(queue.time[slot]!)}`);
+  }
+  return slots.length === 0 ? undefined : Array.from(byName.values()).join(" and ");
+}
+
+/** Rounds down to 100 ms, so that "not until" stays true. */
+function formatEarliest(timeUs: number): string {
+  return `${Math.floor(timeUs / 100_000) / 10}s`;
+}
+
+/** Describes a load that ends after the run. Closed-loop clients that are blocked never get to the end of theirs. */
+function endingLoad(
+  { nodes, spec }: Cluster,
+  names: ReadonlySet<string>,
+  groups: readonly ClientGroupEvidence[],
+  faultEndUs: number,
+): string | undefined {
+  const ending = nodesIn(nodes, names).filter((node) => isLoadEnding(node, spec.untilUs));
+  // A group has a client that can finish if more of its clients have load left than are blocked.
+  const unblocked = new Map<string, number>();
+  for (const { name, operations, closedLoopClients } of groups) {
+    const blocked = Array.from(operations.values()).reduce(
+      (sum, { byStart }) => sum + countInFlight(byStart, 0, (faultEndUs + spec.untilUs) / 2),
+      0,
+    );
+    if (closedLoopClients > 0) unblocked.set(name, -blocked);
+  }
+  const finite = ending.find(({ spec: { group = "" } }) => {
+    unblocked.set(group, (unblocked.get(group) ?? 0) + 1);
+    return unblocked.get(group)! > 0;
+  });
+  return finite && `the load of ${finite.name} ends after the run`;
+}
+
+/** Describes a `rate` curve that starts to rise or fall after the end of the evidence. */
+export function laterRateChange({ nodes }: Cluster, { names, endUs }: RecoveryEvidence): string | undefined {
+  for (const node of nodesIn(nodes, names)) {
+    const change = rampsOf(node).find(({ fromUs }) => fromUs >= endUs);
+    if (change !== undefined)
+      return `the rate of ${node.name} changes from ${formatDuration(change.fromUs)} on`;
+  }
+  return undefined;
+}
+
+/** Describes a finite reserve that a node has partly used, as observed from `fromUs` to the end of a finished run. */
+export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<string>): string | undefined {
+  for (const { name, program, state } of nodesIn(cluster.nodes, names)) {
+    const reserve = state === undefined ? undefined : program.spentReserve?.(state);
+    if (reserve !== undefined) return `${name} has used part of its ${reserve}`;
+  }
+  const { untilUs } = cluster.spec;
+  const beforeUs = untilUs - (untilUs - fromUs) / 10;
+  if (hangingCalls(cluster, fromUs, beforeUs, names) === undefined) return undefined;
+  // A call is not stuck if other requests succeed after the same time.
+  return hangingCalls(
+    cluster,
+    fromUs,
+    Math.min(beforeUs, untilUs - 1.5 * usualLatencyUs(cluster, fromUs, names)),
+    names,
+  );
+}
+
+/** Returns the greatest mean latency of any operation and client group, over the successful requests that started after `fromUs`. */
+function usualLatencyUs(cluster: Cluster, fromUs: number, names?: ReadonlySet<string>): number {
+  return poolGroups(cluster, clientGroups(cluster, Infinity, names))
+    .flatMap(({ operations }) => Array.from(operations.values()))
+    .map(({ byStart }) => sumBins(byStart, fromUs, Infinity))
+    .reduce((maxUs, { latencyUs, succeeded }) => Math.max(maxUs, latencyUs / Math.max(1, succeeded)), 0);
+}
+
+/** Describes calls that started between two times and still hold capacity; undefined if there are none. */
+export function hangingCalls(
+  { nodes, nowUs }: Cluster,
+  fromUs: number,
+  toUs: number,
+  names?: ReadonlySet<string>,
+): string | undefined {
+  for (const { name, program, state } of nodesIn(nodes, names)) {
+    const startsUs = state === undefined ? [] : (program.outstanding?.(state) ?? []);
+    const oldestUs = startsUs.reduce((minUs, us) => (us > fromUs ? Math.min(minUs, us) : minUs), Infinity);
+    if (oldestUs < toUs)
+      return `a call of ${name} still holds capacity after ${formatTime(nowUs - oldestUs)} without a response`;
+  }
+  return undefined;
+}
+
+/** Describes the longest latent cooldown, if the effect of a fault may not pass through all of them in the first half of the observation. */
+function latentCooldown(
+  cluster: Cluster,
+  names: ReadonlySet<string>,
+  observedUs: number,
+): string | undefined {
+  const latent = latentCooldowns(cluster, names);
+  const longest = latent.at(-1);
+  return longest === undefined || totalDelayUs(latent) <= observedUs / 2
+    ? undefined
+    : `${describeCooldown(longest.node, longest)}, so the run may not show the full effect of the fault`;
+}
+
+/** Returns the latent cooldowns at the end of a run, the shortest first. */
+function latentCooldowns({ nodes, spec }: Cluster, names: ReadonlySet<string>) {
+  return nodesIn(nodes, names)
+    .flatMap((node) => cooldownsAt(node, spec.untilUs).map((cooldown) => ({ node, ...cooldown })))
+    .filter(({ isLatent }) => isLatent)
+    .sort((a, b) => a.durationUs - b.durationUs);
+}
+
+/** The delays of systems in series add up. Those of the replicas of one system do not. */
+function totalDelayUs(latent: ReturnType<typeof latentCooldowns>): number {
+  const bySystem = new Map(latent.map(({ node, durationUs }) => [node.spec.group, durationUs]));
+  return Array.from(bySystem.values()).reduce((sum, us) => sum + us, 0);
+}
+
+/** Describes cached data that has not been fetched again in the second half of the observation, and that will expire. */
+function unexpiredData(
+  { nodes, spec }: Cluster,
+  names: ReadonlySet<string>,
+  faultEndUs: number,
+  disturbances: readonly Disturbance[],
+): string | undefined {
+  const { hasLastingFault } = lastingEffects(disturbances);
+  const middleUs = (faultEndUs + spec.untilUs) / 2;
+  for (const {
+    name,
+    program,
+    state,
+    spec: { group },
+  } of nodesIn(nodes, names)) {
+    const stored = state === undefined ? undefined : program.storedData?.(state);
+    if (stored === undefined || stored.refreshedUs > middleUs) continue;
+    // Hits cannot hide a slowdown of the cache itself.
+    const isExposed = (one: Disturbance): boolean =>
+      one.kind === "slow-node" && !one.hadEffect && one.nodes.every((id) => nodes[id]!.spec.group === group);
+    if (disturbances.every(isExposed)) continue;
+    // A changed load is no longer hidden once every entry has expired under it.
+    if (!hasLastingFault && faultEndUs + stored.lifetimeUs < spec.untilUs) continue;
+    if (stored.lifetimeUs < Infinity && stored.refreshedUs + stored.lifetimeUs > middleUs)
+      return `${name} still serves data that it fetched earlier, for up to ${formatDuration(stored.lifetimeUs)}`;
+  }
+  return undefined;
+}
+
+/** Describes a distant round of a write-behind cache or an outbox. Its writes meet a fault, or add to the load, only when they are sent. */
+function deferredFlush(cluster: Cluster, names: ReadonlySet<string>, faultEndUs: number): string | undefined {
+  const { untilUs } = cluster.spec;
+  return pendingTimer(
+    cluster,
+    names,
+    (sinceUs, _, { program, spec, state }) =>
+      sinceUs <= (faultEndUs + untilUs) / 2 &&
+      (program.defersWrites?.(spec.options) ??
+        (program.answersFirst !== true &&
+          state !== undefined &&
+          (program.undelivered?.(state, untilUs).count ?? 0) > 0)),
+  );
+}
+
+/** Describes what hides a lasting fault from the clients for now: a finite reserve, or a stopped node. */
+function maskOf(
+  cluster: Cluster,
+  names: ReadonlySet<string>,
+  groups: readonly ClientGroupEvidence[],
+  faultEndUs: number,
+  endUs: number,
+): RecoveryEvidence["mask"] {
+  const nodes = nodesIn(cluster.nodes, names);
+  const reserve = spentReserve(cluster, faultEndUs, names);
+  if (reserve !== undefined) return { description: reserve };
+  const stopped = nodes.find((node) => loadOf(node) !== undefined && node.status !== "up");
+  if (stopped !== undefined)
+    return {
+      description: `the client ${stopped.name} has stopped, so its requests are missing from the load`,
+      isStoppedClient: true,
+      // Only a later fault can bring the client back.
+      ...(scheduledFaults(cluster).length === 0 && { advice: KEEP_SENDING }),
+    };
+  // No caller has a fallback, so a system that is down only goes unnoticed while it is rarely needed.
+  const outages = findOutages(cluster.nodes, names, groups);
+  const outageOf = (node: Node) => outages.get(node.spec.group ?? "");
+  const reached = nodes.flatMap((node) => (node.isReplica ? [] : (outageOf(node) ?? [])));
+  const outage = reached.find(({ isBehindCache }) => !isBehindCache) ?? reached[0];
+  if (outage === undefined) return undefined;
+  const down = `${outage.system === "" ? "every node" : `"${outage.system}"`} is still down or paused`;
+  if (reached.every(({ isOptional }) => isOptional)) {
+    const group = groups.find(({ name }) => outages.get(name) === outage);
+    const totals = Array.from(group?.operations.values() ?? [], ({ byStart }) =>
+      sumBins(byStart, faultEndUs, Infinity),
+    );
+    const failed = totals.reduce((sum, one) => sum + one.failed, 0);
+    const completed = totals.reduce((sum, one) => sum + one.succeeded, failed);
+    const failures = `, and ${failed} of the ${completed} completed requests${group ? formatOwner(group) : ""} ${formatSpan(faultEndUs, endUs)} failed`;
+    return { description: completed === 0 ? down : down + failures, advice: OWN_OBJECTIVE };
+  }
+  const isHiddenForever =
+    outage.isBehindCache &&
+    nodes.every((node) => {
+      const stored = node.state === undefined ? undefined : node.program.storedData?.(node.state);
+      return stored === undefined || outageOf(node) === undefined || stored.lifetimeUs === Infinity;
+    });
+  return isHiddenForever
+    ? {
+        description: `${down}, behind a cache whose entries never expire`,
+        advice: { text: "Give the cache a ttl, or send requests that miss it", needsLongerRun: false },
+      }
+    : { description: down };
+}

@@ -1,0 +1,306 @@
+/** Measures the recovery time of a run with several faults. Control runs decide which of the faults it can count from. */
+import { groupBy } from "../../../base/index.ts";
+import {
+  analyzeRecovery,
+  findIncidents,
+  findSignalNormalAt,
+  findSilence,
+  findStragglers,
+  mergeOverlapping,
+  normalSince,
+  timeRecoveries,
+  usualDurationUs,
+  type FaultInterval,
+  type Incident,
+  type Recovery,
+  type RecoveryEvidence,
+  type TimedRecovery,
+} from "../../../metrics/index.ts";
+import {
+  CONTROL_MARGIN_US,
+  differsFromControl,
+  evidenceWithout,
+  isEverWorse,
+  MAX_FACTOR,
+  withLatencies,
+  type CheckedRun,
+} from "./control-run.ts";
+import { disturbancesOf } from "./disturbances.ts";
+import type { Stop } from "./extra-run.ts";
+import { recoveryEvidence } from "./recovery-evidence.ts";
+
+export type Recovered = Extract<Recovery, { kind: "recovered" }>;
+
+/** A run has no recovery time if more distinct faults than this need a control run. */
+const MAX_TESTED_FAULTS = 12;
+/** Recovery times that differ by at most this are about the same, however short they are, µs. */
+const RECOVERY_NOISE_US = 500_000;
+
+/**
+ * Returns the evidence of a run that has recovered, without the faults that make no signal clearly worse than it is without them.
+ * Such a fault would otherwise shorten the baseline, relax the limits, or decide where an incident ends. A mitigation of a degraded
+ * system is kept, because it may be the only fault of its incident. Returns a `Stop` if a control run does not finish.
+ */
+export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
+  const { names, intervals, endUs } = evidence;
+  const groups = groupRepetitions(intervals);
+  if (groups.length < 2 || groups.length > MAX_TESTED_FAULTS) return evidence;
+  // Faults are removed cumulatively, because of two redundant ones only one is harmless.
+  const harmless: FaultInterval[][] = [];
+  for (const group of groups.toReversed()) {
+    const first = group[0]!;
+    const stage = evidence.earlierStages?.find((one) => one.endUs > first.toUs) ?? evidence;
+    const mayMitigate = isDegradedAfter(stage, [first]);
+    const matters = differsFromControl(run, evidence, [...harmless.flat(), ...group], first, mayMitigate);
+    if (typeof matters === "object") return matters;
+    if (!matters) harmless.push(group);
+  }
+  const keys = new Set(harmless.map(([first]) => first!.key));
+  // A setting that replaces a harmful one can seem harmless, because the harmful one stays in force in its control run.
+  const tested = new Set(groups.map(([first]) => first!.key));
+  const harmfulIds = new Set<number | undefined>();
+  for (const { id, key, replaces = [] } of disturbancesOf(run.cluster, endUs)) {
+    if (replaces.some((earlier) => harmfulIds.has(earlier))) keys.delete(key);
+    if (tested.has(key) && !keys.has(key)) harmfulIds.add(id);
+  }
+  return keys.size === 0 || keys.size === groups.length
+    ? evidence
+    : {
+        ...withLatencies(recoveryEvidence(run.cluster, names, undefined, endUs, keys)!, evidence),
+        matchesControlUs: evidence.matchesControlUs,
+      };
+}
+
+/**
+ * Replaces the time since the last fault with the longest recovery time of the run. Returns a `Stop` if a control run does not finish.
+ *
+ * @param recovery - The verdict of `analyzeRecovery` for `evidence`.
+ * @param isFromLookahead - Whether its time comes from a continuation of the run instead.
+ */
+export function withLongestRecovery(
+  run: CheckedRun,
+  evidence: RecoveryEvidence,
+  recovery: Recovered,
+  isFromLookahead = false,
+): Recovered | Stop {
+  if (recovery.isWithoutEffect) return recovery;
+  if (evidence.earlierStages === undefined) return { ...recovery, coversLastFaultOnly: true };
+  const lastUs = recovery.faultEndUs + recovery.recoveryTimeUs;
+  const incidents = findIncidents(evidence, lastUs);
+  const observeFrom = ({ stage, normalUs }: Incident, faultEndUs: number): number | undefined => {
+    if (faultEndUs === evidence.faultEndUs) return lastUs;
+    // A lasting change after the incident would relax the limits for it.
+    const hasSameLimits =
+      stage.hasLastingFault === evidence.hasLastingFault &&
+      stage.isLoadChanged === evidence.isLoadChanged &&
+      stage.isLoadRaised === evidence.isLoadRaised;
+    if (isFromLookahead || !hasSameLimits) return undefined;
+    const since = analyzeRecovery({ ...evidence, faultEndUs });
+    if (since.kind !== "recovered") return undefined;
+    const us = faultEndUs + since.recoveryTimeUs;
+    // The harm after the end of a later fault is an incident of its own, such as the catch-up of a restarted replica.
+    const coversAnother = incidents.some(
+      (one) => one.stage.faultEndUs > normalUs && one.stage.faultEndUs < Math.min(us, one.normalUs),
+    );
+    return coversAnother ? undefined : us;
+  };
+  let longest: (TimedRecovery & Pick<Incident, "stage">) | undefined;
+  let tested = 0;
+  for (const incident of incidents.toReversed().sort((a, b) => maxTimeUs(b) - maxTimeUs(a))) {
+    if (maxTimeUs(incident) <= (longest?.recoveryTimeUs ?? 0)) break;
+    tested += groupRepetitions(incident.faults).length;
+    if (tested > MAX_TESTED_FAULTS) return { ...recovery, coversLastFaultOnly: true };
+    const causes = findCauses(run, evidence, incident);
+    if ("advice" in causes) return causes;
+    let stop: Stop | undefined;
+    const withoutFaultsFrom = (us: number): RecoveryEvidence | undefined => {
+      const later = evidence.intervals.filter(({ fromUs }) => fromUs >= us);
+      const control = stop ?? evidenceWithout(run, controlWindow(evidence, incident, us), later);
+      if (!("advice" in control)) return control;
+      stop = control;
+      return undefined;
+    };
+    const recoveries = timeRecoveries(incident, causes, withoutFaultsFrom, (us) => observeFrom(incident, us));
+    if (stop !== undefined) return stop;
+    for (const one of recoveries)
+      if (one.recoveryTimeUs > (longest?.recoveryTimeUs ?? 0)) longest = { ...one, stage: incident.stage };
+  }
+  const timed: Recovered =
+    longest === undefined
+      ? { ...recovery, ...(incidents.length > 0 && { recoveryTimeUs: 0 }) }
+      : {
+          ...recovery,
+          faultEndUs: longest.origin.toUs,
+          recoveryTimeUs: longest.recoveryTimeUs,
+          origin: longest.origin.endEvent,
+        };
+  const normalUs = timed.faultEndUs + timed.recoveryTimeUs;
+  const normalTimesUs = [normalUs, ...incidents.map((one) => one.normalUs)];
+  const silence = normalTimesUs.map((us) => findSilence(evidence, us)).find((one) => one !== undefined);
+  const stragglers = worstStragglers(normalTimesUs.map((us) => findStragglers(evidence, us)));
+  // The time comes from the stage of its incident or from the whole run.
+  const signalIn = (observed: RecoveryEvidence): string | undefined =>
+    findSignalNormalAt({ ...observed, faultEndUs: timed.faultEndUs }, normalUs);
+  const lastSignal =
+    timed.recoveryTimeUs > 0 && !isFromLookahead
+      ? ((longest && signalIn(longest.stage)) ?? signalIn(evidence))
+      : undefined;
+  const laterFaults = evidence.intervals.filter(
+    ({ fromUs }) => fromUs > timed.faultEndUs && fromUs < normalUs,
+  ).length;
+  return {
+    ...timed,
+    ...(laterFaults > 0 && { laterFaults }),
+    ...(lastSignal !== undefined && { lastSignal }),
+    ...(lastUs > normalUs && { lastRecoveryUs: lastUs }),
+    ...(silence && { silence }),
+    ...(stragglers && { stragglers }),
+  };
+}
+
+/** Returns the first stragglers that are still in flight at the end, or else the first ones. */
+export function worstStragglers(all: readonly Recovered["stragglers"][]): Recovered["stragglers"] {
+  return all.find((one) => one !== undefined && one.inFlight > 0) ?? all.find((one) => one !== undefined);
+}
+
+function maxTimeUs({ faults, normalUs }: Incident): number {
+  return normalUs - Math.min(...faults.map((one) => (one.withoutUndo ?? one).toUs));
+}
+
+/**
+ * Returns the faults of an incident that its recovery time can count from: those that degrade the system on their own, or else those
+ * without which the incident is milder, and those that sustain their outage. If it also occurs without its faults, those that
+ * mitigate it count, too. Repetitions of a fault are tested together.
+ */
+function findCauses(
+  run: CheckedRun,
+  evidence: RecoveryEvidence,
+  incident: Incident,
+): readonly FaultInterval[] | Stop {
+  const { intervals } = evidence;
+  const { stage, faults, normalUs } = incident;
+  // A control run would double the cost of the most common kind of scenario.
+  if (intervals.length === 1 && !faults[0]!.isReconfiguration && !faults[0]!.withoutUndo) return faults;
+  const fromUs = faults[0]!.fromUs;
+  const toUs = Math.max(normalUs, ...faults.map((one) => one.toUs));
+  const later = intervals.filter((one) => one.fromUs > toUs);
+  const window = controlWindow(evidence, incident, toUs);
+  const without = (excluded: readonly FaultInterval[]) =>
+    evidenceWithout(run, window, [...excluded, ...later]);
+  const isMilder = (control: RecoveryEvidence): boolean =>
+    !isDegradedAfter(control, faults) || isEverWorse(stage, control, fromUs, toUs);
+
+  const none = without(faults);
+  if ("advice" in none) return none;
+  const isWorse = (control: RecoveryEvidence): boolean => isEverWorse(control, stage, fromUs, toUs);
+  const isCaused = isMilder(none);
+  const isMitigated = isWorse(none) && isDegradedAfter(none, faults);
+  if (!isCaused && !isMitigated) return [];
+  const groups = groupRepetitions(faults);
+  // A mitigation counts from its start, even if it is undone later. So does a dip in the load that is tested together with a surge.
+  const timed = new Set(faults.filter((one) => one.withoutUndo === undefined).map(({ key }) => key));
+  const origins = faults.map((one) =>
+    !isCaused || (!one.isReconfiguration && timed.has(one.key)) ? (one.withoutUndo ?? one) : one,
+  );
+  if (groups.length === 1) return origins;
+  const select = (
+    excluded: (group: FaultInterval[]) => FaultInterval[],
+    isCause: (control: RecoveryEvidence, group: FaultInterval[]) => boolean,
+  ): FaultInterval[] | Stop => {
+    const causes = new Set<string | undefined>();
+    for (const group of groups) {
+      const control = without(excluded(group));
+      if ("advice" in control) return control;
+      if (isCause(control, group)) causes.add(group[0]!.key);
+    }
+    return origins.filter(({ key }) => causes.has(key));
+  };
+  const sufficient = select(
+    (group) => faults.filter(({ key }) => key !== group[0]!.key),
+    (alone, group) =>
+      (isCaused && isDegradedAfter(alone, group) && isEverWorse(alone, none, fromUs, toUs)) ||
+      (isMitigated && isEverWorse(none, alone, fromUs, toUs)),
+  );
+  if ("advice" in sufficient) return sufficient;
+  const causes = sufficient.length > 0 ? sufficient : select((group) => group, isCaused ? isMilder : isWorse);
+  if ("advice" in causes) return causes;
+  if (causes.length === 0) return origins;
+  return isCaused
+    ? withSustainingFaults(run, evidence, { ...incident, faults: origins }, causes, later)
+    : causes;
+}
+
+/**
+ * Adds the faults that outlast an outage of `causes` and clearly prolong its recovery, such as a database crash during which a cache
+ * is purged. They are added in the order of their ends, each tested without the later ones, because these could stand in for it.
+ *
+ * @param later - The faults after the incident.
+ */
+function withSustainingFaults(
+  run: CheckedRun,
+  evidence: RecoveryEvidence,
+  incident: Incident,
+  causes: readonly FaultInterval[],
+  later: readonly FaultInterval[],
+): readonly FaultInterval[] | Stop {
+  const { faults, normalUs } = incident;
+  const keys = new Set(causes.map(({ key }) => key));
+  const counted = (): FaultInterval[] => faults.filter(({ key }) => keys.has(key));
+  const pending = groupRepetitions(faults.filter(({ key }) => !keys.has(key))).sort(
+    (a, b) => a.at(-1)!.toUs - b.at(-1)!.toUs,
+  );
+  // A fault that is harmless or has no effect in this run may only be redundant.
+  const omitted = disturbancesOf(run.cluster, evidence.endUs).filter(({ key }) =>
+    evidence.intervals.every((one) => one.key !== key),
+  );
+  const prolongs = (group: readonly FaultInterval[], faultEndUs: number): boolean | Stop => {
+    const excluded = [
+      ...[...omitted, ...later, ...pending.flat()].filter(({ toUs }) => toUs > faultEndUs),
+      ...counted().filter(({ fromUs }) => fromUs > faultEndUs),
+    ];
+    // The second half of an observation must be normal.
+    const window = controlWindow(evidence, incident, normalUs + (normalUs - faultEndUs));
+    const without = evidenceWithout(run, window, [...excluded, ...group]);
+    if ("advice" in without) return without;
+    const recoveryUs = (normalSince({ ...without, faultEndUs }) ?? Infinity) - faultEndUs;
+    const limitUs = faultEndUs + Math.ceil(MAX_FACTOR * recoveryUs) + RECOVERY_NOISE_US;
+    if (limitUs >= normalUs) return false;
+    const added = evidenceWithout(run, window, excluded);
+    if ("advice" in added) return added;
+    return (
+      normalSince({ ...added, faultEndUs: limitUs }) !== limitUs &&
+      isEverWorse(added, without, limitUs, normalUs)
+    );
+  };
+  while (pending.length > 0) {
+    const own = pending.shift()!;
+    const endsUs = mergeOverlapping(counted())
+      .map(({ toUs }) => toUs)
+      .filter((us) => us < normalUs && own.some(({ fromUs, toUs }) => fromUs <= us && us < toUs));
+    // Testing only the first and the last outage bounds the cost of repeating faults.
+    for (const us of endsUs.filter((_, index) => index === 0 || index === endsUs.length - 1)) {
+      const isSustaining = keys.has(own[0]!.key) || prolongs(own, us);
+      if (typeof isSustaining === "object") return isSustaining;
+      if (isSustaining) keys.add(own[0]!.key);
+    }
+  }
+  return counted();
+}
+
+/** Returns the time span of a control run that must show the state of an incident at `toUs`. */
+function controlWindow({ endUs }: RecoveryEvidence, { stage }: Incident, toUs: number): RecoveryEvidence {
+  return { ...stage, endUs: Math.min(endUs, toUs + CONTROL_MARGIN_US + usualDurationUs(stage)) };
+}
+
+function groupRepetitions(faults: readonly FaultInterval[]): FaultInterval[][] {
+  return Array.from(groupBy(faults, ({ key }) => key).values());
+}
+
+/** Whether a signal is not normal after the start of the first of some faults, or after the end of the first or the last. */
+function isDegradedAfter(evidence: RecoveryEvidence, faults: readonly FaultInterval[]): boolean {
+  // The limits for a lasting fault or load change would hide a temporary degradation.
+  const limits = { isLasting: false, hasLastingFault: false, isLoadChanged: false, isLoadRaised: false };
+  return [faults[0]!.fromUs, faults[0]!.toUs, Math.max(...faults.map(({ toUs }) => toUs))].some(
+    (faultEndUs) => normalSince({ ...evidence, ...limits, faultEndUs }) !== faultEndUs,
+  );
+}

@@ -1,0 +1,47 @@
+import { valuesOf } from "../../base/index.ts";
+import { whyMissed, type Cluster, type Note } from "../../runtime/index.ts";
+import { loadOf } from "./recovery/load-plan.ts";
+import type { Metric } from "./metric.ts";
+
+/** Returns why each fault of a run has had no effect so far, by the id of the fault, which is the `value` of its note. */
+export function missedReasons(cluster: Cluster): Map<number, string> {
+  const notes = valuesOf(cluster.notes);
+  const loads = notes.flatMap(({ fault: note, value: id }) => {
+    if (note?.fault.do !== "load") return [];
+    const { perUs } = note.fault;
+    const clients = note.nodes.map((node) => cluster.nodes[node]!).filter(({ program }) => program.onLoad);
+    // The same rate can be divided among clients in several ways, with different rounding errors.
+    const isSame = clients.every((client) =>
+      loadOf(client)?.rate?.every(([, own]) => Math.abs(own * clients.length - perUs) <= 1e-12 * perUs),
+    );
+    return { id, clients, isSame };
+  });
+  // A load can also end or override another one.
+  const changed = new Set(loads.flatMap(({ clients, isSame }) => (isSame ? [] : clients)));
+  const same = new Set(
+    loads.filter(({ clients }) => !clients.some((one) => changed.has(one))).map(({ id }) => id),
+  );
+  const reasonOf = (note: Note): string | undefined =>
+    whyMissed(cluster, note) ??
+    (note.fault !== undefined && same.has(note.value) ? "these clients already have this `rate`" : undefined);
+  return new Map(
+    notes.flatMap((note) => {
+      const reason = reasonOf(note);
+      return reason === undefined ? [] : [[note.value, reason] as const];
+    }),
+  );
+}
+
+export const missedFaultsMetric: Metric = {
+  name: "missed-faults",
+  unit: "",
+  says:
+    "Faults that had no effect, such as a crash of the leader while there is none, a partition of links without traffic, " +
+    "or a disk stall on a node that did not sync. Without `to`, it includes faults whose time is after the end of the run.",
+  hasWindow: true,
+  compute({ cluster, notes, part }) {
+    const reasons = missedReasons(cluster);
+    const late = part?.toUs === undefined ? (cluster.spec.lateFaults ?? 0) : 0;
+    return late + notes.filter(({ fault, value }) => fault !== undefined && reasons.has(value)).length;
+  },
+};

@@ -1,0 +1,80 @@
+import { formatList } from "../../../base/index.ts";
+import {
+  deliveriesOf,
+  whyUndercounted,
+  whyUninspected,
+  type Anomaly,
+  type Delivery,
+} from "../../evaluate/delivery.ts";
+import { reachedByEveryWrite } from "../../topology/request-paths.ts";
+import { allDataBehind, frontsIn } from "../../topology/stores.ts";
+import { unknownIfUninspected } from "./down-stores.ts";
+import type { Metric, RunView } from "../metric.ts";
+
+/** The fate of messages and other updates behind caches, queues and services. */
+export const deliveryMetrics: readonly Metric[] = [
+  {
+    ...count(
+      "updates lost",
+      "lost",
+      "Updates that were acknowledged, or took effect elsewhere, but are missing from the log of the store's latest leader, and compare-and-sets that fail in it but succeed in another store. Updates that are in flight, queued or on the disk of a crashed node are not lost, unless a new leader has replaced that node. Stores behind a call with `only: reads` or `share` are left out.",
+    ),
+    note: describeBypassedStores,
+    whyNone: (view) => describeBypassedStores(view) || undefined,
+  },
+  count(
+    "updates doubled",
+    "doubled",
+    "Updates that took effect more than once, according to the final log of the store. Entries that a crash or failover removed are not counted.",
+  ),
+  count(
+    "updates reordered",
+    "reordered",
+    "Updates that first took effect after another update of the same key that started after their acknowledgment.",
+  ),
+];
+
+function count(name: string, what: Anomaly, says: string): Metric {
+  const why = (view: RunView): string | undefined =>
+    whyIncomplete(view) ?? whyUndercounted(deliveriesIn(view), what);
+  return unknownIfUninspected(why, {
+    name,
+    unit: "",
+    says: `${says} Summed over the stores with a log that clients' updates reach, so an update can count once for each. For one store: \`${name} of bank\`.`,
+    hasWindow: false,
+    needsHistory: true,
+    scope: "replicas",
+    compute(view) {
+      const found = deliveriesIn(view).filter(({ isRequired }) => isRequired || what !== "lost");
+      return found.length === 0 ? null : found.reduce((sum, delivery) => sum + delivery[what].length, 0);
+    },
+  });
+}
+
+function deliveriesIn({ cluster, notes, operations, replicas, whole }: RunView): Delivery[] {
+  const all = whole ?? { notes, operations };
+  const counted = new Set(
+    cluster.nodes.filter(({ id }) => replicas?.has(id) !== false).map(({ spec }) => spec.group),
+  );
+  return deliveriesOf(cluster, all.notes, all.operations).filter(
+    ({ system }) => counted.has(system) || counted.has(undefined),
+  );
+}
+
+function whyIncomplete({ cluster, replicas }: RunView): string | undefined {
+  const stores = replicas && new Set(Array.from(replicas, (id) => cluster.nodes[id]!.spec.group));
+  return whyUninspected(cluster, stores);
+}
+
+/** Names the stores that `updates lost` leaves out, for some or all clients. */
+function describeBypassedStores({ cluster, replicas }: RunView): string {
+  const names = frontsIn(cluster).flatMap((front) => {
+    const reached = reachedByEveryWrite(front, cluster);
+    return allDataBehind(front, cluster)
+      .filter((members) => !reached.has(members[0]!) && members.some(({ id }) => replicas?.has(id) !== false))
+      .map(([first]) => `"${first!.spec.group!}"`);
+  });
+  return names.length === 0
+    ? ""
+    : `not counting writes that can bypass ${formatList(Array.from(new Set(names)))} because of "share" or "only"`;
+}

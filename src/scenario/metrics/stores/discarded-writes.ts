@@ -1,0 +1,133 @@
+import type { Node } from "../../../runtime/index.ts";
+import type { Operation } from "../../../history/index.ts";
+import { findMissing, traceUpdates, type StoreTrace } from "../../evaluate/missing-updates.ts";
+import { acknowledgedAt } from "../../evaluate/pending-updates.ts";
+import { publishedTo } from "../../topology/published-stores.ts";
+import { frontsOf, updatedFronts } from "../../evaluate/store-histories.ts";
+import { describeSplitBrain, receiptsFromLog, receiptsFromTimestamps } from "../../evaluate/store-logs.ts";
+import { writtenStores } from "../../topology/request-paths.ts";
+import { allDataBehind, calledReplicas, dataOf } from "../../topology/stores.ts";
+import {
+  describeDownStore,
+  describeUnloggedStore,
+  unknownIfSkipped,
+  unknownIfUninspected,
+} from "./down-stores.ts";
+import { findMissingWrites, STOPPED_REPLICA } from "./lost-updates.ts";
+import { discardsOf } from "../recovery/recovery-evidence.ts";
+import type { RunView } from "../metric.ts";
+
+const missingUpdates = unknownIfUninspected(whyIncomplete, {
+  name: "discarded",
+  unit: "",
+  says:
+    "Acknowledged updates that the store threw away, overwritten since or not. Stores with a log: those that are missing in the " +
+    "log of the latest leader or, while there is none, in the longest log that continues it. Unknown while replicas have committed conflicting logs. Stores that keep the write with the latest timestamp: " +
+    "a lower bound, which counts writes that never reached the store, or were executed once and lost to one that had been acknowledged before they began. It is unknown instead of 0 if other writes are missing from the final state. None if another kind of store receives updates, unless some are known to be discarded.",
+  hasWindow: true,
+  needsHistory: true,
+  scope: "clients",
+  whyNone: (view) => describeUnloggedStore(reachedStores(view).filter((node) => !keepsLatestWrite(node))),
+  compute(view) {
+    const whole = { ...view, ...view.whole };
+    const reached = new Set(reachedStores(view));
+    const traces = traceStores(whole).filter(({ store }) => reached.has(store));
+    if (traces.length === 0) return null;
+    const found = new Set([
+      ...traces.flatMap((trace) => findMissing(trace).filter((one) => one.type === "ok" && trace.isDue(one))),
+      ...findLosers(whole, traces).certain,
+    ]);
+    const count = view.operations.filter((operation) => found.has(operation)).length;
+    return count === 0 && hasUntracedUpdates(view, traces) ? null : count;
+  },
+});
+
+export const discarded = unknownIfSkipped(missingUpdates);
+
+/** Whether one of the view's acknowledged updates can reach a store that has no trace. */
+function hasUntracedUpdates({ cluster, operations }: RunView, traces: readonly StoreTrace[]): boolean {
+  const traced = new Set(traces.map(({ store }) => store.spec.group));
+  const fronts = new Set(
+    operations.filter(({ f, type }) => f !== "read" && type === "ok").map(frontsOf(cluster)),
+  );
+  return Array.from(fronts).some((front) =>
+    writtenStores(front, cluster).some((store) => !traced.has(store)),
+  );
+}
+
+/** Without a log, an update that was dropped on its way to the store cannot be found. */
+function whyIncomplete(view: RunView): string | undefined {
+  const { cluster } = view;
+  const updated = new Set(updatedFronts(cluster).flatMap((front) => allDataBehind(front, cluster).flat()));
+  const stores = reachedStores(view).filter((node) => view.clients !== undefined || updated.has(node));
+  const hasDrops = discardsOf(view).some((one) => one.discarded + one.unflushed > 0);
+  return (
+    describeDownStore(stores) ??
+    describeSplitBrain(stores, cluster) ??
+    (hasDrops ? describeUnloggedStore(stores) : undefined) ??
+    describeDoubtfulWrite(view, stores.filter(keepsLatestWrite))
+  );
+}
+
+function keepsLatestWrite({ program, spec }: Node): boolean {
+  return program.keepsLatestWrite?.(spec.options) === true;
+}
+
+/** Explains why one of the view's writes may have been discarded by a store that keeps the latest write; undefined if none. */
+function describeDoubtfulWrite(view: RunView, replicas: readonly Node[]): string | undefined {
+  if (replicas.length === 0) return undefined;
+  const whole = { ...view, ...view.whole };
+  const own = new Set(view.operations);
+  const { certain, doubtful } = findMissingWrites(whole, replicas);
+  if (certain.some((one) => own.has(one)))
+    return "writes are missing from the final state (see `lost-updates`), but the store has no log that shows whether it dropped or overwrote them";
+  if (doubtful.some((one) => own.has(one))) return STOPPED_REPLICA;
+  const write = Array.from(findLosers(whole, traceStores(whole)).doubtful).find((one) => own.has(one));
+  return (
+    write &&
+    `the store executed a write of ${write.key} several times; it lost to an earlier write at least once, but may also have taken effect`
+  );
+}
+
+/** Returns the replicas that store the data of the view's clients. */
+function storesOfClients({ cluster, clients }: RunView): readonly Node[] {
+  if (clients === undefined) return calledReplicas(cluster);
+  const fronts = new Set(Array.from(clients, (id) => cluster.nodes[id]!.spec.calls));
+  return [...new Set(Array.from(fronts).flatMap((front) => dataOf(front, cluster)))];
+}
+
+/** Returns the replicas of {@link storesOfClients} and of the stores that they publish to. */
+function reachedStores(view: RunView): Node[] {
+  const called = storesOfClients(view);
+  return [...called, ...publishedTo(called, view.cluster).flat()];
+}
+
+/** Traces the updates to the stores that have a log or keep the latest write. */
+function traceStores({ cluster, notes, operations }: RunView): StoreTrace[] {
+  return traceUpdates(cluster, notes, operations, (members, _, restarted) =>
+    members.some(keepsLatestWrite)
+      ? receiptsFromTimestamps(members, notes)
+      : receiptsFromLog(members, notes, restarted),
+  );
+}
+
+/**
+ * Finds writes that were dropped in favor of a write that had been acknowledged before they were invoked. A write is `doubtful` if
+ * the same store gave it several timestamps, because it may have won with another one. A write that may still be redelivered is left out.
+ */
+function findLosers(
+  { cluster, notes, operations }: RunView,
+  traces: readonly StoreTrace[],
+): Record<"certain" | "doubtful", ReadonlySet<Operation>> {
+  const [certain, doubtful] = [new Set<Operation>(), new Set<Operation>()];
+  const byStore = new Map(traces.map((trace) => [trace.store.spec.group, trace]));
+  for (const { discard, node } of notes) {
+    if (discard === undefined || !keepsLatestWrite(cluster.nodes[node]!)) continue;
+    const trace = byStore.get(cluster.nodes[node]!.spec.group);
+    const [dropped, kept] = [operations[discard.dropped.operationId!], operations[discard.kept.operationId!]];
+    if (dropped?.type !== "ok" || kept === undefined || acknowledgedAt(kept) > dropped.invokeEntry) continue;
+    if (trace === undefined || trace.pending.has(dropped.index)) continue;
+    ((trace.received.get(dropped.index)?.length ?? 0) > 1 ? doubtful : certain).add(dropped);
+  }
+  return { certain, doubtful };
+}

@@ -1,0 +1,57 @@
+import type { Node } from "../../../runtime/index.ts";
+import { hasUnstoredWrites } from "../../topology/request-paths.ts";
+import type { Metric, RunView } from "../metric.ts";
+
+/** Explains that a store has no running node at the end of the run; undefined if every store among `replicas` has one. */
+export function describeDownStore(replicas: readonly Node[]): string | undefined {
+  const running = new Set(replicas.filter(({ status }) => status === "up").map(({ spec }) => spec.group));
+  const down = replicas.find(
+    ({ spec, program }) => program.contents !== undefined && !running.has(spec.group),
+  );
+  if (down === undefined) return undefined;
+  const store = down.spec.group === undefined ? "every node" : `"${down.spec.group}"`;
+  return `${store} is down or paused at the end, so its data cannot be inspected. End the fault before the run ends`;
+}
+
+/** Explains that a store does not expose a log of its updates; undefined if every store among `replicas` does. */
+export function describeUnloggedStore(replicas: readonly Node[]): string | undefined {
+  const unlogged = replicas.find(
+    ({ program }) => program.contents !== undefined && program.commands === undefined,
+  );
+  if (unlogged === undefined) return undefined;
+  const { spec, program } = unlogged;
+  return `the updates that ${spec.group === undefined ? "the store" : `"${spec.group}"`} applied cannot be listed, because the model of \`${program.name}\` exposes no log`;
+}
+
+/** Wraps a count that inspects stores, so that it is unknown instead of 0 if `whyUninspected` names a store that it misses. */
+export function unknownIfUninspected(
+  whyUninspected: (view: RunView) => string | undefined,
+  metric: Metric,
+): Metric {
+  return {
+    ...metric,
+    says: `${metric.says} Unknown instead of 0 if a store has no running node at the end.`,
+    compute(view) {
+      const count = metric.compute(view);
+      return count === 0 && whyUninspected(view) !== undefined ? null : count;
+    },
+    whyUnknown(view) {
+      const reason = whyUninspected(view);
+      return reason !== undefined && (metric.compute(view) ?? 0) === 0 ? reason : undefined;
+    },
+  };
+}
+
+/** Wraps a count of missing updates, so that it is unknown if writes can bypass the store by design. */
+export function unknownIfSkipped(metric: Metric): Metric {
+  const isUnknown = (view: RunView): boolean => hasUnstoredWrites(view.cluster, view.clients);
+  return {
+    ...metric,
+    says: `${metric.says} Unknown if a call's \`share\` or \`only\` lets writes bypass every store.`,
+    compute: (view) => (isUnknown(view) ? null : metric.compute(view)),
+    whyUnknown: (view) =>
+      isUnknown(view)
+        ? "a call's `share` or `only` lets writes bypass every store, so a missing write need not be lost"
+        : metric.whyUnknown?.(view),
+  };
+}

@@ -1,0 +1,357 @@
+import { formatInstant, formatTime, isCandidateRole, isLeadingRole } from "../../../base/index.ts";
+import type { Node, NodeId, Note } from "../../../runtime/index.ts";
+import { callsOf } from "../../topology/stores.ts";
+import { askedSuccessors, findLeaderWaits, type LeaderWait } from "./leader-waits.ts";
+import { rightCensored, type Metric, type RunView } from "../metric.ts";
+import { hasLeader, replicasBySystem, roleChanges } from "./role-history.ts";
+
+/** Elections and leaders of any program that notes `role` and `elected`, and its leader's first message (`leader-heard`). */
+export const electionMetrics: readonly Metric[] = [
+  timeToLeader(
+    "time-to-leader",
+    "Time until an election was won, from the start or from the last loss of a leader. A leader is lost when it crashes, is paused or " +
+      "is cut off, unless it takes over again without an election, and when it first steps down or is replaced after the start or end of a fault, or after a change of its load. If faults only slow it down or drop some of its messages, the time counts from the earliest one that is still in force, and is an upper bound. None if no election " +
+      "has been won since then, or if the system never lacked a leader. With several systems, the longest such time.",
+    (_, election) => election.timeUs,
+  ),
+  timeToLeader(
+    "time-to-leader-heard",
+    "As time-to-leader, until some new leader was known to a majority, itself among them, by its first heartbeat; or to a " +
+      "majority of the monitors that watch it. None for programs that do not record this.",
+    heardUs,
+    (view, node) => hearersOf(view, node).length > 0,
+  ),
+  counted(
+    "elections",
+    "Terms in which a node stood for election; in Paxos, the ballot numbers for which phase 1 began. A time span includes an election in progress at its start. None for programs without candidates.",
+    hasCandidates,
+    (view) => candidatesByTerm(view).size,
+  ),
+  {
+    name: "split-votes",
+    unit: "",
+    says: "Terms in which two or more stood, nobody was elected, and a later term came.",
+    hasWindow: true,
+    compute: (view) => sum(systemViews(view, hasCandidates).map((system) => splitTerms(system).length)),
+  },
+  {
+    name: "first-election-split",
+    unit: "1 or 0",
+    says: "1 if in the first term with a candidate the vote was split, 0 if somebody won it; its mean over seeds is a probability.",
+    hasWindow: true,
+    compute(view) {
+      const first = roleNotes(view).find(({ text }) => isCandidateRole(text));
+      const system =
+        first && systemViews(view, hasCandidates).find(({ replicas }) => replicas.has(first.node));
+      return system === undefined ? null : isSplit(system, first!.value);
+    },
+  },
+  counted(
+    "leaders",
+    "The number of distinct pairs of a leader and its term. A time span includes those in progress at its start.",
+    hasLeader,
+    (view) => leaderships(view).size,
+  ),
+  counted(
+    "terms",
+    "Terms that any node was in, counted separately for each system. A time span includes those in progress at its start.",
+    hasLeader,
+    (view) => termsOf(view).size,
+  ),
+  {
+    name: "max-term",
+    unit: "",
+    says: "The latest term that any node was in or was a candidate for; 0 before there was one. None for programs without leaders.",
+    hasWindow: true,
+    scope: "replicas",
+    compute: (view) => max(systemViews(view, hasLeader).map(latestTerm)),
+  },
+  {
+    name: "term-rise",
+    unit: "",
+    says: "How far the latest term rose above that of the first leader: disturbances and elections after it.",
+    hasWindow: true,
+    compute: (view) => max(systemViews(view, hasLeader).flatMap((system) => termRise(system) ?? [])),
+  },
+  {
+    name: "leaderless",
+    unit: "ms",
+    says: "Total time in which a system had no leader that was up. A paused leader is not up, but a partitioned one is. None for programs without leaders.",
+    hasWindow: true,
+    scope: "replicas",
+    compute: (view) => timeWhile(view, (leaders) => leaders === 0),
+  },
+  {
+    name: "split-brain",
+    unit: "ms",
+    says: "Total time in which two or more nodes of one system were up and led. None for programs without leaders.",
+    hasWindow: true,
+    scope: "replicas",
+    compute: (view) => timeWhile(view, (leaders) => leaders > 1),
+  },
+];
+
+/** Returns the number of elections in each system that held some but never had a leader. */
+export function failedElections(view: RunView): (readonly [count: number, system: string | undefined])[] {
+  const systems = new Map<string | undefined, { terms: Set<number>; hadLeader: boolean }>();
+  for (const { node, text, value } of roleNotes(view)) {
+    const { group } = view.cluster.nodes[node]!.spec;
+    const system = systems.get(group) ?? { terms: new Set<number>(), hadLeader: false };
+    systems.set(group, system);
+    if (isCandidateRole(text)) system.terms.add(value);
+    system.hadLeader ||= isLeadingRole(text);
+  }
+  return Array.from(systems).flatMap(([name, system]) =>
+    system.hadLeader || system.terms.size === 0 ? [] : [[system.terms.size, name] as const],
+  );
+}
+
+/**
+ * Returns the names of the nodes that were asked to take over and have not been elected since. A request does not count if its node
+ * was already the leader, or if a later request in the same system has succeeded.
+ */
+export function failedTakeovers({ cluster, notes }: RunView): string[] {
+  const groupOf = (id: NodeId): string | undefined => cluster.nodes[id]!.spec.group;
+  const leaders = new Map<string | undefined, NodeId>();
+  const requestedUs = new Map<NodeId, number>();
+  for (const note of notes) {
+    const { kind, node, text, timeUs } = note;
+    for (const id of askedSuccessors(cluster, note))
+      if (leaders.get(groupOf(id)) !== id) requestedUs.set(id, timeUs);
+    if (kind === "elected") {
+      leaders.set(groupOf(node), node);
+      const ownUs = requestedUs.get(node) ?? 0;
+      for (const [id, us] of requestedUs)
+        if (id === node || (us < ownUs && groupOf(id) === groupOf(node))) requestedUs.delete(id);
+    } else if (kind === "role" ? !isLeadingRole(text) : kind === "status" && text === "down") {
+      if (leaders.get(groupOf(node)) === node) leaders.delete(groupOf(node));
+    }
+  }
+  return Array.from(requestedUs.keys(), (id) => cluster.nameOf(id));
+}
+
+/** A view of the replicas of one system. */
+type SystemView = RunView & { readonly replicas: ReadonlySet<NodeId> };
+
+function systemViews(view: RunView, isIncluded: (node: Node) => boolean): SystemView[] {
+  return replicasBySystem(view, isIncluded).map((replicas) => ({ ...view, replicas }));
+}
+
+function hasCandidates({ program }: Node): boolean {
+  return program.roles?.some(isCandidateRole) === true;
+}
+
+function sum(values: readonly number[]): number | null {
+  return values.length === 0 ? null : values.reduce((total, value) => total + value, 0);
+}
+
+function max(values: readonly number[]): number | null {
+  return values.length === 0 ? null : Math.max(...values);
+}
+
+/** Defines a count that is summed over the systems that it applies to. */
+function counted(
+  name: string,
+  says: string,
+  appliesTo: (node: Node) => boolean,
+  count: (view: SystemView) => number,
+): Metric {
+  return {
+    name,
+    unit: "",
+    says,
+    hasWindow: true,
+    scope: "replicas",
+    compute: (view) => sum(systemViews(view, appliesTo).map(count)),
+  };
+}
+
+/** Defines the longest time from the loss of a leader until `endUs`, among the systems that needed an election. */
+function timeToLeader(
+  name: string,
+  says: string,
+  endUs: (view: SystemView, election: Note) => number | undefined,
+  appliesTo: (view: RunView, node: Node) => boolean = () => true,
+): Metric {
+  const systemsOf = (view: RunView): SystemView[] =>
+    systemViews(view, (node) => node.program.notes?.includes("elected") === true && appliesTo(view, node));
+  const waitsOf = (
+    view: RunView,
+  ): { us: number; minUs: number; sinceUs: number; lostUs: number; isOver: boolean }[] =>
+    systemsOf(view).flatMap((system) => {
+      const wait = lastWait(system);
+      if (wait === undefined) return [];
+      const [sinceUs, latestUs] = [wait.impairedUs ?? wait.sinceUs, wait.sinceUs].map((us) =>
+        Math.max(us, view.fromUs),
+      ) as [number, number];
+      const us = wait.election && endUs(system, wait.election);
+      const toUs = us ?? view.untilUs;
+      return {
+        us: toUs - sinceUs,
+        minUs: toUs - latestUs,
+        sinceUs,
+        lostUs: wait.sinceUs,
+        isOver: us !== undefined,
+      };
+    });
+  const minUsOf = (view: RunView): number | undefined =>
+    max(waitsOf(view).map(({ minUs }) => minUs)) ?? undefined;
+  const censored = rightCensored(minUsOf);
+  return {
+    name,
+    unit: "ms",
+    says,
+    hasWindow: true,
+    scope: "replicas",
+    compute(view) {
+      const waits = waitsOf(view);
+      return waits.every(({ isOver }) => isOver) ? max(waits.map(({ us }) => us / 1000)) : null;
+    },
+    note(view) {
+      const { sinceUs, lostUs, us, minUs } = waitsOf(view).toSorted((a, b) => b.us - a.us)[0] ?? {};
+      if (sinceUs === undefined) return "";
+      if (minUs !== us)
+        return `an upper bound: counted from ${formatInstant(sinceUs)}, under a fault that may have caused the election; the old leader kept its role for all but the last ${formatTime(minUs!)}`;
+      if (lostUs! < sinceUs)
+        return `counted from ${formatInstant(sinceUs)}, when a leader was already awaited`;
+      if (sinceUs > 0) return `counted from the loss of a leader at ${formatInstant(sinceUs)}`;
+      return view.notes.some(({ fault }) => fault !== undefined)
+        ? "counted from the start, because no later election in the same system followed one of its faults or load changes"
+        : "";
+    },
+    bounds(value, view) {
+      if (value === null) return censored.bounds(value, view);
+      const low = minUsOf(view)! / 1000;
+      return low < value
+        ? { low, high: value, reason: "but the old leader may have served for a part of that time" }
+        : undefined;
+    },
+    whyNone: (view) =>
+      censored.whyNone(view) ??
+      (systemsOf(view).length > 0
+        ? `${view.part === undefined ? "the run" : "this time span"} has no wait for a leader`
+        : "the model of this system does not record the event that ends this time"),
+  };
+}
+
+/** Returns the last wait in a time span that follows a fault, or else the first one. */
+function lastWait(view: SystemView): LeaderWait | undefined {
+  const { cluster, whole = view, replicas, fromUs, untilUs } = view;
+  const notes = whole === view ? view.notes : whole.notes.filter(({ timeUs }) => timeUs < untilUs);
+  const [first] = replicas;
+  const monitors = hearersOf(view, cluster.nodes[first!]!).map(({ id }) => id);
+  const waits = findLeaderWaits(cluster, notes, replicas, monitors).filter(
+    ({ election }) => (election?.timeUs ?? Infinity) >= fromUs,
+  );
+  return waits.findLast(({ followsFault }) => followsFault) ?? waits[0];
+}
+
+/** Returns the nodes that record hearing from a leader: those of its system, or else the monitors that watch it. */
+function hearersOf({ cluster }: RunView, { spec: { group } }: Node): Node[] {
+  const telling = cluster.nodes.filter(({ program }) => program.notes?.includes("leader-heard") === true);
+  const own = telling.filter(({ spec }) => spec.group === group);
+  return own.length > 0
+    ? own
+    : telling.filter((node) => callsOf(node).some(({ system }) => system === group));
+}
+
+function heardUs(view: RunView, { timeUs: electedUs, node: leader, value: term }: Note): number | undefined {
+  const ids = new Set(hearersOf(view, view.cluster.nodes[leader]!).map(({ id }) => id));
+  const others = Math.floor(ids.size / 2);
+  if (others === 0) return electedUs;
+  const heard = new Map<number, Set<NodeId>>();
+  for (const { kind, node, value, timeUs } of view.notes) {
+    if (kind !== "leader-heard" || value < term || !ids.has(node)) continue;
+    // A node that restarts hears the same leader again.
+    const nodes = (heard.get(value) ?? new Set<NodeId>()).add(node);
+    if (nodes.size === others) return timeUs;
+    heard.set(value, nodes);
+  }
+  return undefined;
+}
+
+/** Changes of role; in a part of a run first the role that each node had when it began. */
+function roleNotes({ notes, whole, fromUs, replicas }: RunView): Note[] {
+  const held = new Map<NodeId, Note>();
+  for (const note of whole?.notes ?? []) {
+    if (note.timeUs >= fromUs) break;
+    if (note.kind === "role") held.set(note.node, note);
+    else if (note.kind === "status" && note.text === "down") held.delete(note.node);
+  }
+  const roles = [...held.values(), ...notes.filter(({ kind }) => kind === "role")];
+  return replicas === undefined ? roles : roles.filter(({ node }) => replicas.has(node));
+}
+
+/** The candidates of each term, in order of the first to stand. A node can stand for the same term repeatedly. */
+function candidatesByTerm(view: RunView): Map<number, Set<NodeId>> {
+  const candidates = new Map<number, Set<NodeId>>();
+  for (const { node, text, value } of roleNotes(view)) {
+    if (isCandidateRole(text)) candidates.set(value, (candidates.get(value) ?? new Set<NodeId>()).add(node));
+  }
+  return candidates;
+}
+
+function leaderships(view: RunView): Set<string> {
+  const leading = roleNotes(view).filter(({ text }) => isLeadingRole(text));
+  return new Set(leading.map(({ node, value }) => `${node} ${value}`));
+}
+
+function termsOf(view: RunView): Set<number> {
+  return new Set(
+    roleNotes(view)
+      .map(({ value }) => value)
+      .filter((term) => term > 0),
+  );
+}
+
+function latestTerm(view: RunView): number {
+  return Array.from(termsOf(view)).reduce((most, term) => Math.max(most, term), 0);
+}
+
+function wonTerms({ notes, whole, replicas }: SystemView): Set<number> {
+  const elections = (whole?.notes ?? notes).filter(
+    ({ kind, node }) => kind === "elected" && replicas.has(node),
+  );
+  return new Set(elections.map(({ value }) => value));
+}
+
+function splitTerms(view: SystemView): number[] {
+  const won = wonTerms(view);
+  const latest = latestTerm({ ...(view.whole ?? view), replicas: view.replicas });
+  const contested = Array.from(candidatesByTerm(view)).filter(([, nodes]) => nodes.size > 1);
+  return contested.map(([term]) => term).filter((term) => term < latest && !won.has(term));
+}
+
+function isSplit(view: SystemView, term: number): number | null {
+  if (splitTerms(view).includes(term)) return 1;
+  return wonTerms(view).has(term) ? 0 : null;
+}
+
+function termRise(view: SystemView): number | undefined {
+  const first = roleNotes(view).find(({ text }) => isLeadingRole(text));
+  return first && latestTerm(view) - first.value;
+}
+
+/** Returns the total time, in ms, in which the number of running leaders of any system met a condition. */
+function timeWhile(view: RunView, isMet: (leaders: number) => boolean): number | null {
+  const { notes, whole, fromUs, untilUs } = view;
+  const systems = replicasBySystem(view, hasLeader).map((replicas) => ({
+    replicas,
+    leading: new Set<NodeId>(),
+  }));
+  if (systems.length === 0) return null;
+  const isAnyMet = (): boolean => systems.some(({ leading }) => isMet(leading.size));
+  let totalUs = 0;
+  let sinceUs = fromUs;
+  for (const { node, role, isUp, timeUs } of roleChanges(whole?.notes ?? notes)) {
+    if (timeUs >= untilUs) break;
+    const leading = systems.find(({ replicas }) => replicas.has(node))?.leading;
+    if (leading === undefined) continue;
+    const changedUs = Math.max(timeUs, fromUs);
+    if (isAnyMet()) totalUs += changedUs - sinceUs;
+    sinceUs = changedUs;
+    if (isUp && isLeadingRole(role)) leading.add(node);
+    else leading.delete(node);
+  }
+  return (isAnyMet() ? totalUs + untilUs - sinceUs : totalUs) / 1000;
+}

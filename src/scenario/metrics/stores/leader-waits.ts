@@ -1,0 +1,201 @@
+/** Finds the time spans in which a system waited for a new leader, from the roles of its replicas and the faults on their links. */
+import { isCandidateRole, isLeadingRole } from "../../../base/index.ts";
+import {
+  hasLink,
+  whyMissed,
+  type Cluster,
+  type Fault,
+  type LinkSet,
+  type NodeId,
+  type Note,
+} from "../../../runtime/index.ts";
+import { allDataBehind } from "../../topology/stores.ts";
+import { disturbancesOf } from "../recovery/disturbances.ts";
+import { cachedLinks, isBlocking } from "../recovery/fault-periods.ts";
+
+export interface LeaderWait {
+  readonly sinceUs: number;
+  /** Given if faults had impaired the leader before `sinceUs` without disabling it: the start of the earliest one, µs. */
+  readonly impairedUs?: number | undefined;
+  /** The `elected` note that ends it; undefined if it has not ended. */
+  readonly election?: Note;
+  /** False if the leader stepped down although no fault has begun or ended since the previous election. */
+  readonly followsFault: boolean;
+}
+
+/** The faults under which a leader keeps running, but may be too slow or too hard to reach to keep its role. */
+const IMPAIRING: ReadonlySet<Fault["do"]> = new Set([
+  "slow",
+  "slow-node",
+  "lossy",
+  "reorder",
+  "cut",
+  "partition",
+  "isolate",
+  "disk-slow",
+  "disk-stall",
+]);
+
+/** Returns the nodes that a note asks to take over: by an admin command, or as the value of a leader's `transfer` note. */
+export function askedSuccessors({ nodes }: Cluster, { kind, value, fault: note }: Note): NodeId[] {
+  if (kind === "transfer") return [value];
+  if (note?.fault.do !== "ask") return [];
+  const { request } = note.fault;
+  return (note.commands ?? []).flatMap(([id]) => (nodes[id]!.program.takeoverRequest === request ? id : []));
+}
+
+/**
+ * Returns the waits of one system in time order. A wait begins at the start of the run, or when the latest leader crashes, is paused,
+ * steps down or loses contact with a majority, or else when its successor becomes a candidate. It does not count if that leader
+ * takes over again without an election.
+ *
+ * @param notes - The notes from the start of the run.
+ * @param monitors - Nodes outside the system that elect its leader.
+ */
+export function findLeaderWaits(
+  cluster: Cluster,
+  notes: readonly Note[],
+  replicas: ReadonlySet<NodeId>,
+  monitors: readonly NodeId[],
+): LeaderWait[] {
+  const linksOf = cachedLinks(cluster);
+  const members = Array.from(new Set([...replicas, ...monitors]));
+  /** Whether a fault applies to a replica, or to one of its links within the system. */
+  const appliesTo = (note: Note, node: NodeId): boolean => {
+    const links = linksOf(note);
+    return links === undefined
+      ? note.fault!.nodes.includes(node)
+      : members.some((other) => other !== node && joins(links, node, other));
+  };
+  const isCaller = (client: NodeId): boolean =>
+    allDataBehind(cluster.nodes[client]!.spec.calls, cluster).some(([first]) => replicas.has(first!.id));
+  // More load can starve a leader of CPU. The latest change comes first.
+  const loadChangesUs = disturbancesOf(cluster, cluster.spec.untilUs)
+    .filter(({ kind, nodes }) => kind === "load" && nodes.some(isCaller))
+    .map(({ fromUs }) => fromUs)
+    .reverse();
+  const terms = new Map<NodeId, number>();
+  /** Since when each node has been a candidate, µs. */
+  const candidates = new Map<NodeId, number>();
+  /** The ids of the faults that had an effect on this system. */
+  const ownFaults = new Set<number>();
+  const stopped = new Set<NodeId>();
+  const cuts = new Map<number, LinkSet>();
+  const cutsBetween = (one: NodeId, other: NodeId) =>
+    Array.from(cuts.values()).filter((links) => joins(links, one, other));
+
+  const waits: LeaderWait[] = [];
+  /** The latest leader, if it is up. */
+  let leader: NodeId | undefined;
+  let sinceUs: number | undefined = 0;
+  let [isContested, followsFault, electedUs] = [false, true, 0];
+  /** The faults that may cause the next election by impairing the leader, by id and in time order. */
+  const impairments = new Map<number, { timeUs: number; isOver: boolean }>();
+  /** When the leader was stopped or cut off with no election in progress, µs. Earlier impairments are then not the cause. */
+  let disabledUs: number | undefined;
+  /** The leader, if it could reach a candidate when it last had a majority. */
+  let challenged: NodeId | undefined;
+  /** When each node was last asked to take over, µs. If it wins, earlier impairments are not the cause either. */
+  const askedUs = new Map<NodeId, number>();
+  /** When each leader had become a candidate, µs. Programs record `elected` before or after the new role. */
+  const candidacies = new Map<NodeId, number | undefined>();
+  const onElected = (election: Note): void => {
+    const causeUs = Math.max(disabledUs ?? 0, askedUs.get(election.node) ?? 0);
+    const impairment = Array.from(impairments.values()).find(({ timeUs }) => timeUs >= causeUs);
+    const startUs =
+      sinceUs ??
+      candidates.get(election.node) ??
+      candidacies.get(election.node) ??
+      (impairment && election.timeUs);
+    const impairedUs =
+      impairment !== undefined && impairment.timeUs < startUs! ? impairment.timeUs : undefined;
+    if (startUs !== undefined) waits.push({ sinceUs: startUs, impairedUs, election, followsFault });
+    impairments.clear();
+    askedUs.clear();
+    [disabledUs, challenged] = [undefined, undefined];
+    [sinceUs, isContested, followsFault, electedUs] = [undefined, false, false, election.timeUs];
+  };
+  const update = (timeUs: number): void => {
+    const latest = Array.from(terms).reduce((a, b) => (b[1] > a[1] ? b : a), [-1, -Infinity])[0];
+    const hadLeader = leader !== undefined;
+    if (hadLeader && stopped.has(leader!) && challenged === undefined) disabledUs ??= timeUs;
+    leader = latest < 0 || stopped.has(latest) ? undefined : latest;
+    if (leader === undefined) {
+      // A leader without a majority may still have been serving, unless an election was already in progress.
+      sinceUs = hadLeader && !isContested ? timeUs : (sinceUs ?? timeUs);
+      return;
+    }
+    const reached = Array.from(replicas).filter(
+      (node) => node === leader || (!stopped.has(node) && cutsBetween(leader!, node).length === 0),
+    );
+    if (2 * reached.length <= replicas.size) {
+      if (sinceUs === undefined && challenged === undefined) disabledUs = timeUs;
+      sinceUs ??= timeUs;
+    } else {
+      // If the election began before the leader was paused or cut off, that interruption is not its start.
+      if (leader === challenged && disabledUs === undefined) sinceUs = undefined;
+      challenged = reached.some((node) => candidates.has(node)) ? leader : undefined;
+      if (challenged === undefined) {
+        [sinceUs, disabledUs] = [undefined, undefined];
+        for (const [id, { isOver }] of impairments) if (isOver) impairments.delete(id);
+      }
+    }
+    isContested = sinceUs !== undefined && (isContested || candidates.size > 0);
+  };
+
+  let isChanged = false;
+  for (const [index, note] of notes.entries()) {
+    const { kind, node, text, value, timeUs, fault } = note;
+    for (; (loadChangesUs.at(-1) ?? Infinity) <= timeUs; loadChangesUs.pop()) followsFault = true;
+    for (const id of askedSuccessors(cluster, note)) askedUs.set(id, timeUs);
+    if (fault !== undefined && whyMissed(cluster, note) === undefined) {
+      if (fault.nodes.some((id) => replicas.has(id) && appliesTo(note, id))) {
+        followsFault = true;
+        ownFaults.add(value);
+      }
+      if (leader !== undefined && IMPAIRING.has(fault.fault.do) && appliesTo(note, leader))
+        impairments.set(value, { timeUs, isOver: false });
+      const links = isBlocking(fault.fault) ? linksOf(note) : undefined;
+      if (links !== undefined) cuts.set(value, links);
+      isChanged ||= links !== undefined;
+    } else if (kind === "fault-end") {
+      followsFault ||= ownFaults.has(value);
+      // An election in progress outlasts its cause, unless the candidates were cut off from a working leader.
+      if (sinceUs === undefined && (cuts.has(value) || candidates.size === 0)) impairments.delete(value);
+      else if (impairments.has(value)) impairments.get(value)!.isOver = true;
+      isChanged = cuts.delete(value) || isChanged;
+    } else if (kind === "elected" && replicas.has(node)) onElected(note);
+    else if ((kind === "role" || kind === "status") && replicas.has(node)) {
+      isChanged = true;
+      const standsUs = candidates.get(node);
+      if (kind === "role" || text === "down") {
+        terms.delete(node);
+        candidates.delete(node);
+        candidacies.delete(node);
+      }
+      if (kind === "status" && text === "up") stopped.delete(node);
+      else if (kind === "status") stopped.add(node);
+      else if (isLeadingRole(text)) {
+        terms.set(node, value);
+        candidacies.set(node, standsUs);
+      } else if (isCandidateRole(text)) candidates.set(node, standsUs ?? timeUs);
+    }
+    // The order of the notes of one instant depends on the program.
+    if (isChanged && notes[index + 1]?.timeUs !== timeUs) {
+      update(timeUs);
+      isChanged = false;
+    }
+  }
+  // A leader whose followers have crashed, or that was elected without a majority, is not being replaced.
+  const isCutOff =
+    sinceUs > electedUs &&
+    leader !== undefined &&
+    Array.from(replicas).some((node) => cutsBetween(leader!, node).length > 0);
+  return sinceUs !== undefined && (leader === undefined || isContested || isCutOff)
+    ? [...waits, { sinceUs, followsFault: true }]
+    : waits;
+}
+
+function joins(links: LinkSet, one: NodeId, other: NodeId): boolean {
+  return hasLink(links, one, other) || hasLink(links, other, one);
+}

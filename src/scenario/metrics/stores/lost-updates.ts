@@ -1,0 +1,294 @@
+import { groupBy } from "../../../base/index.ts";
+import type { Cluster, Node } from "../../../runtime/index.ts";
+import { valueText, type Operation, type Value } from "../../../history/index.ts";
+import { copiesOf, copiesWith, type Copy } from "../../evaluate/copies.ts";
+import { isUpdate } from "../../evaluate/missing-updates.ts";
+import { pendingUpdates } from "../../evaluate/pending-updates.ts";
+import { frontsOf, keyNames } from "../../evaluate/store-histories.ts";
+import { describeSplitBrain, executedEntries, logOf } from "../../evaluate/store-logs.ts";
+import { frontsReaching, reachedByEveryWrite, writtenStores } from "../../topology/request-paths.ts";
+import { calledReplicas, frontsIn } from "../../topology/stores.ts";
+import { describeDownStore, unknownIfSkipped, unknownIfUninspected } from "./down-stores.ts";
+import type { RunView } from "../metric.ts";
+import { findLatestLeader } from "./role-history.ts";
+
+/**
+ * Acknowledged updates that are certainly lost. Every rule gives a lower bound: an update that another operation may have
+ * overwritten or removed does not count.
+ */
+const missingUpdates = unknownIfUninspected(whyIncomplete, {
+  name: "lost-updates",
+  unit: "",
+  says:
+    "Acknowledged updates that are certainly missing from every running replica at the end. Registers: writes that started after " +
+    "the last write of each replica's final value was acknowledged. Sets: added elements that no client tried to remove. Counters: the amount " +
+    "by which the highest replica is below the acknowledged total, assuming that every indeterminate subtraction took effect. " +
+    "Texts: inserted characters that no deletion returned, less those that indeterminate deletions may have removed. " +
+    "A subtraction or deletion that is applied twice counts as a loss. Updates that are in flight, queued, or logged but not " +
+    "yet applied do not count, nor do the writes that they overwrite, or compare-and-sets that pass through a queue or stream. Unknown if a stopped replica may hold the updates, " +
+    "unless the latest leader and at least half of the replicas are running and no replica that is paused or will restart has a conflicting log. None for transactions, and for " +
+    "programs that do not expose their data.",
+  hasWindow: false,
+  needsHistory: true,
+  compute(view) {
+    const copies = copiesOf(view.cluster);
+    const count = countGone(view, copies);
+    const stale = count === null || count === 0 ? new Set() : findStaleStores(view);
+    if (stale.size === 0) return count;
+    return (
+      countGone(
+        view,
+        copies.filter(({ id }) => !stale.has(view.cluster.nodes[id]!.spec.group)),
+      ) ?? 0
+    );
+  },
+});
+
+export const lostUpdates = unknownIfSkipped(missingUpdates);
+
+function whyIncomplete(view: RunView): string | undefined {
+  const down = describeDownStore(calledReplicas(view.cluster));
+  if (down !== undefined || findStaleStores(view).size === 0) return down;
+  return (countGone(view, copiesOf(view.cluster)) ?? 0) === 0 ? undefined : STOPPED_REPLICA;
+}
+
+export const STOPPED_REPLICA =
+  "the running replicas lack acknowledged updates, but one that is down or paused may hold them. End the fault before the run ends";
+
+/**
+ * Finds the writes that `lost-updates` counts in registers that only the given replicas keep. They are `doubtful` if a replica that
+ * is down or paused may hold them.
+ */
+export function findMissingWrites(
+  view: RunView,
+  replicas: readonly Node[],
+): Record<"certain" | "doubtful", Operation[]> {
+  const ids = new Set(replicas.map(({ id }) => id));
+  const found = { certain: [] as Operation[], doubtful: [] as Operation[] };
+  let stale: ReadonlySet<string | undefined> | undefined;
+  for (const { updates, copies, held, pendingEntry } of finalKeys(view, copiesOf(view.cluster)) ?? []) {
+    if (rules[updates[0]!.f] !== lostWrites || !copies.every(({ id }) => ids.has(id))) continue;
+    for (const write of findLostWrites(updates, held, pendingEntry)) {
+      const isStale = copies.some(({ id }) =>
+        (stale ??= findStaleStores(view)).has(view.cluster.nodes[id]!.spec.group),
+      );
+      found[isStale ? "doubtful" : "certain"].push(write);
+    }
+  }
+  return found;
+}
+
+/** Returns the stores whose newest data may be on a replica that is down or paused: no running leader supersedes it, or the logs conflict. */
+function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | undefined> {
+  const replicas = calledReplicas(cluster).filter(({ program }) => program.contents !== undefined);
+  let restarted: Cluster | undefined;
+  // A node without persistence restarts with an empty log.
+  const mayHoldData = ({ id, status }: Node): boolean =>
+    status !== "up" && logOf((restarted ??= cluster.withAllRestarted()).nodes[id]!)?.length !== 0;
+  const stale = Array.from(groupBy(replicas, ({ spec }) => spec.group)).filter(
+    ([, members]) =>
+      members.some(mayHoldData) &&
+      (findLatestLeader(members, notes)?.supersedesStopped !== true ||
+        describeSplitBrain(members, cluster) !== undefined),
+  );
+  return new Set(stale.map(([store]) => store));
+}
+
+/** Counts the acknowledged updates that all the given copies lack; null if that is not defined. */
+function countGone(view: RunView, copies: readonly Copy[]): number | null {
+  const counts = finalKeys(view, copies)?.map(({ updates, held, pendingEntry }) => {
+    const [first] = updates as [Operation];
+    const rule = rules[first.f === "add" && view.kindOf?.(first) === "counter" ? "counter" : first.f];
+    return rule?.(updates, held, pendingEntry) ?? 0;
+  });
+  return counts?.reduce((sum, count) => sum + count, 0) ?? null;
+}
+
+/** The updates of one key, and its state at the end of the run. See {@link Rule}. */
+interface FinalKey {
+  readonly updates: Operation[];
+  readonly copies: readonly Copy[];
+  readonly held: readonly Held[];
+  readonly pendingEntry: number;
+}
+
+/** Returns each updated key that one of the copies keeps; undefined if the copies say nothing about lost updates. */
+function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): FinalKey[] | undefined {
+  if (copies.length === 0 || operations.some(({ f }) => f === "txn")) return undefined;
+  // A store that receives only reads says nothing about the writes.
+  const written = frontsIn(cluster).map((front) => reachedByEveryWrite(front, cluster));
+  const isWritten = ({ id }: Copy): boolean => written.some((nodes) => nodes.has(cluster.nodes[id]!));
+  if (written.length > 0 && !copies.some(isWritten)) return undefined;
+  const all = operations.filter((operation) => isUpdate(operation) && operation.type !== "fail");
+  const pending = findPending(cluster, copies, all);
+  const unapplied = findUnapplied(cluster, copies);
+  const isOpen = ({ index }: Operation): boolean => pending.has(index) || unapplied.has(index);
+  // An acknowledged update that the store has yet to apply is as indeterminate as one without a response.
+  // So is a compare-and-set that a queue or stream has acknowledged, because it may find another value.
+  const [frontOf, brokered] = [frontsOf(cluster), findBrokeredFronts(cluster, copies)];
+  const isIndeterminate = (one: Operation): boolean =>
+    isOpen(one) || (one.f === "cas" && brokered.has(frontOf(one)));
+  const updates = all.map((one): Operation => (isIndeterminate(one) ? { ...one, type: "info" } : one));
+  const pendingUntil = new Map<string, number>();
+  for (const { key = "", type, completeEntry } of all.filter(isOpen))
+    pendingUntil.set(key, Math.max(type === "ok" ? completeEntry : Infinity, pendingUntil.get(key) ?? -1));
+  return Array.from(groupBy(updates, ({ key = "" }) => key)).flatMap(([key, group]) => {
+    const own = copiesWith(copies, key);
+    const held = own.map(({ contents }) => contents.get(key));
+    // If every replica of this key is down, nothing is known about it.
+    return own.length === 0
+      ? []
+      : { updates: group, copies: own, held, pendingEntry: pendingUntil.get(key) ?? -1 };
+  });
+}
+
+/** Returns the systems that clients call and whose updates can reach one of the copies through a queue or stream. */
+function findBrokeredFronts(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<string | undefined> {
+  const stores = new Set(copies.map(({ id }) => cluster.nodes[id]!.spec.group));
+  const brokers = new Set(
+    cluster.nodes.flatMap(({ program, spec }) => (program.answersFirst ? (spec.group ?? []) : [])),
+  );
+  return new Set(
+    Array.from(brokers)
+      .filter((broker) => writtenStores(broker, cluster).some((store) => stores.has(store)))
+      .flatMap((broker) => frontsReaching(broker, cluster)),
+  );
+}
+
+/** Whether `lost-updates` can count one update as more than 1: a counter increment, or an insertion of several characters. */
+export function hasSizedUpdates({ operations, kindOf }: RunView): boolean {
+  return operations.some((one) =>
+    one.f === "insert"
+      ? charactersOf((one.input as readonly Value[])[1]).length > 1
+      : one.f === "add" && one.input !== 1 && kindOf?.(one) === "counter",
+  );
+}
+
+/** Returns the ids of the updates that a component in front of the replicas may still hold. */
+function findPending(
+  cluster: Cluster,
+  copies: readonly Copy[],
+  updates: readonly Operation[],
+): ReadonlySet<number> {
+  if (cluster.nodes.every(({ program }) => program.owes === undefined)) return new Set();
+  const stores = new Set(copies.map(({ id }) => cluster.nodes[id]!.spec.group));
+  const pending = pendingUpdates(cluster.withAllRestarted(), updates);
+  return new Set(Array.from(stores).flatMap((store) => Array.from(pending.get(store)?.keys() ?? [])));
+}
+
+/**
+ * Returns the ids of the writes that follow a running replica's current value in its log. For example, a Raft follower applies an
+ * acknowledged write only when a leader tells it that the write is committed.
+ */
+function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<number | undefined> {
+  const nameOf = keyNames(cluster);
+  const unapplied = new Set<number | undefined>();
+  for (const { id, contents } of copies) {
+    const { program, state } = cluster.nodes[id]!;
+    const applied = new Set<string>();
+    for (const { command, hasEffect } of executedEntries(
+      program.commands?.(state) ?? [],
+      program,
+    ).reverse()) {
+      if (!hasEffect) continue;
+      const { f, value } = command;
+      const key = nameOf(command.key, id);
+      if (valueText(writtenBy({ f, input: value })) === valueText(contents.get(key) ?? null))
+        applied.add(key);
+      if (!applied.has(key)) unapplied.add(command.operationId);
+    }
+  }
+  return unapplied;
+}
+
+/** Number of lost updates of one key, given each copy's value and the history entry that acknowledges its last pending update: -1 without one, and Infinity before its response. */
+type Rule = (updates: readonly Operation[], held: readonly Held[], pendingEntry: number) => number;
+
+/** A replica's value of a key; undefined if it has none. */
+type Held = Value | undefined;
+
+/** By the name of a key's first update. */
+const rules: Readonly<Record<string, Rule>> = {
+  write: lostWrites,
+  cas: lostWrites,
+  add: lostElements,
+  remove: lostElements,
+  counter: lostAmount,
+  insert: lostCharacters,
+  delete: lostCharacters,
+};
+
+function lostWrites(writes: readonly Operation[], held: readonly Held[], pendingEntry: number): number {
+  return findLostWrites(writes, held, pendingEntry).length;
+}
+
+/**
+ * Returns the writes that are later than every replica's value. A value that several operations wrote is attributed to the last of them.
+ * No write is certainly later than an indeterminate one.
+ */
+function findLostWrites(
+  writes: readonly Operation[],
+  held: readonly Held[],
+  pendingEntry: number,
+): Operation[] {
+  const finals = new Set(held.map((value) => valueText(value ?? null)));
+  const writers = writes.filter((write) => finals.has(valueText(writtenBy(write))));
+  const explained = new Set(["null", ...writers.map((write) => valueText(writtenBy(write)))]);
+  if (writers.some(({ type }) => type !== "ok") || Array.from(finals).some((final) => !explained.has(final)))
+    return [];
+  // A pending write supersedes earlier ones, which a write-behind cache never sends.
+  const sinceEntry = writers.reduce((last, { completeEntry }) => Math.max(last, completeEntry), pendingEntry);
+  return writes.filter(({ type, invokeEntry }) => type === "ok" && invokeEntry > sinceEntry);
+}
+
+function writtenBy({ f, input }: Pick<Operation, "f" | "input">): Value {
+  return f === "cas" ? (input as readonly Value[])[1]! : input;
+}
+
+function lostElements(updates: readonly Operation[], held: readonly Held[]): number {
+  const kept = new Set(
+    held.flatMap((value) => (Array.isArray(value) ? (value as readonly Value[]).map(valueText) : [])),
+  );
+  for (const { f, input } of updates) if (f === "remove") kept.add(valueText(input));
+  const added = updates
+    .filter(({ f, type }) => f === "add" && type === "ok")
+    .map(({ input }) => valueText(input));
+  return Array.from(new Set(added)).filter((element) => !kept.has(element)).length;
+}
+
+function lostAmount(updates: readonly Operation[], held: readonly Held[]): number {
+  const amounts = updates.map(({ type, input }) =>
+    type === "ok" ? Number(input) : Math.min(0, Number(input)),
+  );
+  const least = amounts.reduce((sum, amount) => sum + amount, 0);
+  const most = held.reduce<number>((max, value) => Math.max(max, Number(value ?? 0)), -Infinity);
+  return Math.max(0, least - most);
+}
+
+function lostCharacters(updates: readonly Operation[], held: readonly Held[]): number {
+  const missing = new Map<string, number>();
+  const count = (text: Held, by: number): void => {
+    for (const character of charactersOf(text)) missing.set(character, (missing.get(character) ?? 0) + by);
+  };
+  let doubtful = 0;
+  for (const { f, type, input, output } of updates) {
+    if (f === "delete" && type === "ok") count(output, -1);
+    else if (f === "delete") doubtful += Number((input as readonly Value[])[1]);
+    else if (type === "ok") count((input as readonly Value[])[1], 1);
+  }
+  let lost = 0;
+  for (const [character, number] of missing) lost += Math.max(0, number - mostOf(character, held));
+  return Math.max(0, lost - doubtful);
+}
+
+/** Greatest number of times that one text has the character. */
+function mostOf(character: string, held: readonly Held[]): number {
+  return held.reduce<number>((most, text) => {
+    const count = charactersOf(text).filter((one) => one === character).length;
+    return Math.max(most, count);
+  }, 0);
+}
+
+function charactersOf(text: Held): string[] {
+  return typeof text === "string" ? Array.from(text) : [];
+}

@@ -1,0 +1,93 @@
+import { isLeadingRole } from "../../../base/index.ts";
+import type { Node, Note, NodeId } from "../../../runtime/index.ts";
+import type { RunView } from "../metric.ts";
+
+/** A node's role from a moment on. */
+export interface RoleChange {
+  readonly timeUs: number;
+  readonly node: NodeId;
+  /** Empty while the node is down, or before it said anything. */
+  readonly role: string;
+  readonly term: number;
+  readonly isUp: boolean;
+}
+
+/** Changes of role, in order, from the notes `role` and `status` of a run. */
+export function roleChanges(notes: readonly Note[]): RoleChange[] {
+  const now = new Map<NodeId, RoleChange>();
+  const changes: RoleChange[] = [];
+  for (const { kind, node, text, value, timeUs } of notes) {
+    if (kind !== "role" && kind !== "status") continue;
+    const before = now.get(node) ?? { timeUs, node, role: "", term: 0, isUp: true };
+    const after =
+      kind === "role" ? { ...before, timeUs, role: text, term: value } : withStatus(before, text, timeUs);
+    now.set(node, after);
+    changes.push(after);
+  }
+  return changes;
+}
+
+/** A crash ends a role, a pause does not. */
+function withStatus(before: RoleChange, status: string, timeUs: number): RoleChange {
+  return { ...before, timeUs, isUp: status === "up", role: status === "down" ? "" : before.role };
+}
+
+/** Each node's role at a moment; nodes without a note until then are missing. */
+export function rolesAt(notes: readonly Note[], timeUs: number): Map<NodeId, RoleChange> {
+  const roles = new Map<NodeId, RoleChange>();
+  for (const change of roleChanges(notes.filter((note) => note.timeUs <= timeUs)))
+    roles.set(change.node, change);
+  return roles;
+}
+
+/** Whether the node's program has a leading role. */
+export function hasLeader({ program }: Node): boolean {
+  return program.roles?.some(isLeadingRole) === true;
+}
+
+/** Groups the replicas that a view counts and that pass `isIncluded` by system. The terms of different systems are unrelated. */
+export function replicasBySystem(
+  { cluster, replicas }: RunView,
+  isIncluded: (node: Node) => boolean,
+): ReadonlySet<NodeId>[] {
+  const systems = new Map<string | undefined, Set<NodeId>>();
+  for (const node of cluster.nodes) {
+    if (!node.isReplica || replicas?.has(node.id) === false || !isIncluded(node)) continue;
+    systems.set(node.spec.group, (systems.get(node.spec.group) ?? new Set<NodeId>()).add(node.id));
+  }
+  return Array.from(systems.values());
+}
+
+/** Of the nodes that are up and lead, the one with the highest term. */
+export function leaderAt(notes: readonly Note[], timeUs: number): RoleChange | undefined {
+  let leader: RoleChange | undefined;
+  for (const change of rolesAt(notes, timeUs).values()) {
+    if (change.isUp && isLeadingRole(change.role) && change.term > (leader?.term ?? -1)) leader = change;
+  }
+  return leader;
+}
+
+/** The replica of a store that has led in the highest term. It may be a backup that promoted itself, and that no other replica followed. */
+interface LatestLeader {
+  readonly node: NodeId;
+  /** Whether it is up and still leads at the end. */
+  readonly isRunning: boolean;
+  /** Whether its data replaces that of stopped replicas: it is running, and at least half of the replicas are up. */
+  readonly supersedesStopped: boolean;
+}
+
+export function findLatestLeader(members: readonly Node[], notes: readonly Note[]): LatestLeader | undefined {
+  const ids = new Set(members.map(({ id }) => id));
+  const own = notes.filter(({ node }) => ids.has(node));
+  const running = leaderAt(own, Infinity);
+  const later = own
+    .filter(
+      ({ kind, text, value }) => kind === "role" && isLeadingRole(text) && value > (running?.term ?? -1),
+    )
+    .sort((a, b) => a.value - b.value)
+    .at(-1);
+  const latest = later ?? running;
+  const isRunning = later === undefined;
+  const up = members.filter(({ status }) => status === "up").length;
+  return latest && { node: latest.node, isRunning, supersedesStopped: isRunning && 2 * up >= members.length };
+}

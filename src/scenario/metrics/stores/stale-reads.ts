@@ -1,0 +1,70 @@
+import { countLeading } from "../../../base/index.ts";
+import { measureStaleness } from "../../../checkers/index.ts";
+import type { Operation } from "../../../history/index.ts";
+import type { Metric } from "../metric.ts";
+import { measureWindow, whyUnmeasured } from "./staleness-metrics.ts";
+
+/** Counts stale reads. A value that was written several times is attributed to the latest write that the read could have seen. */
+export const staleReads: Metric = {
+  name: "stale-reads",
+  unit: "",
+  says:
+    "Reads that returned a value although another value's write had begun after that value's write was answered, and was " +
+    "itself answered before the read began: certainly an old value. Reads that may be old are not counted. None if reads succeeded but none returned " +
+    "the value of a single write, as with sets, counters, texts, siblings, transactions and services without a store.",
+  hasWindow: true,
+  needsHistory: true,
+  scope: "clients",
+  whyUnknown: whyUnmeasured,
+  compute(view) {
+    const reads = measureWindow(view);
+    const hasRead = ({ f, type }: Operation): boolean => (f === "read" || f === "txn") && type === "ok";
+    if (reads.length === 0 && view.operations.some(hasRead)) return null;
+    return reads.filter(({ versions }) => versions > 0).length;
+  },
+};
+
+export const freshReads: Metric = {
+  name: "fresh-reads",
+  unit: "",
+  isFraction: true,
+  says: "Of the reads that returned the value of a single write or the initial value, the fraction that were not stale, 0 to 1: see stale-reads.",
+  hasWindow: true,
+  needsHistory: true,
+  scope: "clients",
+  whyUnknown: whyUnmeasured,
+  compute(view) {
+    const reads = measureWindow(view).length;
+    return reads === 0 ? null : 1 - staleReads.compute(view)! / reads;
+  },
+};
+
+/**
+ * A read of v is stale when some write was invoked after v's write completed, and completed before the read was
+ * invoked. Of the writes completed before a moment only the latest invoked one matters, so running maxima do.
+ * `operations` are of one key; with `overwrites` only those writes make a read stale.
+ */
+export function findStale(
+  operations: readonly Operation[],
+  overwrites: (write: Operation) => boolean = () => true,
+): Operation[] {
+  const answered = operations
+    .filter((one) => isWrite(one) && one.type === "ok")
+    .sort((a, b) => a.completeEntry - b.completeEntry);
+  const writes = answered.filter(overwrites);
+  const latestInvoked: number[] = [];
+  for (const { invokeEntry } of writes) latestInvoked.push(Math.max(latestInvoked.at(-1) ?? -1, invokeEntry));
+  return measureStaleness(operations).flatMap(({ read, since }) => {
+    const before = countCompletedBefore(writes, read.invokeEntry);
+    return before > 0 && latestInvoked[before - 1]! > since ? [read] : [];
+  });
+}
+
+/** The value of a set or a counter is no single operation's, so its reads are not counted. */
+function isWrite({ f }: Operation): boolean {
+  return f === "write" || f === "cas";
+}
+
+function countCompletedBefore(writes: readonly Operation[], entry: number): number {
+  return countLeading(writes.length, (index) => writes[index]!.completeEntry < entry);
+}

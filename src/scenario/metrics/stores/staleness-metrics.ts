@@ -1,0 +1,83 @@
+import { measureStaleness, type Staleness } from "../../../checkers/index.ts";
+import type { Operation } from "../../../history/index.ts";
+import { valueAt } from "../../../base/index.ts";
+import { whyStalenessIsUnknown, withForwarded } from "../../evaluate/forwarded-updates.ts";
+import { clientsOfStores } from "../../evaluate/store-histories.ts";
+import { hasNoStore } from "../../topology/stores.ts";
+import type { Metric, RunView } from "../metric.ts";
+import { summarize } from "../summary-statistics.ts";
+
+const SUMMARIES = ["mean", "p50", "p90", "p95", "p99", "p99.9", "max"];
+
+/** Lower bounds of the staleness of reads; fresh ones count as 0. */
+export const stalenessMetrics: readonly Metric[] = SUMMARIES.flatMap((statistic) => [
+  summary(
+    `staleness ${statistic}`,
+    "ms",
+    `Time for which the value that a read returned had been overwritten when the read began, a lower bound: ${statistic}.`,
+    ({ us }) => us / 1000,
+    statistic,
+  ),
+  summary(
+    `staleness-versions ${statistic}`,
+    "",
+    `Versions that a read was behind, a lower bound: ${statistic}.`,
+    ({ versions }) => versions,
+    statistic,
+  ),
+]);
+
+function summary(
+  name: string,
+  unit: Metric["unit"],
+  says: string,
+  valueOf: (staleness: Staleness) => number,
+  statistic: string,
+): Metric {
+  return {
+    name,
+    unit,
+    says,
+    hasWindow: true,
+    needsHistory: true,
+    scope: "clients",
+    whyUnknown: whyUnmeasured,
+    compute: (view) => summarize(measureWindow(view).map(valueOf), statistic),
+  };
+}
+
+/** Measures the view's reads of registers. The values that they returned may have been written by any client, at any time. */
+export function measureWindow(view: RunView): readonly Staleness[] {
+  if (whyUnmeasured(view) !== undefined) return [];
+  if (view.whole === undefined) return measureOnce(view);
+  const counted = new Set(view.operations);
+  return measureOnce(view.whole).filter(({ read }) => counted.has(read));
+}
+
+/** Explains why the staleness of the view's reads is unknown, if it is. */
+export function whyUnmeasured({ cluster, operations, whole }: RunView): string | undefined {
+  return whyStalenessIsUnknown(operations, whole?.operations ?? operations, cluster);
+}
+
+const measured = new WeakMap<readonly Operation[], readonly Staleness[]>();
+
+/** The value of a set, a counter or a text does not identify the update that produced it. */
+const MERGED_UPDATES: ReadonlySet<string> = new Set(["add", "remove", "insert", "delete"]);
+
+/** All statistics of a run are taken from one measurement. */
+function measureOnce({ cluster, operations }: RunView): readonly Staleness[] {
+  const known = measured.get(operations);
+  if (known !== undefined) return known;
+  if (hasNoStore(cluster)) return [];
+  const clients = clientsOfStores(cluster);
+  const areAll = cluster.nodes.every(({ id, isReplica }) => isReplica || clients.has(id));
+  const merged = new Set(operations.filter(({ f }) => MERGED_UPDATES.has(f)).map(({ key }) => key));
+  const reads = measureStaleness(
+    withForwarded(operations, cluster).filter(
+      ({ key, invokeEntry }) =>
+        !merged.has(key) && (areAll || clients.has(valueAt(cluster.history, invokeEntry)!.node)),
+    ),
+  );
+  measured.set(operations, reads);
+  return reads;
+}

@@ -1,0 +1,164 @@
+import { err, ok, pushAll, type InputError, type Result } from "../../base/index.ts";
+import { applySettings } from "../settings/apply-settings.ts";
+import { checkNames } from "../validate/names.ts";
+import type { Sections } from "./readable-sections.ts";
+import { documentFormat, type ScenarioDocument, type SectionName } from "../schema/scenario-schema.ts";
+import { missing, toProblems, unknownKey } from "./schema-diagnostics.ts";
+import { schemasAt } from "../schema/json-schema.ts";
+import { recordFaultLines } from "../compile/fault-lines.ts";
+import { parsePath, valueAtPath } from "./source-location.ts";
+import { MOST_ERRORS, toInputErrors, type Problem } from "./diagnostic.ts";
+import { expandRegions } from "../compile/regions.ts";
+import type { Param, Scenario } from "../scenario.ts";
+import type { SettingText } from "../settings/settings.ts";
+import { readYaml, type DocumentData, type YamlText } from "./yaml-text.ts";
+
+export interface ParseOptions {
+  /** Applied to the document before it is checked, in order. */
+  readonly set?: readonly SettingText[];
+  /** Reads the lesson beside the document by its path as written; undefined when there is none. Not asked unless given. */
+  readonly readLesson?: (path: string) => string | undefined;
+  /** The plain data of the text, where somebody has read it before: without settings and mistakes nothing else is needed. */
+  readonly data?: unknown;
+  /** `Scenario.original` of the scenario that this text is an edit of. */
+  readonly original?: unknown;
+}
+
+/**
+ * A scenario document, checked. All that is wrong with it comes back at once, in the order of the text, up to 20
+ * errors. Never throws, whatever the text.
+ */
+export function parseScenario(
+  source: string | Uint8Array,
+  file: string,
+  options: ParseOptions = {},
+): Result<Scenario, readonly InputError[]> {
+  const { data, set = [], original } = options;
+  if (data !== undefined && set.length === 0 && typeof source === "string") {
+    const { scenario } = readDocument({ file, text: source, data, original }, options);
+    if (scenario !== undefined) return ok(scenario);
+  }
+  const read = readYaml(source, file);
+  if (!read.ok) return read;
+  const wrongRoot = checkRoot(read.value);
+  if (wrongRoot !== undefined) return err([wrongRoot]);
+  const applied = applySettings(read.value, set);
+  if (!applied.ok) return applied;
+  const { edited, settings } = applied.value;
+  const { scenario, problems } = readDocument({ ...edited, original: original ?? read.value.data }, options);
+  if (scenario === undefined) return err(toInputErrors(problems, read.value, settings).slice(0, MOST_ERRORS));
+  recordFaultLines(scenario, edited);
+  return ok(scenario);
+}
+
+/** The scenario, unless there are problems. */
+function readDocument(
+  yaml: DocumentData,
+  options: ParseOptions,
+): { readonly scenario?: Scenario; readonly problems: readonly Problem[] } {
+  const { values: written, problems } = readSections(yaml.data as Record<string, unknown>);
+  const values = expandRegions(written);
+  const checked = checkNames(values, yaml, options.readLesson);
+  const all = [...problems, ...checked.problems];
+  return all.length > 0
+    ? { problems: all }
+    : { problems: all, scenario: toScenario(yaml, values as ScenarioDocument, checked, options) };
+}
+
+type Checked = ReturnType<typeof checkNames>;
+
+function checkRoot({ data, file }: YamlText): InputError | undefined {
+  const accepted = ["a map that begins with lightcone: 1"];
+  if (data === null || data === undefined)
+    return { file, line: 1, column: 1, problem: "the document is empty", accepted };
+  if (typeof data === "object" && !Array.isArray(data)) return undefined;
+  return {
+    file,
+    line: 1,
+    column: 1,
+    problem: "a scenario is a map",
+    found: JSON.stringify(data).slice(0, 60),
+    accepted,
+  };
+}
+
+/** Reads every section by itself, so that a mistake in one does not hide those in the others. */
+function readSections(data: Record<string, unknown>): {
+  readonly values: Sections;
+  readonly problems: readonly Problem[];
+} {
+  const values: Record<string, unknown> = {};
+  const problems: Problem[] = [];
+  const { sections } = documentFormat();
+  for (const key of Object.keys(data))
+    if (!Object.hasOwn(sections, key)) problems.push(unknownKey([key], data));
+  for (const name of Object.keys(sections) as SectionName[]) {
+    const parsed = sections[name].safeParse(data[name]);
+    if (parsed.success) values[name] = parsed.data;
+    else if (data[name] === undefined) problems.push(missing([name]));
+    else pushAll(problems, toProblems(parsed.error.issues, [name], data));
+    if (!parsed.success && name === "faults") values[name] = readableFaults(data[name]);
+  }
+  return { values, problems };
+}
+
+/** The plan as far as it can be read, so that a mistake in one fault does not hide those in the others. */
+function readableFaults(data: unknown): Sections["faults"] {
+  if (!Array.isArray(data)) return undefined;
+  const { faultEntry } = documentFormat();
+  return data.map((entry) => faultEntry.safeParse(entry).data);
+}
+
+function toScenario(
+  yaml: DocumentData,
+  document: ScenarioDocument,
+  checked: Checked,
+  options: ParseOptions,
+): Scenario {
+  const { budget, until } = document.run;
+  const { faults: writtenFaults = [] } = yaml.data as {
+    readonly faults?: Scenario["writtenFaults"];
+  };
+  return {
+    file: yaml.file,
+    text: yaml.text,
+    set: options.set ?? [],
+    document,
+    written: yaml.data,
+    original: yaml.original ?? yaml.data,
+    writtenFaults,
+    title: document.title,
+    concept: document.concept,
+    summary: document.summary,
+    seed: document.seed,
+    untilUs: until,
+    budget: { events: budget.events, memoryBytes: budget.memory, underWay: budget.underWay },
+    replicas: checked.replicas,
+    clients: checked.clients,
+    replicaOptions: checked.replicaOptions,
+    checks: checked.checks,
+    violations: checked.violations,
+    metrics: checked.metrics,
+    claims: checked.claims,
+    claimsElsewhere: checked.claimsElsewhere,
+    params: Object.entries(document.params).map(([name, param]) => toParam(name, param, yaml)),
+    ...(checked.lesson === undefined ? {} : { lesson: checked.lesson }),
+  };
+}
+
+function toParam(name: string, param: ScenarioDocument["params"][string], yaml: DocumentData): Param {
+  const path = parsePath(param.path)!;
+  const value =
+    valueAtPath(yaml.data, path) ??
+    schemasAt(path, yaml.data).find((schema) => schema.default !== undefined)?.default;
+  return {
+    name,
+    path: param.path,
+    value: value === undefined ? "" : typeof value === "string" ? value : JSON.stringify(value),
+    ...(param.range === undefined
+      ? {}
+      : { range: [String(param.range[0]), String(param.range[1])] as const }),
+    ...(param.choices === undefined ? {} : { choices: param.choices.map(String) }),
+    ...(param.label === undefined ? {} : { label: param.label }),
+  };
+}

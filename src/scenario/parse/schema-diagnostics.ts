@@ -1,0 +1,423 @@
+import type * as z from "zod";
+import { nearestName } from "../../base/index.ts";
+import { keysAt, schemasAt } from "../schema/json-schema.ts";
+import { findMeant } from "../schema/aliases.ts";
+import { programs } from "../programs.ts";
+import type { Problem } from "./diagnostic.ts";
+import { valueAtPath, type Path } from "./source-location.ts";
+
+// Suggestions are needed only for an invalid scenario, so the web app loads them with this module.
+export { findMeant };
+
+const RESIZE = 'list spare nodes in "down" and add them with "restart", or remove nodes with "crash"';
+
+const WARM =
+  'a cache starts empty; to fill it first, start "rate" with a ramp, as in [[0s, 10/s], [30s, 500/s]], and put the faults after it';
+
+/** Alternatives to features of other tools that are neither a setting nor a fault here. */
+const FEATURE_HINTS: ReadonlyMap<string, string> = new Map([
+  ["autoscale", `there is no autoscaler, so ${RESIZE}`],
+  ["errorRate", 'there is no such setting, but a "lossy" fault drops a fraction of the messages'],
+]);
+
+/** Where the settings of Kafka belong that are not keys of a stream itself. */
+const STREAM_HINTS: ReadonlyMap<string, string> = new Map([
+  ["sessionTimeout", 'use "session" in one of the "groups"'],
+  [
+    "acks",
+    'a stream is not replicated; "durable" decides whether it acknowledges a message before it is on disk',
+  ],
+]);
+
+/** Common guesses for the key `to`, each with the fault that it is tried in. */
+const GUESSES_FOR_TO: ReadonlyMap<string, string> = new Map([
+  ["rate", "load"],
+  ["set", "change"],
+]);
+
+type Issue = z.core.$ZodIssue;
+
+/** A schema's issues with the data at `prefix`, in this project's words. */
+export function toProblems(issues: readonly Issue[], prefix: Path, data: unknown): Problem[] {
+  return issues.flatMap((issue) => toProblem(issue, [...prefix, ...(issue.path as Path)], data));
+}
+
+function toProblem(issue: Issue, path: Path, data: unknown): Problem[] {
+  switch (issue.code) {
+    case "unrecognized_keys":
+      return issue.keys.map((key) => unknownKey([...path, key], data));
+    case "invalid_type":
+      return [valueAtPath(data, path) === undefined ? missing(path) : wrongType(path, issue.expected, data)];
+    case "invalid_value":
+      return [wrongValue(path, issue.values.map(String), data)];
+    case "invalid_union":
+      return wrongUnion(issue, path, data);
+    case "invalid_key":
+      return [
+        {
+          path,
+          atKey: true,
+          problem: issue.issues[0]?.message ?? "the key is not a name",
+          found: String(path.at(-1)),
+        },
+      ];
+    case "custom":
+      return [custom(issue, path, data)];
+    case "too_small":
+      return [
+        {
+          path,
+          ...foundAt(data, path),
+          problem: `${thing(issue.origin)} ${bound("at least", issue.minimum, issue.origin, issue.inclusive !== false)}`,
+        },
+      ];
+    case "too_big":
+      return [
+        {
+          path,
+          ...foundAt(data, path),
+          problem: `${thing(issue.origin)} ${bound("at most", issue.maximum, issue.origin, issue.inclusive !== false)}`,
+        },
+      ];
+    default:
+      return [{ path, ...foundAt(data, path), problem: issue.message }];
+  }
+}
+
+export function unknownKey(path: Path, data: unknown): Problem {
+  const key = String(path.at(-1));
+  const map = path.slice(0, -1);
+  const accepted = changedIn("clients", map, data) === undefined ? keysAt(map, data) : ["policy"];
+  const problem = `unknown key "${key}"${isTail(key) ? `: ${CUT_OFF}` : ""}`;
+  const unknown = { path, atKey: true, problem, found: key, accepted };
+  if (
+    key === "for" &&
+    map.length === 2 &&
+    map[0] === "faults" &&
+    valueAtPath(data, [...map, "change"]) !== undefined
+  )
+    return {
+      ...unknown,
+      problem: `${problem}: to end a "change", add a second one with the original values`,
+    };
+  const fault = map.length === 2 && map[0] === "faults" ? GUESSES_FOR_TO.get(key) : undefined;
+  if (fault !== undefined && valueAtPath(data, [...map, fault]) !== undefined)
+    return { ...unknown, nearest: "to" };
+  if (STREAM_HINTS.has(key) && valueAtPath(data, [...map, "program"]) === "stream")
+    return { ...unknown, elsewhere: () => STREAM_HINTS.get(key) };
+  if (FEATURE_HINTS.has(key)) return { ...unknown, elsewhere: () => FEATURE_HINTS.get(key) };
+  if (/^(warm|pre-?(warm|load|fill))/i.test(key) && valueAtPath(data, [...map, "program"]) === "cache")
+    return { ...unknown, elsewhere: () => WARM };
+  const changed = changedIn("services", map, data)?.map(
+    (name) => valueAtPath(data, ["services", name, "program"]) ?? "service",
+  );
+  if (changed !== undefined) {
+    const settings = accepted.filter((setting) =>
+      changed.every((name) => programs[name as string]?.program.changes?.includes(setting)),
+    );
+    if (key === "replicas" || key === "nodes")
+      return {
+        ...unknown,
+        problem: `"${key}" cannot be changed while a system runs: ${RESIZE}`,
+        accepted: settings,
+      };
+    if (programsWith(key).some((name) => changed.includes(name)))
+      return { ...unknown, problem: `"${key}" cannot be changed while a system runs`, accepted: settings };
+    return {
+      ...unknown,
+      accepted: settings,
+      names: settings,
+      nearest: findMeant(key, (name) => settings.includes(name)),
+    };
+  }
+  const meant = findMeant(key, (name) => schemasAt([...map, ...name.split(".")], data).length > 0);
+  if (meant === undefined)
+    return { ...unknown, names: accepted, elsewhere: () => below(path, data) ?? ofProgram(path) };
+  return meant.includes(".")
+    ? { ...unknown, elsewhere: () => deeper(map, meant.split("."), data) }
+    : { ...unknown, nearest: meant };
+}
+
+/** If `map` is the `to` of a `change` fault that names only entries of `section` or their nodes, returns these entries. */
+function changedIn(section: "services" | "clients", map: Path, data: unknown): string[] | undefined {
+  if (map.length !== 3 || map[0] !== "faults" || map[2] !== "to") return undefined;
+  const known = Object.keys(valueAtPath(data, [section]) ?? {});
+  const names = [valueAtPath(data, [...map.slice(0, 2), "change"])]
+    .flat()
+    .map(String)
+    .map(
+      (word) =>
+        known.find((name) => name === word) ??
+        known.find((name) => word.startsWith(name) && /^\d+$/.test(word.slice(name.length))),
+    );
+  return names.every((name) => name !== undefined) ? names : undefined;
+}
+
+function programsWith(option: string): string[] {
+  return Object.keys(programs).filter((name) =>
+    Object.hasOwn((programs[name]!.options as Partial<z.ZodObject>).shape ?? {}, option),
+  );
+}
+
+/** `retries` is the key `attempts` of `retry`. */
+function deeper(map: Path, names: readonly string[], data: unknown): string {
+  const description = schemasAt([...map, ...names], data)[0]?.description;
+  const meaning = description === undefined ? "" : ` (${description})`;
+  return `use "${names.at(-1)}" in "${names.slice(0, -1).join(".")}"${meaning}`;
+}
+
+/** `nodez` beside `cluster` is its key `nodes` in the wrong place. */
+function below(path: Path, data: unknown): string | undefined {
+  const map = path.slice(0, -1);
+  const places = new Map<string, string>();
+  for (const place of keysAt(map, data))
+    for (const key of keysAt([...map, place], data)) if (!places.has(key)) places.set(key, place);
+  const nearest = nearestName(String(path.at(-1)), [...places.keys()]);
+  return nearest === undefined ? undefined : `"${nearest}" belongs in "${places.get(nearest)}"`;
+}
+
+/** `publishes` beside a service: an option that only another program has. */
+function ofProgram(path: Path): string | undefined {
+  const key = String(path.at(-1));
+  // A key inside an option, such as `checks`, is not an option of any program.
+  const map = path.slice(0, path.at(-2) === "options" ? -2 : -1);
+  if (map.length !== (path[0] === "services" ? 2 : path[0] === "cluster" ? 1 : -1)) return undefined;
+  const owners = programsWith(key);
+  if (owners.length === 0) return undefined;
+  return `"${key}" is an option of ${owners.map((name) => `program: ${name}`).join(", ")}`;
+}
+
+export function missing(path: Path): Problem {
+  const key = String(path.at(-1));
+  return { path: path.slice(0, -1), atKey: true, problem: `"${key}" is missing`, missing: key };
+}
+
+const NOUNS: Readonly<Record<string, string>> = {
+  string: "text",
+  number: "a number",
+  int: "a whole number",
+  boolean: "true or false",
+  object: "a map",
+  record: "a map",
+  array: "a list",
+  tuple: "a list",
+  null: "nothing",
+};
+
+function wrongType(path: Path, expected: string, data: unknown): Problem {
+  const { title, examples } = schemasAt(path, data).find(({ type }) => type === expected) ?? {};
+  const noun = (examples && title) ?? NOUNS[expected] ?? expected;
+  const keys = expected === "object" ? keysAt(path, data) : [];
+  const accepted = keys.length === 0 ? noun : `${noun} with keys from { ${keys.join(", ")} }`;
+  // The entries of a mix are weights, so percentages keep their meaning as plain numbers.
+  const weight = path.at(-2) === "mix" ? /^([\d.]+) ?%$/.exec(String(valueAtPath(data, path))) : null;
+  return {
+    path,
+    problem: `${noun} is expected here`,
+    ...foundAt(data, path),
+    accepted: examples?.map(String) ?? [accepted],
+    nearest: weight?.[1] ?? asCall(path, data),
+  };
+}
+
+/** Rewrites a map such as `{ zipf: 1.1 }` as `zipf(1.1)`, if that form is accepted at `path`. */
+function asCall(path: Path, data: unknown): string | undefined {
+  const value = valueAtPath(data, path);
+  const [entry, ...others] = typeof value === "object" && value !== null ? Object.entries(value) : [];
+  if (entry === undefined || others.length > 0) return undefined;
+  const [name, args] = [entry[0], [entry[1] as unknown].flat()];
+  const forms = schemasAt(path, data).flatMap(({ examples = [] }) => examples.map(String));
+  return forms.some((form) => form.startsWith(`${name}(`)) && args.every((arg) => typeof arg !== "object")
+    ? `${name}(${args.join(", ")})`
+    : undefined;
+}
+
+function wrongValue(path: Path, accepted: readonly string[], data: unknown): Problem {
+  const value = valueAtPath(data, path);
+  if (value === undefined) return { ...missing(path), accepted };
+  const name = typeof value === "string" ? value : JSON.stringify(value);
+  if (path[0] === "lightcone") {
+    return {
+      path,
+      problem: `this engine reads version ${accepted.join(", ")} of the format`,
+      found: name,
+    };
+  }
+  return {
+    path,
+    problem: `unknown ${thingAt(path)} "${name}"`,
+    elsewhere: () => valueHint(path, name),
+    found: name,
+    accepted,
+    names: accepted,
+    nearest: findMeant(name, (known) => accepted.includes(known)),
+  };
+}
+
+function valueHint(path: Path, value: string): string | undefined {
+  if (path.at(-1) === "order" && /^lifo$/i.test(value)) return 'only the "queue" of a service can be lifo';
+  if (path[0] === "faults" && path.at(-1) === "partition") return "list the groups, as in [[n1], [rest]]";
+  return undefined;
+}
+
+/** `program`; an entry of `kinds` is a kind. */
+function thingAt(path: Path): string {
+  if (path[0] === "checks") return "verdict";
+  const key = path.findLast((part) => typeof part === "string") ?? "value";
+  return typeof path.at(-1) === "number" ? key.replace(/s$/, "") : key;
+}
+
+/** Of the forms that a union allows, the problems of the one that was most likely meant: those found deepest inside. */
+function wrongUnion(issue: Extract<Issue, { code: "invalid_union" }>, path: Path, data: unknown): Problem[] {
+  const { discriminator, options } = issue as { discriminator?: string; options?: readonly unknown[] };
+  if (discriminator !== undefined) {
+    const at = path.at(-1) === discriminator ? path : [...path, discriminator];
+    // A form whose discriminator may be left out offers "undefined" beside its name.
+    const known = (options ?? constants(at, data)).filter((option) => option !== undefined);
+    return [wrongValue(at, known.map(String), data)];
+  }
+  const link = wrongLink(path, data);
+  if (link !== undefined) return [link];
+  const forms = issue.errors.map((issues) => ({ issues, depth: depthOf(issues) }));
+  const best = forms.reduce((a, b) => (b.depth > a.depth ? b : a));
+  const examples = schemasAt(path, data).flatMap((form) => (form.type === "array" && form.examples) || []);
+  // An example shows the shape of a nested list better than the error at one of its levels.
+  const explain = (one: Issue): Problem[] =>
+    toProblems([one], path, data).map((problem) =>
+      examples.length === 0 || one.code === "custom"
+        ? problem
+        : { ...problem, accepted: examples.map(String) },
+    );
+  const problems = best.issues.flatMap(explain);
+  if (best.depth > 0) return problems;
+  const others = forms.flatMap(({ issues }) => issues.flatMap(explain));
+  const accepted = Array.from(new Set(others.flatMap((problem) => problem.accepted ?? [])));
+  return [{ ...problems[0]!, accepted }];
+}
+
+/** Faults of a node that correspond to faults of a link. */
+const NODE_FAULTS: Readonly<Record<string, string>> = { slow: "slow-node", cut: "isolate" };
+
+/** Explains a fault that takes a link and was given something other than two ends. */
+function wrongLink(path: Path, data: unknown): Problem | undefined {
+  if (path.length !== 3 || path[0] !== "faults" || keysAt(path, data).join() !== "from,to") return undefined;
+  const ends = [valueAtPath(data, path)].flat();
+  if (ends.length === 2 || ends.some((end) => typeof end === "object")) return undefined;
+  const fault = String(path[2]);
+  const words = schemasAt(path, data).flatMap((form) => (typeof form.const === "string" ? form.const : []));
+  const node = ends.length === 1 ? String(ends[0]) : undefined;
+  const links = node === undefined ? ["[FROM, TO]"] : [`[${node}, TO]`, `[FROM, ${node}]`];
+  const hint = fault in NODE_FAULTS ? `; for a node, use "${NODE_FAULTS[fault]}"` : "";
+  return {
+    path,
+    problem: `"${fault}" requires a directed link with two ends${hint}`,
+    ...foundAt(data, path),
+    accepted: [...links, "{ from: FROM, to: TO }", ...words],
+    nearest: node === undefined ? undefined : nearestName(node, words),
+  };
+}
+
+/** Returns the length of the longest path of some issues, including those of nested unions. */
+function depthOf(issues: readonly Issue[]): number {
+  return issues.reduce((most, issue) => {
+    const nested = issue.code === "invalid_union" ? depthOf(issue.errors.flat()) : 0;
+    return Math.max(most, issue.path.length + nested);
+  }, 0);
+}
+
+function constants(path: Path, data: unknown): readonly string[] {
+  return keysAt(path, data);
+}
+
+const CUT_OFF = "a comma ends a value inside of braces, so put the whole in quotes";
+
+const POPULARITY =
+  '"keys" is a count, and the distribution belongs in "popularity", as in { keys: 1000, popularity: zipf(1) }';
+
+const PURGE = 'to empty a cache, use "ask" with "to: purge"';
+
+/** How to write the actions that are not kinds of faults. */
+const FAULT_HINTS: ReadonlyMap<string, string> = new Map([
+  ["flush", PURGE],
+  ["purge", PURGE],
+  ["scale", RESIZE],
+  ...FEATURE_HINTS,
+]);
+
+function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unknown): Problem {
+  const { found, accepted, names } = (issue.params ?? {}) as {
+    found?: string;
+    accepted?: readonly string[];
+    names?: readonly string[];
+  };
+  if (
+    valueAtPath(data, path) === undefined &&
+    path.length > 0 &&
+    valueAtPath(data, path.slice(0, -1)) !== undefined
+  ) {
+    return { ...missing(path), ...(accepted === undefined ? {} : { accepted }) };
+  }
+  const isKey = issue.message.startsWith("unknown key");
+  const perSecond = /^"([\d.]+) ?(?:[rqt]ps|(?:req|requests|ops)\/s|\/sec)" is not a rate$/i.exec(
+    issue.message,
+  );
+  const hint =
+    isKey && path.length === 3 && path[0] === "faults"
+      ? FAULT_HINTS.get(String(path[2]))
+      : numberHint(path.at(-1), found ?? "");
+  return {
+    path,
+    ...(isKey ? { atKey: true } : {}),
+    ...(hint === undefined ? {} : { elsewhere: () => hint }),
+    problem:
+      isCutOff(found) || (isKey && isTail(String(path.at(-1))))
+        ? `${issue.message}: ${CUT_OFF}`
+        : issue.message,
+    ...(isKey ? { found: String(path.at(-1)) } : found === undefined ? foundAt(data, path) : { found }),
+    ...(accepted === undefined ? {} : { accepted }),
+    ...(accepted === undefined || !isKey ? (names === undefined ? {} : { names }) : { names: accepted }),
+    nearest: isKey
+      ? findMeant(String(path.at(-1)), (known) => accepted?.includes(known) === true)
+      : asCall(path, data),
+    ...(perSecond === null ? {} : { nearest: `${perSecond[1]}/s` }),
+  };
+}
+
+/** Explains a value, given as JSON, that belongs in another key than this numeric one. */
+function numberHint(key: Path[number] | undefined, found: string): string | undefined {
+  if (key === "keys" && /^(\{|"(zipf|uniform))/i.test(found)) return POPULARITY;
+  const mode = key === "acks" ? /^"(async|sync|semi-sync|all)"$/.exec(found)?.[1] : undefined;
+  return mode && `use "mode: ${mode === "all" ? "sync" : mode}" instead of "acks"`;
+}
+
+/** `{ latency: uniform(1ms, 9ms) }`: inside of braces YAML takes the comma for its own. */
+function isCutOff(found: string | undefined): boolean {
+  return found !== undefined && /^"[^)]*\([^)]*"$/.test(found);
+}
+
+/** The rest, which YAML reads as a key: `9ms)`. */
+function isTail(key: string): boolean {
+  return /^[^(]*\)$/.test(key);
+}
+
+function thing(origin: string): string {
+  if (origin === "array" || origin === "set") return "a list here has";
+  return origin === "string" ? "text here has" : "a number here is";
+}
+
+function bound(word: string, limit: number | bigint, origin: string, inclusive: boolean): string {
+  const units = limit === 1 ? [" entry", " character"] : [" entries", " characters"];
+  const unit = origin === "array" ? units[0]! : origin === "string" ? units[1]! : "";
+  const strict = word === "at least" ? "more than" : "less than";
+  return `${inclusive ? word : strict} ${limit}${unit}`;
+}
+
+function foundAt(data: unknown, path: Path): { found: string } | Record<string, never> {
+  const value = valueAtPath(data, path);
+  if (value === undefined) return {};
+  const text = JSON.stringify(value) ?? "nothing";
+  return { found: text.length > 60 ? `${text.slice(0, 59)}…` : text };
+}
+
+/** Has the words for all this loaded; false when they were there, as here. */
+export const loadDocumentProblems = (): Promise<boolean> => Promise.resolve(false);

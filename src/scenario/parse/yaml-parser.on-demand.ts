@@ -1,0 +1,18 @@
+import { loadApplySettings } from "../settings/apply-settings.ts";
+import type * as whole from "./yaml-parser.ts";
+
+let parser: typeof whole | undefined;
+
+/** As in `yaml-parser.ts`, which the page's engine has behind this as soon as a document comes as text alone. */
+export const parseDocument = ((...args: Parameters<typeof whole.parseDocument>) =>
+  parser!.parseDocument(...args)) as typeof whole.parseDocument;
+
+export const parseYaml: typeof whole.parseYaml = (text, file) => parser!.parseYaml(text, file);
+
+export const hasYamlParser: typeof whole.hasYamlParser = () => parser !== undefined;
+
+export const loadYamlParser: typeof whole.loadYamlParser = async () => {
+  if (parser !== undefined) return false;
+  [parser] = await Promise.all([import("./yaml-parser.ts"), loadApplySettings()]);
+  return true;
+};

@@ -1,0 +1,61 @@
+import type { Document, LineCounter } from "yaml";
+import { decodeUtf8, err, ok, type InputError, type Result } from "../../base/index.ts";
+import { hasYamlParser, parseYaml } from "./yaml-parser.ts";
+
+/** The text of a document, and the plain data in it. */
+export interface DocumentData {
+  readonly file: string;
+  readonly text: string;
+  /** Maps are objects, aliases are copies. */
+  readonly data: unknown;
+  /** The data before settings and edits; default: `data`. */
+  readonly original?: unknown;
+}
+
+/** A YAML text that could be read, with the places of everything in it. */
+export interface YamlText extends DocumentData {
+  readonly document: Document;
+  readonly lines: LineCounter;
+  /** The node that each alias refers to. */
+  readonly targets: ReadonlyMap<unknown, unknown>;
+}
+
+export const MOST_BYTES = 1_000_000;
+
+/**
+ * Reads one YAML document that a stranger may have written: nothing in it is executed, and its size, its depth and
+ * what its aliases unfold to are bounded before anything is built from it. JSON is YAML.
+ */
+export function readYaml(source: string | Uint8Array, file: string): Result<YamlText, readonly InputError[]> {
+  // Callers in JavaScript can pass anything.
+  if (typeof source !== "string" && !ArrayBuffer.isView(source)) {
+    const problem =
+      "expected YAML or JSON text as a string or Uint8Array; convert an object with JSON.stringify";
+    return refuse(file, problem, source === null ? "null" : typeof source);
+  }
+  const decoded =
+    typeof source === "string" ? withinLimit(source, source.length, file) : decodeDocument(source, file);
+  if (!decoded.ok) return decoded;
+  if (!hasYamlParser()) return refuse(file, "the parser is not loaded");
+  return parseYaml(decoded.value, file);
+}
+
+/** The text of a document's bytes, unless it is too large or not UTF-8. */
+export function decodeDocument(bytes: Uint8Array, file: string): Result<string, readonly InputError[]> {
+  const small = withinLimit("", bytes.length, file);
+  if (!small.ok) return small;
+  const text = decodeUtf8(bytes);
+  if (text.ok) return text;
+  const { line, column, byte } = text.error;
+  const problem = `the file is not UTF-8: byte 0x${byte.toString(16).padStart(2, "0")} has no meaning here`;
+  return err([{ file, line, column, problem, accepted: ["text in UTF-8"] }]);
+}
+
+function withinLimit(text: string, size: number, file: string): Result<string, readonly InputError[]> {
+  if (size <= MOST_BYTES) return ok(text);
+  return refuse(file, `the document is larger than ${MOST_BYTES / 1000} kB`, `${size} bytes`);
+}
+
+function refuse(file: string, problem: string, found?: string): Result<never, readonly InputError[]> {
+  return err([{ file, line: 1, column: 1, problem, ...(found === undefined ? {} : { found }) }]);
+}

@@ -1,0 +1,266 @@
+import { recordOf } from "../../base/index.ts";
+import { Cluster, type Checkpoint, type PlannedFault, type ClusterSpec } from "../../runtime/index.ts";
+import { Trace, type TraceLevel } from "../../kernel/index.ts";
+import type { Coverage, Recovery } from "../../metrics/index.ts";
+import { findExceeded, nextLook } from "./limits.ts";
+import type { CheckResult } from "../evaluate/checks.ts";
+import { callsIn } from "../claims/calls-in.ts";
+import type { ClaimResult } from "../claims/claim.ts";
+import { compile, withPlan } from "../compile/compile.ts";
+import { ENGINE } from "../engine.ts";
+import { judge, type JudgeOptions, type Judgement } from "../evaluate/evaluate-run.ts";
+import { missedFaults, type MissedFault } from "../evaluate/skipped-faults.ts";
+import { asksForRecovery, asksForSamples, samplingOf } from "../compile/requested-metrics.ts";
+import { copyOf } from "../metrics/recovery/follow-up.ts";
+import { isPlanEmpty } from "../compile/plan.ts";
+import { countingOnly, needsHistory } from "../compile/recording.ts";
+import { toRunBug } from "./internal-error.ts";
+import { worstVerdict, type Scenario, type Verdict } from "../scenario.ts";
+import type { Outcomes } from "../metrics/operation-metrics.ts";
+import type { Discards } from "../metrics/recovery/recovery-evidence.ts";
+import type { Summary } from "../evaluate/summary.ts";
+
+export interface RunOptions {
+  /** The document's unless given. */
+  readonly seed?: string;
+  /** `off` unless given, `summary` at least where a claim counts notes; changes neither the run nor its result. */
+  readonly trace?: TraceLevel;
+  /**
+   * `run.record` of the document unless given. `full` keeps everything; `least` is for a caller who looks at nothing but the
+   * result: a history is kept only if the result depends on it.
+   */
+  readonly record?: "full" | "least";
+  /** With `record: "least"`, samples the backlogs for `RunResult.recovery` even if the scenario has no recovery metric. */
+  readonly analyzesRecovery?: boolean;
+  /** Ends the run earlier than the document does. Claims and metrics that name a later time are unknown. */
+  readonly untilUs?: number;
+  /** A run that is over and that nobody looks at any more: its memory is used again, which makes short runs cheaper. */
+  readonly used?: Run;
+  /**
+   * Goes on from there instead of from the start. It was taken in a run with the same seed and options of a scenario that differs
+   * in later faults only: then this is the run that the start would lead to.
+   */
+  readonly from?: Checkpoint;
+}
+
+export interface AdvanceLimits {
+  /** Total number of events after which it returns. */
+  readonly maxEvents?: number;
+  /** Virtual time at which it returns. */
+  readonly untilUs?: number;
+  /** Called every few thousand events and at each limit. Returns true to stop the run because its wall time is used up. */
+  readonly shouldStop?: () => boolean;
+}
+
+/** `running`: a limit of this call was reached. `budget`: a budget is used up; the run is over. */
+export type Advance = "running" | "done" | "budget";
+
+/** Everything that a run comes to. Plain data. */
+export interface RunResult {
+  /** The main result in words, such as "No recovery within 22 s". */
+  readonly summary: Summary;
+  readonly fingerprint: string;
+  readonly seed: string;
+  readonly engine: string;
+  readonly events: number;
+  readonly virtualTimeUs: number;
+  /** Operations by outcome. `info` includes those in flight, as in the history. */
+  readonly operations: Judgement["operations"];
+  readonly checks: readonly CheckResult[];
+  readonly claims: readonly ClaimResult[];
+  /** In each metric's own unit; null where the run gives none. */
+  readonly metrics: Readonly<Record<string, number | null>>;
+  /** For each latency and availability among `metrics`, the requests that it is computed from. */
+  readonly coverage: Readonly<Record<string, Coverage>>;
+  /**
+   * Whether the system recovers after its last fault. Given for a finished run with a fault and with clients that have a rate or a
+   * think time; with `record: "least"` only if the scenario or `RunOptions.analyzesRecovery` asks for it.
+   */
+  readonly recovery?: Recovery;
+  /** Entries of `faults` that had no effect. */
+  readonly missedFaults: readonly MissedFault[];
+  /** Default checks that were not run, with the reason; given where there are some. They do not affect the verdict. */
+  readonly skippedChecks?: readonly CheckResult[];
+  /** By metric, why its value is null, if known. An unfinished run and a search only report times that were not reached. */
+  readonly whyUnknown?: Readonly<Record<string, string>>;
+  /** By metric, what qualifies its value, such as an assumption. */
+  readonly metricNotes?: Readonly<Record<string, string>>;
+  /** In a search: by metric, why its value is infinite. */
+  readonly whyUnbounded?: Readonly<Record<string, string>>;
+  /**
+   * By metric, the range of a value that the run only bounds. `high` may be Infinity. The metric itself is null if its event did
+   * not happen. Only a search has a range for a metric with a coverage.
+   */
+  readonly metricBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
+  /** In a search: the outcomes of the requests of all clients. */
+  readonly requests?: Outcomes;
+  /** In a search: the queues, streams and caches that discarded messages or lost writes. */
+  readonly discards?: readonly Discards[];
+  /** Acknowledged updates that the store threw away, where there are some: see `JudgeOptions.countsDiscarded`. */
+  readonly discarded?: number;
+  /** The worst of checks and claims; `unknown` at best for a run over budget. */
+  readonly verdict: Verdict;
+  /** The budget that ran out: `20000000 events`. */
+  readonly budget?: string;
+}
+
+/** One execution of a scenario. */
+export interface Run {
+  readonly scenario: Scenario;
+  readonly seed: string;
+  readonly cluster: Cluster;
+  /** The budget that ran out, such as `20000000 events`. */
+  readonly budget: string | undefined;
+  advance(limits?: AdvanceLimits): Advance;
+  /** Over what was computed so far. `countsDiscarded` is true by default, except with `record: "least"`. */
+  result(options?: JudgeOptions): RunResult;
+}
+
+/** The `budget` of a run that `shouldStop` ended. */
+export const WALL_TIME = "wall time";
+
+export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
+  const seed = options.seed ?? scenario.seed;
+  const { used } = options;
+  const compiled =
+    used?.scenario === scenario
+      ? endingAt(replanned(used.cluster.spec, scenario, seed), options.untilUs)
+      : compileUntil(scenario, seed, options.untilUs);
+  const isLeast = options.record === "least" && !asksForSamples(scenario);
+  const spec: ClusterSpec = { ...compiled, sampling: isLeast ? "recovery" : samplingOf(scenario) };
+  const level = traceLevel(scenario, options.trace);
+  const recording = keepsHistory(scenario, options.record)
+    ? undefined
+    : countingOnly(scenario, spec, options.record !== "least");
+  const cluster =
+    options.from === undefined
+      ? Cluster.create(spec, seed, level, {
+          ...(used === undefined ? {} : { used: used.cluster }),
+          ...(recording === undefined ? {} : { recording }),
+        })
+      : Cluster.restore(spec, seed, options.from, new Trace(level), recording);
+  if (isLeast && options.analyzesRecovery !== true && !asksForRecovery(scenario)) cluster.samples.stop();
+  return new ScenarioRun(scenario, seed, cluster, options.record !== "least");
+}
+
+/** Returns a copy of a finished run that recorded its history, which can advance until `untilUs` within the scenario's budget. */
+export function extendRun({ scenario, seed, cluster }: Run, untilUs: number): Run {
+  return new ScenarioRun(scenario, seed, copyOf({ cluster, untilUs: cluster.spec.untilUs }, untilUs), false);
+}
+
+/** Returns a new run of the same scenario and length with additional faults. It records its history. */
+export function createRunWithFaults(
+  { scenario, cluster }: Run,
+  seed: string,
+  faults: readonly PlannedFault[],
+): Run {
+  const spec = compileUntil(scenario, seed, cluster.spec.untilUs);
+  const disturbed = { ...spec, sampling: cluster.spec.sampling, faults: [...spec.faults, ...faults] };
+  return new ScenarioRun(scenario, seed, Cluster.create(disturbed, seed, "off"), false);
+}
+
+function keepsHistory(scenario: Scenario, record: RunOptions["record"]): boolean {
+  if (record === "full") return true;
+  if (scenario.document.run.record === "metrics") return false;
+  // Without clients there is no history to spare.
+  return record === undefined || scenario.clients.length === 0 || needsHistory(scenario);
+}
+
+/** Programs spare themselves some notes where nobody looks (see `Context.traced`), but a claim that counts them does. */
+function traceLevel({ claims }: Scenario, asked: TraceLevel = "off"): TraceLevel {
+  const countsNotes = claims.some(({ expression }) =>
+    callsIn(expression).some(({ name }) => name === "count"),
+  );
+  return asked === "off" && countsNotes ? "summary" : asked;
+}
+
+/** The cluster of another run of the scenario, with the plan that this seed draws. */
+function replanned(spec: ClusterSpec, scenario: Scenario, seed: string): ClusterSpec {
+  const isSame = isPlanEmpty(scenario) && spec.untilUs === scenario.untilUs;
+  return isSame ? spec : withPlan(spec, scenario, seed);
+}
+
+/** The cluster that a scenario describes, to be run no longer than `untilUs`. */
+export function compileUntil(scenario: Scenario, seed: string, untilUs = Infinity): ClusterSpec {
+  return endingAt(compile(scenario, seed), untilUs);
+}
+
+function endingAt(spec: ClusterSpec, untilUs = Infinity): ClusterSpec {
+  return untilUs < spec.untilUs ? { ...spec, untilUs } : spec;
+}
+
+class ScenarioRun implements Run {
+  readonly scenario: Scenario;
+  readonly seed: string;
+  readonly cluster: Cluster;
+  readonly #countsDiscarded: boolean;
+  #budget: string | undefined;
+
+  constructor(scenario: Scenario, seed: string, cluster: Cluster, countsDiscarded: boolean) {
+    this.#countsDiscarded = countsDiscarded;
+    this.scenario = scenario;
+    this.seed = seed;
+    this.cluster = cluster;
+  }
+
+  get budget(): string | undefined {
+    return this.#budget;
+  }
+
+  advance(limits: AdvanceLimits = {}): Advance {
+    if (this.#budget !== undefined) return "budget";
+    const { maxEvents = Infinity, untilUs = Infinity, shouldStop } = limits;
+    const { cluster } = this;
+    while (cluster.events < maxEvents) {
+      const lookAt = Math.min(nextLook(cluster.events), this.scenario.budget.events);
+      const isAtTime = this.#execute(untilUs, Math.min(maxEvents, lookAt));
+      if (isAtTime && untilUs >= cluster.spec.untilUs) return "done";
+      // The scenario's budgets are checked at fixed event counts, so that the limits of a call do not affect the result.
+      if (!isAtTime && cluster.events >= lookAt) this.#budget = findExceeded(this.scenario, cluster);
+      if (shouldStop?.() === true) this.#budget ??= WALL_TIME;
+      if (this.#budget !== undefined) return "budget";
+      if (isAtTime) break;
+    }
+    return "running";
+  }
+
+  result(options: JudgeOptions = {}): RunResult {
+    const { cluster, seed } = this;
+    const judgement = judge(this.scenario, cluster, { countsDiscarded: this.#countsDiscarded, ...options });
+    const isOver = judgement.done && this.#budget === undefined;
+    return {
+      summary: judgement.summary,
+      fingerprint: cluster.fingerprint(),
+      seed,
+      engine: ENGINE,
+      events: cluster.events,
+      virtualTimeUs: isOver ? cluster.spec.untilUs : cluster.nowUs,
+      operations: judgement.operations,
+      checks: judgement.checks,
+      ...(judgement.whyUnknown === undefined ? {} : { whyUnknown: judgement.whyUnknown }),
+      ...(judgement.metricNotes === undefined ? {} : { metricNotes: judgement.metricNotes }),
+      ...(judgement.whyUnbounded === undefined ? {} : { whyUnbounded: judgement.whyUnbounded }),
+      ...(judgement.metricBounds === undefined ? {} : { metricBounds: judgement.metricBounds }),
+      ...(judgement.requests === undefined ? {} : { requests: judgement.requests }),
+      ...(judgement.discards === undefined ? {} : { discards: judgement.discards }),
+      ...(judgement.skippedChecks === undefined ? {} : { skippedChecks: judgement.skippedChecks }),
+      claims: judgement.claims,
+      metrics: recordOf(judgement.metrics),
+      coverage: judgement.coverage,
+      ...(judgement.recovery === undefined ? {} : { recovery: judgement.recovery }),
+      missedFaults: missedFaults(this.scenario, seed, cluster),
+      ...(judgement.discarded === undefined ? {} : { discarded: judgement.discarded }),
+      verdict: isOver ? judgement.verdict : worstVerdict([judgement.verdict, "unknown"]),
+      ...(this.#budget === undefined ? {} : { budget: this.#budget }),
+    };
+  }
+
+  /** True when there is nothing left to do before `untilUs`. */
+  #execute(untilUs: number, maxEvents: number): boolean {
+    try {
+      return this.cluster.run(untilUs, maxEvents);
+    } catch (error) {
+      throw toRunBug(error, this.scenario, this.seed, this.cluster);
+    }
+  }
+}

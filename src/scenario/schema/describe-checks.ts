@@ -1,0 +1,20 @@
+import { OBJECT_LEVELS, TRANSACTION_LEVELS } from "../../checkers/index.ts";
+import { CONVERGENCE } from "../evaluate/checks.ts";
+import { CONVERGENCE_SAYS } from "../evaluate/convergence-description.ts";
+import { DELIVERY_CHECKS } from "../evaluate/delivery-checks.ts";
+import { programs } from "../programs.ts";
+
+/** The property of each check, for the reference: checks of histories, and each program's invariants. */
+export function describeChecks(): readonly (readonly [name: string, says: string])[] {
+  const objects = OBJECT_LEVELS.map(({ name, definition }) => [name, definition] as const);
+  const transactions = TRANSACTION_LEVELS.map(
+    ({ name, definition }) => [name, `Of transactions. ${definition}`] as const,
+  );
+  const invariants = Object.entries(programs).flatMap(([name, { program }]) =>
+    (program.invariants ?? []).map(
+      (invariant) => [`${name}/${invariant.name}`, `${invariant.says} (${invariant.source})`] as const,
+    ),
+  );
+  const deliveries = Object.entries(DELIVERY_CHECKS).map(([name, { says }]) => [name, says] as const);
+  return [...objects, ...transactions, [CONVERGENCE, CONVERGENCE_SAYS], ...deliveries, ...invariants];
+}

@@ -1,0 +1,77 @@
+import { describeChecks } from "./describe-checks.ts";
+import { questions } from "../claims/questions.ts";
+import { documentJsonSchema } from "./json-schema.ts";
+import { METRIC_CLAUSES } from "../metrics/metric-request.ts";
+import { metrics } from "../metrics/registry.ts";
+import { programs } from "../programs.ts";
+import type { JsonSchema } from "./schema-walk.ts";
+
+/**
+ * The JSON Schema of a scenario document for editors: with the names that only the registries know, each with what it
+ * means, so that an editor can offer and explain them.
+ */
+export function scenarioJsonSchema(): JsonSchema {
+  known ??= withNames(documentJsonSchema());
+  return known;
+}
+
+/**
+ * The same as a file. A policy is large, and every kind of client may have one: it stands there once, and whoever reads the file puts it
+ * in place of the references to it.
+ */
+export function scenarioSchemaText(): string {
+  const schema = scenarioJsonSchema();
+  let callPolicy: unknown;
+  JSON.stringify(schema, (_key, value: unknown) => (isPolicy(value) ? (callPolicy ??= value) : value));
+  const shared = JSON.stringify(schema, (_key, value: unknown) =>
+    isPolicy(value) ? { $ref: "#/$defs/callPolicy", description: value.description } : value,
+  );
+  return `${JSON.stringify({ $defs: { callPolicy }, ...(JSON.parse(shared) as object) }, null, 2)}\n`;
+}
+
+function isPolicy(value: unknown): value is JsonSchema {
+  return (value as JsonSchema | null)?.properties?.["propagates"] !== undefined;
+}
+
+let known: JsonSchema | undefined;
+
+function withNames(schema: JsonSchema): JsonSchema {
+  const { checks, metrics: wanted, claims, ...others } = schema.properties!;
+  const families = Object.keys(programs).filter((name) =>
+    describeChecks().some(([one]) => one.startsWith(`${name}/`)),
+  );
+  const all = families.map((name) => [`${name}/*`, `all that ${name} promises`] as const);
+  const named: Readonly<Record<string, JsonSchema>> = {
+    checks: { ...checks, items: checkEntry([...describeChecks(), ...all]) },
+    metrics: { ...wanted, items: withClauses(oneOfNames(metrics.map(({ name, says }) => [name, says]))) },
+    claims: withExpressions(claims!),
+  };
+  const properties = Object.keys(schema.properties!).map((key) => [key, named[key] ?? others[key]!] as const);
+  return { ...schema, properties: Object.fromEntries(properties) };
+}
+
+type Named = readonly (readonly [name: string, says: string])[];
+
+/** A check's name, or a map of one name to the verdict that is expected. */
+function checkEntry(names: Named): JsonSchema {
+  const expectation = { type: "object", additionalProperties: { enum: ["valid", "invalid"] } };
+  return { anyOf: [oneOfNames(names), { ...expectation, minProperties: 1, maxProperties: 1 }] };
+}
+
+function oneOfNames(names: Named): JsonSchema {
+  return { type: "string", anyOf: names.map(([name, says]) => ({ const: name, description: says })) };
+}
+
+/** A metric may be limited to nodes and a span of time: `latency p99 of c1 from 2s to 6s`. */
+function withClauses({ anyOf = [], ...names }: JsonSchema): JsonSchema {
+  const limited = { pattern: "\\s(of|from|to|number|>=|<=)\\s", description: METRIC_CLAUSES };
+  return { ...names, anyOf: [...anyOf, limited] };
+}
+
+/** A claim's expression is not one of these, but begins like one. */
+function withExpressions(claims: JsonSchema): JsonSchema {
+  const items = claims.items as JsonSchema;
+  const forms = Object.values(questions).map(({ form }) => form);
+  const expect = { ...items.properties!["expect"], examples: forms };
+  return { ...claims, items: { ...items, properties: { ...items.properties, expect } } };
+}

@@ -1,0 +1,99 @@
+import { isAlias, isCollection, isNode, visit, type Document } from "yaml";
+import { err, ok, type InputError, type Result } from "../../base/index.ts";
+import { documentFormat, type SectionName } from "../schema/scenario-schema.ts";
+import { withValues } from "../edit/edit-value.ts";
+import { formatPath, parsePath, withValueAt, type Path } from "../parse/source-location.ts";
+import { MOST_ERRORS } from "../parse/diagnostic.ts";
+import { readValue } from "./setting-value.ts";
+import {
+  findSetting,
+  isKnownPath,
+  paramPaths,
+  type Refusal,
+  type Setting,
+  type SettingText,
+} from "./settings.ts";
+import { withLineEndsOf } from "../edit/yaml-edit.ts";
+import { readYaml, type YamlText } from "../parse/yaml-text.ts";
+
+/**
+ * Applies settings to a scenario in order, before it is validated, so that their values are validated like the rest. A path must
+ * be a parameter, exist in the scenario, or be defined by the format. Errors in the scenario can be the reason why a path is not found,
+ * so they take precedence: the refused settings are then skipped, and validation reports those errors.
+ */
+export function applySettings(
+  yaml: YamlText,
+  texts: readonly SettingText[],
+): Result<{ readonly edited: YamlText; readonly settings: readonly Setting[] }, readonly InputError[]> {
+  const settings: Setting[] = [];
+  const errors: InputError[] = [];
+  let { data } = yaml;
+  for (const [name, value] of texts) {
+    const path = findSetting({ ...yaml, data }, name);
+    const problem = "problem" in path ? path : change(yaml.document, path, value);
+    if (problem !== undefined)
+      errors.push({ file: `--set ${name}=${value}`, line: 0, column: 0, ...problem });
+    else if (!("problem" in path)) {
+      settings.push({ path, value });
+      data = withValueAt(data, path, readValue(value));
+    }
+  }
+  if (errors.length > 0 && !hasOwnErrors(data, settings)) return err(errors.slice(0, MOST_ERRORS));
+  const edited = settings.length === 0 ? ok(yaml) : readEdited(yaml, settings);
+  return edited.ok ? ok({ edited: edited.value, settings }) : edited;
+}
+
+/** Whether validation is certain to reject a section that no setting has changed, or the path of a parameter. */
+function hasOwnErrors(data: unknown, settings: readonly Setting[]): boolean {
+  const { sections } = documentFormat();
+  const isMalformed = ([name, value]: [string, unknown]): boolean =>
+    settings.every(({ path }) => path[0] !== name) &&
+    !(Object.hasOwn(sections, name) && sections[name as SectionName].safeParse(value).success);
+  return (
+    Object.entries(data as object).some(isMalformed) ||
+    Array.from(paramPaths(data).values()).some((path) => !isKnownPath({ data }, parsePath(path) ?? []))
+  );
+}
+
+/** Loads this module in the web app's engine, which starts with `apply-settings.on-demand.ts`. */
+export const loadApplySettings = (): Promise<void> => Promise.resolve();
+
+/** The document after settings, unfolded anew: what they brought in may alias and nest as well. */
+function readEdited(yaml: YamlText, settings: readonly Setting[]): Result<YamlText, readonly InputError[]> {
+  const spliced = withValues(yaml.text, settings);
+  if (spliced !== undefined) return ok({ ...spliced, file: yaml.file });
+  const text = withLineEndsOf(yaml.text, yaml.document.toString({ lineWidth: 0 }));
+  const again = readYaml(text, yaml.file);
+  return again.ok ? ok({ ...again.value, text }) : again;
+}
+
+function change(document: Document, path: Path, text: string): Refusal | undefined {
+  for (let depth = 1; depth < path.length; depth++) {
+    const node = document.getIn(path.slice(0, depth), true);
+    if (node === undefined) break;
+    if (isAlias(node))
+      return { problem: `${formatPath(path.slice(0, depth))} is an alias; set the value that it stands for` };
+    if (!isCollection(node)) document.setIn(path.slice(0, depth), document.createNode({}));
+  }
+  const anchor = usedAnchor(document, document.getIn(path, true));
+  if (anchor !== undefined)
+    return {
+      problem: `${formatPath(path)} is shared with other settings through the alias *${anchor}; edit it in the file`,
+    };
+  document.setIn(path, document.createNode(readValue(text)));
+  return undefined;
+}
+
+/** An anchor on a node or within it that an alias outside of it names: without the node it would name nothing. */
+function usedAnchor(document: Document, node: unknown): string | undefined {
+  if (!isNode(node)) return undefined;
+  const anchors = new Set<string>();
+  visit(node, { Node: (_, { anchor }) => void (anchor !== undefined && anchors.add(anchor)) });
+  let used: string | undefined;
+  if (anchors.size > 0)
+    visit(document, {
+      Node: (_, one) => (one === node ? visit.SKIP : undefined),
+      Alias: (_, { source }) => void (anchors.has(source) && (used = source)),
+    });
+  return used;
+}

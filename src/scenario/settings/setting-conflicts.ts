@@ -1,0 +1,124 @@
+import type { InputError } from "../../base/index.ts";
+import { parsePath, type Path } from "../parse/source-location.ts";
+import { readValue } from "./setting-value.ts";
+import { paramPaths, type SettingText } from "./settings.ts";
+import { readYaml } from "../parse/yaml-text.ts";
+
+/** What a command applies after the user's `--set` values. */
+export interface LaterSettings {
+  /** Parameter names or paths of `--vary`, in order. */
+  readonly varied?: readonly string[];
+  /** Paths that the command sets itself, each with the reason, as a clause: `{ seed: "--seed sets the seed" }`. */
+  readonly reserved?: Readonly<Record<string, string>>;
+}
+
+/** A scenario's text and the user's `--set` values. */
+interface Source {
+  readonly text: string;
+  readonly file: string;
+  readonly set: readonly SettingText[];
+}
+
+/** A named parameter and the path that it stands for. */
+interface NamedPath {
+  readonly name: string;
+  readonly path: string;
+}
+
+/**
+ * Finds settings that would not reach the run, because another one replaces them or the command sets the same path. Two varied
+ * settings must not overlap at all. A `--set` map or list may be refined by a later setting, as long as part of it survives.
+ *
+ * @returns One error per conflicting setting. Unknown paths and invalid YAML are left to `parseScenario`.
+ */
+export function findSettingConflicts(
+  { text, file, set }: Source,
+  { varied = [], reserved = {} }: LaterSettings = {},
+): InputError[] {
+  if (set.length + varied.length === 0) return [];
+  const params = paramsOf(text, file);
+  if (params === undefined) return [];
+  const all = [
+    ...set.map(([name, value]) => ({ flag: "--set", name, value })),
+    ...varied.map((name) => ({ flag: "--vary", name, value: undefined })),
+  ].map((setting) => ({ ...setting, path: resolve(setting.name, params) }));
+  return all.flatMap(({ flag, name, value, path }, index): InputError[] => {
+    const location = { file: `${flag} ${name}`, line: 0, column: 0 };
+    const isLostTo = (other: Path): boolean =>
+      value === undefined ? overlaps(path, other) : replaces(other, path, value);
+    const reason = Object.entries(reserved).find(([other]) => isLostTo(resolve(other, [])))?.[1];
+    if (reason !== undefined) return [{ ...location, problem: `this would have no effect: ${reason}` }];
+    const later = all.slice(index + 1).find((other) => isLostTo(other.path));
+    if (later === undefined) return [];
+    const problem =
+      value === undefined
+        ? `one setting is varied twice: it overlaps with --vary ${later.name}`
+        : `one setting is given twice: ${later.flag} ${later.name} overrides it`;
+    return [{ ...location, problem, accepted: ["only one of the two"] }];
+  });
+}
+
+/**
+ * Returns a warning for each reserved path inside a `--set` map. This is not an error, because the map may be invalid without
+ * that key: a `workload` requires a rate even if the command replaces it.
+ */
+export function findIgnoredParts({ text, file, set }: Source, { reserved = {} }: LaterSettings): string[] {
+  const params = set.length === 0 ? [] : (paramsOf(text, file) ?? []);
+  return set.flatMap(([name, value]) => {
+    const path = resolve(name, params);
+    return Object.entries(reserved)
+      .filter(([other]) => contains(path, value, resolve(other, [])))
+      .map(([other, reason]) => `${other} in --set ${name} has no effect: ${reason}.`);
+  });
+}
+
+/** Returns the settings that neither a later one nor one of `laterNames` replaces, so that a printed command has no conflicts. */
+export function withoutOverridden(
+  set: readonly SettingText[],
+  params: readonly NamedPath[],
+  laterNames: readonly string[] = [],
+): SettingText[] {
+  const paths = [...set.map(([name]) => name), ...laterNames].map((name) => resolve(name, params));
+  return set.filter(
+    ([, value], index) => !paths.slice(index + 1).some((later) => replaces(later, paths[index]!, value)),
+  );
+}
+
+/** Returns undefined for invalid YAML. */
+function paramsOf(text: string, file: string): NamedPath[] | undefined {
+  const yaml = readYaml(text, file);
+  return yaml.ok ? Array.from(paramPaths(yaml.value.data), ([name, path]) => ({ name, path })) : undefined;
+}
+
+function resolve(name: string, params: readonly NamedPath[]): Path {
+  return parsePath(params.find((param) => param.name === name)?.path ?? name) ?? [name];
+}
+
+/** True if one path is a prefix of the other. */
+function overlaps(a: Path, b: Path): boolean {
+  return a.every((part, index) => index >= b.length || String(part) === String(b[index]));
+}
+
+/** True if setting `later` leaves nothing of the YAML `text` that was set at `earlier`. */
+function replaces(later: Path, earlier: Path, text: string): boolean {
+  if (!overlaps(later, earlier)) return false;
+  let value = readValue(text);
+  for (const part of later.slice(earlier.length)) {
+    if (typeof value !== "object" || value === null) return true;
+    const keys = Object.keys(value);
+    if (keys.length !== 1 || keys[0] !== String(part)) return false;
+    value = Object.values(value)[0];
+  }
+  return true;
+}
+
+/** True if the YAML `text` that is set at `path` has a value at `inner`. */
+function contains(path: Path, text: string, inner: Path): boolean {
+  if (!overlaps(path, inner)) return false;
+  let value = readValue(text);
+  for (const part of inner.slice(path.length)) {
+    if (typeof value !== "object" || value === null || !Object.hasOwn(value, part)) return false;
+    value = (value as Record<string, typeof value>)[part];
+  }
+  return true;
+}

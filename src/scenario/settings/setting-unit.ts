@@ -1,0 +1,60 @@
+import { parseBandwidth, parseBytes, parseExactDuration, parseRate, type Result } from "../../base/index.ts";
+import { schemasAt } from "../schema/json-schema.ts";
+import { parsePath } from "../parse/source-location.ts";
+import type { Scenario } from "../scenario.ts";
+import type { JsonSchema } from "../schema/schema-walk.ts";
+import { readYaml } from "../parse/yaml-text.ts";
+
+/** The unit in which a setting's values are tabulated. `number` is a count, a factor or a fraction (`1%` is 0.01). */
+export type SettingUnit = "ms" | "per s" | "bytes" | "bytes per s" | "number";
+
+/** What kind of quantity a setting is. It follows from the scenario format, never from the values of one sweep. */
+export interface SettingQuantity {
+  readonly unit: SettingUnit;
+  /** True if every valid value is a plain number or a percentage. */
+  readonly isPlainNumber: boolean;
+}
+
+const PARSERS: Readonly<Record<SettingUnit, (text: string) => number | undefined>> = {
+  ms: (text) => scaled(parseExactDuration(text), 1e-3),
+  "per s": (text) => scaled(parseRate(text), 1e6),
+  bytes: (text) => scaled(parseBytes(text), 1),
+  "bytes per s": (text) => scaled(parseBandwidth(text), 1e6),
+  number(text) {
+    const value = Number(text.replace(/%$/, ""));
+    if (text.trim() === "" || !Number.isFinite(value)) return undefined;
+    return text.endsWith("%") ? Number((value / 100).toPrecision(15)) : value;
+  },
+};
+
+/** Returns the quantity of each parameter name or path; undefined for a setting that is none, such as a name or a flag. */
+export function settingQuantities(
+  { text, file, params }: Scenario,
+  names: readonly string[],
+): (SettingQuantity | undefined)[] {
+  if (names.length === 0) return [];
+  const yaml = readYaml(text, file);
+  return names.map((name) => {
+    const path = parsePath(params.find((param) => param.name === name)?.path ?? name);
+    const forms = (yaml.ok && path !== undefined ? schemasAt(path, yaml.value.data) : []).flatMap(unitsOf);
+    const unit = (Object.keys(PARSERS) as SettingUnit[]).find((one) => forms.includes(one));
+    return unit && { unit, isPlainNumber: forms.every((form) => form === "number") };
+  });
+}
+
+/** Returns a value as a number in `unit`; undefined if it is not a single such quantity, like a distribution or a map. */
+export function parseQuantity(text: string, unit: SettingUnit): number | undefined {
+  return PARSERS[unit](text.trim().replace(/^(["'])(.*)\1$/, "$2"));
+}
+
+/** The unit of each form in which the schema's values may be written. */
+function unitsOf({ type, examples = [] }: JsonSchema): (SettingUnit | undefined)[] {
+  if (type === "integer" || type === "number") return ["number"];
+  if (examples.length === 0) return [undefined];
+  const units = (Object.keys(PARSERS) as SettingUnit[]).toReversed();
+  return examples.map((example) => units.find((unit) => parseQuantity(String(example), unit) !== undefined));
+}
+
+function scaled(parsed: Result<number, unknown>, factor: number): number | undefined {
+  return parsed.ok ? Number((parsed.value * factor).toPrecision(15)) : undefined;
+}

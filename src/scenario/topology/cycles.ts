@@ -1,0 +1,175 @@
+import { formatDuration, formatTime } from "../../base/index.ts";
+import type { Distribution } from "../../runtime/index.ts";
+import { meanUs } from "../../kernel/index.ts";
+import { connectedVia, systemsInUse } from "./call-graph.ts";
+import type { Path } from "../parse/source-location.ts";
+import type { Scenario } from "../scenario.ts";
+import { callsBetween, clientGroupsOf, type System } from "./systems.ts";
+
+/** A behavior that recurs with its own period. */
+interface Cycle {
+  readonly description: string;
+  /** The mean period. */
+  readonly periodUs: number;
+}
+
+interface DeclaredCycle extends Cycle {
+  /** The setting that declares it. */
+  readonly path: Path;
+  /** It may take effect before one period has passed, as with random intervals or an early refresh. */
+  readonly mayActEarly: boolean;
+}
+
+/** The component options that describe a cycle. */
+export interface CycleOptions {
+  readonly pauses?: { readonly every: Distribution };
+  readonly ttl?: number;
+}
+
+/** The workload options that can make arrivals periodic. */
+interface ArrivalOptions {
+  readonly arrivals?: string;
+  readonly rate?: number | readonly (readonly [atUs: number, perUs: number])[];
+  readonly from?: number;
+  readonly until?: number;
+}
+
+/** Events at a constant rate, and the systems that they reach first. */
+interface Source {
+  readonly name: string;
+  readonly systems: readonly (string | undefined)[];
+  readonly perUs: number;
+  readonly from: number;
+  readonly until: number;
+}
+
+/** Number of periods of a cycle that an observation must span to average over it. */
+const MIN_CYCLES = 10;
+/** A joint pattern with more events of the slower source than this samples the phases of the faster one about evenly. */
+const MAX_PATTERN_EVENTS = 10;
+/** Two rates are nearly commensurate if their joint pattern repeats at least this often in one beat. */
+const MIN_PATTERNS_PER_BEAT = 100;
+/** A smaller relative difference between two rates is floating-point error. */
+const RATE_EPSILON = 1e-14;
+
+/** Returns the cycles that some systems declare, the slowest first. */
+export function cyclesOf(systems: readonly System[]): DeclaredCycle[] {
+  const cycles: DeclaredCycle[] = [];
+  for (const { name = "cluster", program, settings, optionsAt } of systems) {
+    const { pauses, ttl = Infinity } = settings.options as CycleOptions;
+    if (pauses !== undefined) {
+      const periodUs = Math.round(meanUs(pauses.every));
+      const description = `"${name}" pauses about every ${formatDuration(periodUs)}`;
+      const mayActEarly = pauses.every.kind !== "constant";
+      cycles.push({ path: [...optionsAt, "pauses"], description, periodUs, mayActEarly });
+    }
+    if (ttl < Infinity) {
+      const items = program.name === "queue" ? "messages" : "entries";
+      const description = `${items} of "${name}" expire after ${formatDuration(ttl)}`;
+      cycles.push({ path: [...optionsAt, "ttl"], description, periodUs: ttl, mayActEarly: true });
+    }
+  }
+  return cycles.sort((a, b) => b.periodUs - a.periodUs);
+}
+
+/** Returns the slowest cycle that requests can encounter if it does not average out within `windowUs`. */
+export function findSlowCycle(scenario: Scenario, windowUs: number): Cycle | undefined {
+  return [...cyclesOf(systemsInUse(scenario.document)), ...beatsOf(scenario)]
+    .sort((a, b) => b.periodUs - a.periodUs)
+    .find(({ periodUs }) => periodUs * MIN_CYCLES > windowUs);
+}
+
+/** Explains why a run of `untilUs` is too short for the cycles of a scenario, and how long it must be; undefined if it is long enough. */
+export function describeShortRun(scenario: Scenario, untilUs: number): string | undefined {
+  const cycle = findSlowCycle(scenario, untilUs);
+  return (
+    cycle &&
+    `the run is too short to average over a cycle: ${cycle.description}, so run.until must be at least ${formatDuration(MIN_CYCLES * cycle.periodUs)}`
+  );
+}
+
+/** Returns the beats between constant arrivals and pauses at constant intervals. Their relative phase, and so the queueing, drifts with that period. */
+function beatsOf({ document }: Scenario): Cycle[] {
+  const sources = periodicSources(document);
+  return sources.flatMap((a, index) =>
+    sources.slice(index + 1).flatMap((b) => {
+      const periodUs = beatPeriodUs(Math.min(a.perUs, b.perUs), Math.max(a.perUs, b.perUs));
+      if (periodUs === undefined || !overlap(document, a, b)) return [];
+      const description = `${a.name} and ${b.name} drift in and out of phase every ${formatDuration(periodUs)}`;
+      return [{ description, periodUs }];
+    }),
+  );
+}
+
+/**
+ * Describes closed-loop clients whose phase relative to another periodic source changes too slowly for a run of `untilUs`.
+ *
+ * @param cyclesUs - By closed-loop group with a regular cycle, the measured time between the requests of one client.
+ */
+export function findClosedLoopBeat(
+  { document }: Scenario,
+  untilUs: number,
+  cyclesUs: ReadonlyMap<string, number>,
+): string | undefined {
+  const loops = clientGroupsOf(document).flatMap(({ name = "clients", calls, directory }): Source[] => {
+    const cycleUs = cyclesUs.get(name);
+    const systems = [calls, directory ?? calls];
+    return cycleUs === undefined
+      ? []
+      : [{ name: `the requests of "${name}"`, systems, perUs: 1 / cycleUs, from: 0, until: Infinity }];
+  });
+  const sources = [...loops, ...periodicSources(document)];
+  for (const [index, a] of loops.entries())
+    for (const b of sources.slice(index + 1)) {
+      const [slow, fast] = [Math.min(a.perUs, b.perUs), Math.max(a.perUs, b.perUs)];
+      if ((beatPeriodUs(slow, fast) ?? 0) * MIN_CYCLES > untilUs && overlap(document, a, b))
+        return `${a.name} (every ${formatTime(1 / a.perUs)} per client) stay nearly in phase with ${b.name} (every ${formatTime(1 / b.perUs)}). Use a random think time`;
+    }
+  return undefined;
+}
+
+function periodicSources(document: Scenario["document"]): Source[] {
+  const groups = clientGroupsOf(document).flatMap(({ name = "workload", workload, calls, directory }) => {
+    const { arrivals, rate = 0, from = 0, until = Infinity } = workload as ArrivalOptions;
+    const load = document.faults
+      .flatMap((fault) => ("load" in fault && !fault.muted && fault.for === undefined ? [fault] : []))
+      .findLast((fault) => meanUs(fault.at) === 0 && fault.load.length === 1 && fault.load[0] === name);
+    // A curve stays at its last rate.
+    const perUs = load?.to ?? (typeof rate === "number" ? rate : rate.at(-1)![1]);
+    return arrivals === "constant" && perUs > 0
+      ? [{ name: `the arrivals of "${name}"`, systems: [calls, directory ?? calls], perUs, from, until }]
+      : [];
+  });
+  const pauses = systemsInUse(document).flatMap(({ name, settings }) => {
+    const every = (settings.options as CycleOptions).pauses?.every;
+    return every?.kind === "constant"
+      ? [
+          {
+            name: `the pauses of "${name ?? "cluster"}"`,
+            systems: [name],
+            perUs: 1 / Math.round(every.us),
+            from: 0,
+            until: Infinity,
+          },
+        ]
+      : [];
+  });
+  return [...groups, ...pauses];
+}
+
+function overlap(document: Scenario["document"], a: Source, b: Source): boolean {
+  if (Math.max(a.from, b.from) >= Math.min(a.until, b.until)) return false;
+  const connected = connectedVia(callsBetween(document))(a.systems);
+  return b.systems.some((name) => connected.has(name));
+}
+
+/** Returns 1 / |q × fast − p × slow| if the ratio of two rates per microsecond is close, but not equal, to a simple fraction p / q. */
+function beatPeriodUs(slow: number, fast: number): number | undefined {
+  for (let q = 1; q <= MAX_PATTERN_EVENTS; q++) {
+    const drift = Math.abs(q * fast - Math.round((q * fast) / slow) * slow);
+    if (drift <= RATE_EPSILON * q * fast) return undefined;
+    // The difference has few significant digits.
+    if (drift * MIN_PATTERNS_PER_BEAT <= slow / q) return Math.round(Number((1 / drift).toPrecision(3)));
+  }
+  return undefined;
+}

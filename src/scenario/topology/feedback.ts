@@ -1,0 +1,72 @@
+import { connectedVia, systemsInUse } from "./call-graph.ts";
+import type { Scenario } from "../scenario.ts";
+import type { ClientGroup, System } from "./systems.ts";
+import { isSystem, settingsOf, Topology, type Edge } from "../warnings/topology.ts";
+
+/** The component options through which load can reduce capacity or add work. */
+interface FeedbackOptions {
+  readonly contention?: unknown;
+  readonly ejects?: unknown;
+  readonly checks?: unknown;
+  readonly retries?: { readonly most?: number };
+  readonly deliveries?: number;
+  readonly expiries?: number;
+  /** The preset, which the other options override. */
+  readonly like?: FeedbackOptions;
+}
+
+/**
+ * Describes the mechanisms through which a burst of load can reduce capacity or add load. With any of them, a system that looks
+ * stable may be only metastable (Bronson et al., "Metastable failures in distributed systems", HotOS 2021).
+ *
+ * @param active - The client groups that send requests.
+ * @returns For each of them, the mechanisms of the systems and groups that calls connect it to.
+ */
+export function findFeedback(scenario: Scenario, active: readonly ClientGroup[]): (readonly string[])[] {
+  const topology = new Topology(scenario);
+  const used = new Set([...active, ...systemsInUse(scenario.document)].map(({ name }) => name));
+  const edges = topology.edges.filter(({ from }) => used.has(from.name));
+  const connectedTo = connectedVia(edges.map(({ from, to }) => ({ from: from.name, to: to.name })));
+  const known = new Map<string | undefined, readonly string[]>();
+  return active.map(({ name }) => {
+    if (known.has(name)) return known.get(name)!;
+    const connected = connectedTo([name]);
+    const feedback = describeFeedback(
+      topology.systems.filter((system) => connected.has(system.name)),
+      edges.filter(({ from }) => connected.has(from.name)),
+    );
+    for (const other of connected) known.set(other, feedback);
+    return feedback;
+  });
+}
+
+function describeFeedback(systems: readonly System[], edges: readonly Edge[]): string[] {
+  const ofSystems = systems.flatMap(({ name = "cluster", program, settings }) => {
+    const options = settings.options as FeedbackOptions;
+    const { contention, ejects, checks, retries, like } = options;
+    const isBalancer = program.name === "balancer";
+    return [
+      contention !== undefined && `contention in "${name}"`,
+      isBalancer &&
+        (ejects ?? checks ?? like?.ejects ?? like?.checks) !== undefined &&
+        `ejection by "${name}"`,
+      isBalancer && (retries?.most ?? like?.retries?.most ?? 0) > 0 && `retries by "${name}"`,
+      program.name === "queue" && canRedeliver({ ...like, ...options }) && `redelivery by "${name}"`,
+    ];
+  });
+  const ofCalls = edges.flatMap(({ from, policy }) => {
+    // Without a policy, a call is repeated after a default timeout.
+    const retriesByDefault = isSystem(from)
+      ? ["service", "cache"].includes(from.program.name)
+      : settingsOf(from).retry;
+    const retries = policy === undefined ? retriesByDefault : (policy.retry?.attempts ?? 1) > 1;
+    const caller = `"${from.name ?? "workload"}"`;
+    return [retries && `retries by ${caller}`, policy?.hedge !== undefined && `hedging by ${caller}`];
+  });
+  return Array.from(new Set([...ofSystems, ...ofCalls].filter((text) => typeof text === "string")));
+}
+
+/** With `expiries`, expired leases have a limit of their own. */
+function canRedeliver({ deliveries = Infinity, expiries = deliveries }: FeedbackOptions): boolean {
+  return deliveries > 1 || expiries > 1;
+}

@@ -1,0 +1,65 @@
+import { addToGroup, groupBy } from "../../base/index.ts";
+import type { Cluster, Node } from "../../runtime/index.ts";
+import type { Store } from "../evaluate/store-histories.ts";
+import { reachedByEveryWrite } from "./request-paths.ts";
+import { allDataBehind } from "./stores.ts";
+
+type Nodes = Pick<Cluster, "nodes">;
+type ReplicaSet = Pick<Store, "name" | "replicas" | "operations">;
+
+/** Returns the stores that `stores` publish their changes to, directly or through other systems. Each by its nodes. */
+export function publishedTo(stores: readonly Node[], cluster: Nodes): (readonly Node[])[] {
+  const groups = new Set(stores.map(({ spec }) => spec.group));
+  const behind = Array.from(groups).flatMap((group) => allDataBehind(group, cluster).slice(1));
+  return Array.from(new Map(behind.map((members) => [members[0]!, members] as const)).values());
+}
+
+/**
+ * Returns the sets of replicas that must converge. Stores that share clients, or that publish to each other, form one set if they
+ * receive the same writes. Otherwise they may differ by design, and each store's replicas are only compared with each other.
+ *
+ * @param writers - The systems that clients send writes to.
+ */
+export function replicaSetsOf(
+  stores: readonly Store[],
+  writers: readonly (string | undefined)[],
+  cluster: Nodes,
+): ReplicaSet[] {
+  const splitByWrites = replicaSplitter(writers, cluster);
+  const sets = new Map<string, ReplicaSet>();
+  for (const store of stores) {
+    const own = Array.from(store.replicas, (id) => cluster.nodes[id]!);
+    for (const members of splitByWrites(own)) {
+      const replicas = new Set(members.map(({ id }) => id));
+      const systems = [...new Set(members.map(({ spec }) => spec.group))];
+      const key = Array.from(replicas)
+        .sort((one, other) => one - other)
+        .join();
+      const known = sets.get(key);
+      sets.set(key, {
+        name: own.every(({ id }) => replicas.has(id)) ? store.name : (known?.name ?? systems.join(" and ")),
+        replicas,
+        operations: known?.operations.concat(store.operations) ?? store.operations,
+      });
+    }
+  }
+  return Array.from(sets.values());
+}
+
+/** Returns a function that groups replicas, and those of the stores that they publish to, by the writes that they must receive. */
+export function replicaSplitter(
+  writers: readonly (string | undefined)[],
+  cluster: Nodes,
+): (replicas: readonly Node[]) => Node[][] {
+  const receivedFrom = new Map<Node, number[]>();
+  const sampled = new Set<Node>();
+  Array.from(new Set(writers)).forEach((front, index) => {
+    const reached = reachedByEveryWrite(front, cluster);
+    for (const node of reached) addToGroup(receivedFrom, node, index);
+    for (const node of allDataBehind(front, cluster).flat()) if (!reached.has(node)) sampled.add(node);
+  });
+  const writesOf = (replica: Node): string =>
+    sampled.has(replica) ? `only ${replica.spec.group}` : (receivedFrom.get(replica) ?? []).join();
+  return (replicas) =>
+    Array.from(groupBy(new Set([replicas, ...publishedTo(replicas, cluster)].flat()), writesOf).values());
+}

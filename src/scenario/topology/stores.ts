@@ -1,0 +1,83 @@
+import { groupBy } from "../../base/index.ts";
+import type { Cluster, Node, SystemCall } from "../../runtime/index.ts";
+import { programs } from "../programs.ts";
+
+export type Nodes = Pick<Cluster, "nodes">;
+
+/** The systems that clients of a run call, by name; none where it has one system. */
+export function calledSystems({ nodes }: Nodes): ReadonlySet<string> {
+  return new Set(nodes.flatMap(({ spec }) => spec.calls ?? []));
+}
+
+/** The replicas that keep the data which clients see. */
+export function calledReplicas(cluster: Nodes): readonly Node[] {
+  const called = calledSystems(cluster);
+  if (called.size === 0) return dataOf(undefined, cluster);
+  const found = new Set(Array.from(called).flatMap((group) => dataOf(group, cluster)));
+  return cluster.nodes.filter((node) => found.has(node));
+}
+
+/** The replicas of a system where it keeps data; otherwise those of the nearest systems behind it that do, if there are any. */
+export function dataOf(group: string | undefined, { nodes }: Nodes): readonly Node[] {
+  const own = membersOf(group, nodes);
+  if (keepsData(own)) return own;
+  const behind = systemsBehind(group, nodes, keepsData).filter(keepsData).flat();
+  return behind.length === 0 ? own : behind;
+}
+
+/** The systems that keep data, of those that a system calls itself or through others, and itself. Each by its nodes. */
+export function allDataBehind(group: string | undefined, { nodes }: Nodes): readonly (readonly Node[])[] {
+  return [membersOf(group, nodes), ...systemsBehind(group, nodes, () => false)].filter(keepsData);
+}
+
+/** Returns the systems that clients call; undefined stands for the only system of a run. */
+export function frontsIn({ nodes }: Nodes): (string | undefined)[] {
+  return Array.from(new Set(nodes.flatMap(({ isReplica, spec }) => (isReplica ? [] : [spec.calls]))));
+}
+
+/** Returns true if clients reach only services, balancers, caches, queues and streams, and no store. */
+export function hasNoStore(cluster: Nodes): boolean {
+  const called = calledReplicas(cluster);
+  return called.length > 0 && called.every(({ program }) => programs[program.name]?.isFlat === true);
+}
+
+export function keepsData(members: readonly Node[]): boolean {
+  return members[0]?.program.contents !== undefined;
+}
+
+/** The replicas of each run by system, so that a query about one system does not scan all nodes. */
+const replicasBySystem = new WeakMap<readonly Node[], ReadonlyMap<string | undefined, readonly Node[]>>();
+
+/** Returns the replicas of a system, or of all systems if `group` is undefined. */
+export function membersOf(group: string | undefined, nodes: readonly Node[]): readonly Node[] {
+  if (group === undefined) return nodes.filter(({ isReplica }) => isReplica);
+  if (!replicasBySystem.has(nodes))
+    replicasBySystem.set(
+      nodes,
+      groupBy(membersOf(undefined, nodes), ({ spec }) => spec.group),
+    );
+  return replicasBySystem.get(nodes)!.get(group) ?? [];
+}
+
+/** Returns the replicas of each system that `group` calls, nearest first. The search does not continue past a system that matches `isEnd`. */
+export function systemsBehind(
+  group: string | undefined,
+  nodes: readonly Node[],
+  isEnd: (members: readonly Node[]) => boolean,
+  follows: (call: SystemCall) => boolean = () => true,
+): readonly (readonly Node[])[] {
+  const found = new Map<string | undefined, readonly Node[]>([[group, membersOf(group, nodes)]]);
+  for (const [name, members] of found) {
+    if (members[0] === undefined || (name !== group && isEnd(members))) continue;
+    for (const { system } of callsOf(members[0]).filter(follows))
+      if (!found.has(system)) found.set(system, membersOf(system, nodes));
+  }
+  found.delete(group);
+  return Array.from(found.values());
+}
+
+/** Returns the calls that a replica makes to other systems. */
+export function callsOf({ spec: { program, options } }: Node): readonly SystemCall[] {
+  const entry = Object.hasOwn(programs, program.name) ? programs[program.name] : undefined;
+  return entry?.calls(options) ?? [];
+}

@@ -1,0 +1,142 @@
+import { groupBy } from "../../base/index.ts";
+import type { NodeId, Program } from "../../runtime/index.ts";
+import type { ScenarioDocument } from "../schema/scenario-schema.ts";
+import type { Path } from "../parse/source-location.ts";
+import { programs } from "../programs.ts";
+import { workloadOf } from "../compile/workload.ts";
+
+/** Replicas that run one program: an entry of `services`, or `cluster`, the short form for a single system. */
+export interface System {
+  /** Its key under `services`; undefined for `cluster`. */
+  readonly name: string | undefined;
+  readonly path: Path;
+  /** The places of its number of nodes and of its program's options. */
+  readonly nodesAt: Path;
+  readonly optionsAt: Path;
+  readonly settings: ClusterSettings;
+  readonly program: Program;
+  readonly replicas: readonly string[];
+}
+
+export type ClusterSettings = NonNullable<ScenarioDocument["cluster"]>;
+
+/** Clients of one system: an entry of `clients`, or `workload`, the short form for the clients of a single system. */
+export interface ClientGroup {
+  /** Its key under `clients`; undefined for `workload`. */
+  readonly name: string | undefined;
+  readonly path: Path;
+  /** Options of its kind of workload, which name the clients. */
+  readonly workload: object;
+  /** The kind of workload. */
+  readonly kind: string;
+  readonly clients: readonly string[];
+  /** The key of the system that it calls; undefined for `workload`. */
+  readonly calls: string | undefined;
+  /** The key of the system that names the node to ask. */
+  readonly directory: string | undefined;
+}
+
+/** Sections that describe systems; each is missing where it could not be read. */
+type Described = Partial<Pick<ScenarioDocument, "cluster" | "workload" | "services" | "clients">>;
+
+/** Of documents asked about before: each run of a sweep asks again. */
+const known = new WeakMap<Described, readonly System[]>();
+
+export function systemsOf(document: Described): readonly System[] {
+  const before = known.get(document);
+  if (before !== undefined) return before;
+  const systems = findSystems(document);
+  known.set(document, systems);
+  return systems;
+}
+
+function findSystems({ cluster, services = {} }: Described): readonly System[] {
+  const short = cluster === undefined ? [] : [toSystem(undefined, ["cluster"], cluster)];
+  return [
+    ...short,
+    ...Object.keys(services).map((name) => toSystem(name, ["services", name], services[name]!)),
+  ];
+}
+
+/** Returns the names of the replicas that are down from the start. */
+export function sparesOf({ replicas, settings: { down } }: System): readonly string[] {
+  return typeof down === "number" ? replicas.slice(replicas.length - down) : down;
+}
+
+export function clientGroupsOf({ workload, clients = {} }: Described): readonly ClientGroup[] {
+  const short = workload === undefined ? [] : [toClientGroup(undefined, ["workload"], workload)];
+  const groups = Object.keys(clients).map((name) => {
+    const { nodes, calls, directory, ...rest } = clients[name]!;
+    const own = { ...rest, clients: typeof nodes === "number" ? numbered(name, nodes) : nodes };
+    return toClientGroup(name, ["clients", name], own, { calls, directory });
+  });
+  return [...short, ...groups];
+}
+
+/** Each list of client groups by the system that they call. Callers query one list for every system. */
+const groupsByTarget = new WeakMap<
+  readonly ClientGroup[],
+  ReadonlyMap<string | undefined, readonly ClientGroup[]>
+>();
+
+/** The clients that ask a system. */
+export function callersOf(system: System, groups: readonly ClientGroup[]): readonly ClientGroup[] {
+  if (!groupsByTarget.has(groups))
+    groupsByTarget.set(
+      groups,
+      groupBy(groups, ({ calls }) => calls),
+    );
+  return groupsByTarget.get(groups)!.get(system.name) ?? [];
+}
+
+/** Calls between named systems and groups of clients, by their names, each once. */
+export function callsBetween(document: Described): readonly { readonly from: string; readonly to: string }[] {
+  const clients = clientGroupsOf(document).map(({ name, calls }) => ({ from: name, to: calls }));
+  const systems = systemsOf(document).flatMap(({ name, settings: { program, options } }) =>
+    programs[program]!.calls(options).map(({ system }) => ({ from: name, to: system })),
+  );
+  const seen = new Set<string>();
+  return [...clients, ...systems].flatMap(({ from, to }) => {
+    if (from === undefined || to === undefined || seen.has(`${from} ${to}`)) return [];
+    seen.add(`${from} ${to}`);
+    return [{ from, to }];
+  });
+}
+
+/** Returns a function that maps replica names to their IDs. */
+export function idLookup(
+  replicas: readonly string[],
+): (names: readonly string[]) => ReadonlyMap<string, NodeId> {
+  const ids = new Map(replicas.map((name, id) => [name, id] as const));
+  return (names) => new Map(names.map((name) => [name, ids.get(name)!] as const));
+}
+
+function toSystem(name: string | undefined, path: Path, settings: ClusterSettings): System {
+  const { program, nodes } = settings;
+  const replicas = typeof nodes === "number" ? numbered(name ?? "n", nodes) : nodes;
+  const entry = programs[program]!;
+  const isFlat = entry.isFlat === true && name !== undefined;
+  return {
+    name,
+    path,
+    nodesAt: [...path, isFlat ? "replicas" : "nodes"],
+    optionsAt: isFlat ? path : [...path, "options"],
+    settings,
+    program: entry.program,
+    replicas,
+  };
+}
+
+function toClientGroup(
+  name: string | undefined,
+  path: Path,
+  workload: object,
+  { calls, directory }: { readonly calls?: string; readonly directory?: string | undefined } = {},
+): ClientGroup {
+  const kind = workloadOf(workload);
+  return { name, path, workload, kind: kind.name, clients: kind.clientNames(workload), calls, directory };
+}
+
+function numbered(name: string, count: number): string[] {
+  return Array.from({ length: count }, (_, index) => `${name}${index + 1}`);
+}

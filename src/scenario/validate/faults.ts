@@ -1,0 +1,179 @@
+import { formatDuration } from "../../base/index.ts";
+import { SELECTOR_WORDS } from "../../runtime/index.ts";
+import { checkAimed } from "./targeted-faults.ts";
+import type { Nodes, Sections } from "../parse/readable-sections.ts";
+import {
+  countStrikes,
+  earliestUs,
+  MOST_FAULTS,
+  nodesNamedBy,
+  type NamedNode,
+} from "../compile/fault-plan.ts";
+import type { FaultEntry, Nemesis } from "../schema/fault-schema.ts";
+import { expectStrikes, MOST_STRIKES } from "../compile/nemesis.ts";
+import type { Path } from "../parse/source-location.ts";
+import { unknownAt, type Problem } from "../parse/diagnostic.ts";
+import type { System } from "../topology/systems.ts";
+
+/** Faults that name unknown things, never take effect, or would change nothing. */
+export function checkFaults(sections: Sections, nodes: Nodes): Problem[] {
+  const { faults = [], nemesis, run } = sections;
+  return [
+    ...checkCount(faults, run?.until ?? 0),
+    ...(nemesis === undefined ? [] : checkStrikes(nemesis, run?.until ?? 0)),
+    ...faults.flatMap((fault, index) => {
+      const path = ["faults", index];
+      if (fault === undefined) return [];
+      return [
+        ...checkWhen(fault, run?.until ?? Infinity, path),
+        ...(nodes.areReplicasKnown
+          ? nodesNamedBy(fault).flatMap((named) => checkNode(named, nodes, path))
+          : []),
+        ...checkGroups(fault, path),
+        ...checkEnds(fault, path),
+        ...checkSlowness(fault, path),
+        ...checkAimed(fault, nodes, path),
+      ];
+    }),
+  ];
+}
+
+function checkCount(faults: readonly (FaultEntry | undefined)[], untilUs: number): Problem[] {
+  let count = 0;
+  for (const [index, fault] of faults.entries()) {
+    count += fault === undefined ? 0 : countStrikes(fault, untilUs);
+    if (count > MOST_FAULTS)
+      return [{ path: ["faults", index], problem: `the plan has more than ${MOST_FAULTS} faults` }];
+  }
+  return [];
+}
+
+function checkStrikes(nemesis: Nemesis, untilUs: number): Problem[] {
+  const strikes = expectStrikes(nemesis, untilUs);
+  if (strikes <= MOST_STRIKES) return [];
+  const problem = `the nemesis would draw ${Math.round(strikes)} faults, more than ${MOST_STRIKES}`;
+  return [{ path: ["nemesis", "every"], problem }];
+}
+
+function checkWhen({ at, every, until }: FaultEntry, untilUs: number, path: Path): Problem[] {
+  const problems: Problem[] = [];
+  const firstUs = earliestUs(at);
+  const first = `the fault is at ${formatDuration(firstUs)}`;
+  if (firstUs >= untilUs) {
+    problems.push({
+      path: [...path, "at"],
+      problem: `${first}, but the run ends at ${formatDuration(untilUs)}`,
+      accepted: [`a time before ${formatDuration(untilUs)}`],
+    });
+  }
+  if (until !== undefined && every === undefined) {
+    problems.push({
+      path: [...path, "until"],
+      atKey: true,
+      problem: `"until" says when "every" ends, and there is no "every"`,
+    });
+  } else if (until !== undefined && firstUs >= until) {
+    problems.push({
+      path: [...path, "until"],
+      problem: `${first}, but it repeats until ${formatDuration(until)}: it never takes effect`,
+      accepted: [`a time after ${formatDuration(firstUs)}`],
+    });
+  }
+  return problems;
+}
+
+function checkNode(named: NamedNode, nodes: Nodes, path: Path): Problem[] {
+  const { name, at, onlyClients } = named;
+  // Regions are expanded before validation, unless none of their members is allowed here.
+  if (nodes.regions.includes(name) && !nodes.replicas.includes(name) && (onlyClients || named.onlyReplicas)) {
+    const problem = `the region "${name}" has no ${onlyClients ? "clients" : "replicas"}`;
+    return nodes.areClientsKnown ? [{ path: [...path, ...at], problem, found: name }] : [];
+  }
+  return onlyClients ? checkClient(named, nodes, path) : checkAnyNode(named, nodes, path);
+}
+
+function checkClient({ name, at }: NamedNode, nodes: Nodes, path: Path): Problem[] {
+  const { groups, clients, areClientsKnown } = nodes;
+  const accepted = [...groups.flatMap((group) => group.name ?? []), ...clients, ...nodes.regions];
+  if (accepted.includes(name) || !areClientsKnown) return [];
+  return [unknownAt([...path, ...at], "client", name, accepted)];
+}
+
+function checkAnyNode({ name, at, onlyReplicas, onlyNames }: NamedNode, nodes: Nodes, path: Path): Problem[] {
+  const { systems, groups, replicas, clients, areClientsKnown } = nodes;
+  // The usual case needs no list of all accepted names, which is slow to build for each of many faults.
+  if (replicas.includes(name)) return [];
+  const place = [...path, ...at];
+  const isInGroup = at[0] === "partition";
+  const words = onlyNames ? [] : SELECTOR_WORDS.filter((word) => isInGroup || word !== "rest");
+  const named = onlyNames ? [] : systems.flatMap((system) => wordsOf(system));
+  const callers = groups.flatMap((group) => group.name ?? []);
+  const accepted = [
+    ...replicas,
+    ...named,
+    ...(onlyReplicas ? [] : [...clients, ...callers]),
+    ...nodes.regions,
+    ...words,
+  ];
+  if (accepted.includes(name)) return [];
+  if (name === "rest" && !onlyNames) {
+    const problem = `"rest" means something in the groups of a partition only`;
+    return [{ path: place, problem, found: name, accepted }];
+  }
+  if ([...clients, ...callers].includes(name)) {
+    const is = clients.includes(name) ? "is a client" : "are clients";
+    const problem = `"${name}" ${is}; this can only happen to replicas`;
+    return [{ path: place, problem, found: name, accepted }];
+  }
+  return areClientsKnown || onlyReplicas ? [unknownAt(place, "node", name, accepted)] : [];
+}
+
+/** `store`, `store.leader`: what stands for replicas of a named system. */
+function wordsOf({ name, program }: System): string[] {
+  if (name === undefined) return [];
+  const roles = program.roleOf === undefined ? [] : ["leader", "follower", "followers"];
+  return [name, ...[...roles, "random"].map((word) => `${name}.${word}`)];
+}
+
+/** Nodes that two groups certainly share; `leader` and `random` are resolved only when the fault takes effect. */
+function checkGroups(fault: FaultEntry, path: Path): Problem[] {
+  if (!("partition" in fault) || typeof fault.partition === "string") return [];
+  const taken = new Set<string>();
+  return fault.partition.flatMap((group, index) => {
+    const place = [...path, "partition", index];
+    const shared = group.find((name) => taken.has(name) && name !== "random");
+    for (const name of group) taken.add(name);
+    if (shared !== undefined)
+      return [{ path: place, problem: `"${shared}" is in two groups of the partition`, found: shared }];
+    if (!group.includes("all")) return [];
+    return [{ path: place, problem: `"all" leaves no replica for the other groups`, found: "all" }];
+  });
+}
+
+/** Words that may mean another node, or others, at each end of a link. */
+const SEVERAL = ["random", "followers", "all", "rest"];
+
+function checkEnds(fault: FaultEntry, path: Path): Problem[] {
+  for (const [key, ends] of Object.entries(fault)) {
+    if (!isLink(ends)) continue;
+    const names = new Set([...ends.from, ...ends.to]);
+    const [name] = names;
+    if (names.size === 1 && !SEVERAL.includes(name!))
+      return [{ path: [...path, key], atKey: true, problem: `there is no link from "${name}" to itself` }];
+  }
+  return [];
+}
+
+function isLink(
+  value: unknown,
+): value is { readonly from: readonly string[]; readonly to: readonly string[] } {
+  return typeof value === "object" && value !== null && "from" in value && "to" in value;
+}
+
+function checkSlowness(fault: FaultEntry, path: Path): Problem[] {
+  if (!("slow" in fault || "slow-node" in fault || "disk-slow" in fault)) return [];
+  if (fault.factor !== 1 || fault.add !== 0) return [];
+  const key = "slow" in fault ? "slow" : "slow-node" in fault ? "slow-node" : "disk-slow";
+  const problem = `"${key}" needs a "factor" other than 1 or an "add" above 0`;
+  return [{ path: [...path, key], atKey: true, problem }];
+}

@@ -1,0 +1,208 @@
+import { formatDuration } from "../../base/index.ts";
+import type { Program } from "../../runtime/index.ts";
+import type { Surroundings } from "../../workloads/index.ts";
+import { checkExplore } from "./model-check.ts";
+import { checkFaults } from "./faults.ts";
+import { checkNetwork } from "./network.ts";
+import { checkNodeLists, checkNodeNames, checkOptions } from "./nodes.ts";
+import { checkProgram } from "./program.ts";
+import { checkSystems } from "./systems.ts";
+import { checkTokens } from "./tokens.ts";
+import { checkNamesOf, expandChecks } from "../evaluate/checks.ts";
+import { checkClaims } from "../claims/check-claims.ts";
+import type { Claim, ClaimElsewhere } from "../claims/claim.ts";
+import type { KnownNames } from "../claims/questions.ts";
+import { groupsWithDefaultChecks } from "../evaluate/default-checks.ts";
+import { parseMetric, requiresHistory, type MetricNames } from "../metrics/metric-request.ts";
+import { hasPath, parsePath, type Path } from "../parse/source-location.ts";
+import { problemInText, type Problem } from "../parse/diagnostic.ts";
+import { nodesOf, type Nodes, type Sections } from "../parse/readable-sections.ts";
+import { regionMembers } from "../compile/regions.ts";
+import type { RequestedMetric } from "../scenario.ts";
+import { hasRecording } from "../compile/recording.ts";
+import { isKnownPath, nearestPath } from "../settings/settings.ts";
+import { idLookup } from "../topology/systems.ts";
+import { workloadOf } from "../compile/workload.ts";
+import type { DocumentData } from "../parse/yaml-text.ts";
+
+export interface CheckedNames {
+  readonly problems: readonly Problem[];
+  readonly replicas: readonly string[];
+  readonly clients: readonly string[];
+  readonly replicaOptions: readonly unknown[];
+  readonly checks: readonly string[];
+  readonly violations: readonly string[];
+  readonly metrics: readonly RequestedMetric[];
+  readonly claims: readonly Claim[];
+  readonly claimsElsewhere: readonly ClaimElsewhere[];
+  readonly lesson?: string;
+}
+
+/** Everything that no schema checks: unknown names of nodes, checks and metrics, times outside of the run, claims. */
+export function checkNames(
+  sections: Sections,
+  yaml: DocumentData,
+  readLesson?: (path: string) => string | undefined,
+): CheckedNames {
+  const nodes = nodesOf(sections, yaml);
+  const options = checkOptions(nodes.systems, yaml);
+  const kinds = Array.from(new Set(nodes.groups.map(({ kind }) => kind)));
+  const running = Array.from(new Set(nodes.systems.map(({ program }) => program)));
+  const kindsOfData = groupsWithDefaultChecks(nodes.systems, nodes.groups).map(({ kind }) => kind);
+  const checks = expandChecks(sections.checks, running, kinds, kindsOfData);
+  const names = {
+    ...nodes,
+    members: membersOf(nodes),
+    regions: regionMembers(sections),
+    untilUs: sections.run?.until ?? Infinity,
+  };
+  const metrics = checkMetrics(sections, names);
+  const claims = checkClaims(sections, yaml, {
+    ...names,
+    checks: checkNamesOf(running, kinds),
+    ...wordsOf(running),
+  });
+  const lesson = checkLesson(sections, readLesson);
+  return {
+    replicas: nodes.replicas,
+    clients: nodes.clients,
+    replicaOptions: options.replicaOptions,
+    checks: checks.names,
+    violations: checks.violations,
+    metrics: metrics.metrics,
+    claims: claims.claims,
+    claimsElsewhere: claims.elsewhere,
+    ...(lesson.text === undefined ? {} : { lesson: lesson.text }),
+    problems: [
+      ...checkSystems(sections, nodes, yaml),
+      ...checkNodeNames(nodes),
+      ...options.problems,
+      ...checkNodeLists(sections, nodes),
+      ...checkNetwork(sections, nodes),
+      ...checkWorkloads(sections, nodes),
+      ...checkFaults(sections, nodes),
+      ...checkExplore(sections, nodes),
+      ...checkProgram(sections, nodes),
+      ...checkTokens(nodes, options.replicaOptions),
+      ...checkTimes(sections),
+      ...checkOpening(sections, yaml),
+      ...checkParams(sections, yaml),
+      ...checks.problems,
+      ...metrics.problems,
+      ...claims.problems,
+      ...lesson.problems,
+    ],
+  };
+}
+
+/** Notes of every run, whatever its program. */
+const CLUSTER_NOTES = ["fault", "fault-end", "status"];
+
+/** Words that only the programs know. */
+function wordsOf(running: readonly Program[]): Pick<KnownNames, "notes" | "roles"> {
+  return {
+    notes: [...running.flatMap(({ notes = [] }) => notes), ...CLUSTER_NOTES],
+    roles: running.flatMap(({ roles = [] }) => roles),
+  };
+}
+
+/** The nodes of each named system and group of clients. */
+function membersOf({ systems, groups }: Nodes): NonNullable<MetricNames["members"]> {
+  return new Map([
+    ...systems.flatMap(({ name, replicas }) => (name === undefined ? [] : [[name, replicas] as const])),
+    ...groups.flatMap(({ name, clients }) => (name === undefined ? [] : [[name, clients] as const])),
+  ]);
+}
+
+function checkWorkloads(
+  { run }: Sections,
+  { systems, groups, replicas, areReplicasKnown }: Nodes,
+): Problem[] {
+  if (!areReplicasKnown) return [];
+  const idsOf = idLookup(replicas);
+  return groups.flatMap(({ workload, path, calls }) => {
+    const called = systems.find(({ name }) => name === calls);
+    const surroundings: Surroundings = {
+      nodeIds: idsOf(called?.replicas ?? replicas),
+      untilUs: run?.until ?? Infinity,
+    };
+    return workloadOf(workload)
+      .problems(workload, surroundings)
+      .map((problem) => ({ ...problem, path: [...path, ...problem.path] }));
+  });
+}
+
+function checkTimes({ run, nemesis, predict, view }: Sections): Problem[] {
+  if (run === undefined) return [];
+  const problems: Problem[] = [];
+  const within = (us: number | undefined, path: Path): void => {
+    if (us === undefined || us <= run.until) return;
+    problems.push({
+      path,
+      problem: `${formatDuration(us)} is after the end of the run at ${formatDuration(run.until)}`,
+    });
+  };
+  within(nemesis?.from, ["nemesis", "from"]);
+  within(nemesis?.until, ["nemesis", "until"]);
+  within(predict?.at, ["predict", "at"]);
+  within(predict?.seen, ["predict", "seen"]);
+  within(view?.from, ["view", "from"]);
+  within(view?.to, ["view", "to"]);
+  return problems;
+}
+
+/** An opening ends with the answer to a question. */
+function checkOpening({ view }: Sections, yaml: DocumentData): Problem[] {
+  if (view?.opening === undefined || hasPath(yaml.data, ["predict"])) return [];
+  return [{ path: ["view", "opening"], problem: "an opening leads to a question: add `predict`" }];
+}
+
+function checkParams({ params = {} }: Sections, yaml: DocumentData): Problem[] {
+  return Object.keys(params).flatMap((name): Problem[] => {
+    const path = parsePath(params[name]!.path);
+    if (path !== undefined && isKnownPath(yaml, path)) return [];
+    const accepted = ["a path such as network.loss, cluster.options.… or faults[0].at"];
+    return [
+      {
+        path: ["params", name, "path"],
+        problem: `the scenario has no path "${params[name]!.path}"`,
+        found: params[name]!.path,
+        accepted,
+        nearest: nearestPath(params[name]!.path, yaml.data),
+      },
+    ];
+  });
+}
+
+function checkMetrics(
+  { metrics = [], run }: Sections,
+  names: MetricNames & Pick<Nodes, "areClientsKnown" | "areReplicasKnown">,
+): { metrics: RequestedMetric[]; problems: Problem[] } {
+  const parsed: RequestedMetric[] = [];
+  const problems: Problem[] = [];
+  if (run?.record === "metrics" && !hasRecording())
+    problems.push({ path: ["run", "record"], problem: "counting needs more than is loaded" });
+  metrics.forEach((text, index) => {
+    const metric = parseMetric(text, names);
+    if (metric.ok) parsed.push({ text, ...metric.value });
+    if (metric.ok && run?.record === "metrics" && requiresHistory(metric.value))
+      problems.push({
+        path: ["metrics", index],
+        problem: `${text} needs every operation, and \`run.record: metrics\` only counts them`,
+        accepted: ["run.record: full"],
+      });
+    if (!metric.ok && names.areReplicasKnown && names.areClientsKnown)
+      problems.push(problemInText(["metrics", index], metric.error));
+  });
+  return { metrics: parsed, problems };
+}
+
+function checkLesson(
+  { lesson }: Sections,
+  readLesson?: (path: string) => string | undefined,
+): { text?: string; problems: Problem[] } {
+  if (lesson === undefined || readLesson === undefined) return { problems: [] };
+  const text = readLesson(lesson);
+  if (text !== undefined) return { text, problems: [] };
+  return { problems: [{ path: ["lesson"], problem: "the lesson cannot be read", found: lesson }] };
+}

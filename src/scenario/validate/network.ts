@@ -1,0 +1,66 @@
+import { pushAll } from "../../base/index.ts";
+import { CLIENT_MESSAGES, hasConnections, SELECTOR_WORDS } from "../../runtime/index.ts";
+import type { Path } from "../parse/source-location.ts";
+import { unknownItems, unknownKeys, type Problem } from "../parse/diagnostic.ts";
+import type { Nodes, Sections } from "../parse/readable-sections.ts";
+
+/** Words that stand for several nodes in `links`. */
+export const LINK_WORDS = ["replicas", "clients", "all"];
+
+/** Regions, the ends of links and the kinds of message that have a latency of their own. */
+export function checkNetwork({ network }: Sections, known: Nodes): Problem[] {
+  const { systems, groups, replicas, clients, areReplicasKnown } = known;
+  if (network === undefined || !areReplicasKnown) return [];
+  const nodes = [...replicas, ...clients];
+  const named = [...systems, ...groups].flatMap(({ name }) => name ?? []);
+  const regions = Object.keys(network.regions);
+  const problems: Problem[] = checkMessageKinds(network, systems);
+  if (!hasConnections() && usesConnections(network))
+    problems.push({ path: ["network"], problem: "connections need more than is loaded" });
+  for (const region of regions) {
+    if ([...nodes, ...named, ...LINK_WORDS, ...SELECTOR_WORDS].includes(region)) {
+      problems.push({
+        path: ["network", "regions", region],
+        atKey: true,
+        problem: `the region "${region}" has the name of something else`,
+        found: region,
+      });
+    }
+    const path = ["network", "regions", region];
+    pushAll(problems, unknownItems(network.regions[region]!, path, "node", [...nodes, ...named]));
+  }
+  const ends = [...nodes, ...named, ...regions, ...LINK_WORDS];
+  network.links.forEach((link, index) => {
+    const path = ["network", "links", index];
+    if ("within" in link)
+      pushAll(problems, unknownItems(link.within, [...path, "within"], "node or region", ends));
+    else if ("between" in link)
+      link.between.forEach((end, side) =>
+        pushAll(problems, unknownItems(end, [...path, "between", side], "node or region", ends)),
+      );
+    else
+      problems.push(
+        ...unknownItems(link.from, [...path, "from"], "node or region", ends),
+        ...unknownItems(link.to, [...path, "to"], "node or region", ends),
+      );
+  });
+  return problems;
+}
+
+function checkMessageKinds(network: NonNullable<Sections["network"]>, systems: Nodes["systems"]): Problem[] {
+  const sent = systems.flatMap(({ program }) => Object.keys(program.messages));
+  const kinds = Array.from(new Set([...sent, ...Object.keys(CLIENT_MESSAGES)]));
+  const check = (latencyOf: object | undefined, path: Path): Problem[] =>
+    unknownKeys(Object.keys(latencyOf ?? {}), [...path, "latencyOf"], "kind of message", kinds);
+  return [
+    ...check(network.latencyOf, ["network"]),
+    ...check(network.clients?.latencyOf, ["network", "clients"]),
+    ...network.links.flatMap(({ latencyOf }, index) => check(latencyOf, ["network", "links", index])),
+  ];
+}
+
+function usesConnections({ connections, clients, links }: NonNullable<Sections["network"]>): boolean {
+  return [{ connections }, clients, ...links].some(
+    (one) => one !== undefined && "connections" in one && one.connections !== undefined,
+  );
+}

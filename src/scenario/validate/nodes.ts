@@ -1,0 +1,153 @@
+import { pushAll } from "../../base/index.ts";
+import type { ZodObject } from "zod";
+import { SELECTOR_WORDS, type OptionProblem, type ProgramEntry } from "../../runtime/index.ts";
+import { LINK_WORDS } from "./network.ts";
+import { toProblems } from "../parse/schema-diagnostics.ts";
+import { valueAtPath, type Path } from "../parse/source-location.ts";
+import { unknownItems, unknownKeys, unknownValue, type Problem } from "../parse/diagnostic.ts";
+import { programs } from "../programs.ts";
+import type { Nodes, Sections } from "../parse/readable-sections.ts";
+import { callersOf, type System } from "../topology/systems.ts";
+import type { DocumentData } from "../parse/yaml-text.ts";
+
+/** No two nodes, systems and groups of clients have one name, and none has a word's that stands for several. */
+export function checkNodeNames({ systems, groups }: Nodes): Problem[] {
+  const problems: Problem[] = [];
+  const seen = new Set<string>();
+  const visit = (name: string, what: string, path: Path, atKey = false): void => {
+    const place = { path, atKey, found: name };
+    if (seen.has(name)) problems.push({ ...place, problem: `a second ${what} is called "${name}"` });
+    if ([...SELECTOR_WORDS, ...LINK_WORDS].includes(name))
+      problems.push({
+        ...place,
+        problem: `"${name}" cannot be a ${what}'s name: it means something in faults and links`,
+      });
+    seen.add(name);
+  };
+  for (const { name, path } of [...systems, ...groups])
+    if (name !== undefined) visit(name, "system or group", path, true);
+  for (const { nodesAt, replicas } of systems)
+    replicas.forEach((name, index) => visit(name, "node", [...nodesAt, index]));
+  for (const { path, name: group, clients } of groups) {
+    const key = group === undefined ? "clients" : "nodes";
+    clients.forEach((name, index) => visit(name, "node", [...path, key, index]));
+  }
+  return problems;
+}
+
+/** Reads each replica's options: the program's, with what `nodeOptions` says about that replica. */
+export function checkOptions(
+  systems: readonly System[],
+  yaml: DocumentData,
+): { replicaOptions: unknown[]; problems: Problem[] } {
+  const checked = systems.map((system) => checkOptionsOf(system, yaml));
+  return {
+    replicaOptions: checked.flatMap(({ replicaOptions }) => replicaOptions),
+    problems: checked.flatMap(({ problems }) => problems),
+  };
+}
+
+function checkOptionsOf(
+  { settings, replicas, path: place, optionsAt }: System,
+  yaml: DocumentData,
+): { replicaOptions: unknown[]; problems: Problem[] } {
+  const { program, options, nodeOptions } = settings;
+  const entry = programs[program]!;
+  const problems: Problem[] = [
+    ...unknownKeys(Object.keys(nodeOptions), [...place, "nodeOptions"], "node", replicas),
+    ...entry.problems(options, replicas).map((problem) => optionProblem(problem, optionsAt)),
+  ];
+  const common = optionsIn(valueAtPath(yaml.data, optionsAt), entry);
+  const replicaOptions = replicas.map((name) => {
+    const own = Object.hasOwn(nodeOptions, name) ? nodeOptions[name] : undefined;
+    if (own === undefined) return options;
+    const path = [...place, "nodeOptions", name];
+    for (const key of entry.program.sharedOptions ?? [])
+      if (Object.hasOwn(own, key))
+        problems.push({
+          path: [...path, key],
+          atKey: true,
+          problem: `"${key}" must be the same on all nodes of "${program}"; set it under "options"`,
+          found: key,
+        });
+    const parsed = entry.options.safeParse({ ...common, ...own });
+    if (parsed.success) {
+      pushAll(
+        problems,
+        entry.problems(parsed.data, replicas).map((problem) => optionProblem(problem, path)),
+      );
+      pushAll(problems, checkSameCallees(entry, options, parsed.data, path));
+      return parsed.data;
+    }
+    const merged = { cluster: { program, options: { ...common, ...own } } };
+    const found = toProblems(parsed.error.issues, OPTIONS_PATH, merged);
+    problems.push(
+      ...found.map((one) => ({ ...one, path: [...path, ...one.path.slice(OPTIONS_PATH.length)] })),
+    );
+    return undefined;
+  });
+  return { replicaOptions, problems };
+}
+
+/** The call graph is a property of systems, so one node cannot call a system that the others do not call. */
+function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown, path: Path): Problem[] {
+  const callees = calls(common).map(({ system }) => system);
+  return calls(own)
+    .filter(({ system }) => !callees.includes(system))
+    .map(({ at, system }) => ({
+      path: [...path, ...at],
+      problem: `a single node cannot call "${system}", which its system does not call; give the node a system of its own`,
+      found: system,
+      accepted: callees,
+    }));
+}
+
+/** A program's options as they are written; those of a service stand among other keys. */
+export function optionsIn(written: unknown, { isFlat, options }: ProgramEntry): Record<string, unknown> {
+  const all = (written ?? {}) as Record<string, unknown>;
+  if (isFlat !== true) return all;
+  const keys = Object.keys((options as ZodObject).shape).filter((key) => Object.hasOwn(all, key));
+  return Object.fromEntries(keys.map((key) => [key, all[key]]));
+}
+
+const OPTIONS_PATH: Path = ["cluster", "options"];
+
+export function optionProblem({ option, key, problem, found, accepted }: OptionProblem, path: Path): Problem {
+  const place =
+    key === undefined ? { path: [...path, option] } : { path: [...path, option, key], atKey: true };
+  return { ...place, problem, found, accepted, names: accepted };
+}
+
+/** Names of nodes in what is said of the systems and of the page. */
+export function checkNodeLists({ view }: Sections, nodes: Nodes): Problem[] {
+  const { systems, groups, replicas, clients, areReplicasKnown } = nodes;
+  const problems = systems.flatMap((system) =>
+    checkListsOf(
+      system,
+      callersOf(system, groups).flatMap((group) => group.clients),
+    ),
+  );
+  if (!areReplicasKnown || view === undefined) return problems;
+  const all = [...replicas, ...clients];
+  if (view.selected !== undefined)
+    pushAll(problems, unknownValue(view.selected, ["view", "selected"], "node", all));
+  pushAll(problems, unknownKeys(Object.keys(view.positions ?? {}), ["view", "positions"], "node", all));
+  return problems;
+}
+
+function checkListsOf({ path, settings, replicas }: System, clients: readonly string[]): Problem[] {
+  const { down, clocks, cpu } = settings;
+  const all = [...replicas, ...clients];
+  const problems: Problem[] = [];
+  if (typeof down !== "number") pushAll(problems, unknownItems(down, [...path, "down"], "node", replicas));
+  else if (down > replicas.length)
+    problems.push({
+      path: [...path, "down"],
+      problem: `there are only ${replicas.length} replicas`,
+      found: String(down),
+    });
+  pushAll(problems, unknownKeys(Object.keys(clocks), [...path, "clocks"], "node", all));
+  if (typeof cpu !== "number")
+    pushAll(problems, unknownKeys(Object.keys(cpu), [...path, "cpu"], "node", all));
+  return problems;
+}

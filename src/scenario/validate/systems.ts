@@ -1,0 +1,224 @@
+import type { Program, SystemCall } from "../../runtime/index.ts";
+import { optionProblem } from "./nodes.ts";
+import { missing } from "../parse/schema-diagnostics.ts";
+import { checkPolicies } from "./policies.ts";
+import { answersClients } from "./program.ts";
+import { judgementOf } from "../evaluate/checks.ts";
+import { hasPath, type Path } from "../parse/source-location.ts";
+import { unknownAt, type Problem } from "../parse/diagnostic.ts";
+import { programs } from "../programs.ts";
+import type { Nodes, Sections } from "../parse/readable-sections.ts";
+import { callersOf, type ClientGroup, type System } from "../topology/systems.ts";
+import type { DocumentData } from "../parse/yaml-text.ts";
+
+/** A document has one system and its workload, or named systems and their clients; each group of clients calls a system that is there. */
+export function checkSystems({ services }: Sections, nodes: Nodes, yaml: DocumentData): Problem[] {
+  const has = (key: string): boolean => hasPath(yaml.data, [key]);
+  if (!has("cluster") && !has("services")) return [missing(["cluster"])];
+  if (has("cluster") && has("services")) return [apart("services", "cluster")];
+  // Who calls whom is not known as long as the clients stand in the wrong section.
+  if (has("services") && has("workload")) return [apart("workload", "services", "clients")];
+  if (has("cluster") && has("clients")) return [apart("clients", "cluster", "workload")];
+  const calls = services === undefined ? checkAlone(nodes) : checkCalls(nodes);
+  return [...calls, ...checkPolicies(nodes, yaml)];
+}
+
+/** Resolves to false because these checks are already loaded. The web app loads them lazily through `check-systems.on-demand.ts`. */
+export const loadSystemChecks = (): Promise<boolean> => Promise.resolve(false);
+
+function apart(found: string, beside: string, instead?: string): Problem {
+  const problem =
+    instead === undefined
+      ? `a document has either "cluster" (one system) or "services" (several), not both`
+      : `beside "${beside}", clients are described by "${instead}"`;
+  return {
+    path: [found],
+    atKey: true,
+    problem,
+    found,
+    ...(instead === undefined ? {} : { accepted: [instead] }),
+  };
+}
+
+/** A program that calls another system cannot be the only one. */
+function checkAlone({ systems }: Nodes): Problem[] {
+  return systems
+    .filter((system) => callsOf(system).length > 0)
+    .map(({ program, path }) => ({
+      path: [...path, "program"],
+      problem: `the program "${program.name}" works on another system: describe both under "services"`,
+      found: program.name,
+    }));
+}
+
+/** Each call goes to a system that is there and can answer it, and every system has somebody to work for. */
+function checkCalls({ systems, groups, areClientsKnown }: Nodes): Problem[] {
+  const names = systems.flatMap(({ name }) => name ?? []);
+  const calls = systems.flatMap((system) => callsOf(system));
+  const problems = [
+    ...groups.flatMap((group) => checkCall(group, systems, names)),
+    ...calls.flatMap((call) => checkProgramsCall(call, systems)),
+    ...findCycle(calls.filter(({ caller }) => programs[caller]!.program.answersFirst !== true)),
+  ];
+  if (!areClientsKnown || problems.length > 0) return problems;
+  problems.push(...systems.flatMap((system) => checkKinds(system, callersOf(system, groups))));
+  if (problems.length === 0)
+    for (const store of systems.filter(({ program }) => program.contents !== undefined))
+      problems.push(...checkKinds(store, groupsReaching(store, groups, calls)));
+  const used = new Set([...groups.map((group) => group.calls), ...calls.flatMap(({ by, to }) => [by, to])]);
+  const idle = systems.filter(({ name, program }) => !used.has(name) && answersClients(program));
+  return [
+    ...problems,
+    ...idle.map(({ name, path }) => ({
+      path,
+      atKey: true,
+      problem: `nobody calls the system "${name}"`,
+      found: name!,
+      accepted: [`clients with calls: ${name}`],
+    })),
+  ];
+}
+
+/** A request that comes back to where it began would never be answered. */
+function findCycle(calls: readonly CallBetween[]): Problem[] {
+  const isOver = new Set<string>();
+  const follow = (call: CallBetween, chain: readonly CallBetween[]): readonly CallBetween[] | undefined => {
+    const start = chain.findIndex(({ by }) => by === call.to);
+    if (call.by === call.to) return [call];
+    if (start >= 0) return [...chain.slice(start), call];
+    if (isOver.has(call.to)) return undefined;
+    for (const next of calls) {
+      const cycle = next.by === call.to ? follow(next, [...chain, call]) : undefined;
+      if (cycle !== undefined) return cycle;
+    }
+    isOver.add(call.to);
+    return undefined;
+  };
+  for (const call of calls) {
+    const cycle = follow(call, []);
+    if (cycle === undefined) continue;
+    const names = cycle.map(({ to }) => to).join(", which calls ");
+    const last = cycle.at(-1)!;
+    return [
+      {
+        path: last.path,
+        problem: `"${cycle[0]!.by}" calls ${names}: no request would ever be answered`,
+        found: last.to,
+      },
+    ];
+  }
+  return [];
+}
+
+/** A program's own calls go to a system whose program understands them. */
+function checkProgramsCall(
+  { to, path, caller, programs: able, problems, optionsAt }: CallBetween,
+  systems: readonly System[],
+): Problem[] {
+  const isAble = ({ program }: System): boolean =>
+    able === undefined ? answersClients(program) : able.includes(program.name);
+  const known = systems.filter(isAble).flatMap(({ name }) => name ?? []);
+  const found = systems.find(({ name }) => name === to);
+  if (found !== undefined && known.includes(to))
+    return (problems?.(found.replicas) ?? []).map((problem) => optionProblem(problem, optionsAt));
+  if (found === undefined && known.length > 0) return [unknownAt(path, "system", to, known)];
+  const problem =
+    found === undefined
+      ? `unknown system "${to}"`
+      : `the program "${caller}" cannot work on "${to}", whose program is "${found.program.name}"`;
+  return [{ path, problem, found: to, accepted: known.length > 0 ? known : withPrograms(able ?? []) }];
+}
+
+function withPrograms(names: readonly string[]): string[] {
+  return names.map((name) => `a system with program: ${name}`);
+}
+
+function checkCall(
+  { calls, directory, path, kind }: ClientGroup,
+  systems: readonly System[],
+  names: readonly string[],
+): Problem[] {
+  if (calls === undefined) return [];
+  const system = systems.find(({ name }) => name === calls);
+  if (system === undefined) return [unknownAt([...path, "calls"], "system", calls, names)];
+  const { program, settings } = system;
+  if (directory !== undefined && !systems.some((one) => one.name === directory && isDirectory(one.program)))
+    return [notADirectory(directory, [...path, "directory"], systems)];
+  const answered = program.answers?.(settings.options) ?? KEY_VALUE;
+  if (!answersClients(program) || answered.includes(kind)) return [];
+  const problem = `the program "${program.name}" of "${calls}" does not answer the operations of "${kind}"`;
+  return [{ path: [...path, "kind"], problem, found: kind, accepted: answered, names: answered }];
+}
+
+function isDirectory({ messages }: Program): boolean {
+  return Object.hasOwn(messages, "Named");
+}
+
+function notADirectory(directory: string, path: Path, systems: readonly System[]): Problem {
+  const known = systems.filter(({ program }) => isDirectory(program)).flatMap(({ name }) => name ?? []);
+  const found = systems.find(({ name }) => name === directory);
+  if (found === undefined && known.length > 0) return unknownAt(path, "directory", directory, known);
+  const problem =
+    found === undefined
+      ? `unknown directory "${directory}"`
+      : `"${directory}" is no directory: its program "${found.program.name}" names no node to ask`;
+  const able = Object.keys(programs).filter((name) => isDirectory(programs[name]!.program));
+  return { path, problem, found: directory, accepted: known.length > 0 ? known : withPrograms(able) };
+}
+
+/** Returns the client groups whose requests reach a store, directly or through other systems. */
+function groupsReaching(
+  store: System,
+  groups: readonly ClientGroup[],
+  calls: readonly CallBetween[],
+): ClientGroup[] {
+  const reaching = new Set([store.name]);
+  // Iteration over a set includes the elements that are added meanwhile.
+  for (const name of reaching) for (const { by, to } of calls) if (to === name) reaching.add(by);
+  return groups.filter((group) => reaching.has(group.calls));
+}
+
+/** The history of a system is judged as a whole, so all its clients speak of the same kind of object. */
+function checkKinds({ name }: System, callers: readonly ClientGroup[]): Problem[] {
+  const [first, ...others] = callers;
+  const odd = others.filter(({ kind }) => {
+    const [own, expected] = [judgementOf(kind), judgementOf(first!.kind)];
+    return own.model !== expected.model || own.family !== expected.family;
+  });
+  return odd.map(({ path, kind }) => ({
+    path: [...path, "kind"],
+    problem: `"${name}" is already called by clients of the kind "${first!.kind}"`,
+    found: kind,
+    accepted: [first!.kind],
+  }));
+}
+
+/** Kinds of workload whose operations are reads and writes. */
+const KEY_VALUE = ["key-value", "write-then-read"];
+
+interface CallBetween {
+  readonly by: string | undefined;
+  /** Its program. */
+  readonly caller: string;
+  readonly to: string;
+  /** Programs that understand the caller; all that answer clients unless given. */
+  readonly programs: readonly string[] | undefined;
+  readonly problems: SystemCall["problems"];
+  readonly path: Path;
+  readonly optionsAt: Path;
+}
+
+/** The systems that a system's own program calls, by its options. */
+function callsOf({ name, optionsAt, settings }: System): CallBetween[] {
+  const { program, options } = settings;
+  const calls = programs[program]!.calls(options);
+  return calls.map(({ at, system, programs: able, problems }) => ({
+    by: name,
+    caller: program,
+    to: system,
+    programs: able,
+    problems,
+    path: [...optionsAt, ...at],
+    optionsAt,
+  }));
+}

@@ -1,0 +1,149 @@
+import type * as z from "zod";
+import { formatDuration } from "../../base/index.ts";
+import type { WorkloadKind } from "../../workloads/index.ts";
+import { systemsMeantBy, type Nodes } from "../parse/readable-sections.ts";
+import { earliestUs } from "../compile/fault-plan.ts";
+import type { FaultEntry } from "../schema/fault-schema.ts";
+import type { Path } from "../parse/source-location.ts";
+import { unknownAt, type Problem } from "../parse/diagnostic.ts";
+import { takesOperation, workloadOf } from "../compile/workload.ts";
+
+/** Faults that are aimed at one client or one message, and can hit nothing: no such client, operation or kind of message. */
+export function checkAimed(fault: FaultEntry, nodes: Nodes, path: Path): Problem[] {
+  if ("operation" in fault) return checkOperation(fault, nodes, path);
+  if ("change" in fault) return checkChange(fault, nodes, path);
+  if ("ask" in fault) return checkCommandTargets(fault, nodes, path);
+  if ("deliver" in fault) return checkType(fault.type, nodes, path);
+  if ("fire" in fault) return checkTimer(fault, nodes, path);
+  if (!("drop-message" in fault || "delay-message" in fault)) return [];
+  return [...checkSent(fault, path), ...checkType(fault.type, nodes, path)];
+}
+
+function checkOperation(
+  { operation: client, do: what }: Extract<FaultEntry, { operation: string }>,
+  { groups, clients, areClientsKnown }: Nodes,
+  path: Path,
+): Problem[] {
+  if (!areClientsKnown) return [];
+  const place = [...path, "operation"];
+  if (groups.length === 0)
+    return [{ path: place, problem: "there are no clients: the scenario has no workload", found: client }];
+  const own = groups.filter((group) => group.clients.includes(client));
+  const kinds = (own.length === 0 ? groups : own).map(({ workload }) => workloadOf(workload));
+  return [
+    ...(own.length > 0 ? [] : [unknownAt(place, "client", client, clients)]),
+    ...(kinds.some((kind) => takesOperation(kind, what)) ? [] : [wrongOperation(what, kinds, path)]),
+  ];
+}
+
+/** An operation that these clients do not have, or that those of another workload write differently. */
+function wrongOperation(what: object, kinds: readonly WorkloadKind[], path: Path): Problem {
+  const [name, input] = Object.entries(what)[0] as [string, unknown];
+  const place = [...path, "do", name];
+  const forms = kinds.flatMap(({ operations }) => operations[name]?.shape[name] ?? []);
+  if (forms.length > 0) {
+    const problem = `${name} has another form for these clients`;
+    const accepted = forms.map((form) => (form as z.ZodType).description ?? "");
+    return { path: place, problem, found: JSON.stringify(input), accepted };
+  }
+  const known = kinds.flatMap(({ operations }) => Object.keys(operations));
+  return { ...unknownAt(place, "operation", name, known), atKey: true };
+}
+
+/** Settings that a program cannot be given while it runs, and a policy for clients that have none. */
+function checkChange(
+  { change, to }: Extract<FaultEntry, { change: readonly string[] }>,
+  nodes: Nodes,
+  path: Path,
+): Problem[] {
+  if (Object.keys(to).length === 0) return [{ path: [...path, "to"], problem: "nothing is changed" }];
+  const isSystem = (word: string): boolean =>
+    nodes.replicas.includes(word) || nodes.systems.some(({ name }) => name === word);
+  return change.flatMap((word): Problem[] => {
+    const groups = nodes.groups.filter(({ name, clients }) => name === word || clients.includes(word));
+    if (
+      groups.some(({ workload }) => (workload as { policy?: unknown }).policy === undefined) &&
+      "policy" in to
+    )
+      return [
+        {
+          path: [...path, "to", "policy"],
+          atKey: true,
+          problem: `${word} has no policy that could be changed`,
+          accepted: ["policy: {} for these clients"],
+        },
+      ];
+    // The target may be in a section that has an error of its own.
+    if (groups.length === 0 && !(nodes.areReplicasKnown && (nodes.areClientsKnown || isSystem(word))))
+      return [];
+    const known =
+      groups.length > 0
+        ? ["policy"]
+        : systemsMeantBy(word, nodes).flatMap(({ program }) => program.changes ?? []);
+    if (known.length === 0)
+      return [
+        {
+          path: [...path, "change"],
+          problem: `nothing can be changed in ${word} while it runs`,
+          found: word,
+        },
+      ];
+    return Object.keys(to)
+      .filter((key) => !known.includes(key))
+      .map((key) => ({
+        path: [...path, "to", key],
+        atKey: true,
+        problem: `"${key}" cannot be changed in ${word} while it runs`,
+        found: key,
+        accepted: [...new Set(known)],
+      }));
+  });
+}
+
+/** Rejects an `about` that names more nodes than the command can use. */
+function checkCommandTargets(
+  { ask, to, about }: Extract<FaultEntry, { ask: readonly string[] }>,
+  nodes: Nodes,
+  path: Path,
+): Problem[] {
+  const program = ask
+    .flatMap((word) => systemsMeantBy(word, nodes))
+    .find((system) => system.program.requests?.includes(to) === true)?.program;
+  if (about === undefined || program === undefined || program.commandTargets === "many") return [];
+  const place = [...path, "about"];
+  if (program.commandTargets === undefined)
+    return [{ path: place, atKey: true, problem: `the command "${to}" takes no "about"` }];
+  const isGroup = (word: string): boolean =>
+    /^all$|(^|\.)followers$/.test(word) ||
+    nodes.systems.some(({ name, replicas }) => name === word && replicas.length > 1);
+  if (new Set(about).size === 1 && !isGroup(about[0]!)) return [];
+  const problem = `the command "${to}" takes one node, but "about" names several`;
+  return [{ path: place, problem, found: about.join(", "), accepted: ["one node", "follower", "random"] }];
+}
+
+function checkTimer(
+  { fire, timer }: Extract<FaultEntry, { fire: readonly string[] }>,
+  nodes: Nodes,
+  path: Path,
+): Problem[] {
+  if (nodes.systems.length === 0 || fire.some((name) => nodes.clients.includes(name))) return [];
+  const known = fire.flatMap((word) => systemsMeantBy(word, nodes).flatMap(({ program }) => program.timers));
+  return known.includes(timer) ? [] : [unknownAt([...path, "timer"], "timer", timer, [...new Set(known)])];
+}
+
+type MessageEntry = Extract<FaultEntry, { sent: number }>;
+
+/** A fault comes first among the events of its time, so what is sent at that very time is not on its way yet. */
+function checkSent({ at, sent }: MessageEntry, path: Path): Problem[] {
+  const atUs = earliestUs(at);
+  if (at.kind !== "constant" || sent < atUs) return [];
+  const problem = `the message is sent at ${formatDuration(sent)}, not before the fault at ${formatDuration(atUs)}`;
+  return [{ path: [...path, "sent"], problem, accepted: [`a time before ${formatDuration(atUs)}`] }];
+}
+
+function checkType(type: string | undefined, { systems, groups }: Nodes, path: Path): Problem[] {
+  if (type === undefined || systems.length === 0) return [];
+  const sent = systems.flatMap(({ program }) => Object.keys(program.messages));
+  const known = [...new Set([...sent, ...(groups.length === 0 ? [] : ["Request"])])];
+  return known.includes(type) ? [] : [unknownAt([...path, "type"], "kind of message", type, known)];
+}

@@ -1,0 +1,31 @@
+import { expect, it } from "vitest";
+import type { BoundaryPlan } from "../../../src/experiments/threshold/boundary-plan.ts";
+import { readCondition } from "../../../src/experiments/threshold/condition.ts";
+import type { Known } from "../../../src/experiments/threshold/locate-boundary.ts";
+import { SafeValueSearch } from "../../../src/experiments/threshold/safe-value.ts";
+
+const plan: BoundaryPlan = {
+  parameter: "rate",
+  range: { low: 0, high: 1000, unit: "/s" },
+  isWhole: false,
+  condition: readCondition("comes-back"),
+  share: 0.5,
+  confidence: 0.95,
+  precision: 0.05,
+  mostRuns: 10_000,
+};
+
+it("demands more evidence of each further candidate, so that all errors together stay below 5%", () => {
+  const search = new SafeValueSearch(plan, {
+    isFalling: true,
+    point: 800,
+    width: 1,
+    low: 790,
+    high: 810,
+  } as Known);
+  for (const error of [0.025, 0.0125, 0.00625]) {
+    // Wald's bound for a test of 95% against 99.5% in which every run holds.
+    expect(search.remainingRuns).toBe(Math.ceil(Math.log(1 / error) / Math.log(0.995 / 0.95)));
+    search.take(8, 16);
+  }
+});

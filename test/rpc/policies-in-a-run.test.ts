@@ -1,0 +1,149 @@
+import { describe, expect, it } from "vitest";
+import { callPolicy, type Caller } from "../../src/rpc/index.ts";
+import { Cluster } from "../../src/runtime/index.ts";
+import { Trace } from "../../src/kernel/index.ts";
+import { answersOf, metricsOf, runOf, script } from "../services/answers-of.ts";
+
+it.each([false, true])(
+  "a breaker without trial calls closes after its open duration (whenAsked: %s)",
+  (whenAsked) => {
+    const policy = `policy: { timeout: 50ms, breaker: { opens: 1, openFor: 1500ms, tries: 0, whenAsked: ${whenAsked} } }`;
+    const clients = script(["read: a", "read: b", "read: c", "read: d"], policy);
+    expect(answersOf("s: { work: 0 }", clients, "faults: [{ at: 900ms, pause: s, for: 300ms }]")).toEqual([
+      ["a", 1050, "timed-out"],
+      ["b", 2000, "breaker-open"],
+      ["c", 3000],
+      ["d", 4000],
+    ]);
+  },
+);
+
+describe.each(["random", "sticky"])("hedging with target %s", (target) => {
+  it.each([3, 5])("reaches the only live replica of %i with as many copies", (count) => {
+    const down = Array.from({ length: count - 1 }, (_, index) => `s${index + 1}`).join(", ");
+    const policy = `{ timeout: 100ms, hedge: { after: 10ms, attempts: ${count} } }`;
+    const clients = `p: { calls: s, rate: 100/s, operations: 100, mix: { read: 1 }, target: ${target}, policy: ${policy} }`;
+    const services = `s: { work: 0, replicas: ${count} }`;
+    const found = metricsOf(
+      ["operations ok", "requests"],
+      services,
+      clients,
+      `faults: [{ at: 0s, crash: [${down}] }]`,
+    );
+    expect(found).toEqual([100, 100]);
+  });
+});
+
+it.each(["", ", order: [room, retry]"])("a call leaves a bulkhead's queue after its timeout%s", (order) => {
+  const clients = script(
+    ["read: a", "read: b"],
+    `policy: { room: { calls: 1, queue: 1, wait: 300ms }${order} }`,
+  );
+  expect(answersOf("s: { work: 5s }", clients)).toEqual([
+    ["b", 2300, "no-room"],
+    ["a", 6000],
+  ]);
+});
+
+describe("a timeout around a bulkhead", () => {
+  const policy = (settings: string): string => `policy: { ${settings}, order: [timeout, room] }`;
+
+  it("grows with each attempt", () => {
+    const clients = script(
+      ["read: a"],
+      policy("timeout: 100ms, grows: [1, 4], retry: { wait: 1ms, jitter: 100% }, room: 1"),
+    );
+    expect(answersOf("s: { slots: 9, work: constant(300ms) }", clients)).toEqual([["a", 1401]]);
+  });
+
+  it.each([
+    ["600ms", ["b", 4000]],
+    ["300ms", ["b", 2300, "no-room"]],
+  ])("is independent of a queue timeout of %s", (wait, expected) => {
+    const clients = script(
+      ["read: a", "read: b"],
+      policy(`timeout: 9s, room: { calls: 1, queue: 1, wait: ${wait} }`),
+    );
+    expect(answersOf("s: { work: constant(1500ms) }", clients)).toContainEqual(expected);
+  });
+});
+
+it("a retry joins a bulkhead's queue at the end", () => {
+  // b waits from 2 s to 3.2 s and again from 3.3 s. c has waited since 3 s when a ends at 3.5 s.
+  const retry = "retry: { attempts: 2, wait: 100ms, jitter: 100%, on: [room] }";
+  const clients = script(
+    ["read: a", "read: b", "read: c"],
+    `policy: { room: { calls: 1, queue: 9, wait: 1200ms }, ${retry} }`,
+  );
+  expect(answersOf("s: { work: constant(2500ms) }", clients)).toEqual([
+    ["a", 3500],
+    ["b", 4500, "no-room"],
+    ["c", 6000],
+  ]);
+});
+
+describe.each(["breaker, limit", "breaker, retry", "breaker, limit, retry"])("with order [%s]", (order) => {
+  it.each([
+    [false, "over-limit"],
+    [true, "breaker-open"],
+  ])("a breaker counts rejections by the rate limit: %s", (countsFull, error) => {
+    const policy = `policy: { limit: 1/min, retry: {}, breaker: { opens: 1, countsFull: ${countsFull} }, order: [${order}] }`;
+    expect(answersOf("s: { work: 0 }", script(["read: a", "read: b", "read: c"], policy)).at(-1)).toEqual([
+      "c",
+      3000,
+      error,
+    ]);
+  });
+});
+
+it("a breaker without trial calls stays open longer after each opening", () => {
+  const policy = "policy: { timeout: 50ms, breaker: { opens: 1, openFor: [500ms, 5s], tries: 0 } }";
+  const answers = answersOf(
+    "s: { work: constant(100ms) }",
+    script(["read: a", "read: b", "read: c"], policy),
+  );
+  expect(answers.map(([, , error]) => error)).toEqual(["timed-out", "timed-out", "breaker-open"]);
+});
+
+describe("adaptive throttling", () => {
+  const counts = (policy: string): (number | null)[] =>
+    metricsOf(
+      ["operations ok", "requests"],
+      "s: { slots: 999, work: constant(1s) }",
+      `p: { calls: s, rate: 100/s, operations: 300, mix: { read: 1 }, policy: { throttle: {}, ${policy} } }`,
+    );
+
+  it.each(["", "hedge: { after: 1ms, attempts: 3 }"])(
+    "rejects nothing while a slow server accepts everything { %s }",
+    (policy) => {
+      expect(counts(policy)[0]).toBe(300);
+    },
+  );
+
+  it.each(["timeout", "deadline"])("counts a %s as a rejection", (key) => {
+    // Request n is sent with probability 1/n: about 6 of 300.
+    expect(counts(`${key}: 1ms`)[1]).toBeLessThan(20);
+  });
+});
+
+it.each<[Parameters<typeof callPolicy.parse>[0], string]>([
+  [{ limit: { rate: "1.5/s", by: "log" } }, "such as 3/2s"],
+  [{ like: "rate-limiter-flexible" }, "needs its `rate`"],
+  [{ like: "kafkajs", retry: { factor: "linear" } }, "`factor` must be a number"],
+  [{ breaker: { opens: 5, of: 3 } }, "never opens"],
+])("rejects the policy %j", (policy, problem) => {
+  expect(callPolicy.safeParse(policy).error?.issues[0]?.message).toContain(problem);
+});
+
+it("a call with 20,000 attempts can be checkpointed and hashed", () => {
+  const clients = script(["write: [x, 1]"], "timeout: 1ms, deadline: 1h");
+  const { cluster } = runOf(
+    "s: { program: single-node, nodes: 1 }",
+    clients,
+    "faults: [{ at: 0s, crash: s }]",
+    "21s",
+  );
+  const restored = Cluster.restore(cluster.spec, "1", cluster.checkpoint(), new Trace("off"));
+  expect([...(restored.nodes[1]!.state as Caller).calls.values()]).toMatchObject([{ attempts: 20_001 }]);
+  expect(restored.stateHash()).toBe(cluster.stateHash());
+});

@@ -1,0 +1,195 @@
+import { describe, expect, it } from "vitest";
+import { callPolicy } from "../../src/rpc/index.ts";
+import { retryWaitUs } from "../../src/rpc/policy/retry.ts";
+import { LoneCaller } from "./lone-caller.ts";
+
+type Written = Parameters<typeof callPolicy.parse>[0];
+
+const withPolicy = (policy: Written): LoneCaller => new LoneCaller({ policy: callPolicy.parse(policy) });
+const retry = { attempts: 3, wait: "100us", factor: 2, jitter: "100%" };
+const failed = { session: 4, id: 1, outcome: "fail", error: "error" } as const;
+
+describe("a call under a policy", () => {
+  it("is sent once where the policy has no retries", () => {
+    const lone = withPolicy({ timeout: "100us" });
+    lone.begin("read");
+    expect(lone.fire("timeout")).toMatchObject({ type: "fail", error: "timed-out" });
+    expect(lone.asked()).toEqual([0]);
+    expect([...lone.timers]).toEqual([]);
+  });
+
+  it("is tried again after waits that double, and ends with its last failure", () => {
+    const lone = withPolicy({ retry });
+    lone.begin("write");
+    expect(lone.hear(0, { ...failed, attempt: 1 })).toBeUndefined();
+    expect([...lone.timers]).toEqual([["backoff 0", 100]]);
+    lone.fire("backoff");
+    lone.hear(1, { ...failed, attempt: 2 });
+    expect([...lone.timers]).toEqual([["backoff 0", 200]]);
+    lone.fire("backoff");
+    expect(lone.hear(2, { ...failed, attempt: 3 }), "each attempt certainly did nothing").toMatchObject({
+      type: "fail",
+      error: "error",
+    });
+    expect(lone.requests().map(({ attempt }) => attempt)).toEqual([1, 2, 3]);
+    expect(lone.caller.layers!.counts).toMatchObject({ attempts: 3, retries: 2 });
+  });
+
+  it("spreads its waits by the kind of jitter that the policy names", () => {
+    const waitsOf = (jitter: string, upTo = "20s"): number[] => {
+      const policy = callPolicy.parse({ retry: { wait: "10ms", factor: 3, jitter, upTo } });
+      return [0, 0.5, 0.999].map((spread) => retryWaitUs(policy.retry!, 2, false, 20_000, spread, 0));
+    };
+    expect(waitsOf("50%..100%")).toEqual([15_000, 22_500, expect.closeTo(29_985)]);
+    // −ln(1 − u) of 30 ms.
+    expect(waitsOf("exponential")).toEqual([0, expect.closeTo(20_794.4, 1), expect.closeTo(207_232.7, 1)]);
+    expect(waitsOf("decorrelated"), "from the first wait to three times the last").toEqual([
+      10_000,
+      35_000,
+      expect.closeTo(59_950),
+    ]);
+    expect(waitsOf("decorrelated", "30ms")).toEqual([10_000, 30_000, 30_000]);
+  });
+
+  it("draws the jitter of each retry anew", () => {
+    const lone = withPolicy({ retry: { attempts: 3, wait: "1s", factor: 1, jitter: "0%..100%" } });
+    lone.begin("write");
+    lone.hear(0, { ...failed, attempt: 1 });
+    const first = lone.timers.get("backoff 0");
+    lone.fire("backoff");
+    lone.hear(1, { ...failed, attempt: 2 });
+    expect([first, lone.timers.get("backoff 0")]).toEqual([expect.any(Number), expect.any(Number)]);
+    expect(lone.timers.get("backoff 0")).not.toBe(first);
+  });
+
+  it("does not take the late answer to an attempt that it has given up", () => {
+    const lone = withPolicy({ timeout: "100us", retry });
+    lone.begin("write");
+    lone.fire("timeout");
+    expect(lone.hear(0, { session: 4, id: 1, outcome: "ok", attempt: 1 })).toBeUndefined();
+    lone.fire("backoff");
+    expect(lone.hear(0, { session: 4, id: 1, outcome: "ok", attempt: 1 })).toBeUndefined();
+    expect(lone.hear(1, { session: 4, id: 1, outcome: "ok", attempt: 2 })).toMatchObject({ type: "ok" });
+  });
+
+  it("has an unknown outcome if it changes something and any attempt was not answered", () => {
+    const lone = withPolicy({ timeout: "100us", retry: { ...retry, attempts: 2 } });
+    lone.begin("write");
+    lone.fire("timeout");
+    lone.fire("backoff");
+    expect(lone.hear(1, { ...failed, attempt: 2 })).toMatchObject({ type: "info", error: "error" });
+  });
+
+  it("ends at its deadline, though it waits to be tried again", () => {
+    const lone = withPolicy({ deadline: "150us", retry });
+    lone.begin("read");
+    lone.localUs = 100;
+    lone.hear(0, { ...failed, attempt: 1 });
+    lone.timers.set("timeout 0", 50);
+    expect(lone.fire("timeout")).toMatchObject({ type: "fail", error: "timed-out" });
+    expect([...lone.timers]).toEqual([]);
+  });
+
+  it("waits for as long as the server says, or gives up where that is too long", () => {
+    const busy = { ...failed, error: "throttled", attempt: 1 };
+    const patient = withPolicy({ retry: { ...retry, retryAfter: { over: "1ms" } } });
+    patient.begin("read");
+    patient.hear(0, { ...busy, retryAfterUs: 700 });
+    expect([...patient.timers]).toEqual([["backoff 0", 700]]);
+    const hasty = withPolicy({ retry: { ...retry, retryAfter: { upTo: "500us", beyond: "give-up" } } });
+    hasty.begin("read");
+    expect(hasty.hear(0, { ...busy, retryAfterUs: 700 })).toMatchObject({ error: "throttled" });
+  });
+
+  it("tells the server for how long its answer is waited for", () => {
+    const lone = withPolicy({ timeout: "100us", deadline: "150us", propagates: true, retry });
+    lone.begin("read");
+    lone.fire("timeout");
+    lone.localUs = 120;
+    lone.timers.set("backoff 0", 0);
+    lone.fire("backoff");
+    expect(lone.requests().map(({ deadlineUs }) => deadlineUs)).toEqual([100, 30]);
+  });
+});
+
+describe("hedges", () => {
+  const hedge = { after: "50us", attempts: 3 };
+
+  it("are sent to other nodes while there is no answer, and the first answer counts", () => {
+    const lone = withPolicy({ hedge });
+    lone.begin("read");
+    lone.fire("timeout");
+    lone.fire("timeout");
+    expect(lone.asked()).toEqual([0, 1, 2]);
+    expect([...lone.timers]).toEqual([]);
+    expect(lone.hear(1, { session: 4, id: 1, outcome: "ok", attempt: 2 })).toMatchObject({ type: "ok" });
+    expect(lone.hear(0, { session: 4, id: 1, outcome: "ok", attempt: 1 })).toBeUndefined();
+  });
+
+  it("follow a failure at once, and the call fails with the last of them", () => {
+    const lone = withPolicy({ hedge });
+    lone.begin("read");
+    expect(lone.hear(0, { ...failed, attempt: 1 })).toBeUndefined();
+    expect(lone.hear(1, { ...failed, attempt: 2 })).toBeUndefined();
+    expect(lone.asked()).toEqual([0, 1, 2]);
+    expect(lone.hear(2, { ...failed, attempt: 3 })).toMatchObject({ type: "fail" });
+  });
+});
+
+describe("the layers of a caller", () => {
+  it("refuse without a request, and the call ends in an event of its own", () => {
+    const lone = withPolicy({ breaker: { opens: 1, openFor: "1ms" } });
+    lone.begin("read");
+    lone.hear(0, { ...failed, attempt: 1 });
+    lone.asked();
+    lone.begin("read");
+    expect(lone.asked()).toEqual([]);
+    expect(lone.fire("backoff")).toMatchObject({ type: "fail", error: "breaker-open" });
+    lone.localUs = 1000;
+    lone.begin("read");
+    expect(lone.asked()).toHaveLength(1);
+  });
+
+  it("let a call in that waits for room when another ends", () => {
+    const lone = withPolicy({ room: { calls: 1, queue: 1, wait: "500us" } });
+    lone.begin("read");
+    lone.begin("read");
+    lone.begin("read");
+    expect(lone.asked()).toHaveLength(1);
+    expect(lone.fire("backoff", 2)).toMatchObject({ error: "no-room" });
+    lone.hear(0, { session: 4, id: 1, outcome: "ok", attempt: 1 });
+    expect(lone.requests()).toMatchObject([{ session: 14, id: 2 }]);
+  });
+
+  it("let nobody wait for longer than the policy says", () => {
+    const lone = withPolicy({ room: { calls: 1, queue: 1, wait: "500us" } });
+    lone.begin("read");
+    lone.begin("read");
+    expect(lone.fire("timeout", 1)).toMatchObject({ type: "fail", error: "no-room" });
+    expect(lone.caller.layers).toMatchObject({ inside: 1, waiting: 0 });
+  });
+
+  it("see each attempt inside of the retries, and each call outside of them", () => {
+    const breaker = { opens: 2, openFor: "1s" };
+    const failAll = (lone: LoneCaller): string => {
+      lone.begin("read");
+      for (const attempt of [1, 2]) {
+        lone.hear(attempt - 1, { ...failed, attempt });
+        if (attempt === 1) lone.fire("backoff");
+      }
+      return lone.caller.layers!.breaker!.state;
+    };
+    const twice = { ...retry, attempts: 2 };
+    expect(failAll(withPolicy({ retry: twice, breaker }))).toBe("open");
+    expect(failAll(withPolicy({ retry: twice, breaker, order: ["breaker", "retry"] }))).toBe("closed");
+  });
+
+  it("let retries through only while the budget pays for them", () => {
+    const lone = withPolicy({ retry, budget: { tokens: 7, retry: 5 } });
+    lone.begin("read");
+    lone.hear(0, { ...failed, attempt: 1 });
+    lone.fire("backoff");
+    expect(lone.hear(1, { ...failed, attempt: 2 })).toMatchObject({ type: "fail" });
+    expect(lone.caller.layers).toMatchObject({ counts: { budget: 1 }, budget: { tokens: 2 } });
+  });
+});

@@ -1,0 +1,170 @@
+import { TokenBucket } from "limiter";
+import { RateLimiterMemory } from "rate-limiter-flexible";
+import { describe, expect, it, vi } from "vitest";
+import { callPolicy } from "../../../src/rpc/index.ts";
+import { createLimit, LIMIT_RULES, passLimit, retryAfterUs } from "../../../src/rpc/policy/limit.ts";
+import { Drawn, nowUs, useLibraryClock } from "./library-clock.ts";
+
+interface Library {
+  readonly policy: Parameters<typeof callPolicy.parse>[0];
+  readonly perUs?: number;
+  create(): () => boolean | Promise<boolean>;
+}
+
+function ofFlexible(blockDuration: number): Library["create"] {
+  return () => {
+    const limiter = new RateLimiterMemory({ points: 10, duration: 1, blockDuration });
+    return () =>
+      limiter.consume("caller").then(
+        () => true,
+        () => false,
+      );
+  };
+}
+
+const libraries: Readonly<Record<string, Library>> = {
+  "rate-limiter-flexible": {
+    policy: { like: "rate-limiter-flexible@11", limit: { rate: "10/s" } },
+    create: ofFlexible(0),
+  },
+  "rate-limiter-flexible that blocks": {
+    policy: { like: "rate-limiter-flexible", limit: { rate: "10/s", block: "3s" } },
+    create: ofFlexible(3),
+  },
+  "rate-limiter-flexible that blocks for less than its window": {
+    policy: { like: "rate-limiter-flexible", limit: { rate: "10/s", block: "250ms" } },
+    create: ofFlexible(0.25),
+  },
+  "limiter's TokenBucket": {
+    policy: { limit: "8/s" },
+    // Its tokens are fractions: of 1024 ms they are exact, and of a second a token may come a moment late.
+    perUs: 1_024_000,
+    create: () => {
+      const bucket = new TokenBucket({ bucketSize: 8, tokensPerInterval: 8, interval: 1024 });
+      bucket.content = 8;
+      return () => bucket.tryRemoveTokens(1);
+    },
+  },
+};
+
+describe("a limit lets the same requests through as", () => {
+  useLibraryClock();
+
+  it.each(Object.entries(libraries))("%s", async (name, { policy, perUs, create }) => {
+    const { limit } = callPolicy.parse(policy);
+    const knobs = { ...limit!, perUs: perUs ?? limit!.perUs };
+    const differences: [run: number, request: number][] = [];
+    for (let run = 0; run < 4; run++) {
+      const drawn = new Drawn(`${name} ${run}`);
+      const passes = create();
+      const model = createLimit(knobs, nowUs());
+      let gaps = [1, 90, 110];
+      for (let request = 0; request < 250; request++) {
+        if (drawn.next() < 0.03)
+          gaps = drawn.oneOf([
+            [1, 3],
+            [80, 95, 99, 128],
+            [100, 101],
+            [30, 60, 250],
+            [500, 1001, 3001],
+          ]);
+        if (passLimit(model, knobs, nowUs()) !== (await passes())) differences.push([run, request]);
+        await vi.advanceTimersByTimeAsync(drawn.oneOf(gaps));
+      }
+    }
+    expect(differences).toEqual([]);
+  });
+});
+
+describe.each(LIMIT_RULES)("under overload, by: %s", (by) => {
+  const admitted = (limit: { rate: string; block?: string }): number => {
+    const policy = callPolicy.parse({ limit: { ...limit, by } }).limit!;
+    const model = createLimit(policy, 0);
+    const timesUs = Array.from({ length: 20_000 }, (_, index) => index * 10_000);
+    return timesUs.filter((us) => passLimit(model, policy, us) && us >= 100e6).length;
+  };
+
+  it.each([
+    ["1/s", 100],
+    ["2/s", 200],
+    ["7/5s", 140],
+    ["10/10s", 100],
+    ["1/500ms", 200],
+  ])("%s admits %i requests in 100 s", (rate, expected) => expect(admitted({ rate })).toBe(expected));
+
+  if (by === "window") return;
+  it("a short block does not raise the rate", () => {
+    expect(admitted({ rate: "10/10s", block: "10ms" })).toBe(100);
+  });
+});
+
+it.each(["Infinity/s", "1/0s", "1/1.5us", "1/e3s", "1/"])("%s is not a rate", (limit) => {
+  expect(callPolicy.safeParse({ limit }).success).toBe(false);
+});
+
+describe("a log", () => {
+  it("lets no span of its length have more", () => {
+    const { limit: knobs } = callPolicy.parse({ limit: { rate: "3/s", by: "log" } });
+    const model = createLimit(knobs!, 0);
+    const passed = [0, 0.5, 0.9, 0.95, 1, 1.4, 1.5, 1.9].filter((s) => passLimit(model, knobs!, s * 1e6));
+    expect(passed).toEqual([0, 0.5, 0.9, 1, 1.5, 1.9]);
+  });
+});
+
+describe("a bucket", () => {
+  it("lets pass at most its size and what is filled up, in any span", () => {
+    const { limit: knobs } = callPolicy.parse({ limit: { rate: "10/s", burst: 4 } });
+    const drawn = new Drawn("bucket");
+    const model = createLimit(knobs!, 0);
+    const passed: number[] = [];
+    for (let us = 0; us < 20_000_000; us += drawn.oneOf([1, 30_000, 99_999, 700_000]))
+      if (passLimit(model, knobs!, us)) passed.push(us);
+    const excess = passed.flatMap((from, first) =>
+      passed.slice(first).map((to, count) => count + 1 - (4 + (to - from) / 100_000)),
+    );
+    expect(Math.max(...excess)).toBeLessThanOrEqual(0);
+  });
+});
+
+describe("a sliding window", () => {
+  it("counts the last window for as much of it as still lies within one length", () => {
+    const { limit: knobs } = callPolicy.parse({ limit: { rate: "10/s", by: "sliding" } });
+    const drawn = new Drawn("sliding");
+    const model = createLimit(knobs!, 0);
+    const passed: number[] = [];
+    for (let ms = 0; ms < 30_000; ms += drawn.oneOf([1, 5, 20, 300])) {
+      const begin = Math.floor(ms / 1000) * 1000;
+      const before = passed.filter((one) => one >= begin - 1000 && one < begin).length;
+      const now = passed.filter((one) => one >= begin).length;
+      const mayPass = before * (1000 - (ms - begin)) + now * 1000 < 10 * 1000;
+      expect([ms, passLimit(model, knobs!, ms * 1000)]).toEqual([ms, mayPass]);
+      if (mayPass) passed.push(ms);
+    }
+  });
+});
+
+describe("the time after which to ask again", () => {
+  const knobs = LIMIT_RULES.flatMap((by) =>
+    ["1/s", "7/s", "100/min"].flatMap((rate) =>
+      ["0", "50ms"].map((block) => callPolicy.parse({ limit: { rate, by, block } }).limit!),
+    ),
+  );
+
+  it.each([...knobs, callPolicy.parse({ limit: { rate: "3/s", block: "5s" } }).limit!])(
+    "is exact: $by, $calls in $perUs µs, blocks for $blockUs µs",
+    (policy) => {
+      const drawn = new Drawn(`${policy.by} ${policy.calls}`);
+      for (let run = 0, timeUs = 0; run < 60; run++) {
+        const limit = createLimit(policy, timeUs);
+        for (let asked = 0; asked < 40; asked++) {
+          timeUs += drawn.oneOf([0, 1, 999, 80_123, 333_333]);
+          if (passLimit(limit, policy, timeUs)) continue;
+          const againUs = timeUs + retryAfterUs(limit, policy, timeUs);
+          expect(passLimit(structuredClone(limit), policy, againUs - 1)).toBe(false);
+          expect(passLimit(limit, policy, againUs)).toBe(true);
+          timeUs = againUs;
+        }
+      }
+    },
+  );
+});

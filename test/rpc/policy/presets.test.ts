@@ -1,0 +1,36 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { callPolicy } from "../../../src/rpc/index.ts";
+import { PRESETS } from "../../../src/rpc/policy/presets.ts";
+
+describe("presets", () => {
+  it.each(Object.entries(PRESETS))(
+    "%s is a policy, by its name and by each version",
+    (name, { versions }) => {
+      const own = name === "rate-limiter-flexible" ? { limit: "1/s" } : {};
+      const plain = callPolicy.parse({ like: name, ...own });
+      for (const version of versions)
+        expect(callPolicy.parse({ like: `${name}@${version}`, ...own })).toEqual(plain);
+    },
+  );
+
+  it("stand in docs/policies.md with their versions", () => {
+    const rows = readFileSync("docs/policies.md", "utf8").matchAll(
+      /^\| `([a-z-]+)` +\| .* \| (\d[\d., ]+)\|$/gm,
+    );
+    const documented = Object.fromEntries(Array.from(rows, ([, name, versions]) => [name, versions!.trim()]));
+    const known = Object.entries(PRESETS).map(([name, { versions }]) => [name, versions.join(", ")]);
+    expect(documented).toEqual(Object.fromEntries(known));
+  });
+
+  it("are joined, and overridden knob by knob", () => {
+    const { retry, breaker, timeoutUs } = callPolicy.parse({
+      like: ["aws-sdk", "opossum"],
+      retry: { attempts: 5 },
+      timeout: "1s",
+    });
+    expect(retry).toMatchObject({ attempts: 5, waitUs: 50_000, throttledWaitUs: 1_000_000 });
+    expect(breaker).toMatchObject({ opens: 0.5, countsRefused: true });
+    expect(timeoutUs).toBe(1_000_000);
+  });
+});

@@ -1,0 +1,37 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { eachLink, linksAcross, linksBetween } from "../../src/runtime/network/link-set.ts";
+
+const COUNT = 6;
+const nodes = fc.uniqueArray(fc.nat(COUNT - 1));
+
+function pairs(from: readonly number[], to: readonly number[]): string[] {
+  return from.flatMap((a) => to.filter((b) => a !== b).map((b) => `${a}>${b}`));
+}
+
+const sorted = (all: Iterable<string>): string[] => [...new Set(all)].sort();
+
+it("links between groups are all pairs of nodes in different groups, overlapping or not", () => {
+  fc.assert(
+    fc.property(fc.array(nodes, { maxLength: 4 }), (groups) => {
+      const naive = groups.flatMap((a, i) => groups.flatMap((b, j) => (i === j ? [] : pairs(a, b))));
+      const links = Array.from(eachLink(linksBetween(groups, COUNT)), (link) => link.join(">"));
+      expect(links).toEqual(sorted(naive));
+    }),
+  );
+});
+
+it("links across are all pairs in one direction", () => {
+  fc.assert(
+    fc.property(nodes, nodes, (from, to) => {
+      const links = Array.from(eachLink(linksAcross(from, to, COUNT)), (link) => link.join(">"));
+      expect(links).toEqual(sorted(pairs(from, to)));
+    }),
+  );
+});
+
+it("a partition among many keeps a row a side, not one a node", () => {
+  const half = Array.from({ length: 400 }, (_, index) => index);
+  const links = linksBetween([half, half.map((node) => node + 400)], 800);
+  expect(new Set(links).size).toBe(2);
+});
