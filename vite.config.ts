@@ -10,7 +10,7 @@ import { parse } from "yaml";
 import manifest from "./package.json" with { type: "json" };
 import { nativeEngine, nativeModules } from "./test/native-engine.ts";
 
-const separate = ["rooms", "cli", "scenarios", "validation", "browser", "package"].map(
+const separate = ["architecture", "cli", "scenarios", "validation", "browser", "package"].map(
   (name) => `test/${name}/**`,
 );
 
@@ -33,7 +33,7 @@ const shared = {
 const engine = { extends: true as const, plugins: [nativeEngine()] };
 
 const testProjects: TestProjectConfiguration[] = [
-  { ...engine, test: { ...shared, name: "rooms", include: ["test/rooms/**/*.test.ts"] } },
+  { ...engine, test: { ...shared, name: "architecture", include: ["test/architecture/**/*.test.ts"] } },
   {
     ...engine,
     test: { ...shared, name: "unit", include: ["test/**/*.test.{ts,tsx}"], exclude: separate },
@@ -448,14 +448,14 @@ function gallery(): Plugin {
       if (loaded.endsWith(".yaml?document")) return readDocument(loaded.slice(0, -"?document".length));
       if (loaded !== `\0${list}` && loaded !== `\0${details}`) return undefined;
       const documents = filesUnder("scenarios").filter((file) => file.endsWith(".yaml"));
-      for (const file of [...documents, ...filesUnder("paths")]) this.addWatchFile(resolve(file));
+      for (const file of [...documents, ...filesUnder("courses")]) this.addWatchFile(resolve(file));
       if (loaded === `\0${list}`)
         return `export const gallery = ${JSON.stringify(documents.map(galleryHead))}.map(${expandHead});`;
       return `
         const documents = import.meta.glob("/scenarios/**/*.yaml", { query: "?document" });
         const lessons = import.meta.glob("/scenarios/**/*.md", { query: "?raw", import: "default" });
         export const details = ${JSON.stringify(Object.fromEntries(documents.map(galleryDetails)))};
-        export const paths = ${JSON.stringify(filesUnder("paths").map(lessonPath))};
+        export const paths = ${JSON.stringify(filesUnder("courses").map(lessonPath))};
         export const readGalleryDocument = (file) => documents["/scenarios/" + file]?.();
         export const readGalleryLesson = (file) => lessons["/scenarios/" + file]?.();
       `;
@@ -516,9 +516,9 @@ function galleryDetails(file: string): [name: string, details: Record<string, un
   return [scenarioName(file), details];
 }
 
-/** `paths/start-here.yaml`: lessons in an order, each with the reason why it comes after the one before. */
+/** `courses/start-here.yaml`: lessons in an order, each with the reason why it comes after the one before. */
 function lessonPath(file: string): Record<string, unknown> {
-  return { name: file.slice("paths/".length, -".yaml".length), ...headOf(file) };
+  return { name: file.slice("courses/".length, -".yaml".length), ...headOf(file) };
 }
 
 function scenarioName(file: string): string {

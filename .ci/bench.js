@@ -1,5 +1,5 @@
 // `npm run bench -- [--quick] [--strict] [--baseline REF] [NAME…]`: bundles each bench/NAME.bench.ts as users get the engine, runs it in
-// its own process, and prints one table. A missed target is an error only with `--strict`. See docs/measuring.md.
+// its own process, and prints one table. A missed target is an error only with `--strict`. See docs/benchmarks.md.
 import { fork } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { availableParallelism, constants, cpus, loadavg } from "node:os";

@@ -19,7 +19,7 @@ const steps = {
   ],
   format: ["node", ".ci/check-format.js"],
   unused: ["knip"],
-  rooms: "vitest",
+  architecture: "vitest",
   unit: "vitest",
   cli: "vitest",
   scenarios: "vitest",
@@ -29,7 +29,7 @@ const steps = {
 };
 
 /** Tests that compute. One process runs them all, which reads and translates the engine once. */
-const computing = ["rooms", "unit", "cli", "scenarios", "validation"];
+const computing = ["architecture", "unit", "cli", "scenarios", "validation"];
 
 const MAX_FAILURE_LINES = 8;
 

@@ -13,8 +13,8 @@ import { transformWithOxc, type Plugin } from "vite";
 
 const sources = resolve("src");
 const translated = resolve("dist/test/engine");
-/** Faces: they need what the runner does to modules, or know where their own file lies. */
-const FACES = ["ui", "cli"];
+/** Front ends need the test runner's module transforms, or depend on the location of their source files. */
+const FRONT_ENDS = ["ui", "cli"];
 
 /** The engine's modules, also those of a copy beside them, for `server.deps.external`. */
 export const nativeModules = /\/dist\/test\/engine[^/]*\//;
@@ -32,7 +32,7 @@ export function nativeEngine(): Plugin {
       if (process.env["VITEST_MODE"] === "WATCH" || importer === undefined || !source.startsWith("."))
         return undefined;
       const file = resolve(dirname(importer), source);
-      if (!file.startsWith(`${sources}/`) || !file.endsWith(".ts") || FACES.includes(roomOf(file)))
+      if (!file.startsWith(`${sources}/`) || !file.endsWith(".ts") || FRONT_ENDS.includes(layerOf(file)))
         return undefined;
       await translateEngine();
       return targetOf(file);
@@ -48,7 +48,7 @@ export async function translateEngine(): Promise<string> {
   return translated;
 }
 
-function roomOf(file: string): string {
+function layerOf(file: string): string {
   return file.slice(sources.length + 1).split("/", 1)[0]!;
 }
 
@@ -59,7 +59,7 @@ function targetOf(file: string): string {
 async function translate(): Promise<void> {
   const files = readdirSync(sources, { recursive: true, encoding: "utf8" })
     .map((name) => join(sources, name))
-    .filter((file) => file.endsWith(".ts") && !FACES.includes(roomOf(file)));
+    .filter((file) => file.endsWith(".ts") && !FRONT_ENDS.includes(layerOf(file)));
   await Promise.all(files.map(translateFile));
 }
 

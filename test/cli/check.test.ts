@@ -298,8 +298,8 @@ describe("lightcone check", () => {
     if (code === 2) expect(out).toContain("--time");
   });
 
-  it("answers the example in docs/judging.md as it says there", async () => {
-    const page = readFileSync(new URL("../../docs/judging.md", import.meta.url), "utf8");
+  it("answers the example in docs/checking-histories.md as it says there", async () => {
+    const page = readFileSync(new URL("../../docs/checking-histories.md", import.meta.url), "utf8");
     const [, history, answer] = /```clojure\n([^]*?)```[^]*?```text\n([^]*?)```/.exec(page)!;
     write("history.edn", history!);
     expect((await run("check", "history.edn", "--model", "register")).out).toBe(answer);

@@ -16,7 +16,7 @@ const store = {
   },
 };
 
-// From here to the end this is the example in docs/judging.md.
+// From here to the end this is the example in docs/checking-histories.md.
 const history: RecordedEntry[] = [];
 
 /** Calls the store for one client, and records the question and the outcome. */
@@ -42,9 +42,9 @@ test("the store is linearizable", async () => {
 });
 // Here the example ends.
 
-test("the example in docs/judging.md is the one above", () => {
+test("the example in docs/checking-histories.md is the one above", () => {
   const own = readFileSync("test/judge/example.test.ts", "utf8");
   const [, example] = /judging\.md\.\n([^]*?)\/\/ Here the example ends/.exec(own)!;
   expect(history).toHaveLength(12);
-  expect(readFileSync("docs/judging.md", "utf8")).toContain(example);
+  expect(readFileSync("docs/checking-histories.md", "utf8")).toContain(example);
 });

@@ -37,7 +37,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly hasUnusedFault: boolean;
   /** A fault with an effect whose `every` continues after the end of the run. It is endless if it has no `until`, and cumulative if a repetition is still in force. */
   readonly repeatingFault?:
-    { readonly description: string; readonly isEndless: boolean; readonly isCumulative: boolean } | undefined;
+    | { readonly description: string; readonly isEndless: boolean; readonly isCumulative: boolean }
+    | undefined;
   readonly endUs: number;
   /** Whether a longer run would have new requests. */
   readonly hasLoadLeft: boolean;
@@ -68,7 +69,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly normalLatencies?: ReadonlyMap<string, NormalLatency> | undefined;
   /** Describes cached data, a reserve or a delay that can still hide the effect of a fault. */
   readonly mask:
-    { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true } | undefined;
+    | { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true }
+    | undefined;
   /** For each client group and system that is down or can reach a system that is: the nearest one, preferably a required one. */
   readonly outages: ReadonlyMap<string, Outage>;
 }

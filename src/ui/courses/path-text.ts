@@ -22,7 +22,7 @@ const shape = z.strictObject({
     .max(200),
 });
 
-/** A path as the file that `paths/` has. */
+/** A path as the file that `courses/` has. */
 export function toFile({ title, says, steps }: Omit<LessonPath, "name">): string {
   return stringify({ "lightcone-path": 1, title, ...(says === undefined ? {} : { says }), steps });
 }

@@ -1,7 +1,7 @@
 import { findPath } from "../courses/paths.ts";
 
 /**
- * Topics are folders of `scenarios/`, in the order of the gallery. `paths/` has the title of each and the order of its
+ * Topics are folders of `scenarios/`, in the order of the gallery. `courses/` has the title of each and the order of its
  * lessons. A folder that is missing here keeps its own name and comes last.
  */
 const TOPICS = [

@@ -22,7 +22,7 @@ test("a path comes back from its file and from its link, and so does one of the 
   if (!read.ok) throw new Error(read.error);
   const hash = await pathHash(read.value);
   expect(await fromPacked(hash.slice("#/path/".length))).toEqual(read);
-  expect(fromFile(readFileSync("paths/start-here.yaml", "utf8")).ok).toBe(true);
+  expect(fromFile(readFileSync("courses/start-here.yaml", "utf8")).ok).toBe(true);
 });
 
 test("a lesson of one's own leads on to the next of its path", () => {

@@ -6,8 +6,8 @@ import { afterAll, expect, test } from "vitest";
 const folder = `dist/test/environment-${process.pid}`;
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test("engine rooms compile with neither the page's names nor Node's", () => {
-  const planted = resolve("test/rooms/planted/surroundings.ts");
+test("the engine compiles without DOM or Node types", () => {
+  const planted = resolve("test/architecture/planted/surroundings.ts");
   mkdirSync(folder, { recursive: true });
   const compilerOptions = {
     composite: false,

@@ -3,10 +3,10 @@ import { firstScenario, scenarioFile } from "../../src/ui/gallery/scenarios.ts";
 import { loadPageEngine } from "./page-engine.ts";
 
 it("opens the first scenario with nothing but the first load", async () => {
-  const { session: room, scenario } = await loadPageEngine();
+  const { session: sessions, scenario } = await loadPageEngine();
   const { file, text, data } = (await scenarioFile(firstScenario!.name))!;
   expect(scenario.parseScenario(text, file, { data })).toMatchObject({ ok: true });
-  const session = room.createSession(() => 0);
+  const session = sessions.createSession(() => 0);
   expect(await session.open({ file, text, data })).toMatchObject({ ok: true });
   expect((await session.advance(10)).events).toBeGreaterThan(0);
 });

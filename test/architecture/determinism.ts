@@ -1,8 +1,8 @@
 import { Visitor } from "vite";
-import { engineRooms, roomOf } from "./import-table.ts";
+import { engineLayers, layerOf } from "./import-table.ts";
 import { violation, type Module, type Violation } from "./modules.ts";
 
-/** What of `Math` gives the same bits in every JavaScript engine. */
+/** The members of `Math` that give the same bits in every JavaScript engine. */
 const exactMath = new Set(
   "abs ceil clz32 floor fround imul max min round sign sqrt trunc E LN10 LN2 LOG10E LOG2E PI SQRT1_2 SQRT2".split(
     " ",
@@ -10,14 +10,14 @@ const exactMath = new Set(
 );
 
 /**
- * What the linter cannot ban in engine rooms: `**` (which is Math.pow), `for … in` (whose order is not
+ * Finds nondeterministic constructs in the engine that the linter cannot ban: `**` (which is Math.pow), `for … in` (whose order is not
  * insertion for keys that look like integers), and `Math` under another name or with a member not known exact.
  */
 export function determinismViolations(modules: readonly Module[]): Violation[] {
-  return modules.filter(({ path }) => engineRooms.includes(roomOf(path) ?? "")).flatMap(violationsIn);
+  return modules.filter(({ path }) => engineLayers.includes(layerOf(path) ?? "")).flatMap(violationsIn);
 }
 
-/** A module without any of this needs no tree, which costs many times its text. */
+/** Building the syntax tree is expensive, so modules without a match are skipped. */
 const suspicious = /\bMath\b|[^/]\*\*|\bfor\s*\([^;)]*\sin\s/;
 
 function violationsIn(module: Module): Violation[] {

@@ -2,14 +2,14 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseSync, Visitor } from "vite";
 
-/** A source file, by its path from the root of the tree it was found in (`src/kernel/trace.ts`). */
+/** A source file. Its path is relative to the root of its tree (`src/kernel/trace.ts`). */
 export interface Module {
   readonly path: string;
   readonly text: string;
   readonly ast: ReturnType<typeof parseSync>;
 }
 
-/** Something a module does that its room may not. Lines count from 1. */
+/** A broken rule. Line numbers start at 1. */
 export interface Violation {
   readonly path: string;
   readonly line: number;
@@ -18,12 +18,12 @@ export interface Violation {
 
 export interface Import {
   readonly specifier: string;
-  /** Only types cross; nothing is left of it when the code runs. */
+  /** Whether only types are imported, so that the import does not exist at run time. */
   readonly isType: boolean;
   readonly offset: number;
 }
 
-/** All TypeScript under `src` and `workers` of a root, in order of path. */
+/** Reads the TypeScript files in `src` and `workers` under a root, sorted by path. */
 export function readModules(root: string): Module[] {
   return ["src", "workers"].flatMap((folder) => {
     if (!existsSync(join(root, folder))) return [];
@@ -57,7 +57,7 @@ export function importsOf({ ast, text }: Module): Import[] {
     const literal = /^(["'`])(.*)\1$/s.exec(text.slice(moduleRequest.start, moduleRequest.end));
     if (literal?.[2] !== undefined) imports.push({ specifier: literal[2], isType: false, offset: start });
   }
-  // To have a module's tree costs many times its text, and hardly any module has such a type.
+  // Building the syntax tree is expensive, and few modules have an import type.
   if (/\bimport\s*\(/.test(text))
     new Visitor({
       TSImportType: ({ source, start }) => {
@@ -71,7 +71,7 @@ export function violation({ path, text }: Module, offset: number, problem: strin
   return { path, line: text.slice(0, offset).split("\n").length, problem };
 }
 
-/** What planted files promise: a line `… // caught: PROBLEM` is a violation, and no other line is. */
+/** Returns the expected violations of fixtures: one per line that ends in `// caught: PROBLEM`. */
 export function plantedViolations(modules: readonly Module[]): Violation[] {
   return modules.flatMap(({ path, text }) =>
     text.split("\n").flatMap((source, index) => {

@@ -1,4 +1,4 @@
-// Compiled like an engine room, each line that says so must be an error.
+// With the engine's compiler options, exactly the marked lines must be errors.
 export const title = document.title; // caught: document
 export const folder = process.cwd(); // caught: process
 export const bytes = Buffer.from("a"); // caught: Buffer

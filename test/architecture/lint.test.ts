@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { engineRooms } from "./import-table.ts";
+import { engineLayers } from "./import-table.ts";
 
-const source = readFileSync("test/rooms/planted/banned.ts", "utf8");
+const source = readFileSync("test/architecture/planted/banned.ts", "utf8");
 const root = mkdtempSync(join(tmpdir(), "lightcone-lint-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
@@ -14,22 +14,22 @@ const expected = source.split("\n").flatMap((text, index) => {
   return rule === undefined ? [] : [`${index + 1}: ${rule}`];
 });
 
-/** By room, what the linter finds in the planted file, as `LINE: RULE` in order of line. */
+/** The linter's findings in the fixture per layer, as `LINE: RULE`, sorted by line. */
 let found: ReadonlyMap<string, readonly string[]>;
 beforeAll(() => {
-  for (const room of engineRooms) {
-    mkdirSync(join(root, "src", room), { recursive: true });
-    writeFileSync(join(root, "src", room, "banned.ts"), source);
+  for (const layer of engineLayers) {
+    mkdirSync(join(root, "src", layer), { recursive: true });
+    writeFileSync(join(root, "src", layer, "banned.ts"), source);
   }
   found = lint();
 });
 
-test.each(engineRooms)("the linter catches what is banned in %s, and nothing else", (room) => {
+test.each(engineLayers)("the linter catches what is banned in %s, and nothing else", (layer) => {
   expect(expected.length).toBeGreaterThan(0);
-  expect(found.get(room)).toEqual(expected);
+  expect(found.get(layer)).toEqual(expected);
 });
 
-/** One start of the linter for all rooms. */
+/** Runs the linter once for all layers. */
 function lint(): Map<string, string[]> {
   const args = ["--type-aware", "-c", ".oxlintrc.json", "-f", "json", root];
   const { stdout } = spawnSync("node_modules/.bin/oxlint", args, { encoding: "utf8", maxBuffer: 2 ** 26 });
@@ -38,13 +38,13 @@ function lint(): Map<string, string[]> {
   };
   const findings = report.diagnostics
     .map(({ filename, code, labels }) => ({
-      room: basename(dirname(filename)),
+      layer: basename(dirname(filename)),
       line: labels[0]!.span.line,
       rule: code.replace(/.*\((.*)\)/, "$1"),
     }))
     .sort((a, b) => a.line - b.line);
-  const byRoom = new Map<string, string[]>();
-  for (const { room, line, rule } of findings)
-    byRoom.set(room, [...(byRoom.get(room) ?? []), `${line}: ${rule}`]);
-  return byRoom;
+  const byLayer = new Map<string, string[]>();
+  for (const { layer, line, rule } of findings)
+    byLayer.set(layer, [...(byLayer.get(layer) ?? []), `${line}: ${rule}`]);
+  return byLayer;
 }

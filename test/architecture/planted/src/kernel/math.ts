@@ -1,4 +1,4 @@
-// The rooms' test must catch each line that says so, and no other.
+// The architecture test must report exactly the marked lines.
 export const power = 2 ** 0.5; // caught: ** is Math.pow
 export let grown = 2;
 grown **= 2; // caught: **= is Math.pow

@@ -1,38 +1,40 @@
 import { describe, expect, test } from "vitest";
 import { determinismViolations } from "./determinism.ts";
-import { engineRooms, importViolations, roomOf } from "./import-table.ts";
+import { engineLayers, importViolations, layerOf } from "./import-table.ts";
 import { importsOf, plantedViolations, readModules, type Module, type Violation } from "./modules.ts";
 
-const plantedRoot = "test/rooms/planted";
+const plantedRoot = "test/architecture/planted";
 const modules = readModules(".");
 const planted = readModules(plantedRoot);
 
 describe("the source", () => {
-  test("has modules in the rooms", () => {
-    const rooms = new Set(modules.map(({ path }) => roomOf(path)));
-    expect([...rooms]).toEqual(expect.arrayContaining(["base", "history", "kernel", "ui", "cli", "library"]));
+  test("has modules in the expected layers", () => {
+    const layers = new Set(modules.map(({ path }) => layerOf(path)));
+    expect([...layers]).toEqual(
+      expect.arrayContaining(["base", "history", "kernel", "ui", "cli", "library"]),
+    );
   });
 
   test("imports only what the table allows", () => {
     expect(lines(importViolations(".", modules))).toEqual([]);
   });
 
-  test("is in the library, room by room, but for the faces", () => {
+  test("is exported by the library, except for the front ends", () => {
     const indexes = modules.map(({ path }) => path).filter((path) => /^src\/[^/]+\/index\.ts$/.test(path));
-    const rooms = indexes
+    const layers = indexes
       .map((path) => `./${path.slice("src/".length)}`)
       .filter((path) => !/\.\/(ui|cli)\//.test(path));
     const library = modules.find(({ path }) => path === "src/index.ts")!;
     const exported = new Set(importsOf(library).map(({ specifier }) => specifier));
-    expect(Array.from(exported).sort()).toEqual(rooms);
+    expect(Array.from(exported).sort()).toEqual(layers);
   });
 
-  test("computes alike in every JavaScript engine", () => {
+  test("uses only deterministic constructs in the engine", () => {
     expect(lines(determinismViolations(modules))).toEqual([]);
   });
 });
 
-describe("what is planted is caught, and nothing else", () => {
+describe("reports exactly the planted violations", () => {
   test("imports", () => {
     expectCaught(planted.filter(isNotMath), (some) => importViolations(plantedRoot, some));
   });
@@ -44,11 +46,11 @@ describe("what is planted is caught, and nothing else", () => {
     );
   });
 
-  test("in every engine room", () => {
+  test("in every engine layer", () => {
     const math = planted.find((module) => !isNotMath(module))!;
-    for (const room of engineRooms) {
-      const moved = { ...math, path: `src/${room}/math.ts` };
-      expect(determinismViolations([moved]).length, room).toBeGreaterThan(0);
+    for (const layer of engineLayers) {
+      const moved = { ...math, path: `src/${layer}/math.ts` };
+      expect(determinismViolations([moved]).length, layer).toBeGreaterThan(0);
     }
   });
 });

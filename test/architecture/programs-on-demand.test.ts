@@ -11,8 +11,8 @@ const source = (program: string): ScenarioSource => ({
 });
 
 async function begin(): Promise<{ readonly session: SessionApi; readonly names: () => string[] }> {
-  const { session, programs: room } = await loadPageEngine();
-  return { session: session.createSession(() => 0), names: () => Object.keys(room.programs) };
+  const { session, programs: registry } = await loadPageEngine();
+  return { session: session.createSession(() => 0), names: () => Object.keys(registry.programs) };
 }
 
 describe("a session that begins with few programs", () => {

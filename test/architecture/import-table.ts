@@ -1,0 +1,119 @@
+import { existsSync } from "node:fs";
+import { join, posix } from "node:path";
+import { importsOf, violation, type Import, type Module, type Violation } from "./modules.ts";
+
+/** The imports that a layer may have. All others are forbidden. */
+interface Layer {
+  readonly layers: readonly string[];
+  /** Layers from which it may import only types. */
+  readonly types?: readonly string[];
+  /** Package names, or prefixes that end in `/` or `-`. `any` is for front ends and workers. */
+  readonly packages: readonly string[] | "any";
+}
+
+const programs = ["protocols", "services", "workloads"];
+const belowScenario = ["base", "history", "kernel", "runtime", "metrics", "rpc", ...programs, "checkers"];
+const belowFrontEnds = [...belowScenario, "judge", "scenario", "experiments", "session"];
+
+/** The layers, from the bottom up. `library` is src/index.ts. */
+const table: Record<string, Layer> = {
+  base: { layers: [], packages: ["@stdlib/math-base-special-"] },
+  history: { layers: ["base"], packages: [] },
+  kernel: { layers: ["base"], packages: [] },
+  runtime: { layers: ["base", "kernel", "history"], packages: ["zod"] },
+  metrics: { layers: ["base", "kernel", "runtime", "history"], packages: [] },
+  rpc: { layers: ["base", "runtime"], packages: ["zod"] },
+  protocols: { layers: ["base", "runtime", "rpc"], packages: ["zod"] },
+  services: { layers: ["base", "runtime", "rpc"], packages: ["zod"] },
+  workloads: { layers: ["base", "runtime", "rpc", "history"], packages: ["zod"] },
+  checkers: { layers: ["base", "history"], packages: [] },
+  judge: { layers: ["base", "history", "checkers"], packages: [] },
+  scenario: { layers: belowScenario, packages: ["yaml", "zod"] },
+  experiments: {
+    layers: ["base", "history", "kernel", "runtime", "checkers", "scenario"],
+    packages: ["@stdlib/stats-base-dists-", "hyparquet-writer"],
+  },
+  session: {
+    layers: ["base", "history", "kernel", "runtime", "scenario", "experiments"],
+    packages: ["comlink", "zod"],
+  },
+  workers: { layers: ["checkers", "judge", "session", "experiments"], packages: "any" },
+  ui: {
+    layers: ["base", "history", "metrics", "checkers", "judge", "experiments", "session", "workers"],
+    types: ["scenario"],
+    packages: "any",
+  },
+  cli: { layers: belowFrontEnds, packages: "any" },
+  library: { layers: belowFrontEnds, packages: [] },
+};
+
+/** Layers that must give the same results in every JavaScript engine. */
+export const engineLayers: readonly string[] = [...belowScenario, "judge", "scenario", "experiments"];
+
+/** Returns the layer of a path relative to the root, or undefined if it has none. */
+export function layerOf(path: string): string | undefined {
+  if (path === "src/index.ts") return "library";
+  const [top, second] = path.split("/");
+  if (top === "workers") return "workers";
+  return top === "src" && second !== undefined && second in table ? second : undefined;
+}
+
+/** Returns the imports that the table forbids, and the statements of index files that are not re-exports. */
+export function importViolations(root: string, modules: readonly Module[]): Violation[] {
+  return modules.flatMap((module) => {
+    const layer = layerOf(module.path);
+    if (layer === undefined) return [violation(module, 0, "belongs to no layer")];
+    const imports = importsOf(module).flatMap((one) => {
+      const problem = problemWith(root, module.path, layer, one);
+      return problem === undefined ? [] : [violation(module, one.offset, problem)];
+    });
+    return [...imports, ...indexViolations(module)];
+  });
+}
+
+function problemWith(
+  root: string,
+  path: string,
+  layer: string,
+  { specifier, isType }: Import,
+): string | undefined {
+  if (!specifier.startsWith(".")) return packageProblem(layer, specifier);
+  const target = posix.join(posix.dirname(path), specifier.replace(/\?.*$/, ""));
+  if (!existsSync(join(root, target))) return `${specifier} is not a file: spell its extension`;
+  const targetLayer = layerOf(target);
+  if (targetLayer === layer) return undefined;
+  if (targetLayer === undefined) return fileProblem(layer, target);
+  const { layers, types = [] } = table[layer]!;
+  if (types.includes(targetLayer) && !isType) return `${layer} may import only types of ${targetLayer}`;
+  if (!types.includes(targetLayer) && !layers.includes(targetLayer))
+    return `${layer} may not import ${targetLayer}`;
+  const isIndex = target === `src/${targetLayer}/index.ts` || targetLayer === "workers";
+  return isIndex ? undefined : `outside of ${targetLayer} only its index.ts may be imported`;
+}
+
+/** Front ends may read the package's name and version. No other file outside the layers may be imported. */
+function fileProblem(layer: string, target: string): string | undefined {
+  const isAllowed = target === "package.json" && ["ui", "cli"].includes(layer);
+  return isAllowed ? undefined : `${layer} may not import ${target}`;
+}
+
+function packageProblem(layer: string, specifier: string): string | undefined {
+  const { packages } = table[layer]!;
+  const isNode = specifier.startsWith("node:");
+  if (packages === "any")
+    return isNode && layer === "ui" ? `${layer} may not import ${specifier}` : undefined;
+  const isAllowed = packages.some((name) =>
+    /[/-]$/.test(name) ? specifier.startsWith(name) : specifier === name || specifier.startsWith(`${name}/`),
+  );
+  return isAllowed ? undefined : `${layer} may not import ${specifier}`;
+}
+
+function indexViolations(module: Module): Violation[] {
+  if (!/^src\/([^/]+\/)?index\.ts$/.test(module.path)) return [];
+  const others = module.ast.program.body.filter(
+    (statement) =>
+      statement.type !== "ExportAllDeclaration" &&
+      !(statement.type === "ExportNamedDeclaration" && statement.source !== null),
+  );
+  return others.map(({ start }) => violation(module, start, "an index only exports from its layer's files"));
+}

@@ -1,1 +1,0 @@
-export const stray = 1; // caught: belongs to no room
