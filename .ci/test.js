@@ -68,7 +68,7 @@ printFailures(inOrder.flatMap(({ failures = [] }) => failures));
 console.log("");
 for (const result of inOrder) {
   console.log(
-    `${markOf(result)} ${result.name.padEnd(10)} ${result.seconds.padStart(6)} s  ${formatCounts(result)}`,
+    `${markOf(result)} ${result.name.padEnd(12)} ${result.seconds.padStart(6)} s  ${formatCounts(result)}`,
   );
 }
 console.log(`\n${formatCounts(total)}`);
