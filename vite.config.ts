@@ -90,12 +90,7 @@ const comments = { legal: false };
 /** The report's page is built within each build, and takes its time. */
 const checks = { pluginTimings: false };
 
-const workerPlugins = (): Plugin[] => [
-  withoutPolyfills(),
-  withoutDescriptions(),
-  withoutJsonSchema(),
-  engineOnDemand(),
-];
+const workerPlugins = (): Plugin[] => [engineOnDemand()];
 
 /** What is loaded at once is one file, which compresses better than many and comes in one go. */
 const first = { name: "first", tags: ["$initial" as const] };
@@ -233,74 +228,6 @@ function engineOnDemand(): Plugin {
     },
   };
 }
-
-/** A string in source text, or several that are joined. */
-const text = /(?:"(?:[^"\\]|\\.)*"|`[^`]*`)(?:\s*\+\s*(?:"(?:[^"\\]|\\.)*"|`[^`]*`))*/.source;
-
-/**
- * Schemas, claims' questions, workloads and clients' measures without what they say for people: the reference and the editor have that
- * from files made in Node, and it would be a thirtieth of the first load.
- */
-function withoutDescriptions(): Plugin {
-  const described = new RegExp(`\\.describe\\(\\s*${text},?\\s*\\)`, "g");
-  const silent = /\/src\/(scenario\/claims\/questions|workloads\/(client-measures|key-value))\.ts$/;
-  const said = new RegExp(`\\bsays:\\s*${text},`, "g");
-  return {
-    name: "lightcone:without-descriptions",
-    enforce: "pre",
-    transform(code, id) {
-      if (!/\/src\/.*\.ts$/.test(id)) return undefined;
-      const less = code.replaceAll(described, "");
-      return { code: silent.test(id) ? less.replaceAll(said, "") : less, map: null };
-    },
-  };
-}
-
-/**
- * Checking schemas that do not carry their way to JSON Schema along, which few documents need and which is a thirtieth of the first
- * load. `z.toJSONSchema` finds that way by itself where a schema has none of its own.
- */
-function withoutJsonSchema(): Plugin {
-  return {
-    name: "lightcone:without-json-schema",
-    enforce: "pre",
-    transform(code, id) {
-      if (!id.endsWith("/zod/v4/classic/schemas.js")) return undefined;
-      const less = code
-        .replace(/^import .* from "\.\.\/core\/(json-schema-processors|to-json-schema)\.js";$/gm, "")
-        .replace(/^ *inst\._zod\.processJSONSchema = .*;$/gm, "")
-        .replace(/processors\.aggregateChecks\(inst\)/g, "({})")
-        .replace(/create(Standard|To)JSONSchemaMethod\(this, ("\w+"|\{\})\)(\(params\))?/g, "undefined");
-      if (/processors|JSONSchemaMethod/.test(less)) this.error("zod has changed: see withoutJsonSchema");
-      return { code: less, map: null };
-    },
-  };
-}
-
-/**
- * The math library's own typed arrays and `defineProperty`, each with a copy for browsers that have none and with
- * what that needs to word its errors: a tenth of the worker's bytes saved. Every browser that knows modules has
- * them all; the math itself stays as it is, and so do its bits.
- */
-function withoutPolyfills(): Plugin {
-  return {
-    name: "lightcone:without-polyfills",
-    enforce: "pre",
-    load(id) {
-      const name = /\/@stdlib\/([a-z0-9-]+)\/lib\/index\.js$/.exec(id)?.[1] ?? "";
-      const native = natives[name];
-      return native === undefined ? undefined : `module.exports = ${native};`;
-    },
-  };
-}
-
-const natives: Readonly<Record<string, string>> = {
-  "array-float64": "Float64Array",
-  "array-uint8": "Uint8Array",
-  "array-uint16": "Uint16Array",
-  "array-uint32": "Uint32Array",
-  "utils-define-property": "Object.defineProperty",
-};
 
 /**
  * After the first visit everything that the page may ever load is in the browser: workers, what is loaded on

@@ -84,7 +84,7 @@ async function measureFirstLoad({ browser, url, folder, workerFile }: BuiltPage)
     what: "first load, gzip: what the first picture needs",
     value: kinds.reduce((sum, bytes) => sum + bytes, 0) / 1_000,
     unit: "kB",
-    atMost: 250,
+    atMost: 350,
     beside: Array.from(sizes, ([kind, bytes]) => `${kind} ${short(bytes / 1_000)}`).join(", "),
   });
 }

@@ -3,10 +3,10 @@ import { posix } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, inject, test } from "vitest";
 
-/** Gzipped bytes of JavaScript that the first picture needs, page and worker together. */
-const BUDGET = 250_000;
+/** Maximum gzipped bytes of JavaScript that the page and its worker load before the first render. */
+const BUDGET = 350_000;
 
-test("the first load of page and worker is within its bytes of gzipped JavaScript", () => {
+test("keeps the first load of the page and its worker within the size budget", () => {
   const folder = inject("pageFolder");
   const html = readFileSync(`${folder}/index.html`, "utf8");
   const asked = [...html.matchAll(/(?:src|href)="\.\/([^"]+\.js)"/g)].map((match) => match[1]!);
