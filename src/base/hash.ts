@@ -38,18 +38,8 @@ function rotate(word: number): number {
 }
 
 /** The digest as 16 hexadecimal digits. */
-export function formatDigest(digest: Digest): string {
-  return hex(upperWord(digest)) + hex(lowerWord(digest));
-}
-
-/** The number that the first eight digits of `formatDigest` write, 0 ≤ word < 2³². */
-export function upperWord({ high, low }: Digest): number {
-  return finish(high ^ (low >>> 3));
-}
-
-/** The number that the last eight digits of `formatDigest` write, 0 ≤ word < 2³². */
-export function lowerWord({ high, low }: Digest): number {
-  return finish(low + Math.imul(high, 5));
+export function formatDigest({ high, low }: Digest): string {
+  return hex(finish(high ^ (low >>> 3))) + hex(finish(low + Math.imul(high, 5)));
 }
 
 /** Mixes any plain data by value: object keys in sorted order, maps and sets in insertion order. */
@@ -79,17 +69,6 @@ export function hashText(text: string): number {
 /** As `mix` of the text's length and of each of its characters, with the two lanes at hand. */
 export function mixString(digest: Digest, text: string): void {
   mix(digest, 0x20 + text.length);
-  mixCharacters(digest, text);
-}
-
-/** As `mixString` of one text with the other behind it: joining them first would take longer than all the rest. */
-export function mixJoined(digest: Digest, before: string, after: string): void {
-  mix(digest, 0x20 + before.length + after.length);
-  mixCharacters(digest, before);
-  mixCharacters(digest, after);
-}
-
-function mixCharacters(digest: Digest, text: string): void {
   let { high, low } = digest;
   for (let index = 0; index < text.length; index++) {
     const word = text.charCodeAt(index);

@@ -31,13 +31,10 @@ export {
   formatDigest,
   hashText,
   hashValue,
-  lowerWord,
   mix,
   mixFour,
-  mixJoined,
   mixString,
   mixValue,
-  upperWord,
   type Digest,
 } from "./hash.ts";
 export * from "./group-by.ts";

@@ -11,8 +11,7 @@ import {
   type QuantityError,
   type Result,
 } from "../base/index.ts";
-import { stepAlea } from "./alea.ts";
-import type { StreamState } from "./random-streams.ts";
+import type { RandomStream } from "./random-streams.ts";
 import { drawExponential, drawNormal } from "./ziggurat.ts";
 
 /**
@@ -42,13 +41,13 @@ export type Distribution =
   | { readonly kind: "sum"; readonly parts: readonly Distribution[] };
 
 /** One delay in whole µs, never negative. Rounding to µs happens here and nowhere else. */
-export function drawUs(distribution: Distribution, stream: StreamState): number {
+export function drawUs(distribution: Distribution, random: RandomStream): number {
   if (distribution.kind === "constant") return Math.round(distribution.us);
-  return wholeUs(draw(distribution, stream.states, stream.at));
+  return wholeUs(draw(distribution, random));
 }
 
 /** A drawn duration in whole µs, never negative. */
-export function wholeUs(us: number): number {
+function wholeUs(us: number): number {
   // As Math.round does for these numbers, without its branch, which for random ones is taken half of the time.
   return us >= 0.5 ? Math.min(Math.floor(us + 0.5), LONGEST_US) : 0;
 }
@@ -56,37 +55,37 @@ export function wholeUs(us: number): number {
 /** A heavy tail may be cut here: 11 days, in µs. */
 const LONGEST_US = 1e12;
 
-function draw(distribution: Distribution, states: Float64Array, at: number): number {
+function draw(distribution: Distribution, random: RandomStream): number {
   switch (distribution.kind) {
     case "constant":
       return distribution.us;
     case "uniform":
-      return distribution.lowUs + (distribution.highUs - distribution.lowUs) * stepAlea(states, at);
+      return distribution.lowUs + (distribution.highUs - distribution.lowUs) * random();
     case "exponential":
-      return distribution.meanUs * drawExponential(states, at);
+      return distribution.meanUs * drawExponential(random);
     case "normal":
-      return distribution.meanUs + distribution.deviationUs * drawNormal(states, at);
+      return distribution.meanUs + distribution.deviationUs * drawNormal(random);
     case "lognormal":
-      return distribution.medianUs * exp(distribution.sigma * drawNormal(states, at));
+      return distribution.medianUs * exp(distribution.sigma * drawNormal(random));
     case "pareto":
-      return distribution.scaleUs / pow(1 - stepAlea(states, at), 1 / distribution.shape);
+      return distribution.scaleUs / pow(1 - random(), 1 / distribution.shape);
     case "percentiles":
-      return interpolate(distribution.points, stepAlea(states, at) * 100);
+      return interpolate(distribution.points, random() * 100);
     case "mix":
-      return draw(choose(distribution.parts, stepAlea(states, at)), states, at);
+      return draw(choose(distribution.parts, random()), random);
     case "sum":
-      return drawSum(distribution.parts, states, at);
+      return drawSum(distribution.parts, random);
   }
 }
 
-function drawSum(parts: readonly Distribution[], states: Float64Array, at: number): number {
+function drawSum(parts: readonly Distribution[], random: RandomStream): number {
   let total = 0;
   for (let index = 0; index < parts.length; index++) {
     const part = parts[index]!;
     // The parts of most sums at hand: `draw` calls this function, so engines do not inline it here.
     if (part.kind === "constant") total += part.us;
-    else if (part.kind === "exponential") total += part.meanUs * drawExponential(states, at);
-    else total += Math.max(0, draw(part, states, at));
+    else if (part.kind === "exponential") total += part.meanUs * drawExponential(random);
+    else total += Math.max(0, draw(part, random));
   }
   return total;
 }

@@ -1,11 +1,11 @@
 import { exp, ln } from "../base/index.ts";
-import { stepAlea } from "./alea.ts";
+import type { RandomStream } from "./random-streams.ts";
 
 /**
  * Exponential and normal draws by the ziggurat method (Marsaglia & Tsang 2000, with Doornik's separate
  * uniforms for layer and position): about one multiplication and one comparison a draw, where the
  * inverse would cost a logarithm. Tables come from deterministic `ln` and `exp`, so draws are
- * equal to the bit on every engine. Draws are taken from the stream whose state begins at `at` in `states`.
+ * equal to the bit on every engine.
  */
 const LAYERS = 256;
 
@@ -29,45 +29,45 @@ const normalX = layers(
 const normalY = Float64Array.from(normalX, (x) => exp(-0.5 * x * x));
 
 /** A draw of the exponential distribution with mean 1. */
-export function drawExponential(states: Float64Array, at: number): number {
+export function drawExponential(random: RandomStream): number {
   let beyond = 0;
   for (;;) {
-    const scaled = stepAlea(states, at) * LAYERS;
+    const scaled = random() * LAYERS;
     const layer = scaled | 0;
-    const x = stepAlea(states, at) * exponentialX[layer]!;
+    const x = random() * exponentialX[layer]!;
     if (x < exponentialX[layer + 1]!) return beyond + x;
     if (layer === 0) {
       beyond += EXPONENTIAL.tail;
-    } else if (isUnder(exponentialY, layer, stepAlea(states, at), exp(-x))) {
+    } else if (isUnder(exponentialY, layer, random(), exp(-x))) {
       return beyond + x;
     }
   }
 }
 
 /** A draw of the normal distribution with mean 0 and standard deviation 1. */
-export function drawNormal(states: Float64Array, at: number): number {
+export function drawNormal(random: RandomStream): number {
   for (;;) {
-    const scaled = stepAlea(states, at) * LAYERS;
+    const scaled = random() * LAYERS;
     const layer = scaled | 0;
-    const x = (2 * stepAlea(states, at) - 1) * normalX[layer]!;
+    const x = (2 * random() - 1) * normalX[layer]!;
     if (Math.abs(x) < normalX[layer + 1]!) return x;
-    if (layer === 0) return drawNormalTail(states, at, x < 0);
-    if (isUnder(normalY, layer, stepAlea(states, at), exp(-0.5 * x * x))) return x;
+    if (layer === 0) return drawNormalTail(random, x < 0);
+    if (isUnder(normalY, layer, random(), exp(-0.5 * x * x))) return x;
   }
 }
 
 /** Beyond the last layer (Marsaglia 1964). */
-function drawNormalTail(states: Float64Array, at: number, negative: boolean): number {
+function drawNormalTail(random: RandomStream, negative: boolean): number {
   for (;;) {
-    const x = -ln(1 - stepAlea(states, at)) / NORMAL.tail;
-    const y = -ln(1 - stepAlea(states, at));
+    const x = -ln(1 - random()) / NORMAL.tail;
+    const y = -ln(1 - random());
     if (2 * y >= x * x) return negative ? -NORMAL.tail - x : NORMAL.tail + x;
   }
 }
 
-function isUnder(heights: Float64Array, layer: number, random: number, density: number): boolean {
+function isUnder(heights: Float64Array, layer: number, uniform: number, density: number): boolean {
   const lower = heights[layer]!;
-  return lower + random * (heights[layer + 1]! - lower) < density;
+  return lower + uniform * (heights[layer + 1]! - lower) < density;
 }
 
 /** Right edges of the layers, widest first: x[0] is the base strip's virtual width, x[1] = tail, x[256] = 0. */

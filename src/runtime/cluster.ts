@@ -128,7 +128,7 @@ export class Cluster {
     const { streams } = this.kernel;
     return this.spec.nodes.map((spec, id) => {
       const before = drawing?.nodes[id];
-      const stream = before?.stream ?? streams.find(`${spec.program.stream ?? "timer"}:${spec.name}`);
+      const stream = before?.stream ?? streams.get(`${spec.program.stream ?? "timer"}:${spec.name}`);
       return new Node(this, id, spec, stream, this.#groups, before?.diskStream);
     });
   }

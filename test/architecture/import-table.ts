@@ -19,7 +19,7 @@ const belowFrontEnds = [...belowScenario, "judge", "scenario", "experiments", "s
 const table: Record<string, Layer> = {
   base: { layers: [], packages: ["@stdlib/math-base-special-"] },
   history: { layers: ["base"], packages: [] },
-  kernel: { layers: ["base"], packages: [] },
+  kernel: { layers: ["base"], packages: ["seedrandom"] },
   runtime: { layers: ["base", "kernel", "history"], packages: ["zod"] },
   metrics: { layers: ["base", "kernel", "runtime", "history"], packages: [] },
   rpc: { layers: ["base", "runtime"], packages: ["zod"] },

@@ -8,7 +8,6 @@ import {
   forkList,
   formatDigest,
   hashValue,
-  lowerWord,
   mix,
   mixFour,
   mixString,
@@ -16,7 +15,6 @@ import {
   PersistentMap,
   pushTo,
   truncate,
-  upperWord,
   valuesOf,
 } from "../../src/base/index.ts";
 import { tries } from "../thorough.ts";
@@ -165,8 +163,5 @@ describe("the hash of an object", () => {
 
   it("is written with all sixteen digits", () => {
     expect(formatDigest({ high: 0, low: 0 })).toBe("0000000000000000");
-    const digest = { high: 0x12345678, low: 0x0abcdef0 };
-    const words = [upperWord(digest), lowerWord(digest)];
-    expect(formatDigest(digest)).toBe(words.map((one) => one.toString(16).padStart(8, "0")).join(""));
   });
 });

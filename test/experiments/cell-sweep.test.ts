@@ -22,7 +22,7 @@ function sweep(
       jobs.map(({ seed, set, index }) => {
         expect(index).toBe(seen.push(seed) - 1);
         const random = new RandomStreams(seed).get("luck");
-        const value = measure(Object.fromEntries(set), drawExponential(random.states, random.at));
+        const value = measure(Object.fromEntries(set), drawExponential(random));
         return { seed, metrics: { [metric]: value }, verdicts: {}, claims: {} } as unknown as SweepRow;
       }),
     );

@@ -31,7 +31,7 @@ describe("a scenario repeated until its metrics are precise", () => {
     const plan = { confidence: 0.95, precision: 0.1, mostRuns: 10_000 };
     const results = Array.from({ length: tries(500) }, (_, index) => {
       const random = new RandomStreams(String(index)).get("waits");
-      return repeat(plan, () => ({ wait: drawExponential(random.states, random.at) }));
+      return repeat(plan, () => ({ wait: drawExponential(random) }));
     });
     const covered = results.filter(
       ({ metrics }) => metrics["wait"]!.low! <= 1 && metrics["wait"]!.high! >= 1,
@@ -57,7 +57,7 @@ describe("a scenario repeated until its metrics are precise", () => {
   it("looks a few times only, the first after 30 runs, and ends with its budget", () => {
     const random = new RandomStreams("budget").get("metrics");
     const { looks, isPrecise, runs } = repeat({ confidence: 0.95, precision: 0.001, mostRuns: 5000 }, () => ({
-      wait: drawExponential(random.states, random.at),
+      wait: drawExponential(random),
     }));
     expect(looks[0]).toBe(30);
     expect(looks.length).toBeLessThan(6);

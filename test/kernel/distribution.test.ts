@@ -47,16 +47,16 @@ const COUNT = tries(200_000);
 const LIMIT = 2.23 / Math.sqrt(COUNT);
 
 describe("ziggurat", () => {
-  const { states, at } = new RandomStreams("ziggurat").find("draws");
+  const random = new RandomStreams("ziggurat").get("draws");
 
   it("draws the exponential distribution, tail included", () => {
-    const draws = sample(COUNT, () => drawExponential(states, at));
+    const draws = sample(COUNT, () => drawExponential(random));
     expect(distance(draws, (x) => 1 - Math.exp(-x))).toBeLessThan(LIMIT);
     expect(draws[COUNT - 1]).toBeGreaterThan(7.7);
   });
 
   it("draws the normal distribution, both tails included", () => {
-    const draws = sample(COUNT, () => drawNormal(states, at));
+    const draws = sample(COUNT, () => drawNormal(random));
     expect(distance(draws, normalBelow)).toBeLessThan(LIMIT);
     expect(draws[0]).toBeLessThan(-3.66);
     expect(draws[COUNT - 1]).toBeGreaterThan(3.66);

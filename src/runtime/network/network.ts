@@ -1,13 +1,9 @@
 import {
-  createSampler,
   drawUs,
   meanUs,
-  sampleUs,
   type Distribution,
   type RandomStream,
   type RandomStreams,
-  type Sampler,
-  type StreamState,
 } from "../../kernel/index.ts";
 import type { ConnectionSpec } from "./connection-table.ts";
 import { hasLink, linksAcross, type LinkSet } from "./link-set.ts";
@@ -75,8 +71,9 @@ export interface NetworkCheckpoint {
   readonly lastArrivalUs: readonly (readonly [pair: number, us: number])[];
 }
 
-/** A link is the stream of its own delays: one object less to fetch for each message. */
-interface Link extends StreamState {
+interface Link {
+  /** The random stream for delays. */
+  readonly delays: RandomStream;
   /** Of most messages; see `spec.latencyOf`. */
   readonly latency: Distribution;
   /** No loss, duplication, bandwidth, order or condition, all messages alike: only a delay to draw. */
@@ -102,7 +99,6 @@ interface Link extends StreamState {
 
 /** Above this many nodes a link without settings of its own draws from its sender's stream, not from one of its own. */
 const OWN_STREAM_NODES = 128;
-const NO_OFFSETS = new Int32Array(0);
 
 /**
  * Directed links between all pairs of nodes: the delay and the fate of each message.
@@ -132,10 +128,9 @@ export class Network {
   /** Every link is an ordinary one: a crowd would have rows as large as the square of its size. */
   readonly #isUniform: boolean;
   /** The latency of every link in a uniform network whose links only delay: then a message needs no link at all. */
-  readonly #latency: Sampler | undefined;
-  /** Where it has one: by sender, the stream of its delays. */
-  readonly #delayStates: (Float64Array | undefined)[] = [];
-  readonly #delayAt: Int32Array = NO_OFFSETS;
+  readonly #latency: Distribution | undefined;
+  /** The random stream for the delays of each sender, if `#latency` is set. */
+  readonly #delays: (RandomStream | undefined)[] = [];
   /** Raised whenever conditions change. */
   #version = 0;
   /** True once a connection has sent a packet again. */
@@ -156,9 +151,8 @@ export class Network {
     this.#isCrowded = names.length > OWN_STREAM_NODES;
     this.#isUniform = this.#isCrowded && spec.overrides.length === 0;
     if (!this.#isUniform || !onlyDelays(spec.defaults, spec.defaults)) return;
-    this.#latency = createSampler(spec.defaults.latency);
-    this.#delayStates = new Array<undefined>(names.length).fill(undefined);
-    this.#delayAt = new Int32Array(names.length);
+    this.#latency = spec.defaults.latency;
+    this.#delays = new Array<undefined>(names.length).fill(undefined);
   }
 
   /** Goes back to the start, for another run of the same nodes; whoever does so gives the streams another seed. */
@@ -177,15 +171,15 @@ export class Network {
   route(from: NodeId, to: NodeId, nowUs: number, kind: string, sizeBytes: number): void {
     this.copyDelayUs = -1;
     if (this.#latency !== undefined && this.conditions.length === 0) {
-      const states = this.#delayStates[from] ?? this.#startDelays(from);
+      const delays = (this.#delays[from] ??= this.#linkOf(from, from).delays);
       this.dropReason = DropReason.none;
-      this.delayUs = sampleUs(this.#latency, states, this.#delayAt[from]!);
+      this.delayUs = drawUs(this.#latency, delays);
       return;
     }
     const link = this.#linkOf(from, to);
     if (link.plain) {
       this.dropReason = DropReason.none;
-      this.delayUs = drawUs(link.latency, link);
+      this.delayUs = drawUs(link.latency, link.delays);
       return;
     }
     this.#routeWithCare(link, from * this.#names.length + to, nowUs, kind, sizeBytes);
@@ -209,7 +203,7 @@ export class Network {
       this.#getOntoWire(spec, from * this.#names.length + to, nowUs, sizeBytes) +
       (this.dropReason === DropReason.none
         ? this.#travel(link, latency, this.#chanceOf(link))
-        : drawUs(latency, link));
+        : drawUs(latency, link.delays));
   }
 
   /** Draws the delay of a link that a `slow` fault applies to now, µs. Returns 0 for other links. */
@@ -318,7 +312,7 @@ export class Network {
 
   #travel(link: Link, latency: Distribution, chance: RandomStream): number {
     const { spec } = link;
-    let us = drawUs(latency, link);
+    let us = drawUs(latency, link.delays);
     if (link.factor !== 1 || link.addUs > 0) us = Math.round(us * link.factor) + link.addUs;
     if (link.reorder > 0 && chance() < link.reorder) us += drawUs(spec.reorderBy, chance);
     return us;
@@ -343,12 +337,6 @@ export class Network {
     const doneUs = startUs + sizeBytes / bandwidth;
     this.#busyUntilUs.set(pair, doneUs);
     return Math.ceil(doneUs - nowUs);
-  }
-
-  #startDelays(from: NodeId): Float64Array {
-    const { states, at } = this.#linkOf(from, from);
-    this.#delayAt[from] = at;
-    return (this.#delayStates[from] = states);
   }
 
   /** The link between two nodes, with the conditions in force. */
@@ -389,7 +377,7 @@ export class Network {
     if (link === undefined) {
       const name = `${this.#names[from]!}>${this.#isCrowded ? "*" : this.#names[to]!}`;
       const spec = overrides.reduce((base, one) => withOverride(base, one.link), this.#spec.defaults);
-      link = newLink(spec, name, this.#streams.find(`link:${name}`), isShared);
+      link = newLink(spec, name, this.#streams.get(`link:${name}`), isShared);
       if (isShared) this.#ordinary[from] = link;
     }
     if (!this.#isUniform) {
@@ -408,12 +396,11 @@ function withOverride(base: LinkSpec, override: Partial<LinkSpec>): LinkSpec {
     : { ...spec, latencyOf: { ...base.latencyOf, ...override.latencyOf } };
 }
 
-function newLink(spec: LinkSpec, name: string, stream: StreamState, isShared: boolean): Link {
+function newLink(spec: LinkSpec, name: string, delays: RandomStream, isShared: boolean): Link {
   const link: Link = {
     latency: spec.latency,
     plain: true,
-    states: stream.states,
-    at: stream.at,
+    delays,
     isShared,
     spec,
     chance: undefined,
@@ -437,7 +424,7 @@ function variantOf(link: Link, condition: Condition): Link {
   const variants = (link.variants ??= new Map());
   const known = variants.get(condition.id);
   if (known !== undefined) return known;
-  const variant = newLink(link.spec, link.name, link, link.isShared);
+  const variant = newLink(link.spec, link.name, link.delays, link.isShared);
   variant.blocked = link.blocked;
   variant.loss = link.loss;
   variant.duplicate = link.duplicate;

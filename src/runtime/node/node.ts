@@ -1,5 +1,5 @@
 import { clone, type DenseMap } from "../../base/index.ts";
-import type { EventFields, StreamState } from "../../kernel/index.ts";
+import type { EventFields, RandomStream } from "../../kernel/index.ts";
 import { createClock, type Clock } from "./clock.ts";
 import type { Cluster } from "../cluster.ts";
 import { createDisk, type DiskSpec, type DiskState } from "./disk.ts";
@@ -110,9 +110,9 @@ export class Node implements NodeState {
   readonly name: string;
   readonly isReplica: boolean;
   readonly program: Program;
-  readonly stream: StreamState;
+  readonly stream: RandomStream;
   /** Of its disk's latencies; made when first drawn from. */
-  diskStream: StreamState | undefined;
+  diskStream: RandomStream | undefined;
   /** What its handlers are given. It holds what every event at the node reads. */
   readonly context: NodeContext;
   /** Slots of armed timers, by the timer's number; −1 when not armed. Key 0 only. */
@@ -150,9 +150,9 @@ export class Node implements NodeState {
     cluster: Cluster,
     id: number,
     spec: NodeSpec,
-    stream: StreamState,
+    stream: RandomStream,
     groups: Groups,
-    diskStream: StreamState | undefined,
+    diskStream: RandomStream | undefined,
   ) {
     this.id = id;
     this.spec = spec;

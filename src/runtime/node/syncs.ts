@@ -9,7 +9,7 @@ import { markUsed } from "../faults/unused-faults.ts";
 /** Issues a sync of a node's disk; it takes as long as the cluster's disks take, unless given a `latency`. */
 export function sync(cluster: Cluster, node: Node, token: number, latency?: Distribution): void {
   const { sync: usual, flushUs } = diskOf(cluster, node);
-  const stream = (node.diskStream ??= cluster.kernel.streams.find(`disk:${node.name}`));
+  const stream = (node.diskStream ??= cluster.kernel.streams.get(`disk:${node.name}`));
   const drawnUs = drawUs(latency ?? usual, stream);
   const latencyUs = slowedSyncUs(node, drawnUs);
   if (latencyUs !== drawnUs) markUsed(cluster, node, "slow-disk");

@@ -1,5 +1,5 @@
 import { BugError, foldList } from "../../base/index.ts";
-import { drawUs, stepAlea, type Distribution } from "../../kernel/index.ts";
+import { drawUs, type Distribution } from "../../kernel/index.ts";
 import { readClock } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
 import { issueWrite } from "../node/disk.ts";
@@ -23,8 +23,6 @@ export class NodeContext implements Context {
   costUs: number;
   readonly self: NodeId;
   readonly #cluster: Cluster;
-  readonly #states: Float64Array;
-  readonly #at: number;
   readonly #node: Node;
   readonly traced: boolean;
   readonly keepsPast: boolean;
@@ -39,8 +37,6 @@ export class NodeContext implements Context {
     this.costUs = node.spec.costUs ?? 0;
     this.self = node.id;
     this.#cluster = cluster;
-    this.#states = node.stream.states;
-    this.#at = node.stream.at;
     this.#node = node;
     this.replicas = groups.replicasOf(node.spec);
     this.index = groups.indexOf(node.id);
@@ -100,7 +96,7 @@ export class NodeContext implements Context {
   }
 
   random(): number {
-    return stepAlea(this.#states, this.#at);
+    return this.#node.stream();
   }
 
   drawUs(distribution: Distribution): number {

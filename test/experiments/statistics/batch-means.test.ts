@@ -10,7 +10,7 @@ it("knows what a series is worth: n (1 − a) / (1 + a) independent values for n
   const random = new RandomStreams("worth").get("values");
   const series: number[] = [];
   for (let index = 0; index < 2_000; index++)
-    series.push((series.at(-1) ?? 0) * 0.8 + drawExponential(random.states, random.at) - 1);
+    series.push((series.at(-1) ?? 0) * 0.8 + drawExponential(random) - 1);
   expect(effectiveSamples(series) / 222).toBeGreaterThan(0.7);
   expect(effectiveSamples(series) / 222).toBeLessThan(1.4);
   expect(effectiveSamples([3, 3, 3])).toBe(Infinity);

@@ -18,8 +18,8 @@ const heavyTailed: Queue = { load: 0.5, serviceTime: (draw) => draw() ** 2 / 2, 
 
 /** Returns the latencies of successive requests, starting empty (Lindley 1952). */
 function latencies({ load, serviceTime }: Queue, requests: number, seed: string): number[] {
-  const { states, at } = new RandomStreams(seed).get("requests");
-  const draw = (): number => drawExponential(states, at);
+  const random = new RandomStreams(seed).get("requests");
+  const draw = (): number => drawExponential(random);
   const series: number[] = [];
   for (let wait = 0; series.length < requests;) {
     series.push(wait + serviceTime(draw));
