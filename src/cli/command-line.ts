@@ -18,6 +18,7 @@ import { refuseOverwrite } from "./output/overwrite.ts";
 import { addRare } from "./commands/rare-event.ts";
 import { addRun } from "./commands/run/run.ts";
 import { addSensitivity } from "./commands/sensitivity/sensitivity.ts";
+import { addServe } from "./commands/serve/serve.ts";
 import { addShrink } from "./commands/fuzz/shrink.ts";
 import { addSweep } from "./commands/sweep/sweep.ts";
 import { addValidate } from "./commands/validate.ts";
@@ -66,6 +67,7 @@ function createProgram(exit: (code: ExitCode) => void): Command {
   addShrink(program, exit);
   addCache(program, exit);
   addExport(program, exit);
+  addServe(program, exit);
   addList(program);
   addValidate(program, exit);
   program.hook("preAction", (_, command) => refuseOverwrite(command));

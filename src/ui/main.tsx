@@ -14,3 +14,5 @@ createRoot(document.getElementById("root")!).render(
   </StrictMode>,
 );
 keepOfflineWhenIdle();
+if (new URLSearchParams(location.search).get("watch") === "1")
+  void import("./run-page/watch-file.ts").then(({ watchFile }) => watchFile());

@@ -27,19 +27,21 @@ export async function openFiles(files: readonly File[]): Promise<boolean> {
   if (text.includes("lightcone-path")) {
     const { pack } = await import("../link/pack.ts");
     location.hash = `#/path/${await pack(text)}`;
-  } else goTo({ file: document.name, text, lesson: await lesson?.text() });
+  } else openFile({ file: document.name, text, lesson: await lesson?.text() });
   return true;
 }
 
 /** Opens the text of a document that was corrected on the page; a lesson that came with it stays. */
 export function openCorrected(file: string, text: string): void {
-  goTo({ file, text, lesson: opened?.file === file ? opened.lesson : undefined });
+  openFile({ file, text, lesson: opened?.file === file ? opened.lesson : undefined });
 }
 
-function goTo(file: OpenedFile): void {
+/** Opens a scenario or saved run from its text. */
+export function openFile(file: OpenedFile): void {
   opened = file;
-  // The number makes a second file another address.
-  location.hash = `#/file?${++count}`;
+  // The URL must change for the file to open. After a reload, it may already have the next number.
+  if (location.hash === `#/file?${++count}`) count++;
+  location.hash = `#/file?${count}`;
 }
 
 /** Opens the file chooser from code. */
