@@ -2,7 +2,7 @@ import { isServing, type Speed } from "./measure.ts";
 
 /**
  * A line of the table, as text; `met` is undefined where there is no target. `--baseline` reads `what` and `ours` from the rows of older
- * commits too (.ci/baseline.js), so keep these two field names, and the number at the start of `ours`.
+ * commits too (scripts/baseline.js), so keep these two field names, and the number at the start of `ours`.
  */
 export interface Row {
   readonly what: string;

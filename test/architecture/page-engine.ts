@@ -48,7 +48,7 @@ export async function loadPageEngine(): Promise<PageEngine> {
   };
 }
 
-/** As the page's build does it (vite.config.ts). */
+/** Mirrors scripts/vite/engine-on-demand.ts. */
 function withLessAtFirst(code: string, file: string): string {
   return code.replace(/"(\.[^"]+)\.js"/g, (written, path: string) => {
     const other = resolve(dirname(file), `${path}.on-demand.js`);

@@ -1,5 +1,5 @@
 /**
- * The external programs that tests need: how to find each one, and which packages provide it. `.ci/setup.js` installs the missing ones,
+ * The external programs that tests need: how to find each one, and which packages provide it. `scripts/setup.js` installs the missing ones,
  * and `skips.ts` skips the tests of those that are still missing.
  */
 import { spawnSync } from "node:child_process";

@@ -17,7 +17,7 @@ function runSetup(
     writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   }
   const options = { env: { PATH: folder, ...env }, encoding: "utf8" } as const;
-  const { status, stdout, stderr } = spawnSync(process.execPath, [".ci/setup.js", "cli"], options);
+  const { status, stdout, stderr } = spawnSync(process.execPath, ["scripts/setup.js", "cli"], options);
   return [status, stdout + stderr];
 }
 

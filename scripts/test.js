@@ -14,10 +14,11 @@ const steps = {
     "workers",
     "test",
     "bench",
-    ".ci",
+    "scripts",
     "vite.config.ts",
+    "vitest.config.ts",
   ],
-  format: ["node", ".ci/check-format.js"],
+  format: ["node", "scripts/check-format.js"],
   unused: ["knip"],
   architecture: "vitest",
   unit: "vitest",
@@ -40,7 +41,7 @@ if (unknown.length > 0) {
   process.exit(3);
 }
 
-if ((await run("setup", "node", [".ci/setup.js", ...wanted], "inherit")) !== 0) {
+if ((await run("setup", "node", ["scripts/setup.js", ...wanted], "inherit")) !== 0) {
   console.log("\n✗ setup\n\n0 passed, 1 failed, 0 skipped");
   process.exit(1);
 }

@@ -1,6 +1,6 @@
 // Finds the browsers and servers that the tests need, and installs the missing ones. `npm test` runs this first.
 //
-// Usage: node .ci/setup.js [STEP…]   (default: all steps of `npm test`)
+// Usage: node scripts/setup.js [STEP…]   (default: all steps of `npm test`)
 //
 // As root with apt, it installs the distribution's packages and leaves their services stopped and disabled. Otherwise it tries
 // Playwright's browser download. LIGHTCONE_NO_INSTALL=1 turns both off. A program that is still missing is an error only with CI=true.

@@ -1,5 +1,5 @@
-// Runs after `npm ci`, so that `npx lightcone` works at once: builds the command and puts it where npx looks
-// first. Without the development dependencies there is nothing to build with, and nothing is done.
+// Runs after `npm ci`. Builds the CLI and links it into node_modules/.bin, so that `npx lightcone` works in a checkout.
+// Does nothing if the development dependencies are not installed.
 import { rmSync, symlinkSync } from "node:fs";
 
 const vite = await import("vite").catch((error) => {

@@ -1,0 +1,128 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import type { Plugin } from "vite";
+import { parse } from "yaml";
+
+type Fields = Record<string, unknown>;
+
+const INDEX_MODULE = "virtual:gallery";
+const DETAILS_MODULE = "virtual:gallery-details";
+const DOCUMENT_QUERY = "?document";
+/** Must match the default of `seed` in the scenario schema. */
+const DEFAULT_SEED = "1";
+
+/**
+ * Provides the contents of `scenarios/` and `courses/` as modules, which are typed in `src/ui/gallery.d.ts`:
+ *
+ * - `virtual:gallery` is a small index with the fields that are needed to open a scenario.
+ * - `virtual:gallery-details` has the remaining metadata, the courses, and lazy loaders for scenarios and lessons.
+ * - `FILE.yaml?document` has a scenario's text and its parsed data, so that opening it requires no YAML parser.
+ *
+ * Scenarios are validated when they are opened, not here.
+ */
+export function gallery(): Plugin {
+  return {
+    name: "lightcone:gallery",
+    resolveId: (source) => (source === INDEX_MODULE || source === DETAILS_MODULE ? `\0${source}` : undefined),
+    load(id) {
+      if (id.endsWith(`.yaml${DOCUMENT_QUERY}`)) return documentModule(id.slice(0, -DOCUMENT_QUERY.length));
+      if (id !== `\0${INDEX_MODULE}` && id !== `\0${DETAILS_MODULE}`) return undefined;
+      const scenarios = listYamlFiles("scenarios");
+      const courses = listYamlFiles("courses");
+      for (const file of [...scenarios, ...courses]) this.addWatchFile(resolve(file));
+      return id === `\0${INDEX_MODULE}` ? indexModule(scenarios) : detailsModule(scenarios, courses);
+    },
+  };
+}
+
+function documentModule(file: string): string {
+  const text = readFileSync(file, "utf8");
+  return `export const text = ${JSON.stringify(text)}; export const data = ${JSON.stringify(parseCached(text))};`;
+}
+
+/** The generated code restores the defaults that `indexEntry` omits. */
+function indexModule(scenarios: readonly string[]): string {
+  return `
+    export const gallery = ${JSON.stringify(scenarios.map(indexEntry))}.map((entry) => {
+      const [topic, name] = entry.name.split("/");
+      const lesson = entry.lesson === 1 ? "./" + name + ".md" : entry.lesson;
+      return { file: entry.name + ".yaml", concept: topic, seed: "${DEFAULT_SEED}", ...entry, lesson };
+    });
+  `;
+}
+
+function detailsModule(scenarios: readonly string[], courses: readonly string[]): string {
+  const details = Object.fromEntries(scenarios.map((file) => [nameOf(file), detailsEntry(file)]));
+  const paths = courses.map((file) => ({ name: nameOf(file), ...readYaml(file) }));
+  return `
+    const documents = import.meta.glob("/scenarios/**/*.yaml", { query: "${DOCUMENT_QUERY}" });
+    const lessons = import.meta.glob("/scenarios/**/*.md", { query: "?raw", import: "default" });
+    export const details = ${JSON.stringify(details)};
+    export const paths = ${JSON.stringify(paths)};
+    export const readGalleryDocument = (file) => documents["/scenarios/" + file]?.();
+    export const readGalleryLesson = (file) => lessons["/scenarios/" + file]?.();
+  `;
+}
+
+/** Omits fields that have their default value. `lesson: 1` stands for the Markdown file with the scenario's own name. */
+function indexEntry(file: string): Fields {
+  const name = nameOf(file);
+  const [topic, baseName] = name.split("/");
+  const { title, view, concept, lesson, seed } = readYaml(file);
+  const seedText = typeof seed === "number" || typeof seed === "string" ? String(seed) : DEFAULT_SEED;
+  return {
+    name,
+    title,
+    view,
+    concept: concept === topic ? undefined : concept,
+    lesson: lesson === `./${baseName}.md` ? 1 : lesson,
+    seed: seedText === DEFAULT_SEED ? undefined : seedText,
+  };
+}
+
+function detailsEntry(file: string): Fields {
+  const { summary, also, next, predict, cluster, services, run, faults } = readYaml(file);
+  const { program, nodes = 3 } = asFields(cluster);
+  const faultTimes = Array.isArray(faults) ? faults.map((fault) => asFields(fault)["at"]) : [];
+  return {
+    summary,
+    also,
+    next,
+    predict,
+    program,
+    ...(services === undefined
+      ? { nodes: Array.isArray(nodes) ? nodes.length : nodes }
+      : { systems: Object.keys(asFields(services)).length }),
+    until: asFields(run)["until"],
+    firstFault: faultTimes.find((at) => typeof at === "string"),
+  };
+}
+
+/** Returns the sorted paths of all YAML files in a folder and its subfolders, with forward slashes. */
+function listYamlFiles(folder: string): string[] {
+  return readdirSync(folder, { recursive: true, encoding: "utf8" })
+    .filter((file) => file.endsWith(".yaml"))
+    .map((file) => `${folder}/${file.replaceAll("\\", "/")}`)
+    .sort();
+}
+
+/** Returns `consensus/split-vote` for `scenarios/consensus/split-vote.yaml`. */
+function nameOf(file: string): string {
+  return file.slice(file.indexOf("/") + 1, -".yaml".length);
+}
+
+function readYaml(file: string): Fields {
+  return asFields(parseCached(readFileSync(file, "utf8")));
+}
+
+/** Keyed by text rather than by path, so that the dev server sees edits. */
+const parseCache = new Map<string, unknown>();
+
+function parseCached(text: string): unknown {
+  if (!parseCache.has(text)) parseCache.set(text, parse(text));
+  return parseCache.get(text);
+}
+
+function asFields(value: unknown): Fields {
+  return typeof value === "object" && value !== null ? (value as Fields) : {};
+}

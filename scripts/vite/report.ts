@@ -1,0 +1,41 @@
+import { resolve } from "node:path";
+import react from "@vitejs/plugin-react";
+import { build, type Plugin } from "vite";
+import { viteSingleFile } from "vite-plugin-singlefile";
+import { checks, comments, treeshake } from "./bundler-options.ts";
+
+/**
+ * Provides `virtual:report` (typed in `src/ui/report.d.ts`): the self-contained HTML template of a history check report. The web app and
+ * the CLI insert the results into it.
+ */
+export function report(): Plugin {
+  return {
+    name: "lightcone:report",
+    resolveId: { filter: { id: /^virtual:report$/ }, handler: (source) => `\0${source}` },
+    load: {
+      filter: { id: /^\0virtual:report$/ },
+      handler: async () => `export default ${JSON.stringify(await buildTemplate())};`,
+    },
+  };
+}
+
+async function buildTemplate(): Promise<string> {
+  const root = resolve("src/ui/report");
+  const result = await build({
+    configFile: false,
+    root,
+    logLevel: "warn",
+    plugins: [react(), viteSingleFile()],
+    build: {
+      write: false,
+      target: "es2022",
+      modulePreload: false,
+      reportCompressedSize: false,
+      rolldownOptions: { checks, input: resolve(root, "report.html"), treeshake, output: { comments } },
+    },
+  });
+  const files = [result].flat().flatMap((bundle) => ("output" in bundle ? bundle.output : []));
+  const html = files.find(({ fileName }) => fileName.endsWith(".html"));
+  if (html?.type !== "asset") throw new Error("the report build produced no HTML file");
+  return String(html.source);
+}

@@ -1,0 +1,56 @@
+import { readFileSync } from "node:fs";
+import type { Plugin, PluginOption } from "vite";
+import { viteSingleFile } from "vite-plugin-singlefile";
+
+export const SINGLE_FILE_NAME = "lightcone.html";
+
+/** Emits the web app as one self-contained HTML file. */
+export function singleFile(): PluginOption {
+  return [inlineAssets(), viteSingleFile({ outputFileName: SINGLE_FILE_NAME })];
+}
+
+/** Copies the previously built single file into the web app, which offers it as a download. */
+export function copySingleFile(): Plugin {
+  return {
+    name: "lightcone:copy-single-file",
+    generateBundle() {
+      const source = readFileSync(`dist/${SINGLE_FILE_NAME}`);
+      this.emitFile({ type: "asset", fileName: SINGLE_FILE_NAME, source });
+    },
+  };
+}
+
+/** Inlines the assets that the app would otherwise load by URL: workers, the scenario schema and the icon. */
+function inlineAssets(): Plugin {
+  return {
+    name: "lightcone:inline-assets",
+    enforce: "pre",
+    resolveId: {
+      filter: { id: /\?worker&url$/ },
+      handler(source, importer) {
+        return this.resolve(`${source}&inline`, importer);
+      },
+    },
+    transform: {
+      filter: { id: /\/src\/ui\/editor\/format\.ts$/ },
+      handler(code) {
+        const schema: unknown = JSON.parse(readFileSync("public/scenario.schema.json", "utf8"));
+        const url = JSON.stringify(toDataUrl("application/json", JSON.stringify(schema)));
+        return { code: code.replace('"scenario.schema.json"', () => url), map: null };
+      },
+    },
+    transformIndexHtml: {
+      order: "pre",
+      handler(html) {
+        const icon = toDataUrl("image/svg+xml", readFileSync("public/icon.svg", "utf8"));
+        return html
+          .replaceAll(/<link\s+rel="preload"[^>]*>/g, "")
+          .replace("./icon.svg", icon.replaceAll('"', "&quot;"));
+      },
+    },
+  };
+}
+
+function toDataUrl(mediaType: string, text: string): string {
+  return `data:${mediaType},${text.replaceAll("%", "%25").replaceAll("#", "%23")}`;
+}
