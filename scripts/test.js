@@ -18,7 +18,7 @@ const steps = {
     "vite.config.ts",
     "vitest.config.ts",
   ],
-  format: ["node", "scripts/check-format.js"],
+  format: ["oxfmt", "--check"],
   unused: ["knip"],
   architecture: "vitest",
   unit: "vitest",
