@@ -1,5 +1,13 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -61,6 +69,25 @@ test("the page offers itself as one file, and does not keep that for a time with
     scripts.filter((file) => readFileSync(join(page, "assets", file), "utf8").includes("lightcone.html")),
   ).toHaveLength(1);
 });
+
+test("the installed package and its dependencies take at most 25 MB", () => {
+  const modules = join(project, "node_modules");
+  const sizes = readdirSync(modules, { recursive: true, encoding: "utf8" })
+    .map((file) => lstatSync(join(modules, file)))
+    .map((stats) => (stats.isFile() ? stats.size : 0));
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(25_000_000);
+});
+
+test.each([["worker"], ["sweep", "consensus/first-election", "--seeds", "2"]])(
+  "%s --redis prints the install command for the optional peer dependencies",
+  (...args) => {
+    const command = [join(installed, "dist/node/cli.js"), ...args, "--redis", "redis://127.0.0.1:1"];
+    const { status, stderr } = spawnSync(process.execPath, command, { cwd: project, env, encoding: "utf8" });
+    const { bullmq, ioredis } = manifest.peerDependencies;
+    expect(stderr).toContain(`npm install "bullmq@${bullmq}" "ioredis@${ioredis}"`);
+    expect(status).toBe(3);
+  },
+);
 
 test("the lock file names no host to fetch from", () => {
   expect(readFileSync("package-lock.json", "utf8")).not.toContain('"resolved"');

@@ -1,4 +1,5 @@
 import type { Redis, RedisOptions } from "ioredis";
+import manifest from "../../../package.json" with { type: "json" };
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import { ENDED_TEXT, StoppedAtStartup, type Ending } from "../cancellation.ts";
 import { tell } from "../output/print.ts";
@@ -28,6 +29,8 @@ export function placeOf(url: string): string {
  * @throws StoppedAtStartup as `awaitStartup` does.
  */
 export async function connect(url: string, name: string, ending: Ending): Promise<Result<Redis, InputError>> {
+  const missing = await checkPeerDependencies();
+  if (missing !== undefined) return err(missing);
   const { Redis } = await import("ioredis");
   const redis = new Redis(url, {
     ...patient,
@@ -54,6 +57,20 @@ export async function connect(url: string, name: string, ending: Ending): Promis
     const accepted = ["the address of a Redis that runs; `redis-server` starts one"];
     const problem = `no Redis answers at ${placeOf(url)}`;
     return err({ file: "--redis", line: 0, column: 0, problem, found, accepted });
+  }
+}
+
+/** Returns an error if an optional peer dependency is not installed. */
+async function checkPeerDependencies(): Promise<InputError | undefined> {
+  try {
+    await import("ioredis");
+    await import("bullmq");
+    return undefined;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") throw error;
+    const packages = Object.entries(manifest.peerDependencies).map(([name, range]) => `"${name}@${range}"`);
+    const problem = `distributed sweeps require BullMQ and ioredis. Install them alongside lightcone: npm install ${packages.join(" ")}`;
+    return { file: "--redis", line: 0, column: 0, problem };
   }
 }
 
