@@ -7,8 +7,9 @@ import { defineConfig, type UserConfig } from "vite";
 import { checks, comments, treeshake } from "./scripts/vite/bundler-options.ts";
 import { engineOnDemand } from "./scripts/vite/engine-on-demand.ts";
 import { gallery } from "./scripts/vite/gallery.ts";
+import { collectLicenses, licenseNotices } from "./scripts/vite/licenses.ts";
 import { makeExecutable, nodeWorkerEntries } from "./scripts/vite/node.ts";
-import { offline } from "./scripts/vite/offline.ts";
+import { offline, SERVICE_WORKER_PACKAGES } from "./scripts/vite/offline.ts";
 import { report } from "./scripts/vite/report.ts";
 import { copySingleFile, singleFile } from "./scripts/vite/single-file.ts";
 
@@ -27,10 +28,17 @@ function webAppConfig(mode: string): UserConfig {
   const workerInitial = { ...initial, test: /^(?!.*\.worker\.ts)/, includeDependenciesRecursively: false };
   return {
     base: "./",
-    plugins: [react(), gallery(), report(), offline(), mode === "complete" && copySingleFile()],
+    plugins: [
+      react(),
+      gallery(),
+      report(),
+      offline(),
+      licenseNotices(SERVICE_WORKER_PACKAGES),
+      mode === "complete" && copySingleFile(),
+    ],
     worker: {
       format: "es",
-      plugins: () => [engineOnDemand()],
+      plugins: () => [engineOnDemand(), collectLicenses()],
       rolldownOptions: { treeshake, output: { comments, codeSplitting: { groups: [workerInitial] } } },
     },
     build: {
@@ -70,7 +78,7 @@ function singleFileConfig(): UserConfig {
 /** Dependencies are bundled so that an installed package uses exactly the math and random number code that was tested. */
 function nodeConfig(): UserConfig {
   return {
-    plugins: [gallery(), report(), makeExecutable("dist/node/cli.js")],
+    plugins: [gallery(), report(), licenseNotices(), makeExecutable("dist/node/cli.js")],
     // These packages load their own files at run time and cannot be bundled.
     ssr: { noExternal: true, external: ["bullmq", "ioredis", "tinypool"] },
     build: {

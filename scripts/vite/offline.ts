@@ -43,3 +43,11 @@ export function offline(): PluginOption {
     },
   });
 }
+
+/** The packages that Workbox inlines into the service worker. */
+export const SERVICE_WORKER_PACKAGES = [
+  "workbox-core",
+  "workbox-precaching",
+  "workbox-routing",
+  "workbox-strategies",
+];

@@ -3,6 +3,7 @@ import react from "@vitejs/plugin-react";
 import { build, type Plugin } from "vite";
 import { viteSingleFile } from "vite-plugin-singlefile";
 import { checks, comments, treeshake } from "./bundler-options.ts";
+import { collectLicenses } from "./licenses.ts";
 
 /**
  * Provides `virtual:report` (typed in `src/ui/report.d.ts`): the self-contained HTML template of a history check report. The web app and
@@ -25,7 +26,7 @@ async function buildTemplate(): Promise<string> {
     configFile: false,
     root,
     logLevel: "warn",
-    plugins: [react(), viteSingleFile()],
+    plugins: [react(), collectLicenses(), viteSingleFile()],
     build: {
       write: false,
       target: "es2022",

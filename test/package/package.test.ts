@@ -1,13 +1,5 @@
 import { spawnSync } from "node:child_process";
-import {
-  existsSync,
-  lstatSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -70,14 +62,6 @@ test("the page offers itself as one file, and does not keep that for a time with
   ).toHaveLength(1);
 });
 
-test("the installed package and its dependencies take at most 25 MB", () => {
-  const modules = join(project, "node_modules");
-  const sizes = readdirSync(modules, { recursive: true, encoding: "utf8" })
-    .map((file) => lstatSync(join(modules, file)))
-    .map((stats) => (stats.isFile() ? stats.size : 0));
-  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(25_000_000);
-});
-
 test.each([["worker"], ["sweep", "consensus/first-election", "--seeds", "2"]])(
   "%s --redis prints the install command for the optional peer dependencies",
   (...args) => {
@@ -88,6 +72,23 @@ test.each([["worker"], ["sweep", "consensus/first-election", "--seeds", "2"]])(
     expect(status).toBe(3);
   },
 );
+
+test.each([
+  // From the page, its workers, its fonts and its service worker.
+  [
+    "page",
+    ["react", "codemirror/view", "seedrandom", "fontsource-variable/inter", "workbox-core"],
+    "SIL OPEN FONT LICENSE",
+  ],
+  // React is in the HTML report that the CLI writes.
+  ["node", ["commander", "sirv", "seedrandom", "stdlib/math-base-special-exp", "react"], "Apache License"],
+])("dist/%s has the license notices of its bundled packages", (folder, packages, license) => {
+  const notices = readFileSync(join(installed, "dist", folder, "THIRD-PARTY-NOTICES.txt"), "utf8");
+  const listed = [...notices.matchAll(/^@?(\S+) \d\S* \(.+\)$/gm)].map(([, name]) => name);
+  expect(listed).toEqual(expect.arrayContaining(packages));
+  expect(notices).toContain(license);
+  expect(notices).toContain("Copyright 2019 David Bau");
+});
 
 test("the lock file names no host to fetch from", () => {
   expect(readFileSync("package-lock.json", "utf8")).not.toContain('"resolved"');

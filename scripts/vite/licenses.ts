@@ -1,0 +1,58 @@
+/**
+ * Writes the license notices of bundled packages. Vite's `build.license` is not enough, because it omits workers, fonts,
+ * nested builds and NOTICE files.
+ */
+import { readdirSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import type { Plugin } from "vite";
+
+/** Folders of the packages in the current build, including its workers and nested builds. */
+const bundled = new Set<string>();
+
+/** Records the packages of a worker or nested build for `licenseNotices`. */
+export function collectLicenses(): Plugin {
+  return {
+    name: "lightcone:collect-licenses",
+    generateBundle(_, bundle) {
+      for (const output of Object.values(bundle))
+        for (const file of output.type === "chunk" ? output.moduleIds : output.originalFileNames) {
+          const folder = /^(?:[^\0]*\/)?node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0];
+          if (folder !== undefined) bundled.add(resolve(folder));
+        }
+    },
+  };
+}
+
+/** Emits THIRD-PARTY-NOTICES.txt. `extraPackages` names packages that reach the output without passing through Vite. */
+export function licenseNotices(extraPackages: readonly string[] = []): Plugin[] {
+  const emit: Plugin = {
+    name: "lightcone:license-notices",
+    generateBundle() {
+      const folders = [...bundled, ...extraPackages.map((name) => resolve("node_modules", name))];
+      this.emitFile({ type: "asset", fileName: "THIRD-PARTY-NOTICES.txt", source: formatNotices(folders) });
+    },
+  };
+  return [collectLicenses(), emit];
+}
+
+/** Packages with identical notices share one section. */
+function formatNotices(folders: readonly string[]): string {
+  const packagesByNotice = new Map<string, string[]>();
+  for (const folder of [...new Set(folders)].sort()) {
+    const read = (file: string): string => readFileSync(join(folder, file), "utf8").trim();
+    const { name, version, license } = JSON.parse(read("package.json")) as Record<string, string>;
+    const files = readdirSync(folder).filter((file) => /^(?:licen[cs]e|copying|notice)/i.test(file));
+    // Some packages have their license text only in the README.
+    const text =
+      files.length > 0
+        ? files.sort().map(read).join("\n\n")
+        : (readdirSync(folder)
+            .filter((file) => /^readme/i.test(file))
+            .map((file) => /^(?:#+ *)?licen[cs]e\b.*$[^]*/im.exec(read(file))?.[0])[0] ??
+          "The package includes no license text.");
+    packagesByNotice.set(text, [...(packagesByNotice.get(text) ?? []), `${name} ${version} (${license})`]);
+  }
+  const sections = [...packagesByNotice].map(([text, names]) => `${names.join("\n")}\n\n${text}`);
+  const title = "This build of Lightcone includes the following third-party software.";
+  return `${[title, ...sections].join(`\n\n${"=".repeat(80)}\n`)}\n`;
+}
