@@ -21,7 +21,7 @@ export function report(): Plugin {
 }
 
 async function buildTemplate(): Promise<string> {
-  const root = resolve("src/ui/report");
+  const root = resolve("src/ui/pages/report");
   const result = await build({
     configFile: false,
     root,

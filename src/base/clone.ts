@@ -1,7 +1,7 @@
-import { forkList, isAppendList } from "./append-list.ts";
+import { forkList, isAppendList } from "./collections/append-list.ts";
 import { BugError } from "./assert.ts";
-import { DenseMap, isDenseMap } from "./dense-map.ts";
-import { isPersistentMap } from "./persistent-map.ts";
+import { DenseMap, isDenseMap } from "./collections/dense-map.ts";
+import { isPersistentMap } from "./collections/persistent-map.ts";
 
 /**
  * A deep copy of plain data: null, booleans, numbers, strings, arrays, objects without a prototype of

@@ -1,7 +1,7 @@
-import { blocksOf, isAppendList, type AppendList, type Block } from "./append-list.ts";
-import { isDenseMap } from "./dense-map.ts";
-import { isPersistentMap } from "./persistent-map.ts";
-import { keyOrder, type KeyWords } from "./sorted-keys.ts";
+import { blocksOf, isAppendList, type AppendList, type Block } from "./collections/append-list.ts";
+import { isDenseMap } from "./collections/dense-map.ts";
+import { isPersistentMap } from "./collections/persistent-map.ts";
+import { keyOrder, type KeyWords } from "./collections/sorted-keys.ts";
 
 /**
  * A running 64-bit digest in two 32-bit lanes, equal on every engine: integer multiplications and shifts only.

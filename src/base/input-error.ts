@@ -1,5 +1,5 @@
-import { nearestName } from "./nearest-name.ts";
-import { shorten } from "./shorten.ts";
+import { nearestName } from "./text/nearest-name.ts";
+import { shorten } from "./text/shorten.ts";
 
 /**
  * Something a person gave us that we cannot use. Nothing has been run or written when one is reported.

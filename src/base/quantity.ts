@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "./result.ts";
-import { shorten } from "./shorten.ts";
+import { shorten } from "./text/shorten.ts";
 
 /** Text that stands for a quantity, read into the engine's units. Errors are sentences without a place. */
 export interface QuantityError {

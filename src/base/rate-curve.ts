@@ -1,4 +1,4 @@
-import { countLeading } from "./count-leading.ts";
+import { countLeading } from "./collections/count-leading.ts";
 
 /**
  * A piecewise linear rate per µs, such as a client's load or a server's speed. The first and the last rate hold before and after

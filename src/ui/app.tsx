@@ -1,32 +1,32 @@
 import { Suspense, type ReactElement, type ReactNode } from "react";
-import { isEmbedded } from "./embed/is-embedded.ts";
-import { onDemand } from "./components/on-demand.tsx";
-import { Announcer } from "./components/announcer.tsx";
-import { useRefusedCopy } from "./components/copy-text.ts";
-import { Hatches } from "./components/hatches.tsx";
-import { findScenario, firstScenario } from "./gallery/scenarios.ts";
-import { LabPage } from "./run-page/lab-page.tsx";
-import { Notices } from "./notice/notices.tsx";
-import { useVisit, type Visit } from "./route/address.ts";
-import { useRefusal } from "./route/refusal-store.ts";
-import { parseRoute, type Route } from "./route/route.ts";
+import { isEmbedded } from "./shared/navigation/is-embedded.ts";
+import { onDemand } from "./shared/components/on-demand.tsx";
+import { Announcer } from "./shared/components/announcer.tsx";
+import { useRefusedCopy } from "./shared/components/copy-text.ts";
+import { Hatches } from "./shared/components/hatches.tsx";
+import { findScenario, firstScenario } from "./shared/catalog/scenarios.ts";
+import { LabPage } from "./pages/run/lab-page.tsx";
+import { Notices } from "./shared/notice/notices.tsx";
+import { useVisit, type Visit } from "./shared/navigation/address.ts";
+import { useRefusal } from "./shared/navigation/refusal-store.ts";
+import { parseRoute, type Route } from "./shared/navigation/route.ts";
 
 // The gallery, embedded frames and wrong addresses load on demand: an opened run does not wait for them.
-const GalleryPage = onDemand(async () => (await import("./gallery/gallery-page.tsx")).GalleryPage);
-const MatrixPage = onDemand(async () => (await import("./matrix/matrix-page.tsx")).MatrixPage);
-const FindPage = onDemand(async () => (await import("./find-history/find-page.tsx")).FindPage);
-const BoundaryPage = onDemand(async () => (await import("./threshold/boundary-page.tsx")).BoundaryPage);
-const FailuresPage = onDemand(async () => (await import("./fuzz/failures-page.tsx")).FailuresPage);
-const SweepPage = onDemand(async () => (await import("./sweep/sweep-page.tsx")).SweepPage);
-const AnswersPage = onDemand(async () => (await import("./answers/answers-page.tsx")).AnswersPage);
-const ClassPage = onDemand(async () => (await import("./answers/class-page.tsx")).ClassPage);
-const PathPage = onDemand(async () => (await import("./courses/path-page.tsx")).PathPage);
-const ExamPage = onDemand(async () => (await import("./find-history/exam-page.tsx")).ExamPage);
-const HistoryPage = onDemand(async () => (await import("./history/history-page.tsx")).HistoryPage);
-const HandoutPage = onDemand(async () => (await import("./handout/handout-page.tsx")).HandoutPage);
-const UnknownPage = onDemand(async () => (await import("./route/unknown-page.tsx")).UnknownPage);
-const CopyByHand = onDemand(async () => (await import("./components/copy-by-hand.tsx")).CopyByHand);
-const EmbedPage = onDemand(async () => (await import("./embed/embed-page.tsx")).EmbedPage);
+const GalleryPage = onDemand(async () => (await import("./pages/gallery/gallery-page.tsx")).GalleryPage);
+const MatrixPage = onDemand(async () => (await import("./pages/matrix/matrix-page.tsx")).MatrixPage);
+const FindPage = onDemand(async () => (await import("./pages/find-history/find-page.tsx")).FindPage);
+const BoundaryPage = onDemand(async () => (await import("./pages/threshold/boundary-page.tsx")).BoundaryPage);
+const FailuresPage = onDemand(async () => (await import("./pages/fuzz/failures-page.tsx")).FailuresPage);
+const SweepPage = onDemand(async () => (await import("./pages/sweep/sweep-page.tsx")).SweepPage);
+const AnswersPage = onDemand(async () => (await import("./pages/answers/answers-page.tsx")).AnswersPage);
+const ClassPage = onDemand(async () => (await import("./pages/answers/class-page.tsx")).ClassPage);
+const PathPage = onDemand(async () => (await import("./pages/courses/path-page.tsx")).PathPage);
+const ExamPage = onDemand(async () => (await import("./pages/find-history/exam-page.tsx")).ExamPage);
+const HistoryPage = onDemand(async () => (await import("./pages/history/history-page.tsx")).HistoryPage);
+const HandoutPage = onDemand(async () => (await import("./pages/handout/handout-page.tsx")).HandoutPage);
+const UnknownPage = onDemand(async () => (await import("./pages/not-found/unknown-page.tsx")).UnknownPage);
+const CopyByHand = onDemand(async () => (await import("./shared/components/copy-by-hand.tsx")).CopyByHand);
+const EmbedPage = onDemand(async () => (await import("./pages/embed/embed-page.tsx")).EmbedPage);
 
 /** The page for an address. Every address shows something: a wrong one says so. */
 export function App(): ReactNode {

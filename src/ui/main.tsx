@@ -1,11 +1,11 @@
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { App } from "./app.tsx";
-import { keepOfflineWhenIdle } from "./offline/offline.ts";
-import { followTheme } from "./theme/theme-store.ts";
+import { keepOfflineWhenIdle } from "./shared/offline/offline.ts";
+import { followTheme } from "./shared/theme/theme-store.ts";
 import "./fonts.css";
-import "./theme/tokens.css";
-import "./theme/base.css";
+import "./shared/theme/tokens.css";
+import "./shared/theme/base.css";
 
 followTheme();
 createRoot(document.getElementById("root")!).render(
@@ -15,4 +15,4 @@ createRoot(document.getElementById("root")!).render(
 );
 keepOfflineWhenIdle();
 if (new URLSearchParams(location.search).get("watch") === "1")
-  void import("./run-page/watch-file.ts").then(({ watchFile }) => watchFile());
+  void import("./views/file-import/watch-file.ts").then(({ watchFile }) => watchFile());

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { firstScenario, scenarioFile } from "../../src/ui/gallery/scenarios.ts";
+import { firstScenario, scenarioFile } from "../../src/ui/shared/catalog/scenarios.ts";
 import { loadPageEngine } from "./page-engine.ts";
 
 it("opens the first scenario with nothing but the first load", async () => {

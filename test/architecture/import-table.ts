@@ -81,7 +81,7 @@ function problemWith(
   const target = posix.join(posix.dirname(path), specifier.replace(/\?.*$/, ""));
   if (!existsSync(join(root, target))) return `${specifier} is not a file: spell its extension`;
   const targetLayer = layerOf(target);
-  if (targetLayer === layer) return undefined;
+  if (targetLayer === layer) return layer === "ui" ? uiProblem(path, target) : undefined;
   if (targetLayer === undefined) return fileProblem(layer, target);
   const { layers, types = [] } = table[layer]!;
   if (types.includes(targetLayer) && !isType) return `${layer} may import only types of ${targetLayer}`;
@@ -89,6 +89,16 @@ function problemWith(
     return `${layer} may not import ${targetLayer}`;
   const isIndex = target === `src/${targetLayer}/index.ts` || targetLayer === "workers";
   return isIndex ? undefined : `outside of ${targetLayer} only its index.ts may be imported`;
+}
+
+/** The folders of `src/ui`, from the bottom up. Files directly in `src/ui` are above all of them. */
+const UI_LAYERS = ["shared", "run", "views", "pages"];
+
+function uiProblem(path: string, target: string): string | undefined {
+  const [from, to] = [path, target].map((file) => file.split("/")[2]!) as [string, string];
+  const rank = (name: string): number => (name.includes(".") ? UI_LAYERS.length : UI_LAYERS.indexOf(name));
+  if (rank(from) < 0 || rank(to) < 0) return `ui has only the folders ${UI_LAYERS.join(", ")}`;
+  return rank(to) > rank(from) ? `ui/${from} may not import ui/${to}` : undefined;
 }
 
 /** Front ends may read the package's name and version. No other file outside the layers may be imported. */

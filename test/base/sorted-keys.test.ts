@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { hashValue } from "../../src/base/index.ts";
-import { sortedKeys } from "../../src/base/sorted-keys.ts";
+import { sortedKeys } from "../../src/base/collections/sorted-keys.ts";
 
 it("gives the keys in the order of their text, whatever order an object has them in, however many there are", () => {
   const letters = ["d", "a", "c", "b", "e"];

@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
-import { START } from "../../src/ui/build/start.ts";
+import { START } from "../../src/ui/views/build/start.ts";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { addressHolds, documentAddress, saysShown } from "./document-address.ts";
 import { computed, inspector, scrubTo } from "./lab-steps.ts";

@@ -1,8 +1,8 @@
 import { inflateRawSync } from "node:zlib";
 import type { Page } from "playwright-core";
 import { ENGINE } from "../../src/scenario/index.ts";
-import { usualView } from "../../src/ui/link/link-state.ts";
-import { linkHash } from "../../src/ui/link/write-link.ts";
+import { usualView } from "../../src/ui/run/link/link-state.ts";
+import { linkHash } from "../../src/ui/run/link/write-link.ts";
 import { until } from "./lab-steps.ts";
 
 /** The address of a run that has its whole document with it, at a time: a shorter way than a file that is given to an open page. */

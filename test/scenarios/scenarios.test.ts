@@ -13,7 +13,7 @@ import {
   parseScenario,
   type CheckResult,
   type Scenario, warningsOf } from "../../src/scenario/index.ts";
-import { compareScenarios } from "../../src/ui/gallery/topics.ts";
+import { compareScenarios } from "../../src/ui/views/scenario-list/topics.ts";
 import { isThorough, sample } from "../thorough.ts";
 
 /** Every file under scenarios/ is gallery, documentation, fixture and regression test at once. */

@@ -1,5 +1,5 @@
-import type { CausalOrder } from "./causal-order.ts";
-import { writesSeen } from "./causal-paths.ts";
+import type { CausalOrder } from "./causal/causal-order.ts";
+import { writesSeen } from "./causal/causal-paths.ts";
 import type { ObservedHistory } from "./observed-history.ts";
 
 /**

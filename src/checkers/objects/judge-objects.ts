@@ -6,18 +6,18 @@ import { describeExceeded, type LevelOptions, type LevelResult } from "../level-
 import { isLinearizable } from "../linearizability/linearizable.ts";
 import type { AnyModel } from "../model.ts";
 import { explore, tryAssignments } from "./assignments.ts";
-import { findConvergenceViolation } from "./causal-convergence.ts";
-import { isCausal } from "./causality-search.ts";
-import { findMemoryViolation } from "./causal-memory.ts";
-import { findCausalViolation } from "./causal.ts";
+import { findConvergenceViolation } from "./causal/causal-convergence.ts";
+import { isCausal } from "./causal/causality-search.ts";
+import { findMemoryViolation } from "./causal/causal-memory.ts";
+import { findCausalViolation } from "./causal/causal.ts";
 import { judgeLinearizable } from "./linearizable-level.ts";
-import { findMonotonicReadsViolation } from "./monotonic-reads.ts";
-import { findMonotonicWritesViolation } from "./monotonic-writes.ts";
+import { findMonotonicReadsViolation } from "./sessions/monotonic-reads.ts";
+import { findMonotonicWritesViolation } from "./sessions/monotonic-writes.ts";
 import { toModelMachine } from "./model-machine.ts";
 import type { ObservedHistory } from "./observed-history.ts";
 import { judgeByContent, judgeCausality, judgeOwnViews } from "./judge-unread.ts";
 import { findPramViolation } from "./pram.ts";
-import { findReadYourWritesViolation } from "./read-your-writes.ts";
+import { findReadYourWritesViolation } from "./sessions/read-your-writes.ts";
 import { describeSiblings, findReadings, hasSiblings, type Readings, type Unreadable } from "./readings.ts";
 import { findOrder, findSequentialViolation, SEARCH_STEPS } from "./sequential.ts";
 import { SequentialSearch } from "./sequential-search.ts";
@@ -25,7 +25,7 @@ import { plainRelations, shrinkOperations } from "./shrink-operations.ts";
 import { shrink, toWitness } from "./shrink.ts";
 import { SetJudge } from "../sets/judge-sets.ts";
 import type { FindViolation, Violation } from "./violation.ts";
-import { findWritesFollowReadsViolation } from "./writes-follow-reads.ts";
+import { findWritesFollowReadsViolation } from "./sessions/writes-follow-reads.ts";
 
 /** The levels that are judged on who read from whom. A new one is a file beside this and a line here. */
 const finders: Readonly<Record<string, FindViolation>> = {

@@ -5,7 +5,7 @@ import { modelUnder } from "../initial-value.ts";
 import type { LevelOptions } from "../level-result.ts";
 import type { AnyModel } from "../model.ts";
 import { canCount } from "../sets/counters.ts";
-import { CausalitySearch, type CausalLevel } from "./causality-search.ts";
+import { CausalitySearch, type CausalLevel } from "./causal/causality-search.ts";
 import { setFinders } from "../sets/judge-sets.ts";
 import { findUnexplainedProcess } from "./own-view.ts";
 

@@ -1,6 +1,6 @@
 import { countLeading } from "../../base/index.ts";
 import type { Budget } from "../budget.ts";
-import type { CausalOrder } from "./causal-order.ts";
+import type { CausalOrder } from "./causal/causal-order.ts";
 import { Explanation, type Conclusion } from "./explanation.ts";
 import { Graph, READS_FROM } from "./graph.ts";
 import type { ObservedHistory } from "./observed-history.ts";

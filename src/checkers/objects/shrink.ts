@@ -1,7 +1,7 @@
 import { pushAll } from "../../base/index.ts";
 import type { Budget } from "../budget.ts";
 import type { LevelWitness, Relation } from "../level-result.ts";
-import { writesSeen } from "./causal-paths.ts";
+import { writesSeen } from "./causal/causal-paths.ts";
 import { restrict, type ObservedHistory } from "./observed-history.ts";
 import type { FindViolation, Violation } from "./violation.ts";
 

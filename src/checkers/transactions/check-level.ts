@@ -6,7 +6,7 @@ import { findLostUpdate } from "./anomalies.ts";
 import { throughCursors } from "./cursors.ts";
 import { KIND } from "./edge-list.ts";
 import { explainCycle } from "./explain.ts";
-import { inferLists } from "./infer-lists.ts";
+import { inferLists } from "./lists/infer-lists.ts";
 import { inferRegisters } from "./infer-registers.ts";
 import {
   judgeCausal,

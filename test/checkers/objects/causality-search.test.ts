@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { Budget } from "../../../src/checkers/budget.ts";
 import { models } from "../../../src/checkers/index.ts";
-import { CausalitySearch, type CausalLevel } from "../../../src/checkers/objects/causality-search.ts";
+import { CausalitySearch, type CausalLevel } from "../../../src/checkers/objects/causal/causality-search.ts";
 import { toOperations, type HistoryEntry, type Operation, type Value } from "../../../src/history/index.ts";
 import { tries } from "../../thorough.ts";
 import { createDraw, type Draw } from "../random-history.ts";

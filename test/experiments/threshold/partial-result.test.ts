@@ -12,8 +12,8 @@ import {
 import { locateBoundary, reconcile } from "../../../src/experiments/threshold/locate-boundary.ts";
 import type { Trials } from "../../../src/experiments/threshold/trials.ts";
 import { RandomStreams } from "../../../src/kernel/index.ts";
-import { searchBoundary, type BoundarySoFar } from "../../../src/ui/threshold/search-boundary.ts";
-import type { Crew } from "../../../src/ui/worker-pool/crew.ts";
+import { searchBoundary, type BoundarySoFar } from "../../../src/ui/pages/threshold/search-boundary.ts";
+import type { Crew } from "../../../src/ui/run/worker-pool/crew.ts";
 
 const plan: BoundaryPlan = {
   parameter: "load",

@@ -1,0 +1,44 @@
+import type { Operation } from "../../../history/index.ts";
+import { NOBODY, type Inference } from "../inference.ts";
+import { ListFindings } from "./list-findings.ts";
+import { NONE, ListOrders } from "./list-order.ts";
+import { ListReads } from "./list-reads.ts";
+import { ListVersions } from "./list-versions.ts";
+
+/**
+ * All that follows directly from a history of transactions that append to lists and read them. Without `keepsUnknown` every
+ * unknown transaction is taken as aborted.
+ */
+export function inferLists(operations: readonly Operation[], keepsUnknown = true): Inference {
+  const orders = new ListOrders(operations);
+  const { keys, longest } = orders.appends;
+  const findings = new ListFindings(operations, orders);
+  const reads = new ListReads(operations, orders, findings).read();
+  for (const key of keys.keys()) findings.checkOrder(key);
+  const numbers = new Int32Array(operations.length).fill(NOBODY);
+  const transactions: Operation[] = [];
+  for (const [number, operation] of operations.entries()) {
+    const { type } = operation;
+    if (type === "ok" || (keepsUnknown && type === "info" && findings.isSeen(number)))
+      numbers[number] = transactions.push(operation) - 1;
+  }
+  const versions = new ListVersions(orders, numbers, reads);
+  return {
+    style: "list-append",
+    transactions,
+    keys,
+    links: versions,
+    get versions() {
+      return versions.joined.versions;
+    },
+    get reads() {
+      return versions.joined.reads;
+    },
+    get writes() {
+      return versions.joined.writes;
+    },
+    findings: findings.all,
+    shownBy: longest.map(({ shownBy }) => (shownBy === NONE ? undefined : numbers[shownBy]!)),
+    hasRepeatedWrites: orders.hasRepeatedAppends,
+  };
+}

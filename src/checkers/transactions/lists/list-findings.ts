@@ -1,0 +1,137 @@
+import type { Operation, Value } from "../../../history/index.ts";
+import { describeValue } from "../../describe.ts";
+import { Findings } from "../findings.ts";
+import type { Finding } from "../inference.ts";
+import { NONE, type ListOrders } from "./list-order.ts";
+import { identity } from "../steps.ts";
+
+type List = readonly Value[];
+
+/** What is wrong with lists that were read, and which unknown transactions somebody saw. */
+export class ListFindings {
+  readonly #findings: Findings;
+  readonly #orders: ListOrders;
+  /** By operation: 1 when another one read what it appended. */
+  readonly #isSeen: Uint8Array;
+
+  constructor(operations: readonly Operation[], orders: ListOrders) {
+    this.#findings = new Findings(operations);
+    this.#orders = orders;
+    this.#isSeen = new Uint8Array(operations.length);
+  }
+
+  get all(): readonly Finding[] {
+    return this.#findings.all;
+  }
+
+  isSeen(operation: number): boolean {
+    return this.#isSeen[operation] === 1;
+  }
+
+  /** The longest read of a key shows all its elements: which of them nobody may have read, and who committed. */
+  checkOrder(key: number): void {
+    const orders = this.#orders;
+    const { shownBy, elements } = orders.appends.longest[key]!;
+    const start = orders.starts[key]! + 1;
+    let [late, repeated, aborted, over] = [NONE, NONE, NONE, NONE];
+    for (let place = start; place < orders.endOfRead(key); place++) {
+      const append = orders.appendAt(place);
+      this.#judgeElement(append, elements[place - start]!, shownBy, key);
+      if (append === NONE) continue;
+      if (late === NONE && isBehind(orders, orders.before(append), place)) late = append;
+      if (repeated === NONE && orders.placeOf(append) !== place) repeated = place;
+      const type = orders.typeOf(append);
+      if (aborted === NONE && type === "fail") aborted = append;
+      if (aborted !== NONE && over === NONE && type === "ok") over = append;
+    }
+    if (late !== NONE) this.#addOwnOrder(key, late);
+    if (repeated !== NONE) this.#addRepeated(shownBy, key, elements[repeated - start]!);
+    if (over !== NONE) this.#addDirtyUpdate(key, aborted, over);
+  }
+
+  /** Two reads of which neither begins with the other show no one order; each is then looked at by itself. */
+  addIncompatible(reader: number, key: number, list: List): void {
+    const { keys, longest } = this.#orders.appends;
+    const { elements: all, length, shownBy } = longest[key]!;
+    this.#findings.add(
+      "incompatible-order",
+      "read-committed",
+      [reader, shownBy],
+      ([t1, t2]) =>
+        `${t1} read ${describeValue(list)} under ${keys[key]!} and ${t2} read ${describeValue(all.slice(0, length))}: there is no one order of appends that both are the beginning of, so one of them read what was never committed so.`,
+    );
+    const elements = new Set<unknown>();
+    for (const value of list) {
+      const id = identity(value);
+      if (elements.has(id)) this.#addRepeated(reader, key, value);
+      elements.add(id);
+      this.#judgeElement(this.#orders.find(key, value), value, reader, key);
+    }
+  }
+
+  addIntermediate(reader: number, append: number): void {
+    const { keys, keyOf, values } = this.#orders.appends;
+    const writer = this.#orders.operationOf(append);
+    this.#findings.addIntermediateRead(reader, writer, keys[keyOf[append]!]!, values[append]!);
+  }
+
+  addFuture(reader: number, key: number, element: Value): void {
+    this.#findings.addFutureRead(reader, this.#orders.appends.keys[key]!, element);
+  }
+
+  addInternal(reader: number, key: number, list: List, expected: string): void {
+    this.#findings.addInternal(reader, this.#orders.appends.keys[key]!, list, expected);
+  }
+
+  #judgeElement(append: number, element: Value, reader: number, key: number): void {
+    const name = this.#orders.appends.keys[key]!;
+    if (append === NONE) return this.#findings.addGarbageRead(reader, name, element);
+    const writer = this.#orders.operationOf(append);
+    if (this.#orders.typeOf(append) === "fail") this.#findings.addAbortedRead(reader, writer, name, element);
+    else if (writer !== reader) this.#isSeen[writer] = 1;
+  }
+
+  #addRepeated(reader: number, key: number, element: Value): void {
+    const name = this.#orders.appends.keys[key]!;
+    this.#findings.add(
+      "duplicate-elements",
+      "read-uncommitted",
+      [reader],
+      ([t1]) => `${t1} read ${describeValue(element)} under ${name} more often than it was appended.`,
+    );
+  }
+
+  /** Appends of one transaction stand in its order, and the first of them is not missing. */
+  #addOwnOrder(key: number, append: number): void {
+    const { keys, longest, values } = this.#orders.appends;
+    const first = describeValue(values[this.#orders.before(append)]!);
+    const second = describeValue(values[append]!);
+    this.#findings.add(
+      "incompatible-order",
+      "read-committed",
+      [longest[key]!.shownBy, this.#orders.operationOf(append)],
+      ([t1, t2]) =>
+        `${t2} appended ${first} and then ${second} to ${keys[key]!}, but ${t1} read ${second} without ${first} before it.`,
+      [[1, 0, "wr"]],
+    );
+  }
+
+  #addDirtyUpdate(key: number, aborted: number, over: number): void {
+    const { keys, longest, values } = this.#orders.appends;
+    this.#findings.add(
+      "dirty-update",
+      "read-committed",
+      [this.#orders.operationOf(aborted), this.#orders.operationOf(over), longest[key]!.shownBy],
+      ([t1, t2]) =>
+        `${t1} aborted, and still ${t2}, which committed, appended ${describeValue(values[over]!)} to ${keys[key]!} after its ${describeValue(values[aborted]!)} (a dirty update).`,
+      [[0, 1, "ww"]],
+    );
+  }
+}
+
+/** True for an append that is not to be seen before this place. */
+function isBehind(orders: ListOrders, append: number, place: number): boolean {
+  if (append === NONE) return false;
+  const own = orders.placeOf(append);
+  return own === NONE || own > place;
+}

@@ -1,0 +1,133 @@
+import { IntList } from "../../../base/index.ts";
+import { visitSteps, type Operation, type Value } from "../../../history/index.ts";
+import { describeValue } from "../../describe.ts";
+import type { ListFindings } from "./list-findings.ts";
+import { beginsWith, NONE, standsAt, type ListOrders } from "./list-order.ts";
+import { identity } from "../steps.ts";
+
+type List = readonly Value[];
+
+/** Places of lists that transactions read from outside of themselves: of an operation those from `starts[operation]` on. */
+export interface OutsidePlaces {
+  readonly starts: Int32Array;
+  readonly places: Int32Array;
+}
+
+/**
+ * The list that a transaction must read of a key next: the first `outer` elements of `base`, which is not known before its first
+ * read, and what it appended itself.
+ */
+class Expected {
+  operation = NONE;
+  base: List | undefined = undefined;
+  outer = 0;
+  own: Value[] = [];
+  /** The longest `base` so far, and its `outer`. A later read may be shorter. */
+  longestBase: List = [];
+  longestOuter = 0;
+}
+
+/** Follows every transaction's steps and holds what it read against what it did itself and what the key's order says. */
+export class ListReads {
+  readonly #operations: readonly Operation[];
+  readonly #orders: ListOrders;
+  readonly #findings: ListFindings;
+  readonly #expected: readonly Expected[];
+  readonly #places = new IntList();
+  /** By place the operation that was last noted to read it. */
+  readonly #notedFor: Int32Array;
+  #operation = 0;
+  /** The next append in the order of steps. */
+  #append = 0;
+
+  constructor(operations: readonly Operation[], orders: ListOrders, findings: ListFindings) {
+    this.#operations = operations;
+    this.#orders = orders;
+    this.#findings = findings;
+    this.#expected = orders.appends.keys.map(() => new Expected());
+    this.#notedFor = new Int32Array(orders.starts.at(-1)!).fill(NONE);
+  }
+
+  read(): OutsidePlaces {
+    const starts = new Int32Array(this.#operations.length + 1);
+    const { keyNumbers } = this.#orders.appends;
+    for (const [number, operation] of this.#operations.entries()) {
+      this.#operation = number;
+      const isOk = operation.type === "ok";
+      visitSteps(operation, (f, name, value, length) => {
+        const key = keyNumbers.numberOf(name);
+        if (f !== "r") this.#noteAppend(key, value);
+        else if (isOk) this.#noteRead(key, (value ?? []) as List, length);
+      });
+      starts[number + 1] = this.#places.length;
+    }
+    return { starts, places: this.#places.data };
+  }
+
+  #expectedOf(key: number): Expected {
+    const expected = this.#expected[key]!;
+    if (expected.operation === this.#operation) return expected;
+    expected.operation = this.#operation;
+    expected.base = undefined;
+    expected.longestOuter = 0;
+    if (expected.own.length > 0) expected.own = [];
+    return expected;
+  }
+
+  #noteAppend(key: number, element: Value): void {
+    const append = this.#append++;
+    const expected = this.#expectedOf(key);
+    expected.own.push(element);
+    if (expected.base === undefined) return;
+    const orders = this.#orders;
+    const known = orders.placeOf(append);
+    const place = known === NONE ? orders.placeOf(orders.find(key, element)) : known;
+    const position = place - orders.starts[key]! - 1;
+    const isKnown = position < expected.longestOuter && place < orders.endOfRead(key);
+    if (isKnown && identity(expected.longestBase[position]!) === identity(element))
+      this.#findings.addFuture(this.#operation, key, element);
+  }
+
+  #noteRead(key: number, list: List, length: number): void {
+    const longest = this.#orders.appends.longest[key]!;
+    const isInOrder = length <= longest.length && beginsWith(longest.elements, list, length);
+    if (!isInOrder) this.#findings.addIncompatible(this.#operation, key, list.slice(0, length));
+    const expected = this.#expectedOf(key);
+    const { base, own } = expected;
+    const outer = length - own.length;
+    const isBase = base === undefined || (outer === expected.outer && beginsWith(list, base, outer));
+    const fits = isBase && outer >= 0 && standsAt(own, own.length, list, outer);
+    if (fits && base !== undefined) return;
+    if (!fits) this.#addInternal(key, list.slice(0, length), expected);
+    expected.base = list;
+    expected.outer = fits ? outer : length;
+    if (!fits) expected.own = [];
+    if (expected.outer >= expected.longestOuter) {
+      expected.longestBase = list;
+      expected.longestOuter = expected.outer;
+    }
+    this.#noteOutside(key, list, expected.outer, isInOrder);
+  }
+
+  #noteOutside(key: number, list: List, length: number, isInOrder: boolean): void {
+    const orders = this.#orders;
+    const start = orders.starts[key]!;
+    if (length === 0) return this.#notePlace(start);
+    const append = isInOrder ? orders.appendAt(start + length) : orders.find(key, list[length - 1]!);
+    if (append === NONE || orders.operationOf(append) === this.#operation) return;
+    this.#notePlace(orders.placeOf(append));
+    if (!orders.isLast(append)) this.#findings.addIntermediate(this.#operation, append);
+  }
+
+  #notePlace(place: number): void {
+    if (this.#notedFor[place] === this.#operation) return;
+    this.#notedFor[place] = this.#operation;
+    this.#places.push(place);
+  }
+
+  #addInternal(key: number, list: List, { base, outer, own }: Expected): void {
+    const start = base === undefined ? "… " : "";
+    const expected = [...(base ?? []).slice(0, outer), ...own].map((one) => describeValue(one)).join(", ");
+    this.#findings.addInternal(this.#operation, key, list, `[${start}${expected}]`);
+  }
+}

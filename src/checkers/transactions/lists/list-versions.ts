@@ -1,0 +1,135 @@
+import { withItem } from "../../../base/index.ts";
+import { INITIAL, type Inference, type Version } from "../inference.ts";
+import { NONE, type ListOrders } from "./list-order.ts";
+import type { OutsidePlaces } from "./list-reads.ts";
+
+/** Shared by all versions and transactions that have none. */
+const NOBODY_ELSE: number[] = [];
+const NO_VERSIONS: Version[] = [];
+
+type Joined = Pick<Inference, "versions" | "reads" | "writes">;
+
+/**
+ * The versions of every key, each with its readers and the next writers. They are made key by key when somebody goes over them, and stay only
+ * for those who ask for `joined`: a graph needs them once.
+ */
+export class ListVersions implements Iterable<Version> {
+  readonly #orders: ListOrders;
+  /** By operation: its number among the committed. */
+  readonly #numbers: Int32Array;
+  readonly #reads: OutsidePlaces;
+  /** The transactions that read a place: from `#readersFrom[place]` on. */
+  readonly #readersFrom: Int32Array;
+  readonly #readers: Int32Array;
+  #joined: Joined | undefined;
+
+  constructor(orders: ListOrders, numbers: Int32Array, reads: OutsidePlaces) {
+    this.#orders = orders;
+    this.#numbers = numbers;
+    this.#reads = reads;
+    const count = orders.starts.at(-1)!;
+    const { starts, places } = reads;
+    this.#readersFrom = new Int32Array(count + 1);
+    const total = starts.at(-1)!;
+    for (let at = 0; at < total; at++) this.#readersFrom[places[at]! + 1]!++;
+    for (let place = 0; place < count; place++) this.#readersFrom[place + 1]! += this.#readersFrom[place]!;
+    const next = this.#readersFrom.slice();
+    this.#readers = new Int32Array(total);
+    for (let operation = 0; operation < numbers.length; operation++)
+      for (let at = starts[operation]!; at < starts[operation + 1]!; at++)
+        this.#readers[next[places[at]!]!++] = numbers[operation]!;
+  }
+
+  *[Symbol.iterator](): Generator<Version> {
+    for (let key = 0; key < this.#orders.appends.keys.length; key++)
+      for (const version of this.#versionsOf(key, this.#placesOf(key))) yield version;
+  }
+
+  get joined(): Joined {
+    this.#joined ??= this.#join();
+    return this.#joined;
+  }
+
+  /** The places of a key that are versions: of appends that were read, and of committed ones. */
+  #placesOf(key: number): readonly number[] {
+    const { starts } = this.#orders;
+    const end = this.#orders.endOfRead(key);
+    const places = [starts[key]!];
+    for (let place = starts[key]! + 1; place < starts[key + 1]!; place++) {
+      const append = this.#orders.appendAt(place);
+      if (append === NONE || this.#orders.placeOf(append) !== place) continue;
+      if (place < end || this.#writerOf(place) >= 0) places.push(place);
+    }
+    return places;
+  }
+
+  /** From the last to the first, for each needs the writer after it. */
+  #versionsOf(key: number, places: readonly number[]): readonly Version[] {
+    const start = this.#orders.starts[key]!;
+    const end = this.#orders.endOfRead(key);
+    const unread = places.filter((place) => place >= end).map((place) => this.#writerOf(place));
+    let later = unread.length < 2 ? unread : [...new Set(unread)];
+    const versions: Version[] = [];
+    for (let at = places.length - 1; at >= 0; at--) {
+      const place = places[at]!;
+      const isRead = place < end;
+      const writer = this.#writerOf(place);
+      versions.push({
+        key,
+        value: place === start ? null : this.#orders.appends.values[this.#orders.appendAt(place)]!,
+        writer,
+        position: isRead ? place - start - 1 : undefined,
+        readers: this.#readersOf(place),
+        later: isRead ? later : NOBODY_ELSE,
+      });
+      if (isRead && writer >= 0) later = [writer];
+    }
+    return versions.reverse();
+  }
+
+  #writerOf(place: number): number {
+    const append = this.#orders.appendAt(place);
+    return append === NONE ? INITIAL : this.#numbers[this.#orders.operationOf(append)]!;
+  }
+
+  #readersOf(place: number): number[] {
+    const end = this.#readersFrom[place + 1]!;
+    let at = this.#readersFrom[place]!;
+    if (at === end) return NOBODY_ELSE;
+    const readers = [this.#readers[at]!];
+    while (++at < end) readers.push(this.#readers[at]!);
+    return readers;
+  }
+
+  #join(): Joined {
+    const versions: Version[] = [];
+    const byPlace: (Version | undefined)[] = [];
+    const count = this.#numbers.reduce((most, number) => Math.max(most, number), -1) + 1;
+    const writes = Array.from({ length: count }, () => NO_VERSIONS);
+    for (let key = 0; key < this.#orders.appends.keys.length; key++) {
+      const places = this.#placesOf(key);
+      for (const [at, version] of this.#versionsOf(key, places).entries()) {
+        const place = places[at]!;
+        const { writer } = version;
+        versions.push(version);
+        while (byPlace.length < place) byPlace.push(undefined);
+        byPlace.push(version);
+        if (writer >= 0 && this.#orders.isLast(this.#orders.appendAt(place)))
+          writes[writer] = withItem(writes[writer]!, version);
+      }
+    }
+    return { versions, writes, reads: this.#joinReads(byPlace, count) };
+  }
+
+  #joinReads(byPlace: readonly (Version | undefined)[], count: number): Version[][] {
+    const { starts, places } = this.#reads;
+    const reads = Array.from({ length: count }, () => NO_VERSIONS);
+    for (const [operation, number] of this.#numbers.entries()) {
+      for (let at = starts[operation]!; at < starts[operation + 1]!; at++) {
+        const version = byPlace[places[at]!];
+        if (version !== undefined) reads[number] = withItem(reads[number]!, version);
+      }
+    }
+    return reads;
+  }
+}

@@ -1,9 +1,0 @@
-import { momentText } from "../format/time.ts";
-import { announce } from "../components/announcer.tsx";
-import { markHere } from "./marks-store.ts";
-
-/** Marks the moment at the playhead and says so. */
-export function markAndSay(): void {
-  const mark = markHere();
-  if (mark !== undefined) announce(`Marked ${momentText(mark.timeUs)}: ${mark.name}`);
-}

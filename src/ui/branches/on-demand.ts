@@ -1,4 +1,0 @@
-import { onDemand, soonOnDemand } from "../components/on-demand.tsx";
-
-export const BranchList = onDemand(async () => (await import("./branch-list.tsx")).BranchList);
-export const BranchLines = soonOnDemand(async () => (await import("./branch-lines.tsx")).BranchLines);

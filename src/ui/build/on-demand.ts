@@ -1,4 +1,0 @@
-import { soonOnDemand } from "../components/on-demand.tsx";
-
-/** Building brings the YAML library: it comes when somebody wants to. */
-export const BuildPanel = soonOnDemand(async () => (await import("./build-panel.tsx")).BuildPanel);

@@ -1,9 +1,0 @@
-import { createKept } from "../components/create-kept.ts";
-
-/** Lessons that the reader has been through, by name. */
-export const useRead = createKept<{ readonly names: readonly string[] }>("lightcone-read", { names: [] });
-
-export function markRead(name: string): void {
-  const { names } = useRead.getState();
-  if (!names.includes(name)) useRead.setState({ names: [...names, name] });
-}

@@ -1,9 +1,0 @@
-import { openingNow } from "../route/opened.ts";
-import { useRun } from "../state/run-store.ts";
-import { changedThings } from "./changed-things.ts";
-
-/** The names of what the reader changed in the run. */
-export function useChanged(): readonly string[] {
-  const info = useRun((state) => state.info);
-  return info === undefined ? [] : changedThings(info, openingNow().entry?.seed);
-}

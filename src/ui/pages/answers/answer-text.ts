@@ -1,0 +1,76 @@
+import * as z from "zod";
+import { err, ok, type Result } from "../../../base/index.ts";
+import { pack, unpack } from "../../run/link/pack.ts";
+import type { Answers } from "../../run/state/answers-store.ts";
+
+/** Answers as a short text that survives a chat, an e-mail or a QR code: a mark, then packed JSON. */
+const MARK = "LCA1-";
+
+const word = z.string().max(1_000);
+const ownQuestion = z.object({
+  ask: z.string(),
+  choices: z.array(z.string()).max(1_000),
+  answer: z.int().positive(),
+});
+const answer = z.tuple([word, z.int().positive(), word, ownQuestion.optional()]);
+const shape = z.tuple([word, word, word, z.array(answer).max(1_000)]);
+
+export async function toText({ id, student, group, given }: Answers): Promise<string> {
+  const answers = given.map(({ lesson, choice, reason, question }) => [
+    lesson,
+    choice,
+    reason,
+    ...(question ? [question] : []),
+  ]);
+  return MARK + (await pack(JSON.stringify([id, student, group, answers])));
+}
+
+/** Reads one student's text; in words, what is wrong with it. */
+async function fromText(text: string): Promise<Result<Answers, string>> {
+  if (!text.startsWith(MARK)) return err("it does not begin as answers do");
+  const json = await unpack(text.slice(MARK.length));
+  if (!json.ok) return json;
+  const read = shape.safeParse(parsed(json.value));
+  if (!read.success) return err("it holds something other than answers");
+  const [id, student, group, answers] = read.data;
+  return ok({
+    id,
+    student,
+    group,
+    given: answers.map(([lesson, choice, reason, question]) => ({
+      lesson,
+      choice,
+      reason,
+      ...(question && { question }),
+    })),
+  });
+}
+
+/**
+ * Every text of answers in a longer one, such as a whole chat. A mail program may have broken it into lines, and nothing tells its last
+ * line from the word after it: so each text comes in all its lengths, the shortest first.
+ */
+export function textsIn(text: string): readonly (readonly string[])[] {
+  return Array.from(text.matchAll(/LCA1-[\w-]*(?:\s*\n[>\s]*(?!LCA1-)[\w-]+(?=\s|$))*/g), ([found]) => {
+    const [first, ...rest] = found.split(/\s*\n[>\s]*/) as [string, ...string[]];
+    return [first, ...rest.map((_, index) => first + rest.slice(0, index + 1).join(""))];
+  });
+}
+
+export async function firstReadable(ways: readonly string[]): Promise<Result<Answers, string>> {
+  let first: Result<Answers, string> | undefined;
+  for (const way of ways) {
+    const read = await fromText(way);
+    if (read.ok) return read;
+    first ??= read;
+  }
+  return first!;
+}
+
+function parsed(json: string): unknown {
+  try {
+    return JSON.parse(json);
+  } catch {
+    return undefined;
+  }
+}

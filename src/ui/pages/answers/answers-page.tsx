@@ -1,0 +1,127 @@
+import { useEffect, useState, type ReactNode } from "react";
+import { counted } from "../../../base/index.ts";
+import { PageHead } from "../../views/header/page-head.tsx";
+import { CopyButton } from "../../shared/components/copy-button.tsx";
+import { CloseIcon, DoneIcon } from "../../shared/components/icons.tsx";
+import { isFile } from "../../shared/navigation/is-file.ts";
+import { toText } from "./answer-text.ts";
+import {
+  questionKey,
+  setAnswers,
+  useAnswers,
+  type Answers,
+  type GivenAnswer,
+} from "../../run/state/answers-store.ts";
+import { ExportButtons } from "./export-buttons.tsx";
+import { QrCode } from "./qr-code.tsx";
+import { inWords } from "./question-of.ts";
+import "./answers.css";
+
+/** A student's predictions, and the ways to hand them in. Nothing is sent anywhere. */
+export function AnswersPage(): ReactNode {
+  const answers = useAnswers();
+  const { given } = answers;
+  return (
+    <>
+      <PageHead title="Your answers" />
+      <main className="answers-page">
+        {given.length === 0 ? (
+          <p className="read">
+            No answer was given yet. Each lesson asks one question before it shows what happens:{" "}
+            <a href="#/gallery">go to the lessons</a>.
+          </p>
+        ) : (
+          <>
+            <ol className="answers">
+              {given.map((answer) => (
+                <li key={questionKey(answer)}>
+                  <Given answer={answer} />
+                </li>
+              ))}
+            </ol>
+            <HandIn answers={answers} />
+          </>
+        )}
+        <p className="quiet">
+          Teachers collect them on <a href="#/class">the page for a class</a>.
+        </p>
+      </main>
+    </>
+  );
+}
+
+function Given({ answer }: { readonly answer: GivenAnswer }): ReactNode {
+  const { title, hash, question, choice, isRight } = inWords(answer);
+  return (
+    <>
+      {hash === undefined ? title : <a href={hash}>{title}</a>}
+      <p className="read">{question?.ask}</p>
+      <p>
+        {isRight ? <DoneIcon /> : <CloseIcon />}
+        <span className="visually-hidden">{isRight ? "Right: " : "Wrong: "}</span>
+        {choice}
+        {answer.reason !== "" && <span className="quiet"> because {answer.reason}</span>}
+      </p>
+    </>
+  );
+}
+
+function HandIn({ answers }: { readonly answers: Answers }): ReactNode {
+  const text = useText(answers);
+  const link = `${location.href.replace(/#.*/, "")}#/class/${text}`;
+  return (
+    <section aria-label="Hand them in">
+      <h2>Hand in {counted(answers.given.length, "answer")}</h2>
+      <p className="answers-who">
+        <label>
+          Your name{" "}
+          <input
+            type="text"
+            value={answers.student}
+            maxLength={80}
+            onChange={(event) => setAnswers({ student: event.currentTarget.value })}
+          />
+        </label>
+        <label>
+          Class{" "}
+          <input
+            type="text"
+            value={answers.group}
+            maxLength={40}
+            onChange={(event) => setAnswers({ group: event.currentTarget.value })}
+          />
+        </label>
+      </p>
+      {text !== "" && (
+        <div className="answers-ways">
+          <div>
+            <p>
+              <CopyButton className="primary" text={text} what="your answers">
+                Copy as text
+              </CopyButton>
+              <ExportButtons all={[answers]} />
+            </p>
+            <p className="quiet">
+              Send the text to your teacher in any way.
+              {!isFile() &&
+                " Or let your teacher scan the code: it opens the page for a class with your answers."}
+            </p>
+          </div>
+          {!isFile() && <QrCode text={link} what="The link that hands in your answers" />}
+        </div>
+      )}
+    </section>
+  );
+}
+
+function useText(answers: Answers): string {
+  const [text, setText] = useState("");
+  useEffect(() => {
+    let isCurrent = true;
+    void toText(answers).then((made) => isCurrent && setText(made));
+    return () => {
+      isCurrent = false;
+    };
+  }, [answers]);
+  return text;
+}

@@ -1,0 +1,146 @@
+import { useEffect, useState, type FormEvent, type ReactNode } from "react";
+import { counted } from "../../../base/index.ts";
+import { PageHead } from "../../views/header/page-head.tsx";
+import { DoneIcon } from "../../shared/components/icons.tsx";
+import { questionKey } from "../../run/state/answers-store.ts";
+import { forgetClass, takeIn, useClass, type Taken } from "./class-store.ts";
+import { ExportButtons } from "./export-buttons.tsx";
+import { inWords } from "./question-of.ts";
+import { tallies, type Tally } from "./tally.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import "./answers.css";
+
+/** A teacher's page: what students hand in is counted here, without a server. `added` came with the address. */
+export function ClassPage({ added = "" }: { readonly added?: string }): ReactNode {
+  const all = useClass((state) => state.all);
+  const [taken, setTaken] = useState<Taken>();
+  const [group, setGroup] = useState("");
+  useEffect(() => {
+    if (added !== "") void takeIn(added).then(setTaken);
+  }, [added]);
+  const groups = [...new Set(all.map((one) => one.group))].sort();
+  const shown = groups.includes(group) && groups.length > 1 ? all.filter((one) => one.group === group) : all;
+  return (
+    <>
+      <PageHead title="Answers of a class" />
+      <main className="answers-page">
+        <Paste onTaken={setTaken} />
+        {all.length === 0 && (
+          <p className="quiet">
+            Students find the text on the page <a href="#/answers">Your answers</a>, which each lesson leads
+            to once its question is answered. Their answers are counted in this browser and sent nowhere.
+          </p>
+        )}
+        <output>{taken !== undefined && <TakenWords taken={taken} />}</output>
+        {groups.length > 1 && (
+          <label>
+            Class{" "}
+            <select value={group} onChange={(event) => setGroup(event.currentTarget.value)}>
+              <option value="">all</option>
+              {groups.map((one) => (
+                <option key={one} value={one}>
+                  {one === "" ? "without a code" : one}
+                </option>
+              ))}
+            </select>
+          </label>
+        )}
+        {shown.length > 0 && (
+          <>
+            <h2>{counted(shown.length, "student")}</h2>
+            {tallies(shown).map((tally) => (
+              <Question key={questionKey(tally)} tally={tally} />
+            ))}
+            <p className="answers-ends">
+              <ExportButtons all={shown} />
+              <button type="button" className="textual" onClick={forgetClass}>
+                Forget all answers
+              </button>
+            </p>
+          </>
+        )}
+      </main>
+    </>
+  );
+}
+
+function Paste({ onTaken }: { readonly onTaken: (taken: Taken) => void }): ReactNode {
+  const [text, setText] = useState("");
+  const submit = (event: FormEvent): void => {
+    event.preventDefault();
+    void takeIn(text).then((taken) => {
+      onTaken(taken);
+      if (taken.students > 0) setText("");
+    });
+  };
+  return (
+    <form onSubmit={submit}>
+      <label>
+        <span className="read">
+          Paste what your students have sent: one text, or a whole chat with many of them.
+        </span>
+        <textarea rows={4} value={text} onChange={(event) => setText(event.currentTarget.value)} />
+      </label>
+      <button type="submit" className="primary" disabled={text.trim() === ""}>
+        Count them
+      </button>
+    </form>
+  );
+}
+
+function TakenWords({ taken: { students, refused } }: { readonly taken: Taken }): ReactNode {
+  const uniqueKey = createUniqueKeys();
+  return (
+    <>
+      <p>
+        {students === 0 && refused.length === 0
+          ? "There are no answers in this text. They begin with LCA1."
+          : `The answers of ${counted(students, "student")} were taken in.`}
+      </p>
+      {refused.map((problem) => (
+        <p key={uniqueKey(problem)} className="answers-refused">
+          {problem} Ask for it again.
+        </p>
+      ))}
+    </>
+  );
+}
+
+function Question({ tally }: { readonly tally: Tally }): ReactNode {
+  const { counts, reasons } = tally;
+  const { title, hash, question } = inWords({ ...tally, choice: 1, reason: "" });
+  const total = counts.reduce((sum, count) => sum + count, 0);
+  const choices = question?.choices ?? counts.map((_, index) => `answer ${index + 1}`);
+  const uniqueKey = createUniqueKeys();
+  return (
+    <section className="tally" aria-label={title}>
+      <h3>{hash === undefined ? title : <a href={hash}>{title}</a>}</h3>
+      <p className="read">
+        {question?.ask ??
+          "This question is not of this page's lessons: the numbers of its answers are counted."}
+      </p>
+      <ul>
+        {choices.map((choice, index) => {
+          const count = counts[index] ?? 0;
+          return (
+            <li key={uniqueKey(choice)}>
+              <span className="tally-bar" style={{ inlineSize: `${(100 * count) / total}%` }} />
+              <span>{count}</span>
+              <span>
+                {choice} {question?.answer === index + 1 && <DoneIcon />}
+                {question?.answer === index + 1 && <span className="visually-hidden">(right)</span>}
+                {[
+                  ...new Set(reasons.filter((one) => one.choice === index + 1).map(({ reason }) => reason)),
+                ].map((reason) => (
+                  <q key={uniqueKey(reason)} className="quiet">
+                    {reason}
+                  </q>
+                ))}
+              </span>
+            </li>
+          );
+        })}
+      </ul>
+    </section>
+  );
+}

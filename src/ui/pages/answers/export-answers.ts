@@ -1,0 +1,39 @@
+import { csvLine } from "../../../base/index.ts";
+import type { Answers } from "../../run/state/answers-store.ts";
+import { inWords } from "./question-of.ts";
+
+const COLUMNS = ["class", "student", "lesson", "question", "answer", "right", "reason"] as const;
+
+type Row = Readonly<Record<(typeof COLUMNS)[number], string>>;
+
+/** One row an answer, in words. */
+function rowsOf(all: readonly Answers[]): Row[] {
+  return all.flatMap(({ student, group, given }) =>
+    given.map((answer) => {
+      const { title, question, choice, isRight } = inWords(answer);
+      return {
+        class: group,
+        student,
+        lesson: title,
+        question: question?.ask ?? "",
+        answer: choice,
+        right: question === undefined ? "" : isRight ? "yes" : "no",
+        reason: answer.reason,
+      };
+    }),
+  );
+}
+
+export function toCsv(all: readonly Answers[]): string {
+  const lines = rowsOf(all).map((row) => csvLine(COLUMNS.map((column) => asText(row[column]))));
+  return `${[csvLine(COLUMNS), ...lines].join("\r\n")}\r\n`;
+}
+
+export function toJson(all: readonly Answers[]): string {
+  return `${JSON.stringify(rowsOf(all), undefined, 2)}\n`;
+}
+
+/** Spreadsheets would compute what begins like a formula. */
+function asText(value: string): string {
+  return /^[=+@-]/.test(value) ? `'${value}` : value;
+}

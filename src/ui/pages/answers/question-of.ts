@@ -1,0 +1,30 @@
+import { details } from "virtual:gallery-details";
+import { findScenario } from "../../shared/catalog/scenarios.ts";
+import { findExercise } from "../../views/exercises/exercise.ts";
+import { exerciseHash } from "../../views/exercises/sealed.ts";
+import { runHash } from "../../shared/navigation/route.ts";
+import type { GivenAnswer, Question } from "../../run/state/answers-store.ts";
+
+/** An answer in words. The question is undefined where this page has no such lesson. */
+export interface AnswerInWords {
+  readonly title: string;
+  /** The URL fragment of the lesson; undefined if the question is not in the gallery. */
+  readonly hash: string | undefined;
+  readonly question: Question | undefined;
+  readonly choice: string;
+  readonly isRight: boolean;
+}
+
+export function inWords({ lesson, choice, question: own }: GivenAnswer): AnswerInWords {
+  // With a question of its own, `lesson` is a title, even if it equals the name of a lesson.
+  const exercise = own === undefined ? findExercise(lesson.replace(/^mistake\//, "")) : undefined;
+  const scenario = own === undefined ? findScenario(lesson) : undefined;
+  const question = own ?? exercise?.question ?? details[lesson]?.predict;
+  return {
+    title: exercise?.title ?? scenario?.title ?? lesson,
+    hash: exercise === undefined ? scenario && runHash({ name: lesson }) : exerciseHash(exercise.name),
+    question,
+    choice: question?.choices[choice - 1] ?? `answer ${choice}`,
+    isRight: question?.answer === choice,
+  };
+}

@@ -1,0 +1,29 @@
+import { questionKey, type Answers, type Question } from "../../run/state/answers-store.ts";
+
+/** The answers of a class to one lesson's question. */
+export interface Tally {
+  readonly lesson: string;
+  readonly question?: Question;
+  /** Students by choice, counted from 0. */
+  readonly counts: readonly number[];
+  readonly reasons: readonly { readonly choice: number; readonly reason: string }[];
+}
+
+/** One tally per question, in order of first appearance. */
+export function tallies(all: readonly Answers[]): readonly Tally[] {
+  const answers = all.flatMap(({ given }) => given);
+  return [...new Set(answers.map(questionKey))].map((key) => {
+    const given = answers.filter((answer) => questionKey(answer) === key);
+    const { lesson, question } = given[0]!;
+    const most = Math.max(...given.map(({ choice }) => choice));
+    return {
+      lesson,
+      ...(question && { question }),
+      counts: Array.from(
+        { length: most },
+        (_, index) => given.filter(({ choice }) => choice === index + 1).length,
+      ),
+      reasons: given.filter(({ reason }) => reason !== ""),
+    };
+  });
+}

@@ -1,0 +1,82 @@
+import { useEffect, type ReactNode } from "react";
+import { SpaceTime } from "../../views/diagram/space-time.tsx";
+import { findScenario, firstScenario } from "../../shared/catalog/scenarios.ts";
+import { EngineStopped } from "../run/engine-stopped.tsx";
+import { InputErrors } from "../run/input-errors-on-demand.tsx";
+import { RunResult } from "../../views/common/run-result.tsx";
+import { Logo } from "../../shared/components/icons.tsx";
+import { useIsPhone } from "../../shared/components/use-media.ts";
+import { useVisit } from "../../shared/navigation/address.ts";
+import { useRefusal } from "../../shared/navigation/refusal-store.ts";
+import { isLabRoute, parseRoute, type LabRoute } from "../../shared/navigation/route.ts";
+import { useOpened } from "../open-run/use-opened.ts";
+import { Stage } from "../../views/topology/stage.tsx";
+import { useRun } from "../../run/state/run-store.ts";
+import { useKeys } from "../../views/playback/keys.ts";
+import { Transport } from "../../views/playback/transport.tsx";
+import { talkToHost } from "./host-page.ts";
+import "./embed-page.css";
+
+/** The run alone, in a frame of another page: stage, diagram, transport, and a link to the whole page. */
+export function EmbedPage(): ReactNode {
+  const visit = useVisit();
+  const refusal = useRefusal((state) => state.refusal);
+  useEffect(talkToHost, []);
+  const route = parseRoute(visit.hash, firstScenario?.name ?? "");
+  const isRun = isLabRoute(route);
+  const isThere = isRun && (route.page !== "lab" || findScenario(route.name) !== undefined);
+  const why =
+    refusal?.visit === visit.count ? refusal.why : isThere ? undefined : "There is no run at this address";
+  return (
+    <div className="embed">
+      {why === undefined && isRun ? (
+        <Run route={route} visit={visit.count} />
+      ) : (
+        <main className="centre">
+          <h1>{why}</h1>
+          <LinkToPage />
+        </main>
+      )}
+    </div>
+  );
+}
+
+function Run({ route, visit }: { readonly route: LabRoute; readonly visit: number }): ReactNode {
+  const phase = useRun((state) => state.phase);
+  const title = useRun((state) => state.info?.title ?? "Opening…");
+  useKeys(useIsPhone());
+  useOpened(route, visit);
+  return (
+    <>
+      <main className="centre">
+        <h1 className="visually-hidden">{title}</h1>
+        <p className="embed-result">
+          <RunResult />
+        </p>
+        <InputErrors />
+        {phase === "bug" ? <EngineStopped /> : <Stage />}
+        <div className="views">
+          <SpaceTime />
+        </div>
+      </main>
+      <div className="embed-foot">
+        <Transport />
+        <LinkToPage />
+      </div>
+    </>
+  );
+}
+
+/** The same run with everything around it. */
+function LinkToPage(): ReactNode {
+  const { hash } = useVisit();
+  const page = location.href.replace(/[?#].*$/, "");
+  return (
+    <nav className="embed-link" aria-label="Lightcone">
+      <a href={page + (hash === "" ? "#/" : hash)} target="_blank" rel="noreferrer">
+        <Logo />
+        Open in Lightcone
+      </a>
+    </nav>
+  );
+}

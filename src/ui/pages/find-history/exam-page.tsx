@@ -1,0 +1,97 @@
+import { useEffect, useState, type ReactNode } from "react";
+import type { Wanted } from "../../../experiments/index.ts";
+import { PageHead } from "../../views/header/page-head.tsx";
+import { WitnessDrawing } from "../../views/consistency-map/witness/witness-drawing.tsx";
+import { EXAM_PAIRS, sheetOf } from "./exam-pairs.ts";
+import { callerOf, toPageWitness } from "./found-witness.ts";
+import { questionText } from "./question-text.ts";
+import { useSearch } from "./use-search.ts";
+import { WhySo } from "./why-so.tsx";
+import "../../views/consistency-map/map.css";
+import "./find.css";
+import "../handout/handout.css";
+
+/** A sheet of questions on consistency models, each with another history, and its key. */
+export function ExamPage(): ReactNode {
+  const [count, setCount] = useState(4);
+  const [hasKey, setKey] = useState(false);
+  const [ready, setReady] = useState(0);
+  const [sheet, setSheet] = useState(0);
+  return (
+    <>
+      <PageHead title="Exam questions" />
+      <main className="handout">
+        <p className="handout-tools">
+          <label>
+            Questions{" "}
+            <select value={count} onChange={(event) => setCount(Number(event.currentTarget.value))}>
+              {EXAM_PAIRS.map((wanted, index) => (
+                <option key={`${wanted.holds} ${wanted.broken}`}>{index + 1}</option>
+              ))}
+            </select>
+          </label>
+          <label>
+            <input type="checkbox" checked={hasKey} onChange={() => setKey(!hasKey)} /> With the key
+          </label>
+          <button
+            type="button"
+            className="outline"
+            onClick={() => {
+              setReady(0);
+              setSheet(sheet + 1);
+            }}
+          >
+            Another sheet
+          </button>
+          <button type="button" className="primary" disabled={ready < count} onClick={() => print()}>
+            Print
+          </button>
+          <output className="quiet">{ready < count && `Searching history ${ready + 1} of ${count}…`}</output>
+        </p>
+        <ol className="exam">
+          {/* One search at a time. */}
+          {sheetOf(sheet, Math.min(count, ready + 1)).map((wanted, index) => (
+            <li key={`${wanted.holds} ${wanted.broken}`}>
+              <Question
+                wanted={wanted}
+                hasKey={hasKey}
+                onReady={() => setReady((now) => Math.max(now, index + 1))}
+              />
+            </li>
+          ))}
+        </ol>
+      </main>
+    </>
+  );
+}
+
+interface QuestionProps {
+  readonly wanted: Wanted;
+  readonly hasKey: boolean;
+  readonly onReady: () => void;
+}
+
+function Question({ wanted, hasKey, onReady }: QuestionProps): ReactNode {
+  // No time limit: a sheet must have the same questions on every machine.
+  const search = useSearch(wanted, Infinity);
+  const isOver = search.phase === "done" || search.phase === "failed";
+  useEffect(() => {
+    if (isOver) onReady();
+    // Told once, whatever the parent's function is by then.
+    // oxlint-disable-next-line react/exhaustive-deps
+  }, [isOver]);
+  if (search.phase !== "done") return <progress aria-label="Searching" />;
+  const { found } = search;
+  if (found.kind !== "found") return <p>No small history tells these two apart.</p>;
+  return (
+    <>
+      <p className="read">{questionText(wanted.family, wanted.holds, wanted.broken)}</p>
+      <WitnessDrawing witness={toPageWitness(found, hasKey)} callerOf={callerOf} />
+      {hasKey && (
+        <div className="find-answer">
+          <WhySo found={found} {...wanted} />
+        </div>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,54 @@
+import { proxy } from "comlink";
+import { useEffect, useState } from "react";
+import type { Found, SearchProgress, Wanted } from "../../../experiments/index.ts";
+import { startLaboratory } from "../../run/worker-pool/laboratory-worker.ts";
+
+/** Progress of a search. */
+export type Search =
+  | { readonly phase: "idle" }
+  | {
+      readonly phase: "searching";
+      readonly progress: SearchProgress | undefined;
+      readonly cancel: () => void;
+    }
+  | { readonly phase: "done"; readonly found: Found }
+  | { readonly phase: "failed"; readonly error: string };
+
+const BUDGET_MS = 30_000;
+
+const begun: Search = { phase: "searching", progress: undefined, cancel: () => undefined };
+
+/** Searches in a worker, again whenever the wanted models change. */
+export function useSearch({ family, holds, broken }: Wanted, budgetMs = BUDGET_MS): Search {
+  const [known, setKnown] = useState({ of: "", search: begun });
+  const of = `${family} ${holds} ${broken}`;
+  useEffect(() => {
+    const worker = startLaboratory();
+    let isOver = false;
+    const end = (): void => {
+      isOver = true;
+      worker.stop();
+    };
+    const show = (search: Search): void => {
+      if (!isOver) setKnown({ of, search });
+    };
+    const cancel = (): void => {
+      show({ phase: "idle" });
+      end();
+    };
+    const onProgress = proxy((progress: SearchProgress) => show({ phase: "searching", progress, cancel }));
+    const answer = worker.api.find({ family, holds, broken }, budgetMs, onProgress);
+    Promise.race([answer, worker.death]).then(
+      (found) => {
+        show({ phase: "done", found });
+        end();
+      },
+      (error: unknown) => {
+        show({ phase: "failed", error: error instanceof Error ? error.message : String(error) });
+        end();
+      },
+    );
+    return end;
+  }, [of, family, holds, broken, budgetMs]);
+  return known.of === of ? known.search : begun;
+}

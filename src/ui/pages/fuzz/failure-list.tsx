@@ -1,0 +1,59 @@
+import type { ReactNode } from "react";
+import { formatTime } from "../../../base/index.ts";
+import { documentText, type Failure } from "../../../experiments/index.ts";
+import { usualView } from "../../run/link/link-state.ts";
+import { linkHash } from "../../run/link/write-link.ts";
+import { DownloadButton } from "../../shared/components/download-button.tsx";
+import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
+import { goTo } from "../../shared/navigation/address.ts";
+
+interface Props {
+  readonly failures: readonly Failure[];
+  readonly engine: string;
+}
+
+/** Each failure with the smallest scenario that shows it. */
+export function FailureList({ failures, engine }: Props): ReactNode {
+  return (
+    <ol className="failure-list">
+      {failures.map((failure) => (
+        <li key={failure.properties.join()}>
+          <h3>
+            <VerdictMark verdict="invalid" /> {failure.properties.join(", ")}
+          </h3>
+          <p>{failure.why}</p>
+          <pre className="mono">{documentText(failure.data)}</pre>
+          <p className="failure-ways">
+            <button
+              type="button"
+              className="outline"
+              onClick={() => void failureHash(failure, engine).then(goTo)}
+            >
+              Open at {formatTime(failure.atUs)}
+            </button>
+            <DownloadButton text={documentText(failure.data)} fileName="failure.yaml">
+              Download the scenario
+            </DownloadButton>
+          </p>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+/** The laboratory's address of the run, at the moment of the violation. */
+function failureHash({ data, atUs }: Failure, engine: string): Promise<string> {
+  const { seed } = data;
+  const run = {
+    lightcone: "run",
+    version: 1,
+    engine,
+    file: "failure.yaml",
+    text: documentText(data),
+    seed: typeof seed === "string" || typeof seed === "number" ? String(seed) : "1",
+    set: [],
+    branches: [],
+    shown: 0,
+  } as const;
+  return linkHash({ run, place: { timeUs: atUs, selection: { kind: "none" }, view: usualView } }, undefined);
+}

@@ -1,0 +1,141 @@
+import { useState, type ReactNode } from "react";
+import { counted, shellWord } from "../../../base/index.ts";
+import type { FuzzResult } from "../../../experiments/index.ts";
+import { countText } from "../../shared/format/time.ts";
+import { PageHead } from "../../views/header/page-head.tsx";
+import { CopyButton } from "../../shared/components/copy-button.tsx";
+import { goTo } from "../../shared/navigation/address.ts";
+import { readFailuresAddress } from "../../views/experiments/failures-address.ts";
+import { FailureList } from "./failure-list.tsx";
+import { demandsOf } from "./search-failures.ts";
+import { SEARCH_MS, useFailures, type FailureSearch } from "./use-failures.ts";
+import "../threshold/boundary.css";
+import "./failures.css";
+
+/** A search through faults, operations and seeds for a run that breaks what a scenario demands. */
+export function FailuresPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
+  const [address] = useState(() => readFailuresAddress(of, query));
+  const search = useFailures(address);
+  const { document, found, phase, error } = search;
+  const isVain = document !== undefined && demandsOf(document.subject).length === 0;
+  if (phase === "failed")
+    return (
+      <>
+        <PageHead title="What breaks it?" />
+        <main className="boundary-refused">
+          <p className="boundary-answer">There is nothing to search.</p>
+          <p role="alert">{error}</p>
+        </main>
+      </>
+    );
+  return (
+    <>
+      <PageHead title="What breaks it?" />
+      <div className="boundary-page">
+        <aside className="boundary-facts" aria-label="What is searched">
+          <SearchFacts search={search} seed={String(search.round)} />
+        </aside>
+        <main>
+          <h2 className="boundary-answer">
+            {isVain ? "This scenario demands nothing that could break." : answerOf(search)}
+          </h2>
+          {!isVain && <Progress search={search} />}
+          {document !== undefined && (
+            <FailureList failures={found?.failures ?? []} engine={document.engine} />
+          )}
+        </main>
+      </div>
+    </>
+  );
+}
+
+function answerOf({ phase, found }: FailureSearch): string {
+  const failures = found?.failures.length ?? 0;
+  if (failures > 0) return failures === 1 ? "This breaks it." : `${failures} ways to break it.`;
+  if (found?.unfinished !== undefined) return "Found something. Its scenario is being made small…";
+  return phase === "running" ? "Nothing has broken it yet." : "Nothing has broken it.";
+}
+
+function Progress({ search }: { readonly search: ReturnType<typeof useFailures> }): ReactNode {
+  const { phase, found, spentMs, stop, again } = search;
+  const runs = counted(found?.runs ?? 0, "run");
+  if (phase === "running")
+    return (
+      <p className="boundary-progress">
+        <progress max={SEARCH_MS} value={spentMs} aria-label="Time searched" />
+        {runs}, {Math.max(0, Math.ceil((SEARCH_MS - spentMs) / 1_000))} s left
+        <button type="button" className="textual" onClick={stop}>
+          Stop
+        </button>
+      </p>
+    );
+  return (
+    <p className="boundary-progress">
+      {runs} in {Math.round(spentMs / 1_000)} s
+      <button type="button" className="textual" onClick={again}>
+        Search with other luck
+      </button>
+    </p>
+  );
+}
+
+function SearchFacts({ search, seed }: { readonly search: FailureSearch; readonly seed: string }): ReactNode {
+  const { from, document, found } = search;
+  if (from === undefined || document === undefined) return <p className="quiet">Reading the scenario…</p>;
+  const { spared } = document.subject;
+  const demands = demandsOf(document.subject);
+  const settings = from.source.set.map(([path, value]) => ` --set ${shellWord(`${path}=${value}`)}`).join("");
+  const command = `npx lightcone fuzz ${shellWord(from.source.file)}${settings} --seed ${seed} --time 60s --keep-going`;
+  return (
+    <>
+      <h2>
+        <button type="button" className="textual" onClick={() => void from.hashOf([]).then(goTo)}>
+          {document.title}
+        </button>
+      </h2>
+      {demands.length > 0 && <h3>Demanded in every run</h3>}
+      <ul>
+        {demands.map((name) => (
+          <li key={name}>{name}</li>
+        ))}
+      </ul>
+      {spared.length > 0 && <h3>Not judged</h3>}
+      <ul>
+        {spared.map(([name, why]) => (
+          <li key={name}>
+            {name}: {why}
+          </li>
+        ))}
+      </ul>
+      {found !== undefined && <TriedFacts found={found} />}
+      <h3>Same search from a terminal</h3>
+      <pre className="mono">{command.replaceAll(" --", " \\\n  --")}</pre>
+      <CopyButton text={command} what="command" />
+    </>
+  );
+}
+
+/** Without it, that nothing was found says nothing. */
+function TriedFacts({ found: { tried, meetings, states } }: { readonly found: FuzzResult }): ReactNode {
+  const faults = Object.entries(tried.faults).sort(([, one], [, other]) => other - one);
+  const facts = [
+    ...faults.map(([kind, count]) => [kind, countText(count)] as const),
+    ["changes of leader", countText(tried.leaders)] as const,
+    ["operations", countText(tried.operations["invoke"] ?? 0)] as const,
+    ["faults × messages met", countText(meetings.length)] as const,
+    ["different states", countText(states.count)] as const,
+  ];
+  return (
+    <>
+      <h3>Tried</h3>
+      <dl>
+        {facts.map(([name, value]) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+      </dl>
+    </>
+  );
+}

@@ -1,0 +1,38 @@
+import { Fuzz, type FuzzResult, type Subject } from "../../../experiments/index.ts";
+import type { Crew } from "../../run/worker-pool/crew.ts";
+
+/** What a search demands of every run, in words. */
+export function demandsOf({ demanded, workload }: Subject): readonly string[] {
+  return workload === undefined
+    ? demanded
+    : [...demanded, "operations succeed again when all faults are over"];
+}
+
+/** How long a worker without a job waits for one, ms: a failure is made small by one of them alone. */
+const IDLE_MS = 50;
+
+/**
+ * Searches until `isOver`; the same campaigns as `lightcone fuzz --keep-going`. Rejects when a worker dies.
+ */
+export async function searchFailures(
+  crew: Crew,
+  subject: Subject,
+  seed: string,
+  isOver: () => boolean,
+  onNews: (result: FuzzResult) => void,
+): Promise<void> {
+  const search = new Fuzz({ subject, seed, keepsGoing: true });
+  const workers = Array.from({ length: crew.size }, (_, index) => index);
+  await crew.doAll(workers, async (api) => {
+    while (!isOver()) {
+      const job = search.next();
+      if (job === undefined) {
+        await new Promise((resolve) => setTimeout(resolve, IDLE_MS));
+        continue;
+      }
+      const answer = await api.fuzz(job);
+      search.take(answer);
+      onNews(search.result());
+    }
+  });
+}

@@ -1,0 +1,276 @@
+import { Suspense, useEffect, useLayoutEffect, useState, type ReactNode } from "react";
+import { counted, formatTime, parseDuration } from "../../../base/index.ts";
+import { ThemeToggles } from "../../shared/components/theme-toggles.tsx";
+import { DropFile } from "../../views/file-import/drop-file.tsx";
+import { OpenFile } from "../../views/file-import/open-file.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
+import { DoneIcon, Logo, PlayIcon } from "../../shared/components/icons.tsx";
+import { ExerciseList } from "../../views/exercises/exercise-list.tsx";
+import { PathSection } from "./path-section.tsx";
+import { forgetPath, useOwnPaths } from "../../views/courses/own-paths.ts";
+import { START } from "../../views/courses/paths.ts";
+import { useRead } from "../../views/courses/progress.ts";
+import { runHash } from "../../shared/navigation/route.ts";
+import { Preview } from "../../views/scenario-list/preview.tsx";
+import {
+  byTopic,
+  entryOf,
+  knownBad,
+  matches,
+  shownEntries,
+  type GalleryEntry,
+} from "../../views/scenario-list/entries.ts";
+import { firstScenario } from "../../shared/catalog/scenarios.ts";
+import { findPairs } from "./pairs.ts";
+import { TopicList, topicHeading } from "./topic-list.tsx";
+import { topicText } from "../../views/scenario-list/topics.ts";
+import "./gallery.css";
+
+// Kept runs are looked up once the gallery is on screen.
+const KeptSection = onDemand(async () => (await import("./kept-section.tsx")).KeptSection);
+
+const SideBySide = onDemand(async () => (await import("./side-by-side.tsx")).SideBySide);
+
+const MISTAKES = "mistakes";
+
+/** All scenarios by topic. Each picture is drawn from the run itself, computed in this browser. */
+export function GalleryPage(): ReactNode {
+  const [search, setSearch] = useState(place.search);
+  useKeptPlace(search);
+  const found = shownEntries.filter((entry) => matches(entry, search));
+  const mistakes = knownBad.filter((entry) => matches(entry, search));
+  const isPairFound = findPairs(search).length > 0;
+  return (
+    <>
+      <header className="head gallery-head">
+        <a className="mark" href="#/gallery" aria-current="page">
+          <Logo />
+          <span>Lightcone</span>
+        </a>
+        <nav className="push" aria-label="Page">
+          <a className="button" href="#/build">
+            Build
+          </a>
+          <a className="button" href="#/matrix">
+            Compare stores
+          </a>
+          <a className="button" href="#/find">
+            Tell models apart
+          </a>
+          <a className="button" href="#/history">
+            Judge a history
+          </a>
+          <OpenFile />
+          <ThemeToggles />
+        </nav>
+        <input
+          type="search"
+          value={search}
+          aria-label="Find a scenario"
+          placeholder="Find: election, clock, lease"
+          onChange={(event) => setSearch(event.currentTarget.value)}
+        />
+      </header>
+      <main className="gallery">
+        {search === "" && (
+          <p className="gallery-says">
+            A simulator of distributed systems: break the network, rewind, and see why.
+          </p>
+        )}
+        {firstScenario !== undefined && search === "" && <First entry={entryOf(firstScenario)} />}
+        {search === "" && (
+          <TopicList
+            topics={[
+              ...byTopic(shownEntries).map(([topic]) => [topic, topicText(topic).title] as const),
+              [MISTAKES, "Find the mistake"],
+            ]}
+          />
+        )}
+        {search === "" && <Paths />}
+        <Suspense fallback={null}>
+          <SideBySide search={search} />
+          {search === "" && <KeptSection />}
+        </Suspense>
+        {byTopic(found).map(([topic, entries]) => (
+          <Topic key={topic} topic={topic} entries={entries} />
+        ))}
+        {mistakes.length > 0 && <KnownBad entries={mistakes} isSearched={search !== ""} />}
+        {found.length + mistakes.length === 0 && (search === "" || !isPairFound) && (
+          <p className="gallery-empty">
+            {search === ""
+              ? "No scenario was built into this page."
+              : `No scenario is found by “${search}”. Try the name of a protocol, a fault or a model.`}
+          </p>
+        )}
+      </main>
+      <DropFile />
+    </>
+  );
+}
+
+/** The way in, and below it what this reader has made or been given. */
+function Paths(): ReactNode {
+  const own = useOwnPaths((state) => state.paths);
+  return (
+    <>
+      {START !== undefined && <PathSection path={START} />}
+      {own.map((path) => (
+        <div key={path.name}>
+          <PathSection path={path} />
+          <p className="gallery-own">
+            <button type="button" className="textual" onClick={() => forgetPath(path.name)}>
+              Forget “{path.title}”
+            </button>
+          </p>
+        </div>
+      ))}
+      <p className="gallery-own">
+        <a href="#/path">Make a path of your own</a> <a href="#/class">Collect a class’s answers</a>
+      </p>
+    </>
+  );
+}
+
+/** Coming back to the gallery leads to where the reader left it. */
+const place = { search: "", top: 0 };
+
+function useKeptPlace(search: string): void {
+  useEffect(() => {
+    place.search = search;
+  }, [search]);
+  useLayoutEffect(() => {
+    scrollTo({ top: place.top });
+    const onScroll = (): void => {
+      place.top = scrollY;
+    };
+    addEventListener("scroll", onScroll, { passive: true });
+    return () => removeEventListener("scroll", onScroll);
+  }, []);
+}
+
+/** Protocols with one rule broken: first to be found, and on demand or in a search by the name of the mistake. */
+function KnownBad({ entries, isSearched }: KnownBadProps): ReactNode {
+  return (
+    <section className="topic" aria-label="Find the mistake">
+      <header>
+        <h2 id={topicHeading(MISTAKES)} tabIndex={-1}>
+          Find the mistake
+        </h2>
+        <p>
+          Each program breaks one rule of its protocol. Inject faults until it shows, and say which rule it is
+        </p>
+      </header>
+      {!isSearched && <ExerciseList />}
+      {isSearched ? (
+        <MistakeNames entries={entries} />
+      ) : (
+        <details>
+          <summary>The mistakes by name, each with a schedule that exposes it</summary>
+          <MistakeNames entries={entries} />
+        </details>
+      )}
+    </section>
+  );
+}
+
+interface KnownBadProps {
+  readonly entries: readonly GalleryEntry[];
+  readonly isSearched: boolean;
+}
+
+function MistakeNames({ entries }: Pick<KnownBadProps, "entries">): ReactNode {
+  return (
+    <ul className="known-bad">
+      {entries.map(({ name, title = name }) => (
+        <li key={name}>
+          <a href={runHash({ name })}>
+            {title.replace(/^Known bad: /, "").replace(/^./, (letter) => letter.toUpperCase())}
+          </a>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function First({ entry }: { readonly entry: GalleryEntry }): ReactNode {
+  return (
+    <section className="gallery-first" aria-label="A first run">
+      <div>
+        <h1>{entry.title}</h1>
+        {entry.summary !== undefined && <p className="read">{entry.summary}</p>}
+        <p>
+          <a className="button primary" href={runHash({ name: entry.name })}>
+            <PlayIcon />
+            Run it
+          </a>
+        </p>
+        <p className="xs quiet gallery-same">{facts(entry)}. The same run on every machine.</p>
+      </div>
+      <Preview entry={entry} isLarge />
+    </section>
+  );
+}
+
+function Topic({
+  topic,
+  entries,
+}: {
+  readonly topic: string;
+  readonly entries: readonly GalleryEntry[];
+}): ReactNode {
+  const { title, says } = topicText(topic);
+  const read = useRead((state) => state.names);
+  return (
+    <section className="topic" aria-label={title}>
+      <header>
+        <h2 id={topicHeading(topic)} tabIndex={-1}>
+          {title}
+        </h2>
+        {says !== undefined && <p>{says}</p>}
+      </header>
+      <ul>
+        {entries.map((entry) => (
+          <li key={entry.name}>
+            <a href={runHash({ name: entry.name })}>
+              <Preview entry={entry} />
+              <b>
+                {entry.title ?? entry.name}
+                {read.includes(entry.name) && <ReadMark />}
+              </b>
+              {entry.also?.[0] !== undefined && <span className="xs quiet">{entry.also[0]}</span>}
+              {entry.summary !== undefined && <span className="second">{entry.summary}</span>}
+              <span className="xs quiet">{facts(entry)}</span>
+            </a>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+function ReadMark(): ReactNode {
+  return (
+    <span className="read-mark">
+      <DoneIcon />
+      <span className="visually-hidden"> (read)</span>
+    </span>
+  );
+}
+
+/** `1500ms` → `1.5 s` */
+function lengthText(until: string): string {
+  const us = parseDuration(until);
+  return us.ok ? formatTime(us.value) : until;
+}
+
+/** `5 nodes, 10 s, raft` */
+function facts({ nodes, systems, until, program, seed }: GalleryEntry): string {
+  const words = [
+    nodes === undefined ? "" : counted(nodes, "node"),
+    systems === undefined ? "" : counted(systems, "system"),
+    program ?? "",
+    until === undefined ? "" : lengthText(until),
+    `seed ${seed}`,
+  ];
+  return words.filter((word) => word !== "").join(", ");
+}

@@ -1,0 +1,85 @@
+import { hasWords } from "../../views/scenario-list/search.ts";
+
+/** One of two runs: a scenario of the gallery, with other values where needed. */
+export interface Side {
+  readonly scenario: string;
+  /** What this run does, as its branch is called. */
+  readonly name: string;
+  readonly set?: readonly (readonly [path: string, value: string])[];
+}
+
+/** Two runs that say more beside each other than one after the other. */
+export interface Pair {
+  readonly title: string;
+  readonly says: string;
+  readonly sides: readonly [Side, Side];
+  /** The moment at which their difference shows. */
+  readonly atUs: number;
+}
+
+const LEASE = "consensus/lease-read";
+const PRIMARIES = "replication/two-primaries";
+const SPANNER = "transactions/without-commit-wait";
+
+export const pairs: readonly Pair[] = [
+  {
+    title: "CAP",
+    says: "Two stores under one partition: one refuses, the other answers",
+    sides: [
+      { scenario: "consistency/cp-partition", name: "refuses" },
+      { scenario: "consistency/ap-partition", name: "answers" },
+    ],
+    atUs: 5_100_000,
+  },
+  {
+    title: "Fencing",
+    says: "Two primaries after a partition: without fencing both take writes, with it one",
+    sides: [
+      { scenario: PRIMARIES, name: "without fencing" },
+      { scenario: PRIMARIES, name: "with fencing", set: [["cluster.options.fencing", "true"]] },
+    ],
+    atUs: 2_900_000,
+  },
+  {
+    title: "Last write wins, or a merge",
+    says: "A shopping cart under one fast clock: one store drops updates, the other keeps them all",
+    sides: [
+      { scenario: "consistency/lww-clock-skew", name: "last write wins" },
+      { scenario: "consistency/or-set-keeps-both", name: "merges" },
+    ],
+    atUs: 3_900_000,
+  },
+  {
+    title: "A lease and its clock",
+    says: "A leader that answers reads alone: with a slow clock one is stale, with a good one none",
+    sides: [
+      { scenario: LEASE, name: "slow clock" },
+      { scenario: LEASE, name: "good clock", set: [["faults[0].by", "0ppm"]] },
+    ],
+    atUs: 1_600_000,
+  },
+  {
+    title: "PreVote",
+    says: "A link that fails again and again: without PreVote it deposes every leader, with it none",
+    sides: [
+      { scenario: "consensus/flapping-link", name: "without PreVote" },
+      { scenario: "consensus/flapping-link-with-prevote", name: "with PreVote" },
+    ],
+    atUs: 5_000_000,
+  },
+  {
+    title: "Commit wait",
+    says: "Ann is told that her post is there: before others can see it, or once they all can",
+    sides: [
+      { scenario: SPANNER, name: "without commit wait" },
+      { scenario: SPANNER, name: "with commit wait", set: [["cluster.options.commitWait", "true"]] },
+    ],
+    atUs: 522_000,
+  },
+];
+
+export function findPairs(search: string): readonly Pair[] {
+  return pairs.filter(({ title, says, sides }) =>
+    hasWords([title, says, "side by side compare", ...sides.map(({ name }) => name)], search),
+  );
+}

@@ -1,0 +1,49 @@
+import type { ReactNode } from "react";
+import { usualView } from "../../run/link/link-state.ts";
+import { linkHash } from "../../run/link/write-link.ts";
+import { goTo } from "../../shared/navigation/address.ts";
+import { PAIR, pairRun } from "./pair-run.ts";
+import { findPairs, type Pair } from "./pairs.ts";
+import { scenarioFile } from "../../shared/catalog/scenarios.ts";
+
+/** Prepared comparisons: a click opens both runs, in step, where they differ. */
+export function SideBySide({ search }: { readonly search: string }): ReactNode {
+  const found = findPairs(search);
+  if (found.length === 0) return null;
+  return (
+    <section className="topic" aria-label="Side by side">
+      <header>
+        <h2>Side by side</h2>
+        <p>Two runs in step that differ in one thing</p>
+      </header>
+      <ul className="pairs">
+        {found.map((pair) => (
+          <li key={pair.title}>
+            <button type="button" onClick={() => void openPair(pair)}>
+              <b>{pair.title}</b>
+              <span className="second">{pair.says}</span>
+            </button>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+async function openPair(pair: Pair): Promise<void> {
+  const hash = await pairHash(pair);
+  if (hash !== undefined) goTo(hash);
+}
+
+/** The link to both runs, as the page opens it. */
+async function pairHash(pair: Pair): Promise<string | undefined> {
+  const [first, second] = await Promise.all(pair.sides.map(({ scenario }) => scenarioFile(scenario)));
+  if (first === undefined || second === undefined) return undefined;
+  const place = {
+    timeUs: pair.atUs,
+    selection: { kind: "node", node: 0 },
+    view: { ...usualView, isLessonOpen: false },
+    compared: PAIR.compared,
+  } as const;
+  return linkHash({ run: pairRun(pair, first, second.text), place }, first.text);
+}

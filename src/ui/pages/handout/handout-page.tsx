@@ -1,0 +1,166 @@
+import { useCallback, useEffect, useState, type ReactNode } from "react";
+import type { Summary } from "../../../session/index.ts";
+import { entryOf, type GalleryEntry } from "../../views/scenario-list/entries.ts";
+import { holdPreviewEngine, summaryOf } from "../../views/scenario-list/preview-engine.ts";
+import { Preview } from "../../views/scenario-list/preview.tsx";
+import { findScenario, readLesson } from "../../shared/catalog/scenarios.ts";
+import { PageHead } from "../../views/header/page-head.tsx";
+import { Markdown } from "../../views/lesson/markdown.tsx";
+import { ResultMark } from "../../shared/components/result-mark.tsx";
+import { findPath } from "../../views/courses/paths.ts";
+import { isFile } from "../../shared/navigation/is-file.ts";
+import { runHash } from "../../shared/navigation/route.ts";
+import { absolute } from "../../views/share/use-shared.ts";
+import { TermPanel } from "../../views/glossary/term-word.tsx";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import "../../views/lesson/lesson.css";
+import "./handout.css";
+
+interface Props {
+  /** A lesson's name, or a path's, whose lessons follow each other. */
+  readonly of: string;
+}
+
+/** Lessons on paper: text, picture of the run and question, without or with answers. */
+export function HandoutPage({ of }: Props): ReactNode {
+  const [hasAnswers, setAnswers] = useState(false);
+  const [sheets] = useState(() => sheetsOf(of));
+  const [made, setMade] = useState(0);
+  const onMade = useCallback(() => setMade((before) => before + 1), []);
+  const wanted = sheets.filter(({ entry }) => entry !== undefined).length;
+  const summaries = useSummaries(sheets, hasAnswers);
+  const isComputing = hasAnswers && summaries === undefined;
+  const uniqueKey = createUniqueKeys();
+  return (
+    <>
+      <PageHead title="Hand-out" />
+      <main className="handout">
+        <p className="handout-tools">
+          <label>
+            <input type="checkbox" checked={hasAnswers} onChange={() => setAnswers(!hasAnswers)} /> With
+            answers
+          </label>
+          <button
+            type="button"
+            className="primary"
+            disabled={made < wanted || isComputing}
+            onClick={() => print()}
+          >
+            Print
+          </button>
+          <output className="quiet">
+            {made < wanted
+              ? `Drawing picture ${made + 1} of ${wanted}…`
+              : isComputing && "Computing the results…"}
+          </output>
+        </p>
+        {sheets.map(({ name, entry }, index) =>
+          entry === undefined ? (
+            <p key={uniqueKey(name)}>There is no lesson “{name}” here.</p>
+          ) : (
+            <Sheet
+              key={uniqueKey(name)}
+              entry={entry}
+              hasAnswers={hasAnswers}
+              summary={summaries?.[index]}
+              onMade={onMade}
+            />
+          ),
+        )}
+      </main>
+      <TermPanel />
+    </>
+  );
+}
+
+function sheetsOf(of: string): readonly { readonly name: string; readonly entry?: GalleryEntry }[] {
+  const names = findPath(of)?.steps.map(({ lesson }) => lesson) ?? [of];
+  return names.map((name) => {
+    const head = findScenario(name);
+    return head === undefined ? { name } : { name, entry: entryOf(head) };
+  });
+}
+
+/** The main result of each sheet's run, computed once answers are wanted; undefined until all are known. */
+function useSummaries(
+  sheets: ReturnType<typeof sheetsOf>,
+  isWanted: boolean,
+): readonly (Summary | undefined)[] | undefined {
+  const [summaries, setSummaries] = useState<readonly (Summary | undefined)[]>();
+  const isMissing = isWanted && summaries === undefined;
+  useEffect(() => {
+    if (!isMissing) return;
+    let isCurrent = true;
+    const release = holdPreviewEngine();
+    const all = sheets.map(async ({ entry }) => entry && summaryOf(entry, () => isCurrent));
+    void Promise.all(all).then((found) => isCurrent && setSummaries(found));
+    return () => {
+      isCurrent = false;
+      release();
+    };
+  }, [sheets, isMissing]);
+  return summaries;
+}
+
+interface SheetProps {
+  readonly summary: Summary | undefined;
+  readonly entry: GalleryEntry;
+  readonly hasAnswers: boolean;
+  /** Told when its picture is there. */
+  readonly onMade: () => void;
+}
+
+/** The summary and the lesson's text give the answer away, so they are part of the answers. */
+function Sheet({ entry, hasAnswers, summary, onMade }: SheetProps): ReactNode {
+  const { predict } = entry;
+  const showsText = hasAnswers || predict === undefined;
+  const text = useText(entry.name);
+  const uniqueKey = createUniqueKeys();
+  return (
+    <article className="sheet">
+      <h1>{entry.title}</h1>
+      {showsText && <p className="read">{entry.summary}</p>}
+      <Preview entry={entry} isLarge beforeQuestion onMade={onMade} />
+      {predict !== undefined && (
+        <section aria-label="Question">
+          <p className="read">{predict.ask}</p>
+          <ol className="sheet-choices">
+            {predict.choices.map((choice, index) => (
+              <li
+                key={uniqueKey(choice)}
+                className={hasAnswers && predict.answer === index + 1 ? "right" : ""}
+              >
+                {choice}
+              </li>
+            ))}
+          </ol>
+          {hasAnswers ? <p className="read">{predict.why}</p> : <p className="sheet-lines">Because</p>}
+        </section>
+      )}
+      {hasAnswers && summary !== undefined && (
+        <p className="sheet-result">
+          Result: <ResultMark conclusion={summary} />
+        </p>
+      )}
+      {showsText && text !== undefined && <Markdown text={withoutTitle(text)} />}
+      {!isFile() && <p className="xs quiet">{absolute(runHash({ name: entry.name }))}</p>}
+    </article>
+  );
+}
+
+function withoutTitle(text: string): string {
+  return text.replace(/^# .*\n/, "");
+}
+
+function useText(name: string): string | undefined {
+  const [text, setText] = useState<string>();
+  useEffect(() => {
+    let isCurrent = true;
+    const head = findScenario(name);
+    if (head !== undefined) void readLesson(head).then((read) => isCurrent && setText(read));
+    return () => {
+      isCurrent = false;
+    };
+  }, [name]);
+  return text;
+}

@@ -1,0 +1,60 @@
+import { useState, type ReactNode } from "react";
+import { OpenFile } from "../../views/file-import/open-file.tsx";
+import { openHistory } from "../../views/file-import/opened-history.ts";
+
+/** Two clients of a register: the second read is stale. */
+const EXAMPLE = [
+  '{"process":"alice","type":"invoke","f":"write","value":1,"time":1000000}',
+  '{"process":"alice","type":"ok","f":"write","value":1,"time":4000000}',
+  '{"process":"alice","type":"invoke","f":"write","value":2,"time":6000000}',
+  '{"process":"bob","type":"invoke","f":"read","value":null,"time":7000000}',
+  '{"process":"bob","type":"ok","f":"read","value":2,"time":9000000}',
+  '{"process":"alice","type":"ok","f":"write","value":2,"time":10000000}',
+  '{"process":"carol","type":"invoke","f":"read","value":null,"time":11000000}',
+  '{"process":"carol","type":"ok","f":"read","value":1,"time":13000000}',
+].join("\n");
+
+/** The ways to bring a history. `problem`: why the last one did not work. */
+export function ChooseHistory({ problem }: { readonly problem: string | undefined }): ReactNode {
+  const [text, setText] = useState("");
+  const judge = (name: string, content: string): void => openHistory({ name, content: new Blob([content]) });
+  return (
+    <div className="choose-history">
+      <h1>Judge a recorded history</h1>
+      <p className="read">
+        Did your store keep its promise? Drop what your test recorded: the page tells which consistency levels
+        hold, and for one that does not, which operations prove it and what would have been right. Nothing
+        leaves this browser.
+      </p>
+      {problem !== undefined && <p role="alert">{problem}</p>}
+      <p className="choose-ways">
+        <OpenFile className="primary" />
+        <button type="button" className="outline" onClick={() => judge("example.jsonl", EXAMPLE)}>
+          Try an example
+        </button>
+      </p>
+      <label>
+        Or paste it
+        <textarea
+          rows={8}
+          spellCheck={false}
+          placeholder={EXAMPLE.split("\n").slice(0, 2).join("\n")}
+          value={text}
+          onChange={(event) => setText(event.currentTarget.value)}
+        />
+      </label>
+      <button
+        type="button"
+        className="outline"
+        disabled={text.trim() === ""}
+        onClick={() => judge("pasted history", text)}
+      >
+        Judge
+      </button>
+      <p className="second">
+        Formats: Jepsen, Elle, Maelstrom, Knossos, porcupine, PolySI, Plume, AWDIT, dbcop, Cobra, and JSON
+        lines as above. The content of a file tells which.
+      </p>
+    </div>
+  );
+}

@@ -1,0 +1,65 @@
+import { formatPercent } from "../../../base/index.ts";
+import { metricText } from "../../shared/format/metric.ts";
+import { OBJECT_LEVELS } from "../../../checkers/index.ts";
+import type { MatrixCell } from "../../../experiments/index.ts";
+
+/** A cell's answers in the fewest words. */
+export interface CellWords {
+  /** The strongest model that held; the first of several incomparable ones, and the number of others. */
+  readonly strongest: string;
+  /** Strength for the shading, from 0 (no model held) to 1 (linearizable); the words say the same. */
+  readonly strength: number;
+  readonly answered: string;
+  readonly p99: string;
+  readonly lost: string;
+  /** The whole cell in one sentence, for screen readers. */
+  readonly sentence: string;
+}
+
+export function cellWords(cell: MatrixCell): CellWords {
+  const titles = cell.strongest.map(titleOf);
+  const isOpen = Object.values(cell.verdicts).includes("unknown");
+  const first = titles[0] ?? (isOpen ? "not known" : "none of them");
+  const strongest =
+    shortOf(cell.strongest) ?? (titles.length > 1 ? `${first} + ${titles.length - 1}` : first);
+  const answered = `${formatPercent(cell.answeredDuring, 0, Math.floor)} answered`;
+  const p99 =
+    cell.latencyP99Ms === null
+      ? "no answer"
+      : `p99 ${metricText(Math.round(cell.latencyP99Ms), "ms")} for ${formatPercent(cell.latencyCoverage, 0, Math.floor)}`;
+  const lost = cell.lost === null ? "losses unknown" : `${cell.lost} lost`;
+  const models = titles.length === 0 ? first : titles.join(", ");
+  return {
+    strongest,
+    strength: strengthOf(cell.strongest),
+    answered,
+    p99,
+    lost,
+    sentence: [`strongest model that held: ${models}`, answered, p99, ...(lost === "" ? [] : [lost])].join(
+      "; ",
+    ),
+  };
+}
+
+function titleOf(level: string): string {
+  return OBJECT_LEVELS.find(({ name }) => name === level)?.title ?? level;
+}
+
+/** Several names that would be too long: both kinds of causal consistency, and session guarantees by their number. */
+function shortOf(strongest: readonly string[]): string | undefined {
+  if (strongest.length < 2) return undefined;
+  if (strongest.every((name) => name.startsWith("causal-"))) return "Causal, both kinds";
+  if (!strongest.every((name) => SESSION_GUARANTEES.includes(name))) return undefined;
+  return `${strongest.length} session guarantees`;
+}
+
+const SESSION_GUARANTEES = ["read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"];
+
+/** By the number of models that held with it. */
+function strengthOf(strongest: readonly string[]): number {
+  if (strongest.includes("linearizable")) return 1;
+  if (strongest.includes("sequential")) return 0.8;
+  if (strongest.some((name) => name.startsWith("causal"))) return 0.6;
+  if (strongest.includes("pram")) return 0.4;
+  return strongest.length > 0 ? 0.2 : 0;
+}

@@ -1,0 +1,96 @@
+import { useEffect, useRef, useState } from "react";
+import { MATRIX_FAULTS, MATRIX_STORES, type MatrixCell } from "../../../experiments/index.ts";
+import { startCrew } from "../../run/worker-pool/crew.ts";
+
+/** The computed part of the matrix. */
+export interface Matrix {
+  /** By `cellId`. */
+  readonly cells: ReadonlyMap<string, MatrixCell>;
+  readonly phase: "running" | "done" | "cancelled" | "failed";
+  /** With `failed`. */
+  readonly error?: string;
+}
+
+export const cellId = (store: string, fault: string): string => `${store} ${fault}`;
+
+const JOBS = MATRIX_FAULTS.flatMap((fault) => MATRIX_STORES.map((store) => [store.id, fault.id] as const));
+export const CELLS = JOBS.length;
+
+const empty: Matrix = { cells: new Map(), phase: "running" };
+
+/** Computes the cells in workers, column by column; again when the seed changes. */
+export function useMatrix(
+  seed: string,
+): Matrix & { readonly cancel: () => void; readonly restart: () => void } {
+  const [round, setRound] = useState(0);
+  const [known, setKnown] = useState({ of: "", matrix: empty });
+  const end = useRef<() => void>(() => undefined);
+  const of = `${round} ${seed}`;
+  useEffect(() => {
+    const update = (change: (matrix: Matrix) => Matrix): void =>
+      setKnown((before) => ({ of, matrix: change(before.of === of ? before.matrix : empty) }));
+    const ofSeed = of.slice(of.indexOf(" ") + 1);
+    end.current = computeAll(
+      ofSeed,
+      (cell) =>
+        update((matrix) => ({
+          ...matrix,
+          cells: new Map(matrix.cells).set(cellId(cell.store, cell.fault), cell),
+        })),
+      (error) =>
+        update(({ cells }) =>
+          error === undefined ? { cells, phase: "done" } : { cells, phase: "failed", error },
+        ),
+    );
+    return end.current;
+  }, [of]);
+  const matrix = known.of === of ? known.matrix : empty;
+  const cancel = (): void => {
+    end.current();
+    setKnown({ of, matrix: { cells: matrix.cells, phase: "cancelled" } });
+  };
+  return { ...matrix, cancel, restart: () => setRound((one) => one + 1) };
+}
+
+/** Results of this visit by seed, kept for readers who come back from a run. */
+const computed = new Map<string, Map<string, MatrixCell>>();
+
+/** Starts the workers and returns the function that ends them. */
+function computeAll(
+  seed: string,
+  onCell: (cell: MatrixCell) => void,
+  onEnd: (error?: string) => void,
+): () => void {
+  const known = computed.get(seed) ?? new Map<string, MatrixCell>();
+  computed.set(seed, known);
+  for (const cell of known.values()) onCell(cell);
+  const jobs = JOBS.filter(([store, fault]) => !known.has(cellId(store, fault)));
+  if (jobs.length === 0) {
+    onEnd();
+    return () => undefined;
+  }
+  const crew = startCrew(jobs.length);
+  let isOver = false;
+  const end = (): void => {
+    isOver = true;
+    crew.stop();
+  };
+  const work = crew.doAll(
+    jobs,
+    (api, [store, fault]) => api.cell(store, fault, seed),
+    (cell) => {
+      known.set(cellId(cell.store, cell.fault), cell);
+      onCell(cell);
+    },
+  );
+  const finish = (error?: string): void => {
+    if (isOver) return;
+    end();
+    onEnd(error);
+  };
+  work.then(
+    () => finish(),
+    (error: unknown) => finish(error instanceof Error ? error.message : String(error)),
+  );
+  return end;
+}

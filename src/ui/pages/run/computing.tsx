@@ -1,0 +1,17 @@
+import type { ReactNode } from "react";
+import { momentText, secondsText } from "../../shared/format/time.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+
+/** Over diagram, charts and tables, as long as the run is not computed up to the playhead: nothing can be drawn yet. */
+export function Computing(): ReactNode {
+  const wantedUs = usePlayhead((state) => (state.isUnsettled ? state.timeUs : undefined));
+  const computedUs = useRun((state) => (wantedUs === undefined ? 0 : state.computedUs));
+  if (wantedUs === undefined || computedUs >= wantedUs) return null;
+  return (
+    <p className="views-computing quiet">
+      Computing the run up to {momentText(wantedUs)}
+      {computedUs > 0 && `, ${secondsText(computedUs, 1)} s done`}…
+    </p>
+  );
+}

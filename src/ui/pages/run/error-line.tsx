@@ -1,0 +1,30 @@
+import type { ReactNode } from "react";
+import type { InputError } from "../../../base/index.ts";
+
+/** One mistake in a file, as an item of a list: its place, what is wrong, and what is accepted. */
+export function ErrorLine({ error }: { readonly error: InputError }): ReactNode {
+  const { file, line, column, problem, accepted, nearest, found } = error;
+  const isNew = found !== undefined && !problem.includes(found);
+  return (
+    <li>
+      <code>{line > 0 ? `${file}:${line}:${column}` : file}</code>
+      <p>
+        {problem}
+        {isNew && (
+          <>
+            {" "}
+            (found <code>{found}</code>)
+          </>
+        )}
+      </p>
+      {nearest !== undefined && (
+        <p>
+          Did you mean <code className="strong">{nearest}</code>?
+        </p>
+      )}
+      {accepted !== undefined && accepted.length > 0 && (
+        <p className="quiet">accepted: {accepted.join(", ")}</p>
+      )}
+    </li>
+  );
+}

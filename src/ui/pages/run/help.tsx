@@ -1,0 +1,71 @@
+import type { ReactNode } from "react";
+import { Dialog } from "../../shared/components/dialog.tsx";
+import { useRun } from "../../run/state/run-store.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
+import { KEY_LINES } from "../../views/playback/key-lines.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import "./help.css";
+
+/** Keys, and the assumptions of the run. */
+export function Help(): ReactNode {
+  return (
+    <Dialog title="Keys and assumptions" className="help" onClose={() => setView({ isHelpOpen: false })}>
+      <div className="help-columns">
+        <Keys />
+        <Assumptions />
+      </div>
+    </Dialog>
+  );
+}
+
+function Keys(): ReactNode {
+  const singleKeys = useView((state) => state.singleKeys);
+  return (
+    <section>
+      <h3>Keys</h3>
+      <dl>
+        {KEY_LINES.map(({ keys, does, single }) => (
+          <div key={keys} className={single && !singleKeys ? "off" : ""}>
+            <dt>
+              {keys.split(" ").map((key) => (
+                <kbd key={key}>{key}</kbd>
+              ))}
+            </dt>
+            <dd>
+              {does}
+              {single && <span className="quiet"> · timeline or diagram</span>}
+            </dd>
+          </div>
+        ))}
+      </dl>
+      <label className="help-switch">
+        <input
+          type="checkbox"
+          checked={singleKeys}
+          onChange={(event) => setView({ singleKeys: event.currentTarget.checked })}
+        />
+        Single letters act while the timeline or the diagram has focus
+      </label>
+    </section>
+  );
+}
+
+function Assumptions(): ReactNode {
+  const assumptions = useRun((state) => state.info?.assumptions ?? []);
+  if (assumptions.length === 0) return null;
+  const uniqueKey = createUniqueKeys();
+  return (
+    <section>
+      <h3>Not simulated</h3>
+      <ul>
+        {assumptions.map((text) => (
+          <li key={text}>
+            {text
+              .split("`")
+              .map((part, index) => (index % 2 === 0 ? part : <code key={uniqueKey(part)}>{part}</code>))}
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}

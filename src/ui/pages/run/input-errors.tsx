@@ -1,0 +1,56 @@
+import type { ReactNode } from "react";
+import { ScenarioView } from "../../views/editor/on-demand.tsx";
+import { correctRefused, dismissErrors } from "../../run/engine/run-controller.ts";
+import { CloseIcon } from "../../shared/components/icons.tsx";
+import { useRun } from "../../run/state/run-store.ts";
+import { setView } from "../../run/state/view-store.ts";
+import { ErrorLine } from "./error-line.tsx";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import "./trouble.css";
+
+/** The errors of an invalid document: position, text found, text accepted; and its text, to be corrected. The previous run stays open. */
+export function InputErrors(): ReactNode {
+  const errors = useRun((state) => state.errors);
+  const hasRun = useRun((state) => state.info !== undefined);
+  const refused = useRun((state) => state.refused);
+  if (errors.length === 0) return null;
+  const uniqueKey = createUniqueKeys();
+  return (
+    <>
+      <section
+        className={`trouble ${hasRun ? "" : "alone"}`}
+        role="alert"
+        aria-label="The document cannot be used"
+      >
+        <header>
+          <h2>
+            {errors.length === 1 ? "One thing" : `${errors.length} things`} to correct
+            {hasRun ? "; the run stays as it is" : ""}
+          </h2>
+          {hasRun && refused !== undefined && (
+            <button type="button" className="outline" onClick={correctBeside}>
+              Correct the text
+            </button>
+          )}
+          {hasRun && (
+            <button type="button" className="small" aria-label="Close" onClick={dismissErrors}>
+              <CloseIcon />
+            </button>
+          )}
+        </header>
+        <ol>
+          {errors.slice(0, 20).map((error) => (
+            <ErrorLine key={uniqueKey(`${error.line}:${error.column} ${error.problem}`)} error={error} />
+          ))}
+        </ol>
+      </section>
+      {!hasRun && refused !== undefined && <ScenarioView />}
+    </>
+  );
+}
+
+/** Opens the text under the stage, where the run stays in sight. */
+function correctBeside(): void {
+  setView({ tab: "scenario" });
+  correctRefused();
+}

@@ -1,0 +1,182 @@
+import { Suspense, useEffect, type ReactNode } from "react";
+import { InputErrors } from "./input-errors-on-demand.tsx";
+import { BuildPanel } from "../../views/build/on-demand.ts";
+import { LabHeader } from "./lab-header.tsx";
+import { useIsDiagramOpen } from "./use-diagram-open.ts";
+import { useWarnings } from "./use-warnings.ts";
+import { DropFile } from "../../views/file-import/drop-file.tsx";
+import { CompareChooser, prefetchDiagram, Stages } from "../../views/compare/on-demand.tsx";
+import { FaultMenu, loadMenus, PartitionDialog } from "../../views/inject/on-demand.ts";
+import { useFaultMenu } from "../../views/inject/fault-menu-store.ts";
+import { usePartitioning } from "../../views/inject/partition-store.ts";
+import { LessonPanel } from "../../views/lesson/on-demand.tsx";
+import { hasLesson, useLesson } from "../../run/state/lesson-store.ts";
+import { Opening } from "../../views/lesson/opening.tsx";
+import { useMapHistory } from "../../views/consistency-map/open-map.ts";
+import { send } from "../../run/engine/link.ts";
+import { announce, withdraw } from "../../shared/components/announcer.tsx";
+import { onDemand, soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { useIsNarrow, useIsPhone } from "../../shared/components/use-media.ts";
+import type { LabRoute } from "../../shared/navigation/route.ts";
+import { useOpened } from "../open-run/use-opened.ts";
+import { useShare } from "../../views/share/share-store.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { WAITS } from "../../views/playback/play-or-ask.ts";
+import { runNow, useRun } from "../../run/state/run-store.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
+import { useTheme } from "../../shared/theme/theme-store.ts";
+import { useKeys } from "../../views/playback/keys.ts";
+import { Transport } from "../../views/playback/transport.tsx";
+import "./lab.css";
+
+interface Props {
+  readonly route: LabRoute;
+  /** Coming to the same address again is another visit. */
+  readonly visit: number;
+}
+
+/** The laboratory: one run, its lesson, its stage and its diagram. */
+export function LabPage({ route, visit }: Props): ReactNode {
+  const isPhone = useIsPhone();
+  useKeys(isPhone);
+  const isNarrow = useIsNarrow();
+  useOpened(route, visit);
+  useWarnings();
+  const phase = useRun((state) => state.phase);
+  const hasNothing = useRun((state) => state.info === undefined && state.errors.length > 0);
+  const hasRun = useRun((state) => state.info !== undefined);
+  const isLessonOpen = useView((state) => state.isLessonOpen);
+  const hide = useView((state) => state.hide);
+  const isViewTall = useView((state) => state.isViewTall);
+  const isProjector = useTheme((state) => state.isProjector);
+  const isDiagramOpen = useIsDiagramOpen();
+  const isLesson = useLesson(hasLesson);
+  const isAsked = useQuestion();
+  // A projector has no button that opens the lesson, so an unanswered question stays visible after its time.
+  const isOverdue = usePlayhead((state) => state.timeUs > state.gateUs) && isProjector;
+  const isAlone = useLesson((state) => state.opening !== undefined) && !hasNothing;
+  const hasRoom = hasRun && !isNarrow && !isProjector && !isAsked;
+  const isBuilding = useView((state) => state.isBuilding === true) && hasRoom;
+  const showsLesson =
+    !isAlone &&
+    isLesson &&
+    !isNarrow &&
+    !isBuilding &&
+    (isAsked || isOverdue || (isLessonOpen && !isProjector));
+  useMapHistory();
+  const isMap = useView((state) => state.models !== undefined) && phase === "ready" && !hasNothing;
+  if (isMap)
+    return (
+      <div className="lab on-map" data-hide={hide}>
+        <LabHeader />
+        <Suspense fallback={<main className="map-page" />}>
+          <MapPage />
+        </Suspense>
+        <OnDemand />
+        <CompareChooser />
+        <DropFile />
+      </div>
+    );
+  return (
+    <div
+      className={`lab ${isAlone ? "no-lesson opened-alone" : showsLesson || isBuilding ? "" : "no-lesson"}`}
+      data-hide={hide}
+    >
+      <LabHeader />
+      {showsLesson && <LessonPanel />}
+      {isBuilding && <BuildPanel />}
+      <main className={`centre ${isViewTall ? "tall" : ""}`}>
+        <InputErrors />
+        {isAlone && <Opening />}
+        {phase === "bug" ? (
+          <Suspense fallback={null}>
+            <EngineStopped />
+          </Suspense>
+        ) : (
+          !hasNothing && <Stages />
+        )}
+        {hasRun && !isAlone && (
+          <Suspense fallback={beforeViews}>
+            {isNarrow ? <NarrowPanels /> : (!isProjector || isDiagramOpen) && <ViewTabs />}
+          </Suspense>
+        )}
+      </main>
+      {!isNarrow && !isProjector && !isAlone && hasRun && (
+        <Suspense fallback={null}>
+          <Inspector />
+        </Suspense>
+      )}
+      {!hasNothing && <Transport />}
+      <Story />
+      <OnDemand />
+      <CompareChooser />
+      <DropFile />
+    </div>
+  );
+}
+
+const Inspector = soonOnDemand(async () => (await import("../../views/inspector/inspector.tsx")).Inspector);
+const loadViews = (): Promise<typeof import("./view-tabs.tsx")> => import("./view-tabs.tsx");
+const beforeViews = (
+  <div className="views">
+    <p className="table-empty quiet">Fetching the diagram…</p>
+  </div>
+);
+const ViewTabs = soonOnDemand(async () => (await loadViews()).ViewTabs, beforeViews);
+const NarrowPanels = soonOnDemand(async () => (await loadViews()).NarrowPanels, beforeViews);
+const Story = soonOnDemand(async () => (await import("./story.tsx")).Story);
+const EngineStopped = onDemand(async () => (await import("./engine-stopped.tsx")).EngineStopped);
+const MapPage = onDemand(async () => (await import("../../views/consistency-map/map-page.tsx")).MapPage);
+const Help = onDemand(async () => (await import("./help.tsx")).Help);
+const loadPalette = (): Promise<typeof import("./palette/palette.tsx")> => import("./palette/palette.tsx");
+const Palette = onDemand(async () => (await loadPalette()).Palette);
+
+/**
+ * Menus and palette are fetched while the page is idle, so that keys typed right after opening one are not lost; so is what the
+ * engine needs for the first edit.
+ */
+function loadTheRest(): void {
+  if (runNow().info !== undefined) void send((api) => api.prepare());
+  void loadViews().catch(() => {});
+  prefetchDiagram();
+  loadMenus();
+  void loadPalette().catch(() => {});
+}
+const ShareDialog = onDemand(async () => (await import("../../views/share/share-dialog.tsx")).ShareDialog);
+
+/** Dialogs that many readers never open are not part of the first load. */
+function OnDemand(): ReactNode {
+  const hasMenu = useFaultMenu((state) => state.target !== undefined || state.form !== undefined);
+  const isParting = usePartitioning((state) => state.by === "list");
+  const isHelpOpen = useView((state) => state.isHelpOpen);
+  // It leads everywhere, also to what a teacher has hidden.
+  const isPaletteOpen = useView((state) => state.isPaletteOpen && state.hide === undefined);
+  const isShareOpen = useShare((state) => state.isOpen);
+  useEffect(() => {
+    const timer = setTimeout(loadTheRest, 3_000);
+    return () => clearTimeout(timer);
+  }, []);
+  return (
+    <Suspense fallback={null}>
+      {hasMenu && <FaultMenu />}
+      {isParting && <PartitionDialog />}
+      {isHelpOpen && <Help />}
+      {isPaletteOpen && <Palette />}
+      {isShareOpen && <ShareDialog />}
+    </Suspense>
+  );
+}
+
+/** True while the run waits for an answer; brings the question into sight. */
+function useQuestion(): boolean {
+  const isProjector = useTheme((state) => state.isProjector);
+  // Projected, the lesson comes only with its question: one that is asked at the start must not wait for an event.
+  const isAsked = usePlayhead((state) => state.timeUs === state.gateUs && (state.event >= 0 || isProjector));
+  useEffect(() => {
+    if (!isAsked) return;
+    setView({ tab: "lesson" });
+    announce(WAITS);
+    return () => withdraw(WAITS);
+  }, [isAsked]);
+  return isAsked;
+}

@@ -1,0 +1,42 @@
+import { choicesFor } from "../../../views/inject/choices.ts";
+import { chooseFault } from "../../../views/inject/choose-fault.ts";
+import { wholeLabel, type FaultChoice } from "../../../views/inject/fault-entries.ts";
+import { placeFaultMenu, type FaultTarget } from "../../../views/inject/fault-menu-store.ts";
+import { flightsNow, linkTargets, MOST_NODES } from "../../../views/inject/targets.ts";
+import { groupsOf, isSystem } from "../../../run/data/groups.ts";
+import { runNow } from "../../../run/state/run-store.ts";
+import type { PaletteItem } from "./item.ts";
+
+/** All faults that can be injected at the playhead, as the menus of nodes, links and messages offer them. */
+export function faultItems(): PaletteItem[] {
+  const { info } = runNow();
+  if (info === undefined) return [];
+  const names = info.nodes.map(({ name }) => name);
+  const replicas = names.map((_, node) => node).filter((node) => info.nodes[node]!.kind === "replica");
+  const clients = names.map((_, node) => node).filter((node) => info.nodes[node]!.kind === "client");
+  const systems = groupsOf(info.nodes).filter(isSystem);
+  const targets: FaultTarget[] = [
+    ...systems.map(({ name }) => ({ kind: "system" as const, name })),
+    ...[...replicas.slice(0, MOST_NODES), ...clients.slice(0, MOST_NODES)].map((node) => ({
+      kind: "node" as const,
+      node,
+    })),
+    ...linkTargets(info.nodes),
+    ...flightsNow().map((flight) => ({ kind: "message" as const, ...flight })),
+  ];
+  const choices: FaultChoice[] = [
+    ...targets.flatMap((target) => choicesFor(target, names).flat()),
+    { label: "Heal all", yaml: "heal: all" },
+  ];
+  // Many menus offer to heal the network: it is listed once.
+  const byTitle = new Map(choices.map((choice) => [wholeLabel(choice), choice]));
+  return Array.from(byTitle, ([title, choice]) => ({
+    id: `fault ${title}`,
+    kind: "fault",
+    title,
+    run: () => {
+      placeFaultMenu();
+      chooseFault(choice);
+    },
+  }));
+}

@@ -1,0 +1,67 @@
+import type { RunInfo } from "../../../../session/index.ts";
+import { anotherSeed, runWithSeed } from "../../../views/editor/run-with-seed.ts";
+import { chooseFiles } from "../../../views/file-import/opened-file.ts";
+import { runFileName, runFileText } from "../../../run/link/run-file.ts";
+import { addressOf, stateNow } from "../../../run/link/state-now.ts";
+import { LONGEST_LINK } from "../../../run/link/write-link.ts";
+import { announce } from "../../../shared/components/announcer.tsx";
+import { copyText } from "../../../shared/components/copy-text.ts";
+import { saveFile } from "../../../shared/components/save-file.ts";
+import { isFile } from "../../../shared/navigation/is-file.ts";
+import { saveScenario } from "../../../views/share/save-scenario.ts";
+import { setShareOpen } from "../../../views/share/share-store.ts";
+import { absolute } from "../../../views/share/use-shared.ts";
+import { pause } from "../../../run/state/player.ts";
+import { runNow } from "../../../run/state/run-store.ts";
+import type { PaletteItem } from "./item.ts";
+
+/** Links, files, commands and the seed. */
+export function shareItems(): PaletteItem[] {
+  const { info, fingerprint } = runNow();
+  const lines: readonly (readonly [title: string, detail: string, run: () => void])[] = [
+    ["Open a file", "scenario, run or trace", chooseFiles],
+    ...(info === undefined ? [] : ofRun(info)),
+    ...(fingerprint === undefined
+      ? []
+      : [["Copy fingerprint", fingerprint, () => copy(fingerprint, "fingerprint")] as const]),
+  ];
+  return lines.map(([title, detail, run]) => ({
+    id: `run ${title}`,
+    kind: "run",
+    title,
+    detail,
+    run,
+  }));
+}
+
+function ofRun(info: RunInfo): (readonly [title: string, detail: string, run: () => void])[] {
+  const { seed, command, fileName } = info;
+  return [
+    ["Copy link to this moment", "", () => void copyLink()],
+    ["Copy command", command, () => copy(command, "command")],
+    ["Copy seed", seed, () => copy(seed, "seed")],
+    ["Another seed", `it is ${seed}`, () => void runWithSeed(anotherSeed(seed), seed)],
+    ["Download run", "", () => void downloadRun(info)],
+    ["Download scenario", fileName, () => void saveScenario(info)],
+  ];
+}
+
+function copy(text: string, what: string): void {
+  void copyText(text, `the ${what}`).then((isCopied) => isCopied && announce(`The ${what} is copied`));
+}
+
+/** While the run still moves, or when the link would open nothing elsewhere, the dialog opens instead. */
+async function copyLink(): Promise<void> {
+  pause();
+  const state = await stateNow();
+  const link = state === undefined ? "" : absolute(await addressOf(state));
+  if (isFile() || link === "" || link.length > LONGEST_LINK) setShareOpen(true);
+  else copy(link, "link");
+}
+
+async function downloadRun(info: RunInfo): Promise<void> {
+  pause();
+  const state = await stateNow();
+  if (state === undefined) setShareOpen(true);
+  else saveFile(runFileName(info), new Blob([runFileText(state)], { type: "text/yaml" }));
+}

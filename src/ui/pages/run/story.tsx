@@ -1,0 +1,31 @@
+import { useEffect, useState, type ReactNode } from "react";
+import { useRun } from "../../run/state/run-store.ts";
+import { tellStory } from "./tell-story.ts";
+
+const MOST_LINES = 20;
+
+/** The story of the run while it plays, for screen readers: they read each line that is added. */
+export function Story(): ReactNode {
+  const [lines, setLines] = useState<readonly { readonly id: number; readonly text: string }[]>([]);
+  useEffect(
+    () =>
+      useRun.subscribe(({ source }, before) => {
+        if (source !== before.source) setLines([]);
+      }),
+    [],
+  );
+  useEffect(
+    () =>
+      tellStory((text) =>
+        setLines((before) => [...before.slice(1 - MOST_LINES), { id: (before.at(-1)?.id ?? 0) + 1, text }]),
+      ),
+    [],
+  );
+  return (
+    <div className="visually-hidden" role="log" aria-label="Story of the run">
+      {lines.map(({ id, text }) => (
+        <p key={id}>{text}</p>
+      ))}
+    </div>
+  );
+}

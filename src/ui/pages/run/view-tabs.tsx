@@ -1,0 +1,103 @@
+import { Suspense, useId, type ReactNode } from "react";
+import { ZoomTools } from "../../views/diagram/zoom-tools.tsx";
+import { hasLesson, useLesson } from "../../run/state/lesson-store.ts";
+import { ChevronDownIcon, ChevronUpIcon } from "../../shared/components/icons.tsx";
+import { useIsPhone } from "../../shared/components/use-media.ts";
+import { useCompared, useRun } from "../../run/state/run-store.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
+import { onDemand } from "../../shared/components/on-demand.tsx";
+import { Computing } from "./computing.tsx";
+import { panelId, TabList, tabId } from "./tab-list.tsx";
+import { VIEWS } from "./views.ts";
+
+const CountedView = onDemand(async () => (await import("./counted-view.tsx")).CountedView);
+
+/** Views that are empty where the run is not computed. */
+const OF_RUN: readonly string[] = ["space-time", "events", "history", "charts"];
+
+/** The views under the stage. */
+export function ViewTabs(): ReactNode {
+  return <Panels isNarrow={false} />;
+}
+
+/** In a narrow window everything but the stage is a tab under it. */
+export function NarrowPanels(): ReactNode {
+  return <Panels isNarrow />;
+}
+
+function Panels({ isNarrow }: { readonly isNarrow: boolean }): ReactNode {
+  const isPhone = useIsPhone();
+  const idBase = useId();
+  const wanted = useView((state) => state.tab);
+  const isLesson = useLesson(hasLesson);
+  const isBuilding = useView((state) => state.isBuilding === true);
+  const hide = useView((state) => state.hide) ?? "";
+  const isMissing: Readonly<Record<string, boolean>> = { lesson: !isLesson, build: !isBuilding };
+  const views = VIEWS.filter(
+    (view) =>
+      (view.narrowOnly !== true || isNarrow) &&
+      isMissing[view.id] !== true &&
+      !hide.split(" ").includes(view.part),
+  );
+  const tabs = views.filter((view) => !isNarrow || view.noNarrowTab !== true);
+  const hasServices = useRun((state) => state.data?.samples !== undefined);
+  const isCounted = useRun((state) => state.info?.isCounted) === true;
+  const isCompared = useCompared((state) => state.info !== undefined);
+  const usual = isBuilding ? (isNarrow ? "build" : "scenario") : hasServices ? "charts" : "space-time";
+  const tab = views.some((view) => view.id === wanted) ? wanted : usual;
+  return (
+    <div className="views">
+      <div className="view-bar">
+        <TabList
+          label="Views of this run"
+          tabs={tabs}
+          chosen={tab}
+          idBase={idBase}
+          onChoose={(next) => setView({ tab: next })}
+        />
+        {!isPhone && (
+          <div className="view-ends">
+            {tab === "space-time" && <ZoomTools />}
+            {!isNarrow && <TallToggle />}
+          </div>
+        )}
+      </div>
+      {isCompared && tab !== "space-time" && OF_RUN.includes(tab) && <p>Run A only. Swap to see run B.</p>}
+      {views.map(({ id, Component, showsEvents }) => (
+        <div
+          key={id}
+          className="view-body"
+          role="tabpanel"
+          id={panelId(idBase, id)}
+          aria-labelledby={tabId(idBase, id)}
+          hidden={id !== tab}
+          tabIndex={-1}
+        >
+          {id === tab && (
+            <Suspense fallback={<p className="table-empty quiet">Loading…</p>}>
+              {isCounted && showsEvents === true ? <CountedView /> : <Component />}
+            </Suspense>
+          )}
+        </div>
+      ))}
+      {OF_RUN.includes(tab) && <Computing />}
+    </div>
+  );
+}
+
+/** The stage steps aside for a long text or table, and comes back. */
+function TallToggle(): ReactNode {
+  const isTall = useView((state) => state.isViewTall);
+  return (
+    <button
+      type="button"
+      className="small"
+      aria-pressed={isTall}
+      aria-label="Hide the stage"
+      title={isTall ? "Show the stage" : "Hide the stage"}
+      onClick={() => setView({ isViewTall: !isTall })}
+    >
+      {isTall ? <ChevronDownIcon /> : <ChevronUpIcon />}
+    </button>
+  );
+}

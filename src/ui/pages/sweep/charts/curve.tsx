@@ -1,0 +1,220 @@
+import { useRef, type ReactNode } from "react";
+import type { PreparedSweep, Variations } from "../../../../experiments/index.ts";
+import { linearScale, type LinearScale } from "../../../shared/components/linear-scale.ts";
+import { useSize } from "../../../shared/components/use-size.ts";
+import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./margins.ts";
+import { isPartial, tellCell, worstTenth, type Measure, type Told } from "../measure.ts";
+import {
+  axisTitle,
+  figureText,
+  isShare,
+  measureTitle,
+  setText,
+  shortPaths,
+  shortValue,
+  toldText,
+} from "../measure-words.ts";
+import { cellAt, hasNumbers, needsLogScale, placesOf, sharesOf } from "./layout.ts";
+import type { SweepRuns } from "../sweep-runs.ts";
+
+interface Props {
+  readonly vary: Variations;
+  /** The parameter along the axis, by its place among those that vary; the others stay as selected. */
+  readonly axis: number;
+  readonly runs: SweepRuns;
+  readonly measure: Measure;
+  readonly units: PreparedSweep["units"];
+  readonly selected: number;
+  readonly onSelect: (cell: number) => void;
+  readonly height: number;
+}
+
+const RIGHT = 24;
+/** Minimum gap between two x-axis labels, in pixels. */
+const BETWEEN = 12;
+/** More values leave no room for a word at each. */
+const MOST_WORDS = 8;
+
+/** A measure over the values of one parameter, with the band that covers its mean with 95% confidence. */
+export function Curve(props: Props): ReactNode {
+  const { vary, axis, runs, measure, units, selected, onSelect, height } = props;
+  const frame = useRef<HTMLDivElement>(null);
+  const { width } = useSize(frame);
+  const textSize = useTextSize();
+  const bottom = bottomMargin(textSize);
+  const [, values] = vary[axis]!;
+  const name = shortPaths(vary.map(([path]) => path))[axis]!;
+  const places = placesOf(vary, selected);
+  const here = places[axis]!;
+  const cells = values.map((_, place) => cellAt(vary, places.with(axis, place)));
+  const summaries = cells.map((cell) => runs.summaryOf(cell));
+  const told = summaries.map((summary) => tellCell(summary, measure));
+  const isOrdered = hasNumbers(values);
+  const isOfAll = isShare(measure, units);
+  const tenths = cells.map((cell) =>
+    isOfAll || !isOrdered ? undefined : worstTenth(runs.rowsOf(cell), measure),
+  );
+  const y = scaleOver(told, tenths, isOfAll, [height - bottom, textSize]);
+  const ticks = y.ticks(4);
+  const left = leftMargin(
+    ticks.map((tick) => figureText(tick, measure, units)),
+    textSize,
+  );
+  const xs = sharesOf(values).map((share) => left + share * Math.max(0, width - left - RIGHT));
+  const points = told.flatMap(({ value }, index) =>
+    value === undefined ? [] : [{ index, x: xs[index]!, y: y(value) }],
+  );
+  return (
+    <div ref={frame} className="sweep-curve" style={{ height }}>
+      <input
+        type="range"
+        aria-label={`${measureTitle(measure, units)}, by ${name}`}
+        aria-valuetext={`${setText([[name, values[here]!]])}: ${toldText(told[here]!, measure, units, summaries[here]!.runs)}`}
+        min={0}
+        max={values.length - 1}
+        value={here}
+        onChange={(event) => onSelect(cells[event.currentTarget.valueAsNumber]!)}
+      />
+      {width > 0 && (
+        <svg width={width} height={height} aria-hidden="true">
+          {ticks.map((tick) => (
+            <g key={tick}>
+              <path className="grid" d={`M${left} ${y(tick)}H${width - RIGHT}`} />
+              <text className="t2 end" x={left - LABEL_GAP} y={y(tick) + textSize / 3}>
+                {figureText(tick, measure, units)}
+              </text>
+            </g>
+          ))}
+          {isOrdered ? <Band {...{ told, xs }} toY={y} /> : <Intervals {...{ told, xs }} toY={y} />}
+          <path
+            className="tenth"
+            d={lineOf(
+              tenths.flatMap((tenth, index) => (tenth === undefined ? [] : [[xs[index]!, y(tenth)]])),
+            )}
+          />
+          {isOrdered && <path className="mean" d={lineOf(points.map((one) => [one.x, one.y]))} />}
+          {points.map((one) => (
+            <circle
+              key={one.index}
+              className={`${one.index === here ? "here" : ""} ${isPartial(summaries[one.index]!, measure) ? "partial" : ""}`}
+              cx={one.x}
+              cy={one.y}
+              r={one.index === here ? 5 : 3}
+            />
+          ))}
+          {told.map(
+            ({ value }, index) =>
+              value === undefined &&
+              summaries[index]!.runs > 0 && (
+                // oxlint-disable-next-line react/no-array-index-key
+                <text key={index} className="t2 mid" x={xs[index]} y={height - bottom - 6}>
+                  {values.length <= MOST_WORDS ? "none" : "–"}
+                </text>
+              ),
+          )}
+          <AxisValues
+            {...{ values, xs, here, width, textSize }}
+            y={height - bottom + labelOffset(textSize)}
+          />
+          <text className="t3 mid" x={(left + width - RIGHT) / 2} y={height - textSize / 3}>
+            {axisTitle(name, needsLogScale(values))}
+          </text>
+          {cells.map((cell, index) => {
+            const from = index === 0 ? 0 : (xs[index - 1]! + xs[index]!) / 2;
+            const to = index === cells.length - 1 ? width : (xs[index]! + xs[index + 1]!) / 2;
+            return (
+              <rect
+                key={cell}
+                className="room"
+                x={from}
+                width={Math.max(0, to - from)}
+                height={height}
+                onClick={() => onSelect(cell)}
+              />
+            );
+          })}
+        </svg>
+      )}
+    </div>
+  );
+}
+
+function lineOf(points: readonly (readonly number[])[]): string {
+  // A line through one point has no length, so it is drawn as a short dash.
+  if (points.length === 1) return `M${points[0]![0]! - 6} ${points[0]![1]!}h12`;
+  return points.map(([x, y], index) => `${index === 0 ? "M" : "L"}${x!} ${y!}`).join("");
+}
+
+/** From 0, so that the height of a point is its size; shares up to all. */
+export function scaleOver(
+  told: readonly Told[],
+  tenths: readonly (number | undefined)[],
+  isOfAll: boolean,
+  range: readonly [number, number],
+): LinearScale {
+  const means = told.flatMap(({ value }) => value ?? []);
+  const tops = [...told.map(({ high }) => high), ...tenths].flatMap((end) => end ?? []);
+  const high = isOfAll ? 1 : Math.max(0, ...means, ...tops);
+  // An interval may go below what is possible.
+  const low = Math.min(0, ...means);
+  return linearScale([low, high === low ? low + 1 : high], range);
+}
+
+interface BandProps {
+  readonly told: readonly Told[];
+  readonly xs: readonly number[];
+  readonly toY: LinearScale;
+}
+
+/** Between neighbours that have an interval. */
+function Band({ told, xs, toY }: BandProps): ReactNode {
+  return told.slice(1).map((next, index) => {
+    const before = told[index]!;
+    if (before.low === undefined || next.low === undefined) return null;
+    const [left, right] = [xs[index]!, xs[index + 1]!];
+    const least = toY.domain[0];
+    const ends = [before.high!, next.high!, next.low, before.low].map((end) => Math.max(least, end));
+    const [a, b, c, d] = ends.map(toY);
+    // oxlint-disable-next-line react/no-array-index-key
+    return <path key={index} className="band" d={`M${left} ${a!}L${right} ${b!}V${c!}L${left} ${d!}z`} />;
+  });
+}
+
+/** Of values that are no numbers each for itself. */
+function Intervals({ told, xs, toY }: BandProps): ReactNode {
+  const d = told.flatMap(({ low, high }, index) => {
+    if (low === undefined || high === undefined) return [];
+    const [x, from, to] = [xs[index]!, toY(Math.max(toY.domain[0], low)), toY(high)];
+    return [`M${x - 6} ${from}h12m-6 0V${to}m-6 0h12`];
+  });
+  return <path className="interval" d={d.join("")} />;
+}
+
+interface AxisValuesProps {
+  readonly values: readonly string[];
+  readonly xs: readonly number[];
+  readonly here: number;
+  readonly width: number;
+  readonly textSize: number;
+  readonly y: number;
+}
+
+/** The selected value first, then as many as there is room for. */
+export function AxisValues({ values, xs, here, width, textSize, y }: AxisValuesProps): ReactNode {
+  const taken: (readonly [from: number, to: number])[] = [];
+  const order = [here, 0, values.length - 1, ...values.keys()];
+  const shown = new Map<number, number>();
+  for (const index of order) {
+    const half = (labelWidth(shortValue(values[index]!), textSize) + BETWEEN) / 2;
+    const x = Math.max(half, Math.min(width - half, xs[index]!));
+    const [from, to] = [x - half, x + half];
+    if (shown.has(index) || taken.some((other) => from < other[1] && to > other[0])) continue;
+    taken.push([from, to]);
+    shown.set(index, x);
+  }
+  return Array.from(shown, ([index, x]) => (
+    <text key={index} className={`mid ${index === here ? "ta tb" : "t2"}`} x={x} y={y}>
+      {shortValue(values[index]!)}
+    </text>
+  ));
+}

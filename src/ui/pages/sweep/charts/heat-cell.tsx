@@ -1,0 +1,43 @@
+import { memo, type KeyboardEvent, type ReactNode } from "react";
+import type { PreparedSweep, SweepSet } from "../../../../experiments/index.ts";
+import { HEAT_STEPS } from "./heat-scale.ts";
+import type { Measure, Told } from "../measure.ts";
+import { figureText, setText, toldText } from "../measure-words.ts";
+
+interface Props {
+  readonly cell: number;
+  readonly set: SweepSet;
+  readonly told: Told;
+  /** Its runs so far. */
+  readonly all: number;
+  readonly measure: Measure;
+  readonly units: PreparedSweep["units"];
+  /** Of the colours; undefined without a number. */
+  readonly step: number | undefined;
+  readonly isSelected: boolean;
+  /** The one that the keyboard comes to. */
+  readonly isFirst: boolean;
+  readonly onSelect: (cell: number) => void;
+  readonly onKeyDown: (event: KeyboardEvent<HTMLElement>) => void;
+}
+
+/** One combination. Of thousands only those are drawn again that have news. */
+export const HeatCell = memo(function HeatCell(props: Props): ReactNode {
+  const { cell, set, told, all, measure, units, step, isSelected, isFirst, onSelect, onKeyDown } = props;
+  return (
+    <button
+      type="button"
+      data-cell={cell}
+      aria-pressed={isSelected}
+      tabIndex={isFirst ? 0 : -1}
+      aria-label={`${setText(set)}: ${toldText(told, measure, units, all)}`}
+      className={step !== undefined && step < HEAT_STEPS / 2 ? "deep" : ""}
+      style={step === undefined ? undefined : { background: `var(--q-${step})` }}
+      onClick={() => onSelect(cell)}
+      onKeyDown={onKeyDown}
+    >
+      {told.value === undefined ? "–" : figureText(told.value, measure, units)}
+      {told.value !== undefined && told.runs! < all && "*"}
+    </button>
+  );
+});

@@ -1,0 +1,118 @@
+import { useCallback, useRef, type KeyboardEvent, type ReactNode } from "react";
+import type { PreparedSweep, Variations } from "../../../../experiments/index.ts";
+import { HeatCell } from "./heat-cell.tsx";
+import type { HeatScale } from "./heat-scale.ts";
+import { tellCell, type Measure } from "../measure.ts";
+import { measureTitle, shortPaths, shortValue } from "../measure-words.ts";
+import { cellAt, placesOf } from "./layout.ts";
+import type { SweepRuns } from "../sweep-runs.ts";
+import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
+
+interface Props {
+  readonly vary: Variations;
+  readonly runs: SweepRuns;
+  readonly measure: Measure;
+  readonly units: PreparedSweep["units"];
+  readonly scale: HeatScale;
+  /** The place of each further parameter's value. */
+  readonly rest: readonly number[];
+  readonly selected: number;
+  readonly onSelect: (cell: number) => void;
+}
+
+/** Widths of a column, px: for a figure, for each letter of its value, and at most. */
+const LEAST_CELL = 40;
+const LETTER = 8;
+const MOST_CELL = 96;
+/** Room for the second parameter's values. */
+const UP = 72;
+
+/** The first parameter from left to right, the second upwards. Arrow keys go from cell to cell. */
+export function HeatMap(props: Props): ReactNode {
+  const { vary, runs, measure, units, scale, rest, selected, onSelect } = props;
+  const table = useRef<HTMLTableElement>(null);
+  const [[, columns], [, rows]] = vary as [Variations[number], Variations[number]];
+  const [across, up] = shortPaths(vary.map(([path]) => path)) as [string, string];
+  const letters = Math.max(...columns.map((value) => shortValue(value).length));
+  const columnWidth = Math.min(MOST_CELL, Math.max(LEAST_CELL, LETTER * (letters + 1)));
+  const [x, y, ...others] = placesOf(vary, selected) as [number, number, ...number[]];
+  const isHere = others.every((place, index) => place === rest[index]);
+  const move = useCallback(
+    (event: KeyboardEvent<HTMLElement>): void => {
+      const step = STEPS[event.key];
+      if (step === undefined) return;
+      event.preventDefault();
+      const from = placesOf(vary, Number(event.currentTarget.dataset["cell"]));
+      const next = from.map((place, at) =>
+        Math.max(0, Math.min(vary[at]![1].length - 1, place + (step[at] ?? 0))),
+      );
+      const cell = cellAt(vary, next);
+      onSelect(cell);
+      table.current?.querySelector<HTMLElement>(`[data-cell="${cell}"]`)?.focus();
+    },
+    [vary, onSelect],
+  );
+  const uniqueKey = createUniqueKeys();
+  return (
+    <table
+      ref={table}
+      className="heat-map"
+      style={{ minWidth: UP + columnWidth * columns.length }}
+      aria-label={`${measureTitle(measure, units)}, by ${across} and ${up}`}
+    >
+      <thead>
+        <tr>
+          <th scope="col" rowSpan={2} className="heat-up">
+            {up}
+          </th>
+          <th scope="colgroup" colSpan={columns.length} className="heat-across">
+            {across}
+          </th>
+        </tr>
+        <tr>
+          {columns.map((value, place) => (
+            <th key={uniqueKey(value)} scope="col" className={isHere && place === x ? "here" : ""}>
+              {shortValue(value)}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {rows
+          .map((value, place) => (
+            <tr key={uniqueKey(value)}>
+              <th scope="row" className={isHere && place === y ? "here" : ""}>
+                {shortValue(value)}
+              </th>
+              {columns.map((other, column) => {
+                const cell = cellAt(vary, [column, place, ...rest]);
+                const summary = runs.summaryOf(cell);
+                const told = tellCell(summary, measure);
+                const isSelected = cell === selected;
+                return (
+                  <td key={uniqueKey(other)}>
+                    <HeatCell
+                      {...{ cell, told, isSelected, measure, units, onSelect }}
+                      set={runs.points[cell]!}
+                      all={summary.runs}
+                      step={told.value === undefined ? undefined : scale.stepOf(told.value)}
+                      isFirst={isSelected || (!isHere && column === 0 && place === 0)}
+                      onKeyDown={move}
+                    />
+                  </td>
+                );
+              })}
+            </tr>
+          ))
+          .reverse()}
+      </tbody>
+    </table>
+  );
+}
+
+const STEPS: Readonly<Record<string, readonly [right: number, up: number]>> = {
+  ArrowLeft: [-1, 0],
+  ArrowRight: [1, 0],
+  ArrowUp: [0, 1],
+  ArrowDown: [0, -1],
+};

@@ -1,0 +1,132 @@
+import { useRef, type ReactNode } from "react";
+import type { PreparedSweep } from "../../../../experiments/index.ts";
+import { linearScale, type LinearScale } from "../../../shared/components/linear-scale.ts";
+import { useSize } from "../../../shared/components/use-size.ts";
+import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./margins.ts";
+import { isMoreBetter, tellCell, type Measure } from "../measure.ts";
+import { figureText, measureTitle, setText } from "../measure-words.ts";
+import { paretoFront, type Weighed } from "./pareto-front.ts";
+import type { SweepRuns } from "../sweep-runs.ts";
+
+interface Props {
+  readonly runs: SweepRuns;
+  readonly measure: Measure;
+  readonly against: Measure;
+  readonly units: PreparedSweep["units"];
+  readonly selected: number;
+  readonly onSelect: (cell: number) => void;
+}
+
+const HEIGHT = 320;
+const MIN_RIGHT = 24;
+const Y_TICKS = 4;
+
+/** Each combination by two measures, and the front of those to choose among: all others are worse in one and better in none. */
+export function TradeOff({ runs, measure, against, units, selected, onSelect }: Props): ReactNode {
+  const frame = useRef<HTMLDivElement>(null);
+  const { width } = useSize(frame);
+  const textSize = useTextSize();
+  const bottom = bottomMargin(textSize);
+  const points = runs.points.flatMap((_, cell): Weighed[] => {
+    const summary = runs.summaryOf(cell);
+    const [{ value: x }, { value: y }] = [tellCell(summary, against), tellCell(summary, measure)];
+    return x === undefined || y === undefined ? [] : [{ cell, x, y }];
+  });
+  const front = paretoFront(points, { x: isMoreBetter(against), y: isMoreBetter(measure) });
+  const toY = linearScale(endsOf(points.map(({ y }) => y)), [HEIGHT - bottom, textSize]);
+  const left = leftMargin(
+    toY.ticks(Y_TICKS).map((tick) => figureText(tick, measure, units)),
+    textSize,
+  );
+  const xEnds = endsOf(points.map(({ x }) => x));
+  // The last x-axis label may be centered on the right edge of the plot.
+  const right = Math.max(MIN_RIGHT, labelWidth(figureText(xEnds[1], against, units), textSize) / 2);
+  const toX = linearScale(xEnds, [left, Math.max(left, width - right)]);
+  const order = points.toSorted((a, b) => a.x - b.x || a.y - b.y);
+  const here = order.findIndex(({ cell }) => cell === selected);
+  const wordsOf = ({ cell, x, y }: Weighed): string =>
+    `${setText(runs.points[cell]!)}: ${figureText(x, against, units)} and ${figureText(y, measure, units)}`;
+  return (
+    <figure>
+      <figcaption>
+        <b>
+          {measure.name} against {against.name}
+        </b>
+        <span>Line: combinations than which no other is better in both</span>
+      </figcaption>
+      <div ref={frame} className="sweep-curve" style={{ height: HEIGHT }}>
+        {order.length > 0 && (
+          <input
+            type="range"
+            aria-label={`${measureTitle(measure, units)}, against ${against.name}`}
+            aria-valuetext={here < 0 ? "none" : wordsOf(order[here]!)}
+            min={0}
+            max={order.length - 1}
+            value={Math.max(0, here)}
+            onChange={(event) => onSelect(order[event.currentTarget.valueAsNumber]!.cell)}
+          />
+        )}
+        {width > 0 && (
+          <svg width={width} height={HEIGHT} aria-hidden="true">
+            <Axes {...{ toX, toY, measure, against, units, width, textSize }} />
+            <path
+              className="front"
+              d={front.map(({ x, y }, index) => `${index === 0 ? "M" : "L"}${toX(x)} ${toY(y)}`).join("")}
+            />
+            {points.map((point) => (
+              <g key={point.cell} onClick={() => onSelect(point.cell)}>
+                <title>{wordsOf(point)}</title>
+                <circle className="room" cx={toX(point.x)} cy={toY(point.y)} r="12" />
+                <circle
+                  className={point.cell === selected ? "here" : front.includes(point) ? "" : "beaten"}
+                  cx={toX(point.x)}
+                  cy={toY(point.y)}
+                  r={point.cell === selected ? 6 : 4}
+                />
+              </g>
+            ))}
+          </svg>
+        )}
+      </div>
+    </figure>
+  );
+}
+
+interface AxesProps extends Pick<Props, "measure" | "against" | "units"> {
+  readonly toX: LinearScale;
+  readonly toY: LinearScale;
+  readonly width: number;
+  readonly textSize: number;
+}
+
+function Axes({ toX, toY, measure, against, units, width, textSize }: AxesProps): ReactNode {
+  const [left, end] = toX.range;
+  return (
+    <>
+      {toY.ticks(Y_TICKS).map((tick) => (
+        <g key={tick}>
+          <path className="grid" d={`M${left} ${toY(tick)}H${end}`} />
+          <text className="t2 end" x={left - LABEL_GAP} y={toY(tick) + textSize / 3}>
+            {figureText(tick, measure, units)}
+          </text>
+        </g>
+      ))}
+      {toX.ticks(Math.max(2, width / (10 * textSize))).map((tick) => (
+        <text key={tick} className="t2 mid" x={toX(tick)} y={toY.range[0] + labelOffset(textSize)}>
+          {figureText(tick, against, units)}
+        </text>
+      ))}
+      <text className="t3 mid" x={(left + end) / 2} y={HEIGHT - textSize / 3}>
+        {measureTitle(against, units)}
+      </text>
+    </>
+  );
+}
+
+/** With a little room around them; 0 is one of the ends where they are near it. */
+function endsOf(values: readonly number[]): [number, number] {
+  if (values.length === 0) return [0, 1];
+  const [low, high] = [Math.min(...values), Math.max(...values)];
+  const room = (high - low) * 0.06 || Math.abs(high) * 0.1 || 1;
+  return [low >= 0 && low < (high - low) / 2 ? 0 : low - room, high + room];
+}

@@ -1,0 +1,66 @@
+import type { ReactNode } from "react";
+import { csvLine } from "../../../base/index.ts";
+import {
+  csvHeader,
+  csvRows,
+  parquetTable,
+  provenanceOf,
+  rowObject,
+  unitsOf,
+} from "../../../experiments/index.ts";
+import { DownloadButton } from "../../shared/components/download-button.tsx";
+import { saveFile } from "../../shared/components/save-file.ts";
+import type { SweptDocument } from "./use-document.ts";
+import type { Sweep } from "./use-sweep.ts";
+
+interface Props {
+  readonly document: SweptDocument;
+  readonly sweep: Sweep;
+  /** Makes the same rows. */
+  readonly command: string;
+}
+
+/** One row a run, as far as they are done. */
+export function Downloads({ document, sweep, command }: Props): ReactNode {
+  const { runs, prepared } = sweep;
+  if (runs === undefined || prepared === undefined) return null;
+  const { columns } = runs;
+  const { isKnown, source } = document.from;
+  const name = source.file.replace(/^.*\//, "").replace(/\.ya?ml$/, "");
+  const save = (ending: string, content: BlobPart): void =>
+    saveFile(`${name}.sweep.${ending}`, new Blob([content]));
+  const csv = (): void => {
+    const { engine, scenario } = provenanceOf(source);
+    const from = csvLine([engine, scenario]);
+    const lines = csvRows(columns, runs.rows).map((line) => `${line},${from}\n`);
+    save("csv", `${csvHeader(columns)},engine,scenario\n${lines.join("")}`);
+  };
+  const json = (): void => {
+    const rows = runs.rows.map((row) => rowObject(columns, row));
+    save(
+      "json",
+      `${JSON.stringify({ title: document.title, ...provenanceOf(source), command, units: unitsOf(columns), rows }, undefined, 1)}\n`,
+    );
+  };
+  const parquet = async (): Promise<void> =>
+    save("parquet", await parquetTable(columns, [runs.rows], provenanceOf(source), source.text));
+  const forms = [
+    ["CSV", csv],
+    ["Parquet", () => void parquet()],
+    ["JSON", json],
+  ] as const;
+  return (
+    <p className="sweep-files">
+      {forms.map(([word, make]) => (
+        <button key={word} type="button" className="textual" onClick={make}>
+          {word}
+        </button>
+      ))}
+      {!isKnown && (
+        <DownloadButton text={source.text} fileName={source.file.replace(/^.*\//, "")}>
+          Scenario
+        </DownloadButton>
+      )}
+    </p>
+  );
+}

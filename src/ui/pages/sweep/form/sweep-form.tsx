@@ -1,0 +1,252 @@
+import { useId, type ReactNode } from "react";
+import { countCombinations, type Variations } from "../../../../experiments/index.ts";
+import { crewSize } from "../../../run/worker-pool/crew.ts";
+import { countText } from "../../../shared/format/time.ts";
+import type { Settings } from "../../../shared/navigation/route.ts";
+import { forecastText } from "../time-left.ts";
+import { AskCheapest } from "../optimize/ask-cheapest.tsx";
+import { canVaryMore, MOST_RUNS, MOST_VARIED, readVary } from "./read-plan.ts";
+import { ChooseSample } from "../sample/choose-sample.tsx";
+import { readFactors, readSample, valuesOfFactor } from "../sample/read-sample.ts";
+import { useVariations } from "../sample/use-variations.ts";
+import type { SweepAddress } from "../../../views/experiments/sweep-address.ts";
+import { sweepCommand } from "../sweep-command.ts";
+import type { SweptDocument } from "../use-document.ts";
+import { usePreview, type Preview } from "./use-preview.ts";
+import { firstValues } from "./values-form.ts";
+import { VaryField } from "./vary-field.tsx";
+
+/** What a reader puts together before the runs begin. */
+export interface Draft {
+  readonly vary: Settings;
+  readonly seeds: number;
+  /** Absent where every combination is to be run. */
+  readonly sample?: string;
+  /** Metrics as they are typed, with commas between them. */
+  readonly metrics: string;
+}
+
+/** Metrics to be measured beside those of the document. */
+export function metricsOf({ metrics }: Pick<Draft, "metrics">): readonly string[] {
+  return metrics.split(",").flatMap((name) => (name.trim() === "" ? [] : [name.trim()]));
+}
+
+interface Props {
+  readonly document: SweptDocument;
+  readonly draft: Draft;
+  /** The last question for the cheapest combination. */
+  readonly asked: Pick<SweepAddress, "keep" | "cost">;
+  readonly onChange: (draft: Draft) => void;
+  readonly onRun: (variations: Variations) => void;
+  /** Finds out which of the settings matter. */
+  readonly onScreen: () => void;
+  readonly onCheapest: (question: { readonly keep: string; readonly cost: string }) => void;
+  /** Back to the results that are there. */
+  readonly onLeave?: (() => void) | undefined;
+}
+
+/** Which settings vary, over which values, and how often each combination runs. */
+export function SweepForm({
+  document,
+  draft,
+  asked,
+  onChange,
+  onRun,
+  onScreen,
+  onCheapest,
+  onLeave,
+}: Props): ReactNode {
+  const id = useId();
+  const { vary, seeds, sample } = draft;
+  const { params, paths, metrics } = document;
+  const read = sample === undefined ? readVary(vary) : readFactors(vary).map(valuesOfFactor);
+  const { variations: plan, error } = useVariations(document.from.source, vary, seeds, sample);
+  const preview = usePreview(document.from.source, plan, metricsOf(draft));
+  const free = params.find(({ name }) => !vary.some(([other]) => other === name));
+  const isReady = plan !== undefined && preview?.prepared?.ok === true;
+  return (
+    <form
+      className="sweep-form"
+      onSubmit={(event) => {
+        event.preventDefault();
+        if (isReady) onRun(plan);
+      }}
+    >
+      <datalist id={`${id}-names`}>
+        {params.map(({ name, label }) => (
+          <option key={name} value={name}>
+            {label}
+          </option>
+        ))}
+        {paths.map((path) => (
+          <option key={path}>{path}</option>
+        ))}
+      </datalist>
+      {vary.map(([name, text], index) => (
+        <VaryField
+          // The place is what a row is known by: its name changes with every key.
+          // oxlint-disable-next-line react/no-array-index-key
+          key={index}
+          {...{ name, text, params }}
+          names={`${id}-names`}
+          values={read[index]!}
+          isSampled={sample !== undefined}
+          onChange={(entry) => onChange({ ...draft, vary: vary.with(index, entry) })}
+          onRemove={() => onChange({ ...draft, vary: vary.toSpliced(index, 1) })}
+        />
+      ))}
+      {canVaryMore(vary) && (
+        <button
+          type="button"
+          className="textual"
+          onClick={() => {
+            const next = free === undefined ? (["", ""] as const) : ([free.name, firstValues(free)] as const);
+            onChange({ ...draft, vary: [...vary, next] });
+          }}
+        >
+          {vary.length === 0 ? "Vary a setting" : "Vary another one, too"}
+        </button>
+      )}
+      {vary.length >= 2 && (
+        <ChooseSample
+          sample={sample}
+          onChange={(next) => {
+            const { sample: _, ...rest } = draft;
+            onChange(next === undefined ? rest : { ...rest, sample: next });
+          }}
+        />
+      )}
+      <label className="sweep-seeds">
+        Seeds of each
+        <input
+          type="number"
+          min={1}
+          max={MOST_RUNS}
+          required
+          value={seeds === 0 ? "" : seeds}
+          onChange={(event) =>
+            onChange({ ...draft, seeds: Math.floor(event.currentTarget.valueAsNumber) || 0 })
+          }
+        />
+      </label>
+      <datalist id={`${id}-metrics`}>
+        {metrics.map((name) => (
+          <option key={name}>{name}</option>
+        ))}
+      </datalist>
+      <label className="sweep-metrics">
+        Measure also
+        <input
+          type="text"
+          list={`${id}-metrics`}
+          spellCheck={false}
+          autoComplete="off"
+          placeholder="such as time-to-leader"
+          value={draft.metrics}
+          onChange={(event) => onChange({ ...draft, metrics: event.currentTarget.value })}
+        />
+      </label>
+      <Forecast
+        {...{ document, draft, plan }}
+        preview={error === undefined ? preview : { error }}
+        isReadable={read.every(({ ok }) => ok)}
+      />
+      <p className="sweep-actions">
+        <button type="submit" className="primary" disabled={!isReady}>
+          Run
+        </button>
+        {vary.length >= 2 && (
+          <button type="button" className="outline" disabled={!read.every(({ ok }) => ok)} onClick={onScreen}>
+            Which of them matter?
+          </button>
+        )}
+        {onLeave !== undefined && (
+          <button type="button" className="outline" onClick={onLeave}>
+            Back to the results
+          </button>
+        )}
+      </p>
+      {vary.length > 0 && (
+        <AskCheapest
+          {...asked}
+          example={vary[0]![0]}
+          isReady={isReady && sample === undefined}
+          onAsk={onCheapest}
+        />
+      )}
+    </form>
+  );
+}
+
+interface ForecastProps extends Pick<Props, "document" | "draft"> {
+  readonly preview: Preview | undefined;
+  readonly plan: Variations | undefined;
+  readonly isReadable: boolean;
+}
+
+/** How many runs that makes and how long they take, or why they cannot begin. */
+function Forecast({ document, draft, plan, preview, isReadable }: ForecastProps): ReactNode {
+  const { vary, seeds, sample } = draft;
+  const points = sample === undefined ? undefined : (readSample(sample)?.points ?? 0);
+  if (!isReadable || seeds < 1 || points === 0) return null;
+  if (vary.length > MOST_VARIED && points === undefined)
+    return (
+      <p className="sweep-forecast">
+        No picture shows all combinations of {vary.length} settings. Take a sample of them, or find out first
+        which settings matter.
+      </p>
+    );
+  const lengths =
+    points === undefined
+      ? readVary(vary).map((values) => (values.ok ? values.value.length : 0))
+      : // Two points of a sample may be the same.
+        [plan === undefined ? points : countCombinations(plan)];
+  const runs = lengths.reduce((product, length) => product * length, seeds);
+  if (runs > MOST_RUNS) {
+    return (
+      <div className="sweep-forecast refused" role="alert">
+        <p>
+          That would be {countText(runs)} runs; a page takes up to {countText(MOST_RUNS)}. Choose fewer values
+          or seeds, or run it from a terminal:
+        </p>
+        <code>
+          {sweepCommand(document.from.source, { ...draft, metrics: metricsOf(draft) }, document.params)}
+        </code>
+      </div>
+    );
+  }
+  const { prepared, runMs, error } = preview ?? {};
+  if (error !== undefined || prepared?.ok === false)
+    return (
+      <p className="sweep-forecast refused" role="alert">
+        {error ?? refusalWords(prepared!)}
+      </p>
+    );
+  const parts = [...lengths, seeds].map(countText).join(" × ");
+  return (
+    <p className="sweep-forecast" aria-live="polite">
+      {lengths.length > 0 && `${parts} = `}
+      <b>
+        {countText(runs)} {runs === 1 ? "run" : "runs"}
+      </b>
+      {runMs === undefined
+        ? ", trying how long they take…"
+        : `, ${forecastText((runs * runMs) / crewSize())}`}
+    </p>
+  );
+}
+
+function refusalWords(prepared: NonNullable<Preview["prepared"]>): string {
+  if (prepared.ok) return "";
+  const { errors, refused, tried } = prepared.error;
+  const [{ problem, accepted = [], nearest }] = errors as [(typeof errors)[number]];
+  const count =
+    refused === tried ? "" : `${countText(refused)} of ${countText(tried)} combinations cannot run: `;
+  const help =
+    nearest !== undefined
+      ? `; did you mean ${nearest}?`
+      : accepted.length > 0
+        ? `; accepted: ${accepted.slice(0, 4).join(", ")}`
+        : "";
+  return `${count}${problem}${help}`;
+}

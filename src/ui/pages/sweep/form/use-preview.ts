@@ -1,0 +1,57 @@
+import { useEffect, useState } from "react";
+import type { Result } from "../../../../base/index.ts";
+import type { PreparedSweep, RefusedSweep, SweepSource, Variations } from "../../../../experiments/index.ts";
+import { startCrew } from "../../../run/worker-pool/crew.ts";
+import { timeRuns } from "../run-sweep.ts";
+import { SweepRuns } from "../sweep-runs.ts";
+
+/** What is known of a sweep before it begins. */
+export interface Preview {
+  readonly prepared?: Result<PreparedSweep, RefusedSweep>;
+  /** Wall time of a run, ms. */
+  readonly runMs?: number;
+  /** The runs cannot even be tried. */
+  readonly error?: string;
+}
+
+/** Typing is over after that, ms. */
+const QUIET_MS = 250;
+
+/** Reads the combinations of values, and tries out how long their runs take. `vary`: undefined while there is nothing to look at. */
+export function usePreview(
+  source: SweepSource | undefined,
+  vary: Variations | undefined,
+  metrics: readonly string[],
+): Preview | undefined {
+  const [{ of, preview }, setFound] = useState<{ of: string; preview?: Preview }>({ of: "" });
+  const key = JSON.stringify([vary, metrics]);
+  useEffect(() => {
+    if (source === undefined || vary === undefined) return;
+    const setPreview = (found: Preview): void => setFound({ of: key, preview: found });
+    let crew: ReturnType<typeof startCrew> | undefined;
+    const look = async (own: ReturnType<typeof startCrew>): Promise<void> => {
+      const [answer] = await own.doAll([vary], async (api, some) => ({
+        prepared: await api.prepareSweep(source, some, metrics),
+      }));
+      const { prepared } = answer!;
+      setPreview({ prepared });
+      if (!prepared.ok) return;
+      const runs = new SweepRuns({ vary, seeds: 1 }, prepared.value.columns);
+      const runMs = await timeRuns(own, prepared.value.source, runs);
+      setPreview({ prepared, runMs });
+    };
+    const timer = setTimeout(() => {
+      const own = (crew = startCrew(1));
+      look(own)
+        .catch((error: unknown) => setPreview({ error: String(error) }))
+        .finally(() => own.stop());
+    }, QUIET_MS);
+    return () => {
+      clearTimeout(timer);
+      crew?.stop();
+    };
+    // The values themselves, and not the list that holds them.
+    // oxlint-disable-next-line react/exhaustive-deps
+  }, [source, key]);
+  return of === key ? preview : undefined;
+}

@@ -1,0 +1,134 @@
+import { useId, type ReactNode } from "react";
+import type { Result } from "../../../../base/index.ts";
+import type { Param } from "../../../../scenario/index.ts";
+import { countText } from "../../../shared/format/time.ts";
+import { shortValue } from "../measure-words.ts";
+import { changeForm, firstValues, fromValuesForm, toValuesForm, type ValuesForm } from "./values-form.ts";
+
+interface Props {
+  /** A parameter or a document path. */
+  readonly name: string;
+  readonly text: string;
+  readonly values: Result<readonly string[], string>;
+  /** A sample takes any value between the ends of a series. */
+  readonly isSampled: boolean;
+  readonly params: readonly Param[];
+  /** The id of a list of names to choose from. */
+  readonly names: string;
+  readonly onChange: (entry: readonly [name: string, text: string]) => void;
+  readonly onRemove: () => void;
+}
+
+const ENDS = ["low", "high"] as const;
+const KINDS = [
+  ["list", "List"],
+  ["linear", "Even steps"],
+  ["log", "Log steps"],
+] as const;
+
+/** One setting that varies, and its values. */
+export function VaryField({
+  name,
+  text,
+  values,
+  isSampled,
+  params,
+  names,
+  onChange,
+  onRemove,
+}: Props): ReactNode {
+  const id = useId();
+  const form = toValuesForm(text);
+  const param = params.find((one) => one.name === name);
+  const write = (next: ValuesForm): void => onChange([name, fromValuesForm(next)]);
+  const rename = (next: string): void => {
+    const chosen = params.find((one) => one.name === next);
+    onChange([next, chosen === undefined || chosen === param ? text : firstValues(chosen)]);
+  };
+  return (
+    <fieldset className="vary-field" aria-describedby={`${id}-values`}>
+      <legend className={param?.label === undefined ? "visually-hidden" : "vary-label"}>
+        {param?.label ?? (name === "" ? "A setting" : name)}
+      </legend>
+      <p className="vary-name">
+        <input
+          type="text"
+          aria-label="Setting"
+          list={names}
+          spellCheck={false}
+          autoComplete="off"
+          placeholder="a parameter or a path"
+          value={name}
+          onChange={(event) => rename(event.currentTarget.value)}
+        />
+        <button type="button" className="small" aria-label={`Do not vary ${name}`} onClick={onRemove}>
+          ×
+        </button>
+      </p>
+      <p className="vary-kinds">
+        {KINDS.map(([kind, word]) => (
+          <label key={kind}>
+            <input
+              type="radio"
+              name={id}
+              checked={form.kind === kind}
+              onChange={() => write(changeForm(form, kind, values.ok ? values.value : []))}
+            />
+            {word}
+          </label>
+        ))}
+      </p>
+      {form.kind === "list" ? (
+        <input
+          type="text"
+          aria-label={`Values of ${name}`}
+          spellCheck={false}
+          autoComplete="off"
+          placeholder="0, 0.1, 0.2"
+          value={form.text}
+          onChange={(event) => write({ kind: "list", text: event.currentTarget.value })}
+        />
+      ) : (
+        <p className="vary-series">
+          {(isSampled ? ENDS : [...ENDS, "count" as const]).map((part) => (
+            <label key={part}>
+              {{ low: "from", high: "to", count: "values" }[part]}
+              <input
+                type="text"
+                inputMode={part === "count" ? "numeric" : "text"}
+                spellCheck={false}
+                autoComplete="off"
+                value={form[part]}
+                onChange={(event) => write({ ...form, [part]: event.currentTarget.value })}
+              />
+            </label>
+          ))}
+        </p>
+      )}
+      <p id={`${id}-values`} className={values.ok ? "vary-values" : "vary-values refused"}>
+        {values.ok
+          ? isSampled && form.kind !== "list"
+            ? "Any value between"
+            : valuesWords(values.value, form.kind)
+          : problemWords(values.error, form)}
+      </p>
+    </fieldset>
+  );
+}
+
+/** A series that is not filled in yet needs no more than its fields. */
+function problemWords(error: string, form: ValuesForm): string {
+  if (form.kind === "list" && form.text.trim() === "") return "Which values?";
+  const isOpen = form.kind !== "list" && [form.low, form.high, form.count].some((part) => part.trim() === "");
+  return isOpen ? "From where to where, and how many values?" : error;
+}
+
+const MOST_NAMED = 6;
+
+/** Of a series its values, as far as there is room; a list says them itself. */
+function valuesWords(values: readonly string[], kind: ValuesForm["kind"]): string {
+  if (kind === "list") return values.length === 1 ? "1 value" : `${countText(values.length)} values`;
+  const short = values.length <= MOST_NAMED ? values : values.slice(0, 3);
+  const named = short.map(shortValue).join(", ");
+  return short === values ? named : `${named} … ${shortValue(values.at(-1)!)}`;
+}

@@ -1,0 +1,58 @@
+import { useId, type ReactNode } from "react";
+import type { Measure } from "./measure.ts";
+import type { SweepAddress } from "../../views/experiments/sweep-address.ts";
+
+interface Props {
+  readonly results: readonly Measure[];
+  readonly measure: Measure;
+  readonly against: Measure | undefined;
+  /** There is more than one combination to be compared. */
+  readonly hasSeveral: boolean;
+  readonly onLook: (news: Pick<SweepAddress, "show" | "against">) => void;
+}
+
+/** What the pictures show, and what else it is weighed against. */
+export function MeasureChoice({ results, measure, against, hasSeveral, onLook }: Props): ReactNode {
+  const id = useId();
+  const others = results.filter(({ name }) => name !== measure.name);
+  return (
+    <p className="sweep-choice">
+      <label htmlFor={id}>Show</label>
+      <select id={id} value={measure.name} onChange={(event) => onLook({ show: event.currentTarget.value })}>
+        <Measures results={results} />
+      </select>
+      {hasSeveral && others.length > 0 && (
+        <>
+          <label htmlFor={`${id}-against`}>weighed against</label>
+          <select
+            id={`${id}-against`}
+            value={against?.name ?? ""}
+            onChange={(event) => onLook({ against: event.currentTarget.value })}
+          >
+            <option value="">nothing</option>
+            <Measures results={others} />
+          </select>
+        </>
+      )}
+    </p>
+  );
+}
+
+const GROUPS = [
+  ["metric", "Metrics"],
+  ["check", "Checks"],
+  ["claim", "Claims"],
+] as const;
+
+function Measures({ results }: Pick<Props, "results">): ReactNode {
+  return GROUPS.map(([kind, title]) => {
+    const own = results.filter((one) => one.kind === kind);
+    return own.length === 0 ? null : (
+      <optgroup key={kind} label={title}>
+        {own.map(({ name }) => (
+          <option key={name}>{name}</option>
+        ))}
+      </optgroup>
+    );
+  });
+}

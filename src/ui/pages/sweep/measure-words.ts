@@ -1,0 +1,117 @@
+import { formatTime, toPercent } from "../../../base/index.ts";
+import type { PreparedSweep } from "../../../experiments/index.ts";
+import { formatCensoring, formatCoverage, formatTooFew } from "../../../metrics/index.ts";
+import { countText } from "../../shared/format/time.ts";
+import type { Measure, Told } from "./measure.ts";
+
+type Units = PreparedSweep["units"];
+
+/** True where the number of a combination is a share of its runs. */
+export function isShare({ kind, name }: Measure, units: Units): boolean {
+  return kind !== "metric" || units[name] === "1 or 0";
+}
+
+/** The measure as a heading, with the unit of its figures. */
+export function measureTitle(measure: Measure, units: Units): string {
+  const { kind, name } = measure;
+  if (kind === "check") return `${name}: runs in which it holds, %`;
+  if (kind === "claim") return `“${name.replace(/\.$/, "")}”: runs that meet its condition, %`;
+  if (isShare(measure, units)) return `${name}: share of runs, %`;
+  const unit = units[name] ?? "";
+  return `${name}: average of runs${unit === "" ? "" : `, ${unit}`}`;
+}
+
+/** A number without its unit, short enough for a cell: `189`, `1.25`, `12,400`. */
+export function figureText(value: number, measure: Measure, units: Units): string {
+  if (isShare(measure, units)) {
+    // 100 and 0 mean all runs and none.
+    if (value >= 0.995 && value < 1) return ">99";
+    return value > 0 && value < 0.005 ? "<1" : String(toPercent(value, 0));
+  }
+  return Math.abs(value) >= 100 ? countText(value) : String(Number(value.toPrecision(3)));
+}
+
+export function valueText(value: number, measure: Measure, units: Units): string {
+  if (value < 0) return `−${valueText(-value, measure, units)}`;
+  if (isShare(measure, units)) return `${figureText(value, measure, units)}%`;
+  const unit = units[measure.name] ?? "";
+  if (unit === "ms" && value !== 0) return formatTime(value * 1_000);
+  return `${figureText(value, measure, units)} ${unit}`.trim();
+}
+
+/** A combination's number with its interval, as a sentence without its end. `all`: its runs so far. */
+export function toldText(told: Told, measure: Measure, units: Units, all: number): string {
+  const { value, low, high, runs = 0, tooFew } = told;
+  if (tooFew !== undefined) return formatTooFew(tooFew, told.coverage);
+  if (all === 0) return "no run yet";
+  const gave = measure.kind === "metric" ? "gave a number" : "could decide it";
+  const stoppedEarly = all - runs - (told.missing ?? all - runs);
+  const stopped = stoppedEarly === 0 ? "" : `; ${countText(stoppedEarly)} stopped early (raise run.budget)`;
+  const coverage = formatCoverage(told.coverage);
+  const covers = coverage === "" ? "" : `; ${coverage}`;
+  if (value === undefined) return `none of ${countText(all)} runs ${gave}${covers}${stopped}`;
+  const few = runs < all ? `; only ${countText(runs)} of ${countText(all)} runs ${gave}` : "";
+  const censoring = formatCensoring(told.coverage);
+  const constant =
+    told.maxDifferingFraction === undefined
+      ? ""
+      : ` in ${countText(runs)} runs; up to ${toPercent(told.maxDifferingFraction, 0, Math.ceil)}% of runs may differ`;
+  return `${intervalText({ value, low, high }, measure, units)}${constant}${covers}${few}${stopped}${censoring === "" ? "" : `; ${censoring}`}`;
+}
+
+function intervalText(
+  { value, low, high }: { value: number; low: number | undefined; high: number | undefined },
+  measure: Measure,
+  units: Units,
+): string {
+  const words = valueText(value, measure, units);
+  if (low === undefined || high === undefined) return words;
+  // Times are never negative; an interval from few runs does not know that.
+  const least = units[measure.name] === "ms" ? Math.max(0, low) : low;
+  if (least === high) return words;
+  const [from, to] = formatEnds(least, high, measure, units);
+  return `${words}, between ${from} and ${to}`;
+}
+
+/** Formats the ends of an interval like `valueText`, rounded outward. */
+export function formatEnds(low: number, high: number, measure: Measure, units: Units): [string, string] {
+  // The margin keeps floating-point error from moving an end that is already round.
+  const format = (end: number, round: (steps: number) => number): string => {
+    const step = resolutionOf(Math.abs(end), measure, units);
+    return valueText(end === 0 ? 0 : round(end / step) * step, measure, units);
+  };
+  return [format(low, (steps) => Math.floor(steps + 1e-9)), format(high, (steps) => Math.ceil(steps - 1e-9))];
+}
+
+/** Returns the value of the last digit that `valueText` shows of a positive number. */
+function resolutionOf(value: number, measure: Measure, units: Units): number {
+  if (isShare(measure, units)) return 0.01;
+  const thirdDigit = (size: number): number => Math.min(1, 10 ** (Math.floor(Math.log10(size)) - 2));
+  if (units[measure.name] !== "ms") return thirdDigit(value);
+  if (value >= 0.001 && value < 1) return 0.001;
+  const unitMs = value < 1_000 ? 1 : value < 1e7 ? 1_000 : 60_000;
+  return unitMs * thirdDigit(value / unitMs);
+}
+
+export function axisTitle(name: string, isLogarithmic: boolean): string {
+  return isLogarithmic ? `${name} (log scale)` : name;
+}
+
+/** Paths without what stands before the last point, unless two of them would be the same then. */
+export function shortPaths(paths: readonly string[]): string[] {
+  const short = paths.map((path) => path.slice(path.lastIndexOf(".") + 1));
+  return short.map((name, index) =>
+    short.filter((other) => other === name).length > 1 ? paths[index]! : name,
+  );
+}
+
+/** Without the digits that nobody reads: `0.165517241379` → `0.1655`. */
+export function shortValue(value: string): string {
+  return value.replace(/\d+\.\d{4,}/g, (number) => String(Number(Number(number).toPrecision(4))));
+}
+
+/** `loss 0.1, heartbeat 50ms`. */
+export function setText(set: readonly (readonly [path: string, value: string])[]): string {
+  const names = shortPaths(set.map(([path]) => path));
+  return set.map(([, value], index) => `${names[index]!} ${shortValue(value)}`).join(", ");
+}

@@ -1,0 +1,149 @@
+import { useCallback, type ReactNode } from "react";
+import { counted } from "../../../base/index.ts";
+import {
+  isPassingSelfCheck,
+  type CellSummary,
+  type PreparedSweep,
+  type Variations,
+} from "../../../experiments/index.ts";
+import { formatCoverage } from "../../../metrics/index.ts";
+import { countText } from "../../shared/format/time.ts";
+import { Curve } from "./charts/curve.tsx";
+import { HeatMaps } from "./charts/heat-maps.tsx";
+import { isPartial, tellCell, worstCell, type Measure } from "./measure.ts";
+import { MeasureChoice } from "./measure-choice.tsx";
+import { isShare, measureTitle, setText, shortPaths, toldText } from "./measure-words.ts";
+import { RunTable } from "./run-table.tsx";
+import { Scatters } from "./sample/scatter.tsx";
+import type { SweepAddress } from "../../views/experiments/sweep-address.ts";
+import type { SweepRuns } from "./sweep-runs.ts";
+import { hasNumbers } from "./charts/layout.ts";
+import { TradeOff } from "./charts/trade-off.tsx";
+import { toValuesForm } from "./form/values-form.ts";
+import type { SweptDocument } from "./use-document.ts";
+import { Warnings } from "./warnings.tsx";
+
+interface Props {
+  readonly document: SweptDocument;
+  readonly vary: Variations;
+  readonly runs: SweepRuns;
+  readonly prepared: PreparedSweep;
+  readonly isStill: boolean;
+  readonly address: SweepAddress;
+  readonly onLook: (news: Pick<SweepAddress, "show" | "cell" | "against">) => void;
+}
+
+/** The results of a sweep, by the number of parameters that vary, and the runs of the selected combination. */
+export function Results({ document, vary, runs, prepared, isStill, address, onLook }: Props): ReactNode {
+  const select = useCallback((cell: number) => onLook({ cell }), [onLook]);
+  const { units } = prepared;
+  const summaries = runs.points.map((_, index) => runs.summaryOf(index));
+  const results = runs.columns.results.filter(
+    ({ name }) =>
+      !isPassingSelfCheck(
+        name,
+        summaries.flatMap(({ checks }) => checks[name] ?? []),
+      ),
+  );
+  const measure = results.find(({ name }) => name === address.show) ?? results[0];
+  if (measure === undefined)
+    return (
+      <p className="sweep-empty">
+        This scenario names no metrics, checks or claims: there is nothing to compare. Add{" "}
+        <code>metrics</code> to it.
+      </p>
+    );
+  const against = results.find(({ name }) => name === address.against && name !== measure.name);
+  const { cell } = address;
+  const isSample = vary.some(([, , together]) => together !== undefined);
+  const selected = cell !== undefined && cell < runs.points.length ? cell : worstCell(summaries, measure);
+  const common = { vary, runs, measure, units, selected, onSelect: select };
+  const summary = summaries[selected]!;
+  const stoppedEarly = summaries.reduce((sum, one) => sum + one.stoppedEarly, 0);
+  const censored = summaries.filter(({ metrics }) => metrics[measure.name]?.isCensored).length;
+  const hasTenths = measure.kind === "metric" && !isShare(measure, units) && runs.seeds >= 10;
+  return (
+    <>
+      <MeasureChoice {...{ results, measure, against, onLook }} hasSeveral={runs.points.length > 1} />
+      {stoppedEarly > 0 && (
+        <p className="sweep-warning">
+          <b>Warning:</b> {countText(stoppedEarly)} of {countText(runs.done)} runs stopped early and are left
+          out, which can bias the results. Raise <code>run.budget</code>.
+        </p>
+      )}
+      {[measure, ...(against === undefined ? [] : [against])].map((shown) => (
+        <LowestCoverage key={shown.name} {...{ runs, summaries }} measure={shown} />
+      ))}
+      {censored > 0 && (
+        <p className="sweep-warning">
+          <b>Warning:</b> In {counted(censored, "combination")}, {measure.name} may be far off: it leaves out
+          many requests that were still in flight at the end.
+        </p>
+      )}
+      <Warnings
+        warnings={[...prepared.warnings, ...(runs.done === runs.total ? runs.found.warnings() : [])]}
+      />
+      <div className="sweep-pictures">
+        {isSample && (
+          <Scatters
+            {...common}
+            logarithmic={address.vary.map(([, text]) => toValuesForm(text).kind === "log")}
+          />
+        )}
+        {vary.length >= 2 && !isSample && <HeatMaps {...common} />}
+        {against !== undefined && <TradeOff {...common} against={against} />}
+        {vary.length >= 1 && against === undefined && !isSample && (
+          <figure>
+            <figcaption>
+              <b>{vary.length === 1 ? measureTitle(measure, units) : curveTitle(vary, runs, selected)}</b>
+              <span>
+                {`${hasNumbers(vary[0]![1]) ? "Band" : "Line"}: 95% confidence.`}
+                {hasTenths &&
+                  hasNumbers(vary[0]![1]) &&
+                  " Dashed: at most one run in ten is worse or has no number."}
+                {summaries.some((one) => isPartial(one, measure)) && " Hollow: not every run has a number."}
+              </span>
+            </figcaption>
+            <Curve {...common} axis={0} height={280} />
+          </figure>
+        )}
+      </div>
+      <p className="sweep-told" aria-live="polite">
+        <b>{setText(runs.points[selected]!) || measureTitle(measure, units)}</b>{" "}
+        {toldText(tellCell(summary, measure), measure, units, summary.runs)}
+      </p>
+      <RunTable
+        {...{ runs, results, measure, units, selected, isStill, document }}
+        source={prepared.source}
+      />
+    </>
+  );
+}
+
+/** Charts have no space for the coverage of each value, so the lowest one is shown above them. */
+function LowestCoverage({
+  runs,
+  summaries,
+  measure,
+}: Pick<Props, "runs"> & {
+  readonly summaries: readonly CellSummary[];
+  readonly measure: Measure;
+}): ReactNode {
+  const coverages = summaries.map((summary) => tellCell(summary, measure).coverage);
+  const fractions = coverages.map((one) =>
+    one === undefined || one.requests === 0 ? Infinity : one.covered / one.requests,
+  );
+  const lowest = fractions.reduce((best, fraction, cell) => (fraction < fractions[best]! ? cell : best), 0);
+  if (summaries.length < 2 || fractions[lowest] === Infinity) return null;
+  return (
+    <p className="quiet">
+      Lowest coverage: with {setText(runs.points[lowest]!)}, {measure.name}{" "}
+      {formatCoverage(coverages[lowest])}.
+    </p>
+  );
+}
+
+function curveTitle(vary: Variations, runs: SweepRuns, selected: number): string {
+  const [name] = shortPaths(vary.map(([path]) => path));
+  return `With ${setText(runs.points[selected]!.slice(1))}, by ${name!}`;
+}

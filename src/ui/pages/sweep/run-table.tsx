@@ -1,0 +1,177 @@
+import { useState, type ReactNode } from "react";
+import {
+  labelOfCheck,
+  observedValue,
+  type PreparedSweep,
+  type SweepRow,
+} from "../../../experiments/index.ts";
+import { formatCoverage } from "../../../metrics/index.ts";
+import { countText, secondsText } from "../../shared/format/time.ts";
+import { CheckMark } from "../../shared/components/check-mark.tsx";
+import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
+import type { CheckResult } from "../../../scenario/index.ts";
+import { isMoreBetter, worstFirst, type Measure } from "./measure.ts";
+import { isShare, setText, valueText } from "./measure-words.ts";
+import type { SweepRuns } from "./sweep-runs.ts";
+import { useMoments, type Opener } from "./use-moments.ts";
+
+interface Props extends Opener {
+  readonly runs: SweepRuns;
+  /** The measures on offer. The first checks among them get a column. */
+  readonly results: readonly Measure[];
+  readonly measure: Measure;
+  readonly units: PreparedSweep["units"];
+  readonly selected: number;
+  /** No run of it is still to come. */
+  readonly isStill: boolean;
+}
+
+/** Runs that are named at first, and columns of checks. */
+const FEW = 7;
+const MOST_CHECKS = 2;
+
+/** The runs of the selected combination, worst first. Each opens at the moment that its number is about. */
+export function RunTable(props: Props): ReactNode {
+  const { runs, results, measure, units, selected, isStill, document, source } = props;
+  const [isLong, setLong] = useState(false);
+  const all = worstFirst(runs.rowsOf(selected), measure);
+  const shown = isLong ? all : all.slice(0, FEW);
+  const { moments, open } = useMoments(
+    { document, source },
+    isStill ? shown.slice(0, FEW) : [],
+    measure.name,
+  );
+  const most = Math.max(...all.map((row) => observedValue(row, measure) ?? 0));
+  const checks = results
+    .filter(({ kind, name }) => kind === "check" && (measure.kind !== "check" || name !== measure.name))
+    .slice(0, MOST_CHECKS);
+  const isOfAll = isShare(measure, units);
+  return (
+    <section className="sweep-runs" aria-label="Runs of the selected combination">
+      <p className="sweep-runs-head">
+        <b>
+          {all.length === 0
+            ? "No run yet"
+            : `Runs with ${setText(runs.points[selected]!) || "these settings"}`}
+        </b>
+        <span className="quiet">
+          {countText(shown.length)} of {countText(all.length)},{" "}
+          {measure.kind === "claim"
+            ? "not met first"
+            : measure.kind === "check"
+              ? "violated first"
+              : `${(isOfAll ? ["“yes”", "“no”"] : ["highest", "lowest"])[Number(isMoreBetter(measure))]!} first`}
+        </span>
+        {all.length > FEW && (
+          <button type="button" className="textual" onClick={() => setLong(!isLong)}>
+            {isLong ? "Few" : `All ${countText(all.length)}`}
+          </button>
+        )}
+      </p>
+      <div className="sweep-runs-frame">
+        <table>
+          <thead>
+            <tr>
+              <th scope="col" className="number">
+                seed
+              </th>
+              <th scope="col" className="wide-only">
+                fingerprint
+              </th>
+              <th scope="col" className={isOfAll ? "" : "number"}>
+                {measure.kind === "claim" ? "condition" : measure.name}
+              </th>
+              {!isOfAll && (
+                <th scope="col">
+                  <span className="visually-hidden">relative size and coverage</span>
+                </th>
+              )}
+              {checks.map(({ name }) => (
+                <th key={name} scope="col" className="wide-only">
+                  {name.slice(name.indexOf("/") + 1)}
+                </th>
+              ))}
+              <th scope="col">
+                <span className="visually-hidden">the run itself</span>
+              </th>
+            </tr>
+          </thead>
+          <tbody>
+            {shown.map((row) => (
+              <tr key={row.seed}>
+                <th scope="row" className="number">
+                  {row.seed}
+                </th>
+                <td className="wide-only mono">{row.fingerprint}</td>
+                <td className={isOfAll ? "" : "number"}>
+                  <RunValue {...{ row, measure, units }} />
+                </td>
+                {!isOfAll && (
+                  <td>
+                    <span className="wide-only bar">
+                      <i
+                        style={{
+                          width: `${most > 0 ? ((observedValue(row, measure) ?? 0) / most) * 100 : 0}%`,
+                        }}
+                      />
+                    </span>
+                    <span className="quiet">{formatCoverage(row.coverage?.[measure.name])}</span>
+                  </td>
+                )}
+                {checks.map(({ name }) => (
+                  <td key={name} className="wide-only">
+                    <CheckVerdict {...{ row, name }} />
+                  </td>
+                ))}
+                <td>
+                  <button type="button" className="textual" onClick={() => open(row)}>
+                    {moments.has(row.index)
+                      ? `Open at ${secondsText(moments.get(row.index)!.atUs)} s`
+                      : "Open"}
+                    <span className="visually-hidden">, the run with seed {row.seed}</span>
+                  </button>
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </section>
+  );
+}
+
+/** A run that stopped early can show a violation, but not its absence. */
+function CheckVerdict({ row, name }: { readonly row: SweepRow; readonly name: string }): ReactNode {
+  const verdict = row.verdicts[name] as CheckResult["verdict"] | undefined;
+  if (verdict === undefined) return "–";
+  const check = { name, verdict: row.budget !== undefined && verdict === "valid" ? "unknown" : verdict };
+  const label = labelOfCheck(check);
+  return label === undefined ? (
+    <CheckMark check={check} />
+  ) : (
+    <VerdictMark verdict={check.verdict} word={label} />
+  );
+}
+
+function RunValue({
+  row,
+  measure,
+  units,
+}: Pick<Props, "measure" | "units"> & { readonly row: SweepRow }): ReactNode {
+  const value = observedValue(row, measure);
+  if (value === null && row.budget !== undefined) return `stopped early: ${row.budget}`;
+  if (measure.kind === "check") return <CheckVerdict row={row} name={measure.name} />;
+  if (measure.kind === "claim") {
+    const verdict = row.claims[measure.name] as CheckResult["verdict"] | undefined;
+    if (verdict === undefined) return "–";
+    // A sweep varies the settings that the claim's sentence was written for, so it tests only the condition.
+    const word = { valid: "met", invalid: "not met" }[verdict as string];
+    return <VerdictMark verdict={verdict} {...(word === undefined ? {} : { word })} />;
+  }
+  if (value === null) {
+    const why = row.whyUnknown?.[measure.name]?.replaceAll("`", "");
+    return why === undefined ? "no value" : <span className="sweep-why">no value: {why}</span>;
+  }
+  if (isShare(measure, units)) return value === 1 ? "yes" : "no";
+  return valueText(value, measure, units);
+}

@@ -1,0 +1,110 @@
+import type { ReactNode } from "react";
+import { toPercent } from "../../../../base/index.ts";
+import {
+  detectedPairs,
+  rankFactors,
+  sensitivityNotes,
+  type Estimate,
+  type Factor,
+  type SensitivityResult,
+} from "../../../../experiments/index.ts";
+import type { Measure } from "../measure.ts";
+import { formatEnds, measureTitle, valueText } from "../measure-words.ts";
+import type { Matter } from "./find-matter.ts";
+import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
+
+interface Props {
+  readonly factors: readonly Factor[];
+  readonly result: SensitivityResult;
+  readonly metric: string;
+  readonly units: Matter["units"];
+}
+
+/** Shows how much each setting changes a metric, which settings interact, and what limits these results. */
+export function Effects({ factors, result, metric, units }: Props): ReactNode {
+  const measure: Measure = { kind: "metric", name: metric };
+  const format = (value: number): string => valueText(value, measure, units);
+  const rows = rankFactors(factors, result, metric, format);
+  const hasShares = result.metrics[metric]!.variance !== undefined;
+  const scale = 100 / (Math.max(...rows.map(({ size }) => size?.high ?? 0)) || 1);
+  const pairs = detectedPairs(factors, result, metric).map(
+    ({ name, share }) => `${name}: ${shareText(share)}`,
+  );
+  const uniqueKey = createUniqueKeys();
+  return (
+    <div className="sweep-runs-frame">
+      <table className="effects" aria-label={`What changes ${metric}`}>
+        <caption>{measureTitle(measure, units)}: largest change over the values of each setting</caption>
+        <thead>
+          <tr>
+            <th scope="col">setting</th>
+            <th scope="col">change</th>
+            <th scope="col" className="wide-only">
+              direction
+            </th>
+            {hasShares && (
+              <>
+                <th scope="col" className="number wide-only">
+                  explains alone
+                </th>
+                <th scope="col" className="number wide-only">
+                  with others
+                </th>
+              </>
+            )}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map(({ name, size, finding, alone, total }) => (
+            <tr key={name}>
+              <th scope="row">{name}</th>
+              <td>
+                {size === undefined ? (
+                  finding.charAt(0).toUpperCase() + finding.slice(1)
+                ) : (
+                  <span
+                    className="effect"
+                    title={formatEnds(size.low, size.high, measure, units).join(" to ")}
+                  >
+                    <i style={{ width: `${scale * size.value}%` }} />
+                    <b style={{ left: `${scale * size.low}%`, right: `${100 - scale * size.high}%` }} />
+                    <span>{format(size.value)}</span>
+                  </span>
+                )}
+              </td>
+              <td className="wide-only">{size === undefined ? "" : finding}</td>
+              {hasShares && (
+                <>
+                  <td className="number wide-only">{shareText(alone)}</td>
+                  <td className="number wide-only">{shareText(total)}</td>
+                </>
+              )}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {hasShares && (
+        <p className="sweep-told">
+          {pairs.length === 0
+            ? "No interaction of two settings was detected."
+            : `Interactions: ${pairs.join("; ")}.`}
+        </p>
+      )}
+      {sensitivityNotes(factors, result, metric, format).map((note) => (
+        <p key={uniqueKey(note)} className="sweep-told">
+          {note}
+        </p>
+      ))}
+      <p className="quiet">
+        Method: Morris screening{hasShares && " and Sobol indices"}, with 95% intervals that include the
+        variation between seeds.
+      </p>
+    </div>
+  );
+}
+
+function shareText(share: Estimate | undefined): string {
+  return share === undefined
+    ? "–"
+    : `${toPercent(share.low, 0, Math.floor)} to ${toPercent(share.high, 0, Math.ceil)}%`;
+}

@@ -1,0 +1,14 @@
+import type { Settings } from "../../../shared/navigation/route.ts";
+import { toValuesForm } from "../form/values-form.ts";
+
+/** A series of values as the range that it goes over, as `readFactor` takes it; a list stays one. */
+function toFactorText(values: string): string {
+  const form = toValuesForm(values);
+  if (form.kind === "list") return form.text;
+  const range = `${form.low}..${form.high}`;
+  return form.kind === "log" ? `log(${range})` : range;
+}
+
+export function toFactorTexts(vary: Settings): Settings {
+  return vary.map(([name, values]) => [name, toFactorText(values)] as const);
+}

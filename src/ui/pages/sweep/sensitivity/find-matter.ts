@@ -1,0 +1,91 @@
+import { formatInputError, type InputError } from "../../../../base/index.ts";
+import {
+  factorValue,
+  readFactor,
+  RunWarnings,
+  Sensitivity,
+  type Factor,
+  type PreparedSweep,
+  type SensitivityResult,
+  type SweepSource,
+} from "../../../../experiments/index.ts";
+import type { Crew } from "../../../run/worker-pool/crew.ts";
+import type { Settings } from "../../../shared/navigation/route.ts";
+import { runAll } from "../use-work.ts";
+import { toFactorTexts } from "./factor-text.ts";
+
+/** What is known of how much each setting matters. */
+export interface Matter {
+  readonly factors: readonly Factor[];
+  readonly units: PreparedSweep["units"];
+  readonly warnings: PreparedSweep["warnings"];
+  readonly runs: number;
+  readonly expected: number;
+  /** After the first stage, and after the second. */
+  readonly result?: SensitivityResult;
+}
+
+export const NOTHING_YET: Matter = { factors: [], units: {}, warnings: [], runs: 0, expected: 1 };
+
+/** Fewer than the command line's: somebody waits for the answer. */
+export const WALKS = 32;
+export const POINTS = 64;
+
+/** Screens settings over their ranges: each metric's change by each of them, and what they explain together. `effort` multiplies the runs. */
+export async function findMatter(
+  crew: Crew,
+  document: SweepSource,
+  vary: Settings,
+  asked: readonly string[],
+  effort: number,
+  tell: (news: Partial<Matter>) => void,
+): Promise<string | undefined> {
+  const all: Factor[] = [];
+  for (const [name, text] of toFactorTexts(vary)) {
+    const factor = readFactor(name, text);
+    if (!factor.ok) return `${name}: ${factor.error}`;
+    all.push(factor.value);
+  }
+  const extremes = all.map(
+    (factor) =>
+      [
+        factor.path,
+        factor.kind === "list" ? factor.values : [0, 1].map((end) => factorValue(factor, end)),
+      ] as const,
+  );
+  const [answer] = await crew.doAll([document], async (api, one) => ({
+    settled: await api.settleFactors(one, all),
+    prepared: await api.prepareSweep(one, [], asked),
+    varied: await api.prepareSweep(one, extremes, asked),
+  }));
+  const { settled, prepared, varied } = answer!;
+  if (!settled.ok) return inWords(settled.error);
+  if (!prepared.ok) return inWords(prepared.error.errors);
+  const { source, columns, units } = prepared.value;
+  const own = columns.results.flatMap(({ kind, name }) => (kind === "metric" ? [name] : []));
+  const metrics = asked.length > 0 ? asked : own;
+  if (metrics.length === 0) return "The scenario names no metrics. Name one to measure.";
+  const factors = settled.value;
+  const common = { seeds: 1, confidence: 0.95 };
+  const search = new Sensitivity({
+    factors,
+    metrics,
+    trajectories: WALKS * effort,
+    points: POINTS * effort,
+    ...common,
+  });
+  const { warnings } = varied.ok ? varied.value : prepared.value;
+  tell({ factors, units, warnings, expected: search.progress.expected });
+  const found = new RunWarnings();
+  for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
+    const { runs } = search.progress;
+    const rows = await runAll(crew, source, jobs, (done) => tell({ runs: runs + done }));
+    search.take(rows);
+    found.take(rows);
+    tell({ result: search.result(), expected: search.progress.expected });
+  }
+  tell({ warnings: [...warnings, ...found.warnings()] });
+  return undefined;
+}
+
+export const inWords = (errors: readonly InputError[]): string => errors.map(formatInputError).join("\n");

@@ -1,0 +1,192 @@
+import {
+  useCallback,
+  useEffect,
+  useMemo,
+  useState,
+  type Dispatch,
+  type ReactNode,
+  type SetStateAction,
+} from "react";
+import { PageHead } from "../../views/header/page-head.tsx";
+import { entryNote, goTo, replaceAddress } from "../../shared/navigation/address.ts";
+import { CheapestView } from "./optimize/cheapest-view.tsx";
+import { MatterView } from "./sensitivity/matter-view.tsx";
+import { readPlan } from "./form/read-plan.ts";
+import { Results } from "./results.tsx";
+import { useVariations } from "./sample/use-variations.ts";
+import { readSweepAddress, sweepHash, type SweepAddress } from "../../views/experiments/sweep-address.ts";
+import { SweepFacts } from "./sweep-facts.tsx";
+import { metricsOf, SweepForm, type Draft } from "./form/sweep-form.tsx";
+import { useDocument, type SweptDocument } from "./use-document.ts";
+import { useSweep } from "./use-sweep.ts";
+import { firstValues } from "./form/values-form.ts";
+import "./sweep.css";
+
+/** How settings change a run: every combination of their values, each with many seeds. */
+export function SweepPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
+  const [address] = useState(() => readSweepAddress(of, query));
+  const document = useDocument(address);
+  return (
+    <>
+      <PageHead title="Sweep: what do the settings change?" />
+      {typeof document === "string" ? (
+        <main className="sweep-refused">
+          <p className="sweep-answer">There is nothing to sweep.</p>
+          <p role="alert">{document}</p>
+        </main>
+      ) : document === undefined ? (
+        <main className="sweep-refused">
+          <p className="quiet">Reading the scenario…</p>
+        </main>
+      ) : (
+        <Experiment document={document} first={address} />
+      )}
+    </>
+  );
+}
+
+/** Seeds of each combination to begin with. */
+const USUAL_SEEDS = 20;
+
+interface ExperimentProps {
+  readonly document: SweptDocument;
+  readonly first: SweepAddress;
+}
+
+function Experiment({ document, first }: ExperimentProps): ReactNode {
+  const [address, setAddress] = useState(first);
+  /** The last question for the cheapest combination, to be changed. */
+  const [asked, setAsked] = useState<Question>({});
+  useEffect(() => replaceAddress(sweepHash(address), entryNote()), [address]);
+  const { seeds: _, matter, keep, cost, ...rest } = address;
+  const plan = keep === undefined ? undefined : readPlan(address.vary, 1);
+  if (plan !== undefined)
+    return (
+      <div className="sweep-page">
+        <CheapestView
+          {...{ document, address }}
+          vary={plan}
+          onChange={() => {
+            setAsked({ ...(keep === undefined ? {} : { keep }), ...(cost === undefined ? {} : { cost }) });
+            setAddress(rest);
+          }}
+        />
+      </div>
+    );
+  return (
+    <div className="sweep-page">
+      {matter === true ? (
+        <MatterView {...{ document, address }} onVary={(vary) => setAddress({ ...rest, vary })} />
+      ) : (
+        <SweepOf {...{ document, address, asked, setAddress }} />
+      )}
+    </div>
+  );
+}
+
+type Question = Pick<SweepAddress, "keep" | "cost">;
+
+interface SweepProps {
+  readonly asked: Question;
+  readonly document: SweptDocument;
+  readonly address: SweepAddress;
+  readonly setAddress: Dispatch<SetStateAction<SweepAddress>>;
+}
+
+function SweepOf({ document, address, asked, setAddress }: SweepProps): ReactNode {
+  const [draft, setDraft] = useState<Draft>(() => firstDraft(document, address));
+  const { vary, seeds, metrics, sample } = address;
+  const { variations, isPending, accept } = useVariations(document.from.source, vary, seeds ?? 1, sample);
+  const plan = useMemo(() => {
+    if (variations === undefined || seeds === undefined) return undefined;
+    return { vary: variations, seeds, ...(metrics === undefined ? {} : { metrics }) };
+  }, [variations, seeds, metrics]);
+  const [isEditing, setEditing] = useState(
+    plan === undefined && (sample === undefined || seeds === undefined),
+  );
+  const sweep = useSweep(document, plan);
+  const begin = (news: Partial<SweepAddress>): void => {
+    const { cell: _, sample: __, ...rest } = address;
+    const more = metricsOf(draft);
+    setAddress({
+      ...rest,
+      vary: draft.vary,
+      metrics: more,
+      ...(draft.sample === undefined ? {} : { sample: draft.sample }),
+      ...(more.length === 0 ? {} : { show: more[0]! }),
+      ...news,
+    });
+    setEditing(false);
+  };
+  const look = useCallback(
+    (news: Partial<SweepAddress>) => setAddress((before) => ({ ...before, ...news })),
+    [setAddress],
+  );
+  const openDocument = (): void => void document.from.hashOf([]).then(goTo);
+  return (
+    <>
+      <aside aria-label={isEditing ? "What to run" : "What was run"}>
+        <h2>
+          <button type="button" className="textual" onClick={openDocument}>
+            {document.title}
+          </button>
+        </h2>
+        {isPending && !isEditing ? (
+          <p className="quiet">Reading the combinations…</p>
+        ) : isEditing || sweep === undefined || sweep.phase === "refused" ? (
+          <SweepForm
+            {...{ document, draft, asked }}
+            onChange={setDraft}
+            onRun={(known) => {
+              accept(draft.vary, draft.sample, known);
+              begin({ seeds: draft.seeds });
+            }}
+            onScreen={() => begin({ matter: true })}
+            onCheapest={begin}
+            onLeave={sweep?.runs === undefined ? undefined : () => setEditing(false)}
+          />
+        ) : (
+          <SweepFacts
+            {...{ document, address, sweep }}
+            onChange={() => {
+              sweep.pause();
+              setEditing(true);
+            }}
+          />
+        )}
+      </aside>
+      <main>
+        {plan === undefined || sweep?.runs === undefined || sweep.prepared === undefined ? (
+          <p className="sweep-empty">
+            Every combination of values is run with every seed. Whatever a number is made of can be opened as
+            a run, at the moment that it is about.
+          </p>
+        ) : (
+          <Results
+            {...{ document, address }}
+            vary={plan.vary}
+            runs={sweep.runs}
+            prepared={sweep.prepared}
+            isStill={sweep.phase !== "running"}
+            onLook={look}
+          />
+        )}
+      </main>
+    </>
+  );
+}
+
+/** What the address says, or else the document's first parameter. */
+function firstDraft({ params }: SweptDocument, address: SweepAddress): Draft {
+  const { vary, seeds = USUAL_SEEDS, metrics = [], sample } = address;
+  const rest = { seeds, metrics: metrics.join(", "), ...(sample === undefined ? {} : { sample }) };
+  const [param] = params;
+  if (vary.length > 0 || param === undefined) return { vary: vary.map(withValues), ...rest };
+  return { vary: [[param.name, firstValues(param)]], ...rest };
+
+  /** A link from a slider names the parameter only. */
+  function withValues([name, text]: Draft["vary"][number]): Draft["vary"][number] {
+    const own = params.find((one) => one.name === name);
+    return [name, text === "" && own !== undefined ? firstValues(own) : text];
+  }
+}

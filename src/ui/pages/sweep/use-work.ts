@@ -1,0 +1,77 @@
+import { useEffect, useRef, useState } from "react";
+import type { SweepJob, SweepRow, SweepSource } from "../../../experiments/index.ts";
+import { startCrew, type Crew } from "../../run/worker-pool/crew.ts";
+
+/** An experiment that a page carries out once, from when it is shown. */
+export interface Work<Found> {
+  readonly phase: "running" | "done" | "cancelled" | "failed";
+  readonly found: Found;
+  /** Wall time until this was found, ms. */
+  readonly spentMs: number;
+  /** With `failed`. */
+  readonly error?: string;
+  readonly cancel: () => void;
+}
+
+/** `work` tells what it finds as it goes; it ends with a sentence where it cannot be done. */
+export function useWork<Found>(
+  before: Found,
+  work: (crew: Crew, tell: (news: Partial<Found>) => void) => Promise<string | undefined>,
+): Work<Found> {
+  const [state, setState] = useState<Omit<Work<Found>, "cancel">>({
+    phase: "running",
+    found: before,
+    spentMs: 0,
+  });
+  const end = useRef<(phase: Work<Found>["phase"], error?: string) => void>(() => undefined);
+  useEffect(() => {
+    const crew = startCrew();
+    const startMs = performance.now();
+    let isOver = false;
+    end.current = (phase, error) => {
+      if (isOver) return;
+      isOver = true;
+      crew.stop();
+      setState((known) => ({ ...known, phase, ...(error === undefined ? {} : { error }) }));
+    };
+    const tell = (news: Partial<Found>): void => {
+      const spentMs = performance.now() - startMs;
+      if (!isOver) setState((known) => ({ ...known, spentMs, found: { ...known.found, ...news } }));
+    };
+    work(crew, tell).then(
+      (error) => end.current(error === undefined ? "done" : "failed", error),
+      (error: unknown) => end.current("failed", error instanceof Error ? error.message : String(error)),
+    );
+    return () => end.current("cancelled");
+    // The view is mounted anew for another question.
+    // oxlint-disable-next-line react/exhaustive-deps
+  }, []);
+  return { ...state, cancel: () => end.current("cancelled") };
+}
+
+/** Jobs that a worker is given at once, and the wall time after which it reports, ms. */
+const PART = 16;
+const REPORT_MS = 100;
+
+/** The rows of all jobs, in their order. `onDone`: how many there are so far. */
+export async function runAll(
+  crew: Crew,
+  source: SweepSource,
+  jobs: readonly SweepJob[],
+  onDone: (done: number) => void,
+): Promise<SweepRow[]> {
+  let done = 0;
+  const parts = Array.from({ length: Math.ceil(jobs.length / PART) }, (_, index) =>
+    jobs.slice(index * PART, (index + 1) * PART),
+  );
+  const rows = await crew.doAll(parts, async (api, part) => {
+    const own: SweepRow[] = [];
+    while (own.length < part.length) {
+      const more = await api.rows(source, part.slice(own.length), REPORT_MS);
+      own.push(...more);
+      onDone((done += more.length));
+    }
+    return own;
+  });
+  return rows.flat();
+}

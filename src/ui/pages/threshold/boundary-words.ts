@@ -1,0 +1,157 @@
+import { counted, formatDuration, formatPercent, formatTime } from "../../../base/index.ts";
+import {
+  formatFailedRequests,
+  formatPassed,
+  formatScope,
+  type BoundaryResult,
+  type LoadQuestion,
+  type Trials,
+} from "../../../experiments/index.ts";
+import { countText } from "../../shared/format/time.ts";
+import type { BoundaryAddress } from "../../views/experiments/boundary-address.ts";
+import type { Capacity } from "./capacity.ts";
+
+/** The answer as a sentence, what makes it exact, and a better question where there is one. */
+export interface Answer {
+  readonly says: string;
+  readonly more: string;
+  /** What the answer leaves out. */
+  readonly caveat?: string;
+  readonly next?: { readonly words: string; readonly change: Pick<BoundaryAddress, "set" | "range"> };
+}
+
+/** Requests a second: whole ones, unless there are few. */
+export function rateText(value: number): string {
+  return value >= 20 ? countText(value) : String(Number(value.toPrecision(2)));
+}
+
+/** Formats an end of an interval like `rateText`, but rounds it with `round`, so that the interval never shrinks. */
+export function boundText(value: number, round: (value: number) => number): string {
+  const step = value >= 10 || value <= 0 ? 1 : 10 ** (Math.floor(Math.log10(value)) - 1);
+  return rateText(round(Number((value / step).toPrecision(12))) * step);
+}
+
+/** A load that was tried, so exactly that no two look alike. */
+export function triedText(load: number): string {
+  return load >= 100 ? countText(load) : String(Number(load.toPrecision(3)));
+}
+
+/** `result` is undefined before the first look is over. `isSettled`: no more runs will come. */
+export function answerOf(
+  question: Pick<LoadQuestion, "vary" | "untilUs">,
+  result: BoundaryResult | undefined,
+  isSettled: boolean,
+): Answer {
+  const [, { low, high }] = question.vary;
+  if (result === undefined)
+    return {
+      says: "Up to which load?",
+      more: `The first runs are spread from ${rateText(low)} to ${rateText(high)} requests per second.`,
+    };
+  const threshold = thresholdAnswer(question, result);
+  const safe = safeAnswer(result, question.untilUs, isSettled);
+  const more = [safe?.more, safe && threshold.says, threshold.more].filter(Boolean).join(" ");
+  const answer = { ...threshold, says: (safe ?? threshold).says, more };
+  return result.undecided === 0 ? answer : { ...answer, caveat: formatUndecided(result) };
+}
+
+function formatUndecided({ undecided, undecidedReason, trials }: BoundaryResult): string {
+  const place = placeOf(trials.filter((one) => one.undecided > 0));
+  const example = undecidedReason === undefined ? "" : ` For example, ${undecidedReason}.`;
+  return `${place} requests per second, ${counted(undecided, "run")} counted as neither recovered nor failed.${example}`;
+}
+
+/** Describes the bounds of the capacity in a sentence. */
+export function formatCapacity({ low, high }: Capacity): string {
+  if (low === 0 && high === Infinity) return "The capacity without faults is unknown.";
+  const bounds =
+    high === Infinity
+      ? `at least ${boundText(low, Math.floor)}`
+      : `between ${boundText(low, Math.floor)} and ${boundText(high, Math.ceil)}`;
+  return `The capacity without faults is ${bounds} requests per second. Longer runs measure it more precisely.`;
+}
+
+function safeAnswer(result: BoundaryResult, untilUs: number, isSettled: boolean): Answer | undefined {
+  const { safe, noSafeValue, holds, confidence } = result;
+  const failures = formatFailedRequests("that load and the faults", result.requestsAtSafe);
+  if (safe !== undefined)
+    return {
+      says: `Safe load: ${holds === "up-to" ? "up to" : "at least"} ${safe.value} requests per second,${formatScope({ ...result, untilUs })}.`,
+      more: `At that load it recovers in at least ${formatPercent(safe.probability)} of runs, with ${formatPercent(confidence)} confidence.${failures === undefined ? "" : ` ${failures}`}`,
+    };
+  if (noSafeValue === "unreliable")
+    return { says: "No load in this range could be shown to recover reliably.", more: "" };
+  return (
+    noSafeValue && {
+      says: isSettled ? "The runs do not confirm a safe load." : "No safe load is confirmed yet.",
+      more: "",
+    }
+  );
+}
+
+function thresholdAnswer(
+  { vary: [, range], untilUs }: Pick<LoadQuestion, "vary" | "untilUs">,
+  result: BoundaryResult,
+): Answer {
+  const between = (low: number, high: number): string => `${low}/s..${high}/s`;
+  const [least, most] = [triedText(range.low), triedText(range.high)];
+  switch (result.kind) {
+    case "found":
+      return {
+        says: `The estimated threshold, at which half of the runs recover, is about ${rateText(result.point!)} requests per second${result.holds === "from" ? "; more recover at higher loads" : ""}.`,
+        more: formatInterval(result),
+      };
+    case "everywhere":
+      return {
+        says: `Most runs recover at every load from ${least} to ${most} requests per second.`,
+        more: `It recovered in ${formatPassed(result.trials)} runs.`,
+        next: { words: "Try higher loads", change: { range: between(range.high, 3 * range.high) } },
+      };
+    case "nowhere":
+      return {
+        says: `Most runs do not recover, even at ${least} requests per second.`,
+        more: `It recovered in ${formatPassed(result.trials)} runs. This holds${formatScope({ ...result, untilUs })}.`,
+        next: { words: "Try lower loads", change: { range: between(range.low / 10, range.low) } },
+      };
+    case "not-monotone": {
+      const { lower, higher } = result.reversal!;
+      // A range that included the higher loads would show the same reversal again.
+      const end = lower.at(-1)!.at;
+      return {
+        says: "Recovery is not monotonic in the load.",
+        more: `${placeOf(lower)} the system recovers in ${formatPassed(lower)} conclusive runs, ${placeOf(higher).toLowerCase()} in ${formatPassed(higher)}.`,
+        ...(end > range.low && {
+          next: { words: "Look at the lower loads alone", change: { range: between(range.low, end) } },
+        }),
+      };
+    }
+    case "undecided": {
+      const until = formatDuration(2 * untilUs);
+      return {
+        says: "The recovery threshold is inconclusive.",
+        more: "",
+        next: {
+          words: `Let it run for ${formatTime(2 * untilUs)}`,
+          change: { set: [["run.until", until]] },
+        },
+      };
+    }
+  }
+}
+
+function formatInterval({ low, high, confidence, assumes, undecided }: BoundaryResult): string {
+  const from = low === undefined ? undefined : boundText(low, Math.floor);
+  const to = high === undefined ? undefined : boundText(high, Math.ceil);
+  const level = `with ${formatPercent(confidence)} confidence${assumes === "logistic" ? ", assuming a logistic response near it" : ""}`;
+  if (from !== undefined && to !== undefined)
+    return `That threshold lies between ${from} and ${to} ${level}.`;
+  const worstCase = undecided === 0 ? "" : " if the inconclusive runs can have either outcome";
+  if (from === undefined && to === undefined) return `The runs do not bound that threshold${worstCase}.`;
+  const [bound, openEnd] = to === undefined ? [`at least ${from!}`, "upper"] : [`at most ${to}`, "lower"];
+  return `That threshold is ${bound} ${level}. The runs give no ${openEnd} bound${worstCase}.`;
+}
+
+function placeOf(trials: readonly Trials[]): string {
+  const [first, last] = [triedText(trials[0]!.at), triedText(trials.at(-1)!.at)];
+  return first === last ? `At ${first}` : `From ${first} to ${last}`;
+}

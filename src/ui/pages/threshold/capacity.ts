@@ -1,0 +1,90 @@
+import {
+  conditionSettings,
+  hasHeld,
+  rangeValue,
+  readCondition,
+  type LoadQuestion,
+  type SweepJob,
+  type SweepRow,
+  type SweepSource,
+} from "../../../experiments/index.ts";
+
+/** Bounds on the load that a system sustains without faults, in requests per second. */
+export interface Capacity {
+  /** A load that the measured goodput supports; 0 if there is none. */
+  readonly low: number;
+  /** The lowest load at which a run failed; Infinity if none did. */
+  readonly high: number;
+}
+
+export const UNKNOWN_CAPACITY: Capacity = { low: 0, high: Infinity };
+
+const LOADS_PER_ROUND = 4;
+const MAX_ROUNDS = 6;
+/** The search ends when a passing and a failing load are this close, relative to the failing one. */
+const RESOLUTION = 0.05;
+
+/**
+ * Searches from the load `from` up to twice the question's range, with one fault-free run per load. A short run can pass under slight
+ * overload, so the lower bound comes from the measured goodput, not from the load that passed.
+ */
+export async function findCapacity(
+  source: SweepSource,
+  { vary: [parameter, range], unharmed, untilUs }: LoadQuestion,
+  from: number,
+  run: (source: SweepSource, jobs: readonly SweepJob[]) => Promise<readonly SweepRow[]>,
+): Promise<Capacity> {
+  if (unharmed === undefined) return UNKNOWN_CAPACITY;
+  const condition = readCondition(`comes-back from ${untilUs / 2e6}s`);
+  const metrics = ["metrics", JSON.stringify([condition.text, "throughput", "answered"])] as const;
+  const settings = conditionSettings(condition).filter(([path]) => path !== "metrics");
+  const faultFree = { ...source, set: [...source.set, ...unharmed, ...settings, metrics] };
+  let { low, high } = UNKNOWN_CAPACITY;
+  let passed = from;
+  let baseline: number | undefined;
+  for (let round = 0; round < MAX_ROUNDS && passed < (1 - RESOLUTION) * high; round++) {
+    const step = (Math.min(high, 2 * range.high) - passed) / LOADS_PER_ROUND;
+    const loads = Array.from({ length: LOADS_PER_ROUND }, (_, index) =>
+      Number((passed + (index + 1) * step).toPrecision(3)),
+    );
+    if (round === 0 && from > 0) loads.unshift(Number(from.toPrecision(3)));
+    const rows = await run(
+      faultFree,
+      loads.map((load, index) => ({ index, seed: "1", set: [[parameter, rangeValue(range, load)]] })),
+    );
+    for (const [index, row] of rows.entries()) {
+      const load = loads[index]!;
+      baseline ??= row.metrics["answered"] ?? 0;
+      const hasFailed = hasHeld(condition, row) === false || isShedding(row, baseline);
+      // The recovery search has already placed `from`; its run only contributes goodput.
+      if (load > from * 1.01 && hasFailed) {
+        high = load;
+        break;
+      }
+      passed = load;
+      low = Math.max(low, sustainedLoad(load, row));
+    }
+    if (high === Infinity) break;
+  }
+  return { low: Math.min(low, high), high };
+}
+
+/**
+ * Returns whether availability is more than three standard errors below `baseline`, that of the lowest load, and by more than the
+ * resolution. A system that rejects its excess load is steady, so it passes the recovery check.
+ */
+function isShedding({ metrics, coverage }: SweepRow, baseline: number): boolean {
+  const completed = coverage?.["answered"]?.covered ?? 0;
+  return baseline - (metrics["answered"] ?? 0) > Math.max(RESOLUTION, 3 / Math.sqrt(completed));
+}
+
+/** Returns `load` less the rate of requests of any client that failed or were left in flight, less three standard errors. */
+function sustainedLoad(load: number, { metrics, coverage, budget }: SweepRow): number {
+  const goodput = metrics["throughput"] ?? 0;
+  const counts = coverage?.["answered"];
+  if (goodput === 0 || counts === undefined || budget !== undefined) return 0;
+  const succeeded = counts.covered * (metrics["answered"] ?? 0);
+  // Arrivals and exponential service times each add a variance equal to the count.
+  const shortfall = counts.requests - succeeded + 3 * Math.sqrt(2 * counts.requests);
+  return load - (shortfall * goodput) / succeeded;
+}

@@ -1,0 +1,141 @@
+import type { ReactNode } from "react";
+import type { LoadQuestion } from "../../../experiments/index.ts";
+import { countText } from "../../shared/format/time.ts";
+import { useTheme } from "../../shared/theme/theme-store.ts";
+import { boundText, rateText } from "./boundary-words.ts";
+import { UNKNOWN_CAPACITY, type Capacity } from "./capacity.ts";
+import { loadZones } from "./load-zones.ts";
+import type { BoundarySoFar } from "./search-boundary.ts";
+
+/** The height of the band with its words. */
+export const BAND_HEIGHT = 72;
+/** Room on both sides of a zone's words. */
+const ZONE_GAP = 8;
+/** Approximate width of a character of a label, px. */
+const CHARACTER = 6;
+const PROJECTOR_CHARACTER = 10;
+
+/** Words for each zone, the longest first: those that find room in it are shown. */
+const ZONES = {
+  unknown: [],
+  back: ["comes back by itself", "comes back"],
+  unconfirmed: ["most runs recover, no safe load confirmed", "most runs recover"],
+  risky: ["may not recover", "at risk"],
+  fragile: ["works until something happens, then stays down", "stays down after a fault", "stays down"],
+  nearCapacity: ["stays down, may be over capacity", "may be over capacity"],
+  tooMuch: ["too much at any time", "too much"],
+} as const satisfies Record<string, readonly string[]>;
+
+interface Props {
+  readonly question: LoadQuestion;
+  readonly soFar: BoundarySoFar;
+  readonly scale: (load: number) => number;
+  readonly top: number;
+}
+
+/** The highest load of the band. */
+export function topOfBand(
+  { vary: [, range], load }: LoadQuestion,
+  { capacity: { high } = UNKNOWN_CAPACITY }: BoundarySoFar,
+): number {
+  const most = Math.max(range.high, load * 1.1, high === Infinity ? 0 : high * 1.3);
+  return Number(most.toPrecision(2));
+}
+
+/** All loads from nothing on: where it comes back, where it works until something happens, and where it never works. */
+export function LoadBand({ question, soFar, scale, top }: Props): ReactNode {
+  const { result, capacity = UNKNOWN_CAPACITY } = soFar;
+  const character = useTheme((state) => state.isProjector) ? PROJECTOR_CHARACTER : CHARACTER;
+  return (
+    <g className="load-band">
+      {loadZones(question, soFar, top).map(({ id, from, to }) => {
+        const [x, right] = [scale(from) + (from === 0 ? 0 : 3), scale(to) - (to === top ? 0 : 3)];
+        const words = ZONES[id].find(({ length }) => right - x > length * character + ZONE_GAP);
+        return (
+          <g key={id}>
+            <path className={`zone ${id}`} d={`M${x} 34H${right}`} />
+            {words !== undefined && (
+              <text x={x + (from === 0 ? 0 : ZONE_GAP)} y="16">
+                {words}
+              </text>
+            )}
+          </g>
+        );
+      })}
+      <Marks {...{ question, scale, top, capacity }} point={result?.point} />
+    </g>
+  );
+}
+
+interface MarksProps extends Pick<Props, "question" | "scale" | "top"> {
+  readonly point: number | undefined;
+  readonly capacity: Capacity;
+}
+
+/** Numbers nearer to each other than this would touch; one of them has words beside it. */
+const NUMBER_WIDTH = 64;
+
+function Marks({ question: { load }, point, scale, top, capacity }: MarksProps): ReactNode {
+  const middle = (capacity.low + capacity.high) / 2;
+  const here = scale(load);
+  const isNear = (other: number | undefined): boolean =>
+    other !== undefined && Math.abs(scale(other) - here) < NUMBER_WIDTH;
+  const isFree = (value: number): boolean =>
+    ![load, point ?? Infinity].some((other) => Math.abs(scale(other) - scale(value)) < NUMBER_WIDTH);
+  return (
+    <>
+      {point !== undefined && (
+        <>
+          <path className="cut" d={`M${scale(point)} 20V48`} />
+          <text className="point" x={scale(point)} y="64" textAnchor="middle">
+            {rateText(point)}
+          </text>
+        </>
+      )}
+      <circle cx={here} cy="34" r="7" />
+      {!isNear(point) && (
+        <text x={here} y="64" textAnchor="middle">
+          {rateText(load)}, this run
+        </text>
+      )}
+      {isFree(0) && (
+        <text className="quiet" x={scale(0)} y="64">
+          0
+        </text>
+      )}
+      {capacity.high < top && isFree(middle) && scale(top) - scale(middle) > 2 * NUMBER_WIDTH && (
+        <text className="quiet" x={scale(middle)} y="64" textAnchor="middle">
+          {boundText(capacity.low, Math.floor)}–{boundText(capacity.high, Math.ceil)}
+        </text>
+      )}
+      {isFree(top) && (
+        <text className="quiet" x={scale(top)} y="64" textAnchor="end">
+          {countText(top)}
+          {scale(top) - here > 2 * NUMBER_WIDTH && " a second"}
+        </text>
+      )}
+    </>
+  );
+}
+
+/** What the band's looks mean, where its words find no room in it. */
+export function BandLegend({ load }: Pick<LoadQuestion, "load">): ReactNode {
+  return (
+    <ul className="band-legend">
+      {(["back", "unconfirmed", "risky", "fragile", "nearCapacity", "tooMuch"] as const).map((id) => (
+        <li key={id}>
+          <svg width="28" height="8" aria-hidden="true">
+            <path className={`zone ${id}`} d="M0 4H28" />
+          </svg>
+          {ZONES[id][0]}
+        </li>
+      ))}
+      <li>
+        <svg width="28" height="16" aria-hidden="true">
+          <circle cx="14" cy="8" r="6" />
+        </svg>
+        this run, {rateText(load)} a second
+      </li>
+    </ul>
+  );
+}

@@ -1,0 +1,85 @@
+import { useRef, type ReactNode } from "react";
+import { formatTime } from "../../../base/index.ts";
+import type { Remedy, RemedyRun } from "../../../experiments/index.ts";
+import { linearScale } from "../../shared/components/linear-scale.ts";
+import { useSize } from "../../shared/components/use-size.ts";
+import { rateText } from "./boundary-words.ts";
+
+/** The height of the curve, and of all with the bracket under it. */
+const HEIGHT = 56;
+const WHOLE = 78;
+/** One step of the curve, and how much is shown from before the remedy, µs. */
+const STEP_US = 500_000;
+const BEFORE_US = 4_000_000;
+/** Above the load that is asked: chance. */
+const OVER = 1.35;
+
+interface Props {
+  readonly run: RemedyRun;
+  readonly remedy: Remedy;
+  /** Requests a second. */
+  readonly load: number;
+}
+
+/** Of the requests that begin at each moment, those that are answered in time; and how long it takes until all are. */
+export function RemedyChart(props: Props): ReactNode {
+  const frame = useRef<SVGSVGElement>(null);
+  const { width } = useSize(frame);
+  return (
+    <svg ref={frame} height={WHOLE} aria-hidden="true">
+      {width > 0 && <Curve {...props} width={width} />}
+    </svg>
+  );
+}
+
+function Curve({ run, remedy: { atUs }, load, width }: Props & { readonly width: number }): ReactNode {
+  const { answered, untilUs, recovery } = run;
+  const fromUs = Math.max(0, atUs - BEFORE_US);
+  const x = linearScale([fromUs, untilUs], [0, width]);
+  const y = linearScale([0, OVER * load], [HEIGHT, 0]);
+  const each = STEP_US / answered.binUs;
+  const steps: string[] = [];
+  for (let bin = Math.floor(fromUs / answered.binUs); bin + each <= answered.ok.length; bin += each) {
+    const ok = answered.ok.slice(bin, bin + each).reduce((sum, one) => sum + one, 0);
+    const height = Math.max(0, y((ok * 1e6) / STEP_US));
+    steps.push(`V${height.toFixed(1)}H${x((bin + each) * answered.binUs).toFixed(1)}`);
+  }
+  const strike = x(atUs);
+  return (
+    <>
+      <path className="answered" d={`M0 ${HEIGHT}${steps.join("")}V${HEIGHT}Z`} />
+      <path className="ground" d={`M0 ${HEIGHT}H${width}`} />
+      <path className="asked" d={`M0 ${y(load)}H${width}`} />
+      <text className="quiet" x="0" y={y(load) - 4}>
+        {rateText(load)}
+      </text>
+      <path className="cut" d={`M${strike} 0V${HEIGHT}`} />
+      {recovery?.kind === "recovered" && recovery.recoveryTimeUs > 0 && !recovery.coversLastFaultOnly && (
+        <Bracket
+          from={x(recovery.faultEndUs)}
+          to={x(recovery.faultEndUs + recovery.recoveryTimeUs)}
+          label={formatTime(recovery.recoveryTimeUs)}
+        />
+      )}
+    </>
+  );
+}
+
+function Bracket({
+  from,
+  to,
+  label,
+}: {
+  readonly from: number;
+  readonly to: number;
+  readonly label: string;
+}): ReactNode {
+  return (
+    <>
+      <path className="cut" d={`M${from} ${HEIGHT + 4}v4H${to}v-4`} />
+      <text className="strong" x={to + 6} y={HEIGHT + 16}>
+        {label}
+      </text>
+    </>
+  );
+}

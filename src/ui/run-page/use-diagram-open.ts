@@ -1,8 +1,0 @@
-import { useIsTall } from "../components/use-media.ts";
-import { useView } from "../state/view-store.ts";
-
-/** True when the views are shown under the projected stage: as the reader chose, otherwise where there is room. */
-export function useIsDiagramOpen(): boolean {
-  const isTall = useIsTall();
-  return useView((state) => state.isDiagramOpen) ?? isTall;
-}

@@ -1,0 +1,172 @@
+import { countLeading } from "../../../base/index.ts";
+import type { Progress, RunInfo, ViolationInfo } from "../../../session/index.ts";
+import { Columns } from "./columns.ts";
+import { EventClasses } from "./event-classes.ts";
+import type { FaultSpans } from "./fault-spans.ts";
+import { FlightIndex } from "./flight-index.ts";
+import { isMessage, NO_CAUSE } from "./kinds.ts";
+import { LaneIndex } from "./lane-index.ts";
+import { Moments } from "./moments.ts";
+import { NodeHistory } from "./node-history.ts";
+import { Operations } from "./operations.ts";
+import type { Note, RecordedEntry } from "./progress.ts";
+import { Samples } from "./samples.ts";
+import { TakenOut } from "./taken-out.ts";
+
+/** Content of one answer of the engine. */
+export type Known = Pick<Progress, "columns" | "notes" | "history" | "violations" | "faults" | "pending">;
+
+/** Records that are taken over at once: a few milliseconds of work. */
+const PORTION = 20_000;
+
+/** Flights that are looked at to learn how long messages usually travel. */
+const SAMPLE = 512;
+
+/**
+ * All that the page knows of one run, in indexes that grow with it: appending costs in proportion to what is new,
+ * reading never in proportion to the run. One object for as long as the run is open; `version` of the run
+ * store says that it changed.
+ */
+export class RunData {
+  readonly columns = new Columns();
+  readonly lanes: LaneIndex;
+  readonly classes: EventClasses;
+  readonly flights = new FlightIndex();
+  readonly nodes: NodeHistory;
+  readonly faults: FaultSpans = { spans: [], texts: new Map() };
+  readonly takenOut = new TakenOut();
+  readonly operations = new Operations();
+  readonly moments: Moments;
+  readonly violations: ViolationInfo[] = [];
+  /** Undefined in a run without services: nothing is measured there. */
+  readonly samples: Samples | undefined;
+  /** The stamps that nodes themselves gave to events, by event; empty unless the program is about clocks. */
+  readonly stamps = new Map<number, string>();
+  /** As they came: what a branch that begins like this run takes over. */
+  readonly #notes: Note[] = [];
+  readonly #history: RecordedEntry[] = [];
+  /** Messages that were neither handled nor dropped when the run stopped; empty until then. */
+  pending: NonNullable<Known["pending"]> = [];
+  /** The longest time a message was under way. */
+  longestFlightUs = 0;
+  /** Median flight time of messages: the scale of everything that is drawn over time. */
+  usualFlightUs = 5_000;
+  /** The nodes that form a system on their own, so that their role is not the result of an election. */
+  readonly #soleReplicas: ReadonlySet<number>;
+  #measured = 0;
+  readonly #sample: number[] = [];
+  #isSampling = true;
+
+  constructor(info: RunInfo) {
+    const names = info.nodes.map((node) => node.name);
+    this.lanes = new LaneIndex(names.length);
+    this.classes = new EventClasses(names.length, info.tags.length);
+    this.nodes = new NodeHistory(
+      names.length,
+      info.nodes.map((node) => node.termWord),
+    );
+    this.samples = info.measures.length > 0 ? new Samples() : undefined;
+    const soleBySystem = new Map<string | undefined, number>();
+    for (const [node, { kind, group }] of info.nodes.entries())
+      if (kind === "replica") soleBySystem.set(group, soleBySystem.has(group) ? -1 : node);
+    this.#soleReplicas = new Set(soleBySystem.values());
+    this.moments = new Moments(
+      (node) => names[node] ?? "",
+      (index) => this.operations.all[index],
+      info.moments,
+    );
+  }
+
+  /** The clients' history, as it was recorded; grows in place. */
+  get history(): readonly RecordedEntry[] {
+    return this.#history;
+  }
+
+  append(progress: Known): void {
+    this.columns.append(progress.columns);
+    this.lanes.extend(this.columns);
+    this.classes.extend(this.columns);
+    this.flights.extend(this.columns);
+    this.#measureFlights();
+    this.pending = progress.pending ?? this.pending;
+    for (const note of progress.notes) {
+      this.#notes.push(note);
+      this.nodes.add(note);
+      if (note.kind === "fault" || note.kind === "fault-end") this.faults.texts.set(note.event, note.text);
+      this.takenOut.add(note);
+      if (note.kind !== "role" || !this.#soleReplicas.has(note.node)) this.moments.addNote(note);
+      if (note.kind === "stamp") this.stamps.set(note.event, note.text.replace(/^.* is stamped /, ""));
+    }
+    if (progress.faults !== undefined)
+      this.faults.spans = progress.faults.map((span) => ({
+        ...span,
+        text: span.text.replace(/ for \S+(?= \[|$)/, ""),
+      }));
+    for (const entry of progress.history) {
+      this.#history.push(entry);
+      const completed = this.operations.add(entry);
+      if (completed !== undefined) this.moments.addCompletion(completed);
+    }
+    for (const violation of progress.violations) this.#addViolation(violation);
+  }
+
+  /**
+   * The first records of this run in portions, to be appended to another that begins alike. The other run's engine
+   * sends its violations again.
+   */
+  *beginning(records: number, notes: number, history: number): Generator<Known> {
+    let noted = 0;
+    let entered = 0;
+    for (let from = 0; from < records; from += PORTION) {
+      const end = Math.min(records, from + PORTION);
+      const isLast = end === records;
+      const firstNote = noted;
+      const firstEntry = entered;
+      noted = isLast ? notes : Math.min(notes, countBefore(this.#notes, end));
+      entered = isLast ? history : Math.min(history, countBefore(this.#history, end));
+      yield {
+        columns: this.columns.slice(from, end),
+        notes: this.#notes.slice(firstNote, noted),
+        history: this.#history.slice(firstEntry, entered),
+        violations: [],
+        faults: this.faults.spans
+          .filter(({ event }) => event < end)
+          .map(({ endUs, endEvent = end, ...span }) =>
+            endEvent < end ? { ...span, endUs: endUs!, endEvent } : span,
+          ),
+      };
+    }
+  }
+
+  #measureFlights(): void {
+    const { columns } = this;
+    for (let record = this.#measured; record < columns.length; record++) {
+      const cause = columns.cause[record]!;
+      if (cause === NO_CAUSE || !isMessage(columns.kind[record]!)) continue;
+      const lengthUs = columns.timeUs[record]! - columns.timeUs[cause]!;
+      if (lengthUs > this.longestFlightUs) this.longestFlightUs = lengthUs;
+      if (this.#sample.length < SAMPLE) this.#sample.push(lengthUs);
+    }
+    if (this.#isSampling) this.usualFlightUs = Math.max(1, middleOf(this.#sample) ?? this.usualFlightUs);
+    this.#isSampling = this.#sample.length < SAMPLE;
+    this.#measured = columns.length;
+  }
+
+  #addViolation(violation: ViolationInfo): void {
+    const isKnown = this.violations.some(
+      ({ event, invariant }) => event === violation.event && invariant === violation.invariant,
+    );
+    if (isKnown) return;
+    this.violations.push(violation);
+    this.moments.addViolation(violation);
+  }
+}
+
+function middleOf(values: readonly number[]): number | undefined {
+  return values.slice().sort((a, b) => a - b)[values.length >> 1];
+}
+
+/** Number of entries before record `event`, in a list ordered by event. */
+function countBefore(list: readonly { readonly event: number }[], event: number): number {
+  return countLeading(list.length, (index) => list[index]!.event < event);
+}

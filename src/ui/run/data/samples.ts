@@ -1,0 +1,23 @@
+import type { SampleRows } from "../../../session/index.ts";
+import { grown } from "./columns.ts";
+
+/** The nodes' numbers over time as far as they are computed: a row a sample, a column for each of the run's measures. */
+export class Samples {
+  length = 0;
+  timesUs = new Float64Array(0);
+  values = new Float64Array(0);
+
+  /** Adds rows that follow those already here. */
+  append({ timesUs, values }: SampleRows): void {
+    if (timesUs.length === 0) return;
+    const width = values.length / timesUs.length;
+    const length = this.length + timesUs.length;
+    if (length > this.timesUs.length) {
+      this.timesUs = grown(this.timesUs, new Float64Array(length * 2));
+      this.values = grown(this.values, new Float64Array(length * 2 * width));
+    }
+    this.timesUs.set(timesUs, this.length);
+    this.values.set(values, this.length * width);
+    this.length = length;
+  }
+}

@@ -1,0 +1,21 @@
+import { formatTime } from "../../../base/index.ts";
+import type { Change } from "../../../session/index.ts";
+import { notify } from "../../shared/notice/notice-store.ts";
+
+type Edit = (change: Change) => Promise<readonly unknown[]>;
+
+/** Nothing follows a fault at the end of a run. Offers a run that is twice as long, with the fault in it. */
+export function offerMoreTime(untilUs: number, fault: Change, edit: Edit): void {
+  const longerUs = 2 * untilUs;
+  notify({
+    subject: "end",
+    text: `The run ends here, at ${formatTime(untilUs)}. Go back to inject a fault, or`,
+    action: {
+      word: `let it run to ${formatTime(longerUs)}`,
+      run: () => {
+        const longer: Change = { do: "set", path: "run.until", value: `${longerUs / 1e6}s` };
+        void edit(longer).then((errors) => (errors.length === 0 ? edit(fault) : undefined));
+      },
+    },
+  });
+}

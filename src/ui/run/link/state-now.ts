@@ -1,0 +1,58 @@
+import { saveRun, stateHash } from "../engine/run-controller.ts";
+import { galleryText, scenarioName } from "../../shared/catalog/scenarios.ts";
+import { openingNow, usualSelection } from "./opened.ts";
+import { runHash } from "../../shared/navigation/route.ts";
+import { playheadNow } from "../state/playhead-store.ts";
+import { runNow } from "../state/run-store.ts";
+import type { LinkState } from "./link-state.ts";
+import { placeNow } from "./place.ts";
+import { toReadable } from "./to-readable.ts";
+import { linkHash } from "./write-link.ts";
+
+/** All that is open and where the reader is in it; undefined when nothing is, or while the page still moves. */
+export async function stateNow(): Promise<LinkState | undefined> {
+  const { entry, lesson } = openingNow();
+  const { info, phase } = runNow();
+  if (info === undefined || phase !== "ready" || playheadNow().isUnsettled) return undefined;
+  const place = placeNow();
+  const [run, hash] = await Promise.all([saveRun(), stateHash(place.event ?? -1)]);
+  const isMoved = playheadNow().event !== place.event || playheadNow().isUnsettled;
+  if (run === undefined || hash === undefined || isMoved) return undefined;
+  const own = entry === undefined ? lesson : undefined;
+  return { run, place: { ...place, stateHash: hash }, ...(own === undefined ? {} : { lesson: own }) };
+}
+
+/**
+ * The same right after an edit, when the page may still have to find the event at the playhead's time: the state says that
+ * time alone then, and no digest.
+ */
+export async function editedNow(): Promise<LinkState | undefined> {
+  const { entry, lesson } = openingNow();
+  const { event, ...rest } = placeNow();
+  const place = playheadNow().isUnsettled || event === undefined ? rest : { ...rest, event };
+  const run = await saveRun();
+  if (run === undefined) return undefined;
+  return { run, place, ...(entry !== undefined || lesson === undefined ? {} : { lesson }) };
+}
+
+/** The shortest address that opens a state: one that can be read, or a packed one. */
+export async function addressOf(state: LinkState): Promise<string> {
+  const { entry } = openingNow();
+  const known = await galleryText(state.run.file);
+  const { info, data } = runNow();
+  if (known === state.run.text && state.lesson === undefined && info !== undefined) {
+    const readable = toReadable(
+      state,
+      {
+        name: scenarioName(state.run.file) ?? "",
+        seed: entry?.seed,
+        selection: usualSelection(),
+        nodes: info.nodes.map(({ name }) => name),
+        beginsAtStart: entry?.view?.from === undefined,
+      },
+      data?.columns.lastAt(state.place.timeUs) === state.place.event,
+    );
+    if (readable !== undefined) return runHash(readable);
+  }
+  return linkHash(state, known);
+}

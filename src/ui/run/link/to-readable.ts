@@ -1,0 +1,61 @@
+/** Formats the state of a run as a readable address. `readable.ts` parses it. */
+import type { RunAddress } from "../../shared/navigation/route.ts";
+import type { Selection } from "../state/selection-store.ts";
+import { usualView, type KeptView, type LinkState } from "./link-state.ts";
+import { prepared, versionOf, type Known } from "./readable.ts";
+
+/**
+ * Returns the readable address of a state, or undefined if the state needs a packed link.
+ *
+ * @param isLast - Whether the event is the last one at its time. The address then omits the event number.
+ */
+export function toReadable({ run, place }: LinkState, known: Known, isLast: boolean): RunAddress | undefined {
+  const { view, selection } = place;
+  const isUsual = restOf(view) === restOf(usualView);
+  const { compared, marks, filter } = place;
+  const isPlain = run.branches.length === 0 && [compared, marks, filter].every((one) => one === undefined);
+  if (!isUsual || !isPlain) return undefined;
+  const isSame = JSON.stringify(selection) === JSON.stringify(known.selection);
+  const isAtStart = place.event === -1 && place.timeUs === 0;
+  return {
+    name: known.name,
+    ...(run.seed === known.seed ? {} : { seed: run.seed }),
+    ...(run.set.length > 0 ? { set: run.set } : {}),
+    ...(isAtStart && known.beginsAtStart !== false ? {} : { at: timeWord(place.timeUs) }),
+    ...(isAtStart || isLast || place.event === undefined ? {} : { event: String(place.event) }),
+    ...(place.seenUs === undefined ? {} : { seen: timeWord(place.seenUs) }),
+    ...(isSame ? {} : { select: selectionWord(selection, known.nodes) }),
+    ...(view.tab === usualView.tab ? {} : { tab: view.tab }),
+    ...(view.models === undefined ? {} : { models: view.models }),
+    ...(view.path === undefined ? {} : { path: view.path }),
+    ...(view.hide === undefined ? {} : { hide: view.hide }),
+    ...(view.group === undefined ? {} : { class: view.group }),
+    ...(isAtStart ? {} : { v: versionOf(run.engine) }),
+  };
+}
+
+/** Returns the part of a view that a readable address cannot express. */
+function restOf(view: KeptView): string {
+  return JSON.stringify({ ...view, tab: "", models: undefined, ...prepared({}) });
+}
+
+function timeWord(us: number): string {
+  return `${us / 1e6}s`;
+}
+
+function selectionWord(selection: Selection, nodes: readonly string[]): string {
+  switch (selection.kind) {
+    case "none":
+      return "none";
+    case "node":
+      return nodes[selection.node] ?? "none";
+    case "group":
+      return `group.${selection.name}`;
+    case "link":
+      return `link.${nodes[selection.from]}.${nodes[selection.to]}`;
+    case "event":
+      return `event.${selection.event}`;
+    case "operation":
+      return `operation.${selection.index}`;
+  }
+}

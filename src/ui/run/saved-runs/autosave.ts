@@ -1,0 +1,16 @@
+import type { LinkState } from "../link/link-state.ts";
+import { notify } from "../../shared/notice/notice-store.ts";
+import { entryNote } from "../../shared/navigation/address.ts";
+import { openingNow } from "../link/opened.ts";
+import { keepWithoutName } from "./library.ts";
+
+let hasTold = false;
+
+/** Keeps edited work in case the tab is lost. Resolves to its id; undefined where storage fails, which is reported once. */
+export async function keepUnsaved(state: LinkState): Promise<string | undefined> {
+  const kept = await keepWithoutName(state, entryNote().unsaved ?? openingNow().keptId);
+  if (kept.ok) return kept.value;
+  if (!hasTold) notify({ subject: "library", text: kept.error });
+  hasTold = true;
+  return undefined;
+}

@@ -1,0 +1,13 @@
+import { err, type Result } from "../../../base/index.ts";
+import { galleryText } from "../../shared/catalog/scenarios.ts";
+import { readState, type ReadLink } from "../link/read-link.ts";
+import { findKept } from "./library.ts";
+
+/** Reads the run kept under an id and checks it like a link: an older version of the page may have written it. */
+export async function readKept(id: string): Promise<Result<ReadLink, string>> {
+  const found = await findKept(id);
+  if (!found.ok) return found;
+  if (found.value === undefined) return err("The run kept under this address is no longer on this device");
+  const { state, name = "What was kept" } = found.value;
+  return readState(state, name, galleryText);
+}

@@ -1,0 +1,12 @@
+import { details } from "virtual:gallery-details";
+import { listed } from "../../shared/format/listed.ts";
+import { scenarioFile, type GalleryHead } from "../../shared/catalog/scenarios.ts";
+import { expectedViolations } from "./expected-violations.ts";
+
+/** For a scenario without a lesson: its summary, and the properties that it violates. */
+export async function readSummary({ name }: GalleryHead): Promise<string | undefined> {
+  const summary = details[name]?.summary;
+  const violated = expectedViolations((await scenarioFile(name))?.text ?? "");
+  if (summary === undefined || violated.length === 0) return summary;
+  return `${summary}\n\nAs written, the scenario violates ${listed(violated.map((check) => `\`${check}\``))}.`;
+}

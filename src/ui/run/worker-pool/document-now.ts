@@ -1,0 +1,22 @@
+import { saveRun } from "../engine/run-controller.ts";
+import { galleryText, scenarioName } from "../../shared/catalog/scenarios.ts";
+import { usualView } from "../link/link-state.ts";
+import { linkHash } from "../link/write-link.ts";
+import { runNow } from "../state/run-store.ts";
+import type { DocumentAddress } from "./run-source.ts";
+
+/** The run on the page as it is now, for an experiment on it; undefined when there is none. */
+export async function documentNow(): Promise<DocumentAddress | undefined> {
+  const { info } = runNow();
+  const saved = await saveRun();
+  if (info === undefined || saved === undefined) return undefined;
+  const { seed, set, isEdited, text, fileName } = info;
+  const name = scenarioName(saved.file);
+  if (name !== undefined && !isEdited && saved.text === (await galleryText(saved.file)))
+    return { of: name, seed, set };
+  const run = { ...saved, file: fileName, text, seed, set: [], branches: [], shown: 0 };
+  delete run.fingerprint;
+  const place = { timeUs: 0, selection: { kind: "none" }, view: usualView } as const;
+  const packed = await linkHash({ run, place }, undefined);
+  return { of: packed.slice(2) };
+}

@@ -1,0 +1,74 @@
+import { err, ok, type Result } from "../../../base/index.ts";
+import type { SweepSet, SweepSource } from "../../../experiments/index.ts";
+import type { RunMoment } from "../../../scenario/index.ts";
+import { galleryText, scenarioFile } from "../../shared/catalog/scenarios.ts";
+import { usualView } from "../link/link-state.ts";
+import { readLink } from "../link/read-link.ts";
+import { linkHash } from "../link/write-link.ts";
+import { runHash, type Settings } from "../../shared/navigation/route.ts";
+
+/** The document of an experiment's address. */
+export interface DocumentAddress {
+  /** A scenario of the gallery, or `x/` and a document as links hold it. */
+  readonly of: string;
+  readonly seed?: string;
+  readonly set?: Settings;
+}
+
+/** The document of an address, and the way back to single runs of it. */
+export interface RunSource {
+  readonly source: SweepSource;
+  /** It is a scenario of the gallery, as that has it: whoever has the project has its text. */
+  readonly isKnown: boolean;
+  /** The laboratory's address of a run with further settings; with the reader's seed unless one is given, from its start unless at a moment. */
+  hashOf(set: SweepSet, seed?: string, moment?: RunMoment): Promise<string>;
+}
+
+export async function runSource(address: DocumentAddress): Promise<Result<RunSource, string>> {
+  return address.of.startsWith("x/") ? ofLink(address) : ofGallery(address);
+}
+
+async function ofGallery({
+  of: name,
+  seed: own,
+  set: common = [],
+}: DocumentAddress): Promise<Result<RunSource, string>> {
+  const file = await scenarioFile(name);
+  if (file === undefined) return err(`There is no scenario "${name}".`);
+  return ok({
+    source: { file: file.file, text: file.text, set: common },
+    isKnown: true,
+    hashOf: async (set, seed = own, moment) =>
+      runHash({
+        name,
+        set: [...common, ...set],
+        ...(seed === undefined ? {} : { seed }),
+        ...(moment === undefined ? {} : placeWords(moment)),
+      }),
+  });
+}
+
+async function ofLink({ of, set: common = [] }: DocumentAddress): Promise<Result<RunSource, string>> {
+  const read = await readLink(of.slice(2), galleryText);
+  if (!read.ok) return err(`${read.error}.`);
+  const { run } = read.value.state;
+  if (run.shown !== 0)
+    return err("This link shows a branch: open it in the laboratory, and come here from there.");
+  const { file, text, engine } = run;
+  const source = { file, text, set: [...run.set, ...common] };
+  return ok({
+    source,
+    isKnown: false,
+    hashOf: (set, seed = run.seed, moment = { atUs: 0 }) => {
+      const alone = { lightcone: "run", version: 1, branches: [], shown: 0 } as const;
+      const one = { ...alone, engine, file, text, seed, set: [...source.set, ...set] };
+      const { atUs: timeUs, ...event } = moment;
+      const place = { timeUs, ...event, selection: { kind: "none" }, view: usualView } as const;
+      return linkHash({ run: one, place }, undefined);
+    },
+  });
+}
+
+function placeWords({ atUs, event }: RunMoment): { readonly at: string; readonly event?: string } {
+  return { at: `${atUs / 1e6}s`, ...(event === undefined ? {} : { event: String(event) }) };
+}

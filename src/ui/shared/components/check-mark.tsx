@@ -1,0 +1,12 @@
+import type { ReactNode } from "react";
+import type { CheckView } from "../../../session/index.ts";
+import { VerdictMark } from "./verdict-mark.tsx";
+
+type Marked = Pick<CheckView, "verdict" | "expected">;
+
+/** A check's verdict on the run, whether or not the scenario expects it: an expected violation is still a violation. */
+export function CheckMark({ check }: { readonly check: Marked }): ReactNode {
+  const { verdict, expected } = check;
+  const word = verdict === "inapplicable" ? "not checked" : verdict;
+  return <VerdictMark verdict={verdict} word={verdict === expected ? `${word}, as expected` : word} />;
+}

@@ -1,0 +1,4 @@
+import { onDemand, soonOnDemand } from "../../shared/components/on-demand.tsx";
+
+export const BranchList = onDemand(async () => (await import("./branch-list.tsx")).BranchList);
+export const BranchLines = soonOnDemand(async () => (await import("./branch-lines.tsx")).BranchLines);

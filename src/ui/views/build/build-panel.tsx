@@ -1,0 +1,54 @@
+import type { ReactNode } from "react";
+import { selectionNow } from "../../run/state/selection-store.ts";
+import { addComponent } from "./add-component.ts";
+import { move } from "./moves.ts";
+import { DragWire } from "./drag-wire.tsx";
+import { PieceIcon } from "./piece-icon.tsx";
+import { Refusal } from "./refusal.tsx";
+import { Trial } from "./trial.tsx";
+import type { Kind } from "./systems.ts";
+import "./build.css";
+
+const PIECES: readonly { readonly kind: Kind; readonly title: string; readonly says: string }[] = [
+  { kind: "clients", title: "Clients", says: "ask, give up, ask again" },
+  { kind: "balancer", title: "Balancer", says: "spreads requests over many" },
+  { kind: "service", title: "Service", says: "works in slots, lets the rest wait" },
+  { kind: "cache", title: "Cache", says: "answers what it has seen" },
+  { kind: "queue", title: "Queue", says: "keeps updates for later" },
+  { kind: "store", title: "Store", says: "five nodes that agree" },
+];
+
+/** The components to build from. One that is pressed is at work at once, beside the selected one. */
+export function BuildPanel(): ReactNode {
+  return (
+    <section className="build" aria-label="Build">
+      <h2>Add</h2>
+      <ul className="pieces">
+        {PIECES.map(({ kind, title, says }) => (
+          <li key={kind}>
+            <button type="button" onClick={() => void add(kind)}>
+              <PieceIcon kind={kind} />
+              <span>
+                <b>{title}</b>
+                <span className="piece-says">{says}</span>
+              </span>
+            </button>
+          </li>
+        ))}
+      </ul>
+      <Refusal at="add" />
+      <Trial />
+      <DragWire />
+      <p className="build-foot">
+        <a href="#/gallery">Begin with an example</a>
+      </p>
+    </section>
+  );
+}
+
+function add(kind: Kind): Promise<boolean> {
+  const selection = selectionNow();
+  const selected = selection.kind === "group" ? selection.name : undefined;
+  const { title } = PIECES.find((piece) => piece.kind === kind)!;
+  return move("add", (data) => addComponent(data, kind, selected).data, `${title} added`);
+}

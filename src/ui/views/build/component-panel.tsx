@@ -1,0 +1,94 @@
+import { useMemo, type ReactNode } from "react";
+import { dataOf } from "../../../session/index.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { select, useSelection } from "../../run/state/selection-store.ts";
+import { move } from "./moves.ts";
+import { PolicyPanel } from "./policy-panel.tsx";
+import { Refusal } from "./refusal.tsx";
+import { componentsOf, type Component } from "./systems.ts";
+import { ValueField } from "./value-field.tsx";
+import { connect, disconnect, removeComponent, renameComponent } from "./wiring.ts";
+import "./build.css";
+
+/** The selected component as the document has it: its name, whom it calls, and how. */
+export function ComponentPanel(): ReactNode {
+  const text = useRun((state) => state.info?.text ?? "");
+  const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
+  const all = useMemo(() => componentsOf(dataOf(text)), [text]);
+  const chosen = all.find(({ name }) => name === selected);
+  const component = chosen ?? all.find(({ kind }) => kind === "service");
+  if (component === undefined) return null;
+  const caller = isCaller(chosen) ? chosen : callerOf(component, all);
+  return (
+    <>
+      {caller !== undefined && <PolicyPanel key={`policy of ${caller.name}`} caller={caller} />}
+      <Wiring key={component.name} component={component} all={all} />
+    </>
+  );
+}
+
+/** A balancer hands on what others ask. */
+function isCaller(component: Component | undefined): component is Component {
+  return component !== undefined && component.kind !== "balancer" && component.calls.length > 0;
+}
+
+function callerOf({ name }: Component, all: readonly Component[]): Component | undefined {
+  const caller = all.find(({ calls }) => calls.includes(name));
+  return caller === undefined || caller.kind !== "balancer" ? caller : callerOf(caller, all);
+}
+
+interface Props {
+  readonly component: Component;
+  readonly all: readonly Component[];
+}
+
+function Wiring({ component: { name, kind, calls }, all }: Props): ReactNode {
+  const others = all.filter((one) => one.kind !== "clients" && one.name !== name);
+  const rename = async (next: string): Promise<void> => {
+    if (next === "") return;
+    const isDone = await move(
+      "component",
+      (data) => renameComponent(data, name, next),
+      `${name} is now ${next}`,
+    );
+    if (isDone) select({ kind: "group", name: next });
+  };
+  const remove = async (): Promise<void> => {
+    if (await move("component", (data) => removeComponent(data, name), `${name} removed`))
+      select({ kind: "none" });
+  };
+  const wire = (to: string): void => {
+    const isWired = calls.includes(to);
+    void move(
+      "component",
+      (data) => (isWired ? disconnect(data, name, to) : connect(data, name, to)),
+      `${name} ${isWired ? "no longer calls" : "calls"} ${to}`,
+    );
+  };
+  return (
+    <section className="build-component" aria-label={`${name} in the scenario`}>
+      {kind !== "store" && others.length > 0 && (
+        <fieldset className="build-calls">
+          <legend>{name} calls</legend>
+          {others.map(({ name: to }) => (
+            <button
+              key={to}
+              type="button"
+              className="small outline"
+              aria-pressed={calls.includes(to)}
+              disabled={calls.includes(to) && kind !== "service"}
+              onClick={() => wire(to)}
+            >
+              {to}
+            </button>
+          ))}
+        </fieldset>
+      )}
+      <ValueField label="name" value={name} commit={(next) => void rename(next)} />
+      <button type="button" className="small outline" onClick={() => void remove()}>
+        Remove {name}
+      </button>
+      <Refusal at="component" />
+    </section>
+  );
+}

@@ -1,0 +1,151 @@
+import { parseDuration } from "../../../base/index.ts";
+import { policyPresets } from "../../../session/index.ts";
+import { mapAt, withSettings, type Component, type Data } from "./systems.ts";
+
+/** One setting of a caller's policy. */
+export interface PolicyField {
+  readonly label: string;
+  /** `retry.attempts`: its layer, if it is in one, and its key. */
+  readonly path: readonly [string] | readonly [layer: string, key: string];
+  /** What holds without the layer, and with a layer that does not say. */
+  readonly without: string;
+  readonly within: string;
+  readonly choices: readonly string[];
+}
+
+export const POLICY_FIELDS: readonly PolicyField[] = [
+  {
+    label: "time-out",
+    path: ["timeout"],
+    without: "none",
+    within: "none",
+    choices: ["200ms", "500ms", "1s", "3s"],
+  },
+  { label: "tries", path: ["retry", "attempts"], without: "1", within: "3", choices: ["1", "2", "3", "5"] },
+  {
+    label: "pause",
+    path: ["retry", "wait"],
+    without: "none",
+    within: "50ms",
+    choices: ["0ms", "50ms", "200ms", "1s"],
+  },
+  {
+    label: "budget",
+    path: ["budget", "tokens"],
+    without: "none",
+    within: "500",
+    choices: ["10", "100", "500"],
+  },
+  {
+    label: "breaker opens",
+    path: ["breaker", "opens"],
+    without: "never",
+    within: "50%",
+    choices: ["50%", "90%", "5"],
+  },
+];
+
+/** Instead of a number of tries. */
+const NO_END = "no end";
+
+export const presetNames: readonly string[] = Object.keys(policyPresets);
+
+/** The name after `like`; empty for none. */
+export function presetOf(policy: Data): string {
+  const like = policy["like"];
+  return Array.isArray(like) ? like.join(", ") : typeof like === "string" ? like : "";
+}
+
+/** As the document has it; empty where it says nothing. */
+export function ownValue(policy: Data, { path }: PolicyField): string {
+  return textOf(valueAt(policy, path));
+}
+
+/** What holds while the document says nothing: the preset's value, or the usual one. */
+export function usualValue(policy: Data, { path, without, within }: PolicyField): string {
+  const name = presetOf(policy).split("@")[0]!;
+  const preset = (Object.hasOwn(policyPresets, name) ? policyPresets[name]!.policy : {}) as Data;
+  const [layer] = path;
+  const hasLayer = policy[layer] !== undefined || preset[layer] !== undefined;
+  return textOf(valueAt(preset, path)) || (hasLayer ? within : without);
+}
+
+/** The attempts of a call that nobody answers. */
+export interface Attempts {
+  readonly timeoutUs: number;
+  /** The longest wait before each retry; only of those that are drawn. */
+  readonly waitsUs: readonly number[];
+  /** How many there are in all; Infinity for a library that never gives up. */
+  readonly tries: number;
+}
+
+const MOST_DRAWN = 5;
+
+/** Undefined where an attempt waits for ever, or for a time that is no plain one. */
+export function attemptsOf(policy: Data): Attempts | undefined {
+  const [timeout, tries, wait] = POLICY_FIELDS.map(
+    (field) => ownValue(policy, field) || usualValue(policy, field),
+  );
+  const timeoutUs = parseDuration(timeout!);
+  if (!timeoutUs.ok || timeoutUs.value === 0) return undefined;
+  const count = tries === NO_END ? Infinity : Number(tries);
+  const waitUs = parseDuration(wait!);
+  const firstUs = waitUs.ok ? waitUs.value : 0;
+  const retries = Math.min(MOST_DRAWN, count) - 1;
+  const waitsUs = Array.from({ length: Math.max(0, retries) }, (_, index) => firstUs * 2 ** index);
+  return { timeoutUs: timeoutUs.value, waitsUs, tries: count };
+}
+
+/** Retries that a client sends while nothing answers, before its budget is spent; undefined without one. */
+export function retriesOfBudget(policy: Data): number | undefined {
+  const valueOf = (key: string, within: string): number =>
+    Number(ownValue(policy, fieldOf(key, within)) || usualValue(policy, fieldOf(key, within)));
+  const tokens = valueOf("tokens", "500");
+  const price = valueOf("retry", "5");
+  return price > 0 && tokens > 0 ? Math.floor(tokens / price) : undefined;
+}
+
+const fieldOf = (key: string, within: string): PolicyField => ({
+  label: key,
+  path: ["budget", key],
+  without: "0",
+  within,
+  choices: [],
+});
+
+/** The policy with another value; an empty text takes the setting away, and its layer with the last one. */
+export function withValue(policy: Data, { path }: PolicyField, text: string): Data {
+  const [first, second] = path;
+  const value = text === "" ? undefined : /^\d+$/.test(text) ? Number(text) : text;
+  return withKey(policy, first, second === undefined ? value : withKey(mapAt(policy, first), second, value));
+}
+
+/** Behaves as a library does: what it decides is not overridden, what it leaves to its user stays. */
+export function withPreset(policy: Data, name: string): Data {
+  const { like: _, ...own } = policy;
+  if (name === "") return own;
+  const decided = Object.keys(policyPresets[name]!.policy);
+  const left = Object.entries(own).filter(([key]) => !decided.includes(key));
+  return { like: name, ...Object.fromEntries(left) };
+}
+
+export function withPolicy(data: Data, caller: Component, policy: Data): Data {
+  return withSettings(data, caller, withKey(caller.settings, "policy", policy));
+}
+
+/** Without the key where its value is nothing. */
+function withKey(map: Data, key: string, value: unknown): Data {
+  const { [key]: _, ...others } = map;
+  const isNothing = value === undefined || (typeof value === "object" && Object.keys(value!).length === 0);
+  return isNothing ? others : { ...map, [key]: value };
+}
+
+function valueAt(policy: Data, [first, second]: PolicyField["path"]): unknown {
+  return second === undefined ? policy[first] : mapAt(policy, first)[second];
+}
+
+function textOf(value: unknown): string {
+  // A library that never gives up.
+  if (value === Number.MAX_SAFE_INTEGER) return NO_END;
+  return typeof value === "string" || typeof value === "number" ? String(value) : "";
+}

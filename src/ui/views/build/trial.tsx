@@ -1,0 +1,92 @@
+import { useMemo, useState, type ReactNode } from "react";
+import { formatRecovery, type Recovery } from "../../../metrics/index.ts";
+import { dataOf } from "../../../session/index.ts";
+import { secondsText } from "../../shared/format/time.ts";
+import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
+import { playheadNow } from "../../run/state/playhead-store.ts";
+import { runNow, useRun } from "../../run/state/run-store.ts";
+import { useSelection } from "../../run/state/selection-store.ts";
+import { move } from "./moves.ts";
+import { Refusal } from "./refusal.tsx";
+import { componentsOf } from "./systems.ts";
+import { describeTrial, trialOf, withoutTrial, withTrial } from "./trials.ts";
+
+/** A short fault, and whether everything comes back after it: judged again after each move. */
+export function Trial(): ReactNode {
+  const text = useRun((state) => state.info?.text ?? "");
+  const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
+  const data = useMemo(() => dataOf(text), [text]);
+  const systems = componentsOf(data).filter(({ kind }) => kind !== "clients");
+  const target =
+    systems.find(({ name }) => name === selected) ?? systems.find(({ kind }) => kind === "service");
+  const trial = trialOf(data);
+  const begin = (name: string): void =>
+    void move(
+      "trial",
+      (before) => withTrial(before, name, playheadNow().timeUs, runNow().info?.untilUs ?? 0),
+      `${name} pauses for three seconds`,
+    );
+  return (
+    <section className="trial" aria-label="Trial">
+      <h2>Try</h2>
+      {target !== undefined && (
+        <button type="button" className="outline" onClick={() => begin(target.name)}>
+          Pause {target.name} for 3 s
+        </button>
+      )}
+      {trial !== undefined && (
+        <>
+          <Result text={text} what={describeTrial(data)} />
+          <button
+            type="button"
+            className="textual xs"
+            onClick={() => void move("trial", withoutTrial, "Without a trial")}
+          >
+            End the trial
+          </button>
+        </>
+      )}
+      <Refusal at="trial" />
+    </section>
+  );
+}
+
+const VERDICTS = { recovered: "valid", "not-recovered": "invalid", inconclusive: "unknown" } as const;
+
+interface Told {
+  readonly text: string;
+  /** The fault and its result. */
+  readonly words: string;
+  readonly before: string | undefined;
+}
+
+/** What the engine finds once the run is computed, wherever the playhead is, and what it found before the last move. */
+function Result({ text, what }: { readonly text: string; readonly what: string }): ReactNode {
+  const judgement = useRun((state) => state.judgement);
+  const computedUs = useRun((state) => state.computedUs);
+  const [told, setTold] = useState<Told>();
+  const words = judgement === undefined ? undefined : wordsOf(judgement.recovery);
+  if (words !== undefined && told?.text !== text)
+    setTold({ text, words: `${what}: ${words}`, before: told?.words });
+  const verdict = VERDICTS[judgement?.recovery?.kind ?? "inconclusive"];
+  return (
+    <output className="trial-result">
+      <span className="xs second">{what}: </span>
+      {words === undefined ? (
+        <span className="second">computed to {secondsText(computedUs, 0)} s</span>
+      ) : (
+        <b className={verdict}>
+          <VerdictShape verdict={verdict} />
+          {words}
+        </b>
+      )}
+      {words !== undefined && told?.before !== undefined && told.before !== told.words && (
+        <span className="xs second">before your last move: {told.before}</span>
+      )}
+    </output>
+  );
+}
+
+function wordsOf(recovery: Recovery | undefined): string {
+  return recovery === undefined ? "No load to recover" : formatRecovery(recovery).title;
+}

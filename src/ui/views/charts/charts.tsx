@@ -1,0 +1,61 @@
+import { useMemo, useState, type ReactNode } from "react";
+import { formatPercent } from "../../../base/index.ts";
+import { ChartTable } from "./chart-table.tsx";
+import { ChartView } from "./chart-view.tsx";
+import { chartsOf } from "./chart.ts";
+import { soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { useRun } from "../../run/state/run-store.ts";
+import { useRunBins } from "./use-run-bins.ts";
+import "./charts.css";
+
+const LoadCharts = soonOnDemand(async () => (await import("../services/charts/load-charts.tsx")).LoadCharts);
+
+/** A run's quantities over time: of a run with services, first what these were asked and did. */
+export function Charts(): ReactNode {
+  const hasServices = useRun((state) => state.data?.samples !== undefined);
+  const [isLoad, setLoad] = useState(true);
+  if (!hasServices) return <RunCharts />;
+  return isLoad ? (
+    <LoadCharts onMore={() => setLoad(false)} />
+  ) : (
+    <RunCharts>
+      <button type="button" className="small" onClick={() => setLoad(true)}>
+        Back to the load
+      </button>
+    </RunCharts>
+  );
+}
+
+/** Small multiples on one axis, or all of them as a table. */
+function RunCharts({ children }: { readonly children?: ReactNode }): ReactNode {
+  const counted = useRunBins();
+  const charts = useMemo(() => (counted === undefined ? [] : chartsOf(counted.bins)), [counted]);
+  const [isTable, setTable] = useState(false);
+  if (counted === undefined) return <p className="table-empty">Counting…</p>;
+  const { bins, shown, progress } = counted;
+  if (progress < 1)
+    return <p className="table-empty">Counting the run: {formatPercent(progress, 0, Math.floor)}</p>;
+  if (charts.length === 0) return <p className="table-empty">No messages and no operations yet.</p>;
+  return (
+    <div className="charts">
+      <div className="charts-tools">
+        {children}
+        <span className="quiet">
+          {shown === 0 ? "Play to see them grow." : "A click goes to the event behind the value."}
+        </span>
+        <button type="button" className="small" aria-pressed={isTable} onClick={() => setTable(!isTable)}>
+          As a table
+        </button>
+      </div>
+      {isTable ? (
+        <ChartTable charts={charts} bins={bins.bins} shown={shown} />
+      ) : (
+        <div className="charts-grid">
+          {charts.map((chart) => (
+            <ChartView key={chart.id} chart={chart} bins={bins.bins} shown={shown} />
+          ))}
+        </div>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,215 @@
+import { countLeading } from "../../../base/index.ts";
+import type { RunInfo, TagInfo } from "../../../session/index.ts";
+import { grown } from "../../run/data/columns.ts";
+import { isDrop, isMessage, NO_CAUSE } from "../../run/data/kinds.ts";
+import { quantile } from "../../run/data/link-records.ts";
+import type { Outcome } from "../../run/data/operations.ts";
+import type { RunData } from "../../run/data/run-data.ts";
+import { BinCounter, binOf, timeBins, type TimeBins } from "./time-bins.ts";
+
+export type MessageFamily = Exclude<TagInfo["family"], "timer">;
+export const MESSAGE_FAMILIES: readonly MessageFamily[] = ["append", "vote", "client", "other"];
+export type Completion = Exclude<Outcome, "open">;
+
+/** Records between two looks at the clock. */
+const SLICE = 8_192;
+
+/**
+ * Data of a run's charts, bin by bin. It keeps one number per operation and one per event, so that quantiles and peaks
+ * are exact.
+ */
+export class RunBins {
+  readonly bins: TimeBins;
+  readonly #untilUs: number;
+  /** Messages by when they were sent, including those still pending at the end of the run. */
+  readonly sent: Readonly<Record<MessageFamily, BinCounter>>;
+  readonly lost: BinCounter;
+  readonly completed: Readonly<Record<Completion, BinCounter>>;
+  readonly #ended: BinCounter;
+  readonly #latencies: number[][];
+  /** Index of the operation that took longest, of those that were completed in a bin; −1: none. */
+  readonly #slowest: Int32Array;
+  readonly #slowestUs: Float64Array;
+  readonly #termIn: Float64Array;
+  readonly #termEvent: Int32Array;
+  readonly #data: RunData;
+  readonly #families: readonly TagInfo["family"][];
+  readonly #nodes: number;
+  readonly #phasesRead: number[];
+  readonly #peakInFlight: Float64Array;
+  /** By record: the messages that it sent, less the one that it received or dropped. */
+  #netSent = new Int32Array(0);
+  /** Messages that no event caused. */
+  #sentAtStart = 0;
+  /** The first bin of `#peakInFlight` that is out of date. A message is counted when it ends, which changes bins since it was sent. */
+  #firstStaleBin = 0;
+  #records = 0;
+  #completions = 0;
+  #pending = 0;
+  #isSorted = true;
+
+  constructor(info: RunInfo, data: RunData) {
+    this.bins = timeBins(info.untilUs);
+    this.#untilUs = info.untilUs;
+    const { count } = this.bins;
+    const counter = (): BinCounter => new BinCounter(count);
+    this.sent = { append: counter(), vote: counter(), client: counter(), other: counter() };
+    this.completed = { ok: counter(), fail: counter(), info: counter() };
+    this.lost = counter();
+    this.#ended = counter();
+    this.#peakInFlight = new Float64Array(count);
+    this.#latencies = Array.from({ length: count }, () => []);
+    this.#slowest = new Int32Array(count).fill(-1);
+    this.#slowestUs = new Float64Array(count);
+    this.#termIn = new Float64Array(count);
+    this.#termEvent = new Int32Array(count).fill(-1);
+    this.#data = data;
+    this.#families = info.tags.map(({ family }) => family);
+    this.#nodes = info.nodes.length;
+    this.#phasesRead = new Array<number>(this.#nodes).fill(0);
+  }
+
+  /** Takes in what the run has more; stops early when `isLate` says so. True once all is counted. */
+  extend(isLate: () => boolean): boolean {
+    const { columns, moments, pending } = this.#data;
+    const completions = moments.count("operation");
+    if (this.#netSent.length < columns.length)
+      this.#netSent = grown(this.#netSent, new Int32Array(columns.length * 2));
+    while (this.#records < columns.length) {
+      if (isLate()) return false;
+      const end = Math.min(columns.length, this.#records + SLICE);
+      while (this.#records < end) this.#addRecord(this.#records++);
+    }
+    while (this.#pending < pending.length) {
+      const { tag, cause } = pending[this.#pending++]!;
+      this.#addSend(tag, cause, 0);
+    }
+    while (this.#completions < completions) {
+      if (isLate()) return false;
+      const end = Math.min(completions, this.#completions + SLICE);
+      while (this.#completions < end) this.#addCompletion(moments.valueAt("operation", this.#completions++));
+    }
+    for (let node = 0; node < this.#nodes; node++) this.#addPhases(node);
+    return true;
+  }
+
+  /** Counted share of the known run: 0 … 1. */
+  get progress(): number {
+    const { columns, moments } = this.#data;
+    const all = columns.length + moments.count("operation");
+    return all === 0 ? 1 : (this.#records + this.#completions) / all;
+  }
+
+  /** The latency below which a share of a bin's operations stayed, µs; null without any. */
+  latency(bin: number, share: number): number | null {
+    if (!this.#isSorted) for (const list of this.#latencies) list.sort((a, b) => a - b);
+    this.#isSorted = true;
+    return quantile(this.#latencies[bin]!, share) ?? null;
+  }
+
+  /** Converts counts to rates per second. The last bin is shorter if the run ends inside it. */
+  perSecond({ counts }: BinCounter): Float64Array {
+    const { widthUs } = this.bins;
+    return counts.map(
+      (count, bin) => (count * 1e6) / Math.max(1, Math.min(widthUs, this.#untilUs - bin * widthUs)),
+    );
+  }
+
+  slowestOperation(bin: number): number {
+    return this.#slowest[bin]!;
+  }
+
+  /** Returns the highest number of messages in flight in each bin: at its start, or after any of its events. */
+  peakInFlight(): Float64Array {
+    const { timeUs } = this.#data.columns;
+    const binAt = (record: number): number => binOf(this.bins, timeUs[record]!);
+    let record = countLeading(this.#records, (at) => binAt(at) < this.#firstStaleBin);
+    let atStart = 0;
+    for (let bin = 0; bin < this.bins.count; bin++) {
+      if (bin >= this.#firstStaleBin) {
+        let count = atStart + (bin === 0 ? this.#sentAtStart : 0);
+        let peak = count;
+        for (; record < this.#records && binAt(record) === bin; record++)
+          peak = Math.max(peak, (count += this.#netSent[record]!));
+        this.#peakInFlight[bin] = peak;
+      }
+      for (const family of MESSAGE_FAMILIES) atStart += this.sent[family].counts[bin]!;
+      atStart -= this.#ended.counts[bin]!;
+    }
+    this.#firstStaleBin = this.bins.count;
+    return this.#peakInFlight.slice();
+  }
+
+  /** The highest term that anybody was in by the end of each bin. */
+  terms(): Float64Array {
+    const terms = new Float64Array(this.bins.count);
+    let highest = 0;
+    for (let bin = 0; bin < terms.length; bin++) {
+      highest = Math.max(highest, this.#termIn[bin]!);
+      terms[bin] = highest;
+    }
+    return terms;
+  }
+
+  /** The latest new leader by the end of a bin: `n3 leads`. */
+  leader(bin: number): string {
+    const { moments } = this.#data;
+    const endUs = (bin + 1) * this.bins.widthUs;
+    let rank = moments.rankAfter("leader", endUs) - 1;
+    // An event at the very end belongs to the next bin.
+    while ((moments.at("leader", rank)?.timeUs ?? -Infinity) >= endUs) rank--;
+    return moments.at("leader", rank)?.text ?? "";
+  }
+
+  /** The last change of role in a bin; −1: none. */
+  roleEvent(bin: number): number {
+    return this.#termEvent[bin]!;
+  }
+
+  #addRecord(record: number): void {
+    const { columns } = this.#data;
+    const kind = columns.kind[record]!;
+    if (!isMessage(kind)) return;
+    this.#addSend(columns.tag[record]!, columns.cause[record]!, record);
+    const ends = binOf(this.bins, columns.timeUs[record]!);
+    this.#ended.add(ends, record);
+    this.#netSent[record]!--;
+    if (isDrop(kind)) this.lost.add(ends, record);
+  }
+
+  /** `record` is the event that the chart links to if the message has no cause. */
+  #addSend(tag: number, cause: number, record: number): void {
+    const family = this.#families[tag] ?? "other";
+    const sentUs = cause === NO_CAUSE ? 0 : this.#data.columns.timeUs[cause]!;
+    const counter = family === "timer" ? this.sent.other : this.sent[family];
+    const bin = binOf(this.bins, sentUs);
+    counter.add(bin, cause === NO_CAUSE ? record : cause);
+    if (cause === NO_CAUSE) this.#sentAtStart++;
+    else this.#netSent[cause]!++;
+    this.#firstStaleBin = Math.min(this.#firstStaleBin, bin);
+  }
+
+  #addCompletion(index: number): void {
+    const { completeUs, invokeUs, completeEvent, outcome } = this.#data.operations.all[index]!;
+    if (outcome === "open") return;
+    const bin = binOf(this.bins, completeUs);
+    const tookUs = completeUs - invokeUs;
+    this.completed[outcome].add(bin, completeEvent);
+    this.#latencies[bin]!.push(tookUs);
+    this.#isSorted = false;
+    if (this.#slowest[bin]! >= 0 && tookUs <= this.#slowestUs[bin]!) return;
+    this.#slowest[bin] = index;
+    this.#slowestUs[bin] = tookUs;
+  }
+
+  #addPhases(node: number): void {
+    const phases = this.#data.nodes.phases(node);
+    for (let at = this.#phasesRead[node]!; at < phases.length; at++) {
+      const { timeUs, term, event } = phases[at]!;
+      const bin = binOf(this.bins, timeUs);
+      this.#termIn[bin] = Math.max(this.#termIn[bin]!, term);
+      this.#termEvent[bin] = Math.max(this.#termEvent[bin]!, event);
+    }
+    this.#phasesRead[node] = phases.length;
+  }
+}

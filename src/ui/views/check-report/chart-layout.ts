@@ -1,0 +1,200 @@
+import type { Fault } from "../../../judge/index.ts";
+import { clip, clipEnd } from "../consistency-map/clip.ts";
+import { linearScale, type LinearScale } from "../../shared/components/linear-scale.ts";
+import type { Axis, Stretch, Tick } from "./axis.ts";
+import type { DrawnOperation } from "./drawn-operations.ts";
+
+export interface ChartRoom {
+  readonly width: number;
+  readonly textSize: number;
+  readonly widthOf: (words: string) => number;
+  /** Whether arrows have words, which need room between the lanes. */
+  readonly hasWords: boolean;
+}
+
+export interface ChartLane {
+  readonly caller: string;
+  /** The line on which its bars stand. */
+  readonly y: number;
+  /** False where only neighbours are. */
+  readonly isWitness: boolean;
+}
+
+export interface ChartBar {
+  readonly drawn: DrawnOperation;
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+  readonly words: string;
+  readonly wordsX: number;
+  readonly wordsEnd: number;
+}
+
+export interface ChartFault {
+  readonly fault: Fault;
+  readonly x: number;
+  readonly width: number;
+  readonly words: string;
+}
+
+/** All that is in sight, px. Operations stand in lanes by their callers, those of the witness above those of neighbours. */
+export interface ChartLayout {
+  readonly left: number;
+  readonly top: number;
+  readonly height: number;
+  readonly x: LinearScale;
+  readonly lanes: readonly ChartLane[];
+  readonly bars: readonly ChartBar[];
+  readonly faults: readonly ChartFault[];
+  readonly ticks: readonly (Tick & { readonly x: number })[];
+}
+
+/** The least width of a bar, and of words worth showing. */
+const LEAST_BAR = 3;
+const LEAST_WORDS = 24;
+/** Longer words would stand far from a short bar; the list and the details have them whole. */
+const MOST_WORDS = 180;
+/** Of the width, for the callers' names at most. */
+const MOST_NAMES = 0.26;
+const GAP = 8;
+/** Strong words, such as those of a wrong answer, are so much wider. */
+const STRONG = 1.07;
+
+export function layoutChart(
+  drawn: readonly DrawnOperation[],
+  faults: readonly Fault[],
+  axis: Axis,
+  shown: Stretch,
+  room: ChartRoom,
+): ChartLayout {
+  const { width, textSize, widthOf, hasWords } = room;
+  const names = lanesOf(drawn, axis, shown);
+  const widest = Math.max(0, ...Array.from(names.keys(), widthOf));
+  const left = Math.round(Math.min(widest, width * MOST_NAMES) + textSize);
+  const x = linearScale([shown.from, shown.to], [left, width]);
+  const shownFaults = layoutFaults(faults, axis, x, room);
+  const top = textSize * (shownFaults.length > 0 ? 3.4 : 2);
+  let y = top;
+  const lanes = Array.from(names, ([caller, isWitness]): ChartLane => {
+    const pitch = textSize * (!isWitness ? 1.5 : hasWords ? 4.6 : 3.2);
+    y += pitch;
+    return { caller: clipEnd(caller, left - textSize / 2, widthOf), y: y - textSize * 0.8, isWitness };
+  });
+  const bars = Array.from(names.keys()).flatMap((caller, lane) =>
+    layoutLane(
+      drawn.filter(({ operation }) => operation.caller === caller),
+      lanes[lane]!,
+      axis,
+      x,
+      room,
+    ),
+  );
+  return {
+    left,
+    top,
+    height: y + textSize * (hasWords ? 1.6 : 0.6),
+    x,
+    lanes,
+    bars,
+    faults: shownFaults,
+    ticks: layoutTicks(axis, shown, x, left, room),
+  };
+}
+
+/** Callers, and whether the witness has operations of theirs: those first, and of the others who is in sight. */
+function lanesOf(drawn: readonly DrawnOperation[], axis: Axis, { from, to }: Stretch): Map<string, boolean> {
+  const isInSight = ({ begin, end }: DrawnOperation): boolean =>
+    axis.placeOf(begin) <= to && (end === undefined || axis.placeOf(end) >= from);
+  const lanes = new Map<string, boolean>();
+  for (const { operation, isWitness } of drawn) if (isWitness) lanes.set(operation.caller, true);
+  for (const one of drawn)
+    if (!lanes.has(one.operation.caller) && isInSight(one)) lanes.set(one.operation.caller, false);
+  return lanes;
+}
+
+/** A caller's operations, in order: one without a known end reaches to the next. */
+function layoutLane(
+  drawn: readonly DrawnOperation[],
+  lane: ChartLane,
+  axis: Axis,
+  x: LinearScale,
+  room: ChartRoom,
+): ChartBar[] {
+  const [left, right] = x.range;
+  const begins = drawn.map(({ begin }) => x(axis.placeOf(begin)));
+  const inSight = drawn.flatMap((one, index) => {
+    const from = begins[index]!;
+    const to = one.end === undefined ? (begins[index + 1] ?? right + GAP) - 2 : x(axis.placeOf(one.end));
+    if (to < left || from > right) return [];
+    const start = Math.max(from, left);
+    return [{ drawn: one, x: start, width: Math.max(LEAST_BAR, Math.min(to, right) - start) }];
+  });
+  let taken = left;
+  return inSight.map((bar, index) => {
+    const { isWitness, isWrong } = bar.drawn;
+    const widthOf = (words: string): number => room.widthOf(words) * (isWrong ? STRONG : 1);
+    const next = inSight.slice(index + 1).find((other) => other.drawn.isWitness === isWitness)?.x;
+    const end = next === undefined ? right : next - GAP;
+    const whole = isWitness
+      ? clip(wordsOf(bar.drawn), Math.max(MOST_WORDS, bar.width), widthOf)
+      : wordsOf(bar.drawn);
+    // Above a bar, and further left where the next one's begin; beside a neighbour's, which are told whole or not at all.
+    const wordsX = lane.isWitness
+      ? Math.max(taken, Math.min(bar.x, end - widthOf(whole)))
+      : bar.x + bar.width + 4;
+    const most = end - wordsX;
+    const clipped = isWitness && most >= LEAST_WORDS ? clip(whole, most, widthOf) : "";
+    const isTold = isWitness ? clipped !== "…" : !lane.isWitness && widthOf(whole) <= most;
+    const words = !isTold ? "" : isWitness ? clipped : whole;
+    const wordsEnd = wordsX + widthOf(words);
+    if (words !== "") taken = wordsEnd + GAP;
+    return { ...bar, y: lane.y, words, wordsX, wordsEnd };
+  });
+}
+
+function wordsOf({ operation, name }: DrawnOperation): string {
+  const words = name === undefined ? operation.text : `${name}: ${operation.text}`;
+  return operation.type === "fail" ? `${words}: failed` : words;
+}
+
+export function layoutFaults(
+  faults: readonly Fault[],
+  axis: Axis,
+  x: LinearScale,
+  { widthOf }: Pick<ChartRoom, "widthOf">,
+): ChartFault[] {
+  const [left, right] = x.range;
+  let taken = left;
+  return faults.flatMap((fault): ChartFault[] => {
+    const { fromLine, fromUs, toLine, toUs } = fault;
+    const isMissing = axis.kind === "time" && fromUs === undefined;
+    const from = x(axis.placeOf(toMoment(fromLine, fromUs)));
+    const to = toLine === undefined ? right : x(axis.placeOf(toMoment(toLine, toUs)));
+    if (isMissing || to < left || from > right) return [];
+    const start = Math.max(left, from);
+    const wordsX = Math.max(start, taken);
+    const isTold = right - wordsX >= LEAST_WORDS && wordsX - start < GAP * 2;
+    const words = isTold ? clip(fault.name, right - wordsX, widthOf) : "";
+    if (words !== "") taken = wordsX + widthOf(words) + GAP;
+    return [{ fault, x: start, width: Math.max(2, Math.min(right, to) - start), words }];
+  });
+}
+
+const toMoment = (line: number, us: number | undefined): { line: number; us?: number } =>
+  us === undefined ? { line } : { line, us };
+
+/** Ticks with their texts whole and apart: every second, third, … where they are too long for all. */
+export function layoutTicks(
+  axis: Axis,
+  shown: Stretch,
+  x: LinearScale,
+  left: number,
+  { width, textSize, widthOf }: Pick<ChartRoom, "width" | "textSize" | "widthOf">,
+): ChartLayout["ticks"] {
+  const count = Math.max(2, Math.floor((width - left) / (textSize * 7)));
+  const ticks = axis.ticks(shown, count).map((tick) => ({ ...tick, x: x(tick.place) }));
+  const widest = ticks.reduce((most, { text }) => Math.max(most, widthOf(text)), 0);
+  const apart = (ticks[1]?.x ?? width) - (ticks[0]?.x ?? 0);
+  const every = Math.max(1, Math.ceil((widest + textSize) / apart));
+  return ticks.filter((tick, index) => index % every === 0 && tick.x + widthOf(tick.text) / 2 <= width);
+}

@@ -1,0 +1,92 @@
+import type { ReactNode } from "react";
+import { counted } from "../../../base/index.ts";
+import type {
+  ConvergenceReport,
+  JudgedElement,
+  JudgedElements,
+  JudgedOperation,
+} from "../../../judge/index.ts";
+import { countText } from "../../shared/format/time.ts";
+import { linesText } from "./operation-words.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+
+/** Told one by one at most. */
+const MOST_TOLD = 12;
+
+/** What became of the elements of a set, and where those that went wrong were seen. */
+export function Elements({ elements: report }: { readonly elements: JudgedElements }): ReactNode {
+  const counts = [
+    [report.stable, "stable"],
+    [report.lost, "lost"],
+    [report.unexpected, "unexpected"],
+    [report.duplicated, "returned twice"],
+    [report.returned, "came back"],
+    [report.stale, "seen late"],
+    [report.neverRead, "never read"],
+  ] as const;
+  const told = counts.filter(([count]) => count > 0).map(([count, what]) => `${countText(count)} ${what}`);
+  const wrong = report.elements.slice(0, MOST_TOLD);
+  const hidden = report.elements.length - wrong.length;
+  const uniqueKey = createUniqueKeys();
+  return (
+    <section>
+      <h3>Elements</h3>
+      <p>
+        {counted(report.attempted, "element")} added: {told.join(", ")}.
+      </p>
+      <ul>
+        {wrong.map((element) => (
+          <li key={uniqueKey(`${element.key} ${element.text}`)}>
+            <strong>{element.key === undefined ? element.text : `${element.key}: ${element.text}`}</strong>{" "}
+            {whatBecame(element)} <span className="quiet">{placesOf(element)}</span>
+          </li>
+        ))}
+      </ul>
+      {hidden > 0 && <p className="quiet">and {hidden} more</p>}
+    </section>
+  );
+}
+
+function whatBecame({ outcome, duplicated, returned, isStale }: JudgedElement): string {
+  if (outcome === "lost" || outcome === "unexpected") return outcome;
+  if (duplicated !== undefined) return "returned twice";
+  if (returned !== undefined) return "came back";
+  return isStale ? "seen late" : "never read";
+}
+
+function placesOf({ add, firstRead, lastRead, lastMissing }: JudgedElement): string {
+  const places: readonly (readonly [string, JudgedOperation | undefined])[] = [
+    ["added", add],
+    ["first read", firstRead],
+    ["last read", lastRead === undefined || lastRead.index === firstRead?.index ? undefined : lastRead],
+    ["missing", lastMissing],
+  ];
+  return places
+    .flatMap(([what, one]) => (one === undefined ? [] : [`${what} in ${linesText(one)}`]))
+    .join(", ");
+}
+
+/** Whether all processes read the same in the end. */
+export function Convergence({ convergence }: { readonly convergence: ConvergenceReport }): ReactNode {
+  const { keys, agreeing, disagreements } = convergence;
+  return (
+    <section>
+      <h3>Last reads</h3>
+      <p>
+        {keys === agreeing
+          ? "All processes read the same after the last write."
+          : keys === 1
+            ? "After the last write processes read different values."
+            : `After the last write processes read different values of ${countText(keys - agreeing)} of ${countText(keys)} keys.`}
+      </p>
+      <ul>
+        {disagreements.slice(0, MOST_TOLD).map(({ key, answers }) => (
+          <li key={key ?? ""}>
+            {key !== undefined && <strong>{key} </strong>}
+            {answers.map(({ text, reads }) => `${text} to ${reads[0]!.caller}`).join(", ")}
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}

@@ -1,0 +1,112 @@
+import { useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
+import type { Fault, JudgedOperation } from "../../../judge/index.ts";
+import { useTextWidth } from "../consistency-map/use-text-width.ts";
+import { useSize } from "../../shared/components/use-size.ts";
+import { createAxis, hasClock, type Axis } from "./axis.ts";
+import { laneByCaller } from "./caller-lanes.ts";
+import { Faults, Ticks } from "./chart-marks.tsx";
+import { chartMoves } from "./chart-moves.ts";
+import { ChartTools } from "./chart-tools.tsx";
+import { drawnOperations, NO_WITNESS } from "./drawn-operations.ts";
+import { HISTORY_BAR, layoutHistory, leftOf, operationAt, placeLanes } from "./history-layout.ts";
+import { useShown } from "./use-shown.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+
+interface Props {
+  readonly operations: readonly JudgedOperation[];
+  readonly faults: readonly Fault[];
+  readonly startUs: number | undefined;
+  readonly selected: number | undefined;
+  readonly onSelect: (index: number) => void;
+}
+
+/** All operations of a history by their callers, on an axis: to be zoomed, moved about in, and clicked on. */
+export function HistoryChart({ operations, faults, startUs, selected, onSelect }: Props): ReactNode {
+  const area = useRef<HTMLDivElement>(null);
+  const { width } = useSize(area);
+  const { size: textSize, widthOf } = useTextWidth(area);
+  const drawn = useMemo(() => drawnOperations(NO_WITNESS, operations), [operations]);
+  const [kind, setKind] = useState<Axis["kind"]>(() => (hasClock(drawn) ? "time" : "order"));
+  const axis = useMemo(() => createAxis(kind, drawn, startUs), [kind, drawn, startUs]);
+  const lanes = useMemo(() => placeLanes(laneByCaller(operations), drawn, axis), [operations, drawn, axis]);
+  const room = { width: Math.max(240, width), textSize, widthOf };
+  const left = leftOf(lanes, room);
+  const { shown, show, handlers } = useShown(axis, { left, width: room.width - left }, area);
+  const layout = layoutHistory(lanes, faults, axis, shown, room);
+  const { select, zoom, onKeyDown } = chartMoves({ drawn, axis, selected, onSelect, show });
+  const onClick = ({ clientX, clientY, currentTarget }: MouseEvent<SVGSVGElement>): void => {
+    const { x, y } = currentTarget.getBoundingClientRect();
+    select(operationAt(layout, lanes, { x: clientX - x, y: clientY - y })?.index);
+  };
+  const uniqueKey = createUniqueKeys();
+  return (
+    <figure className="witness-figure">
+      <ChartTools
+        kind={kind}
+        onKind={hasClock(drawn) ? setKind : undefined}
+        zoom={zoom}
+        showAll={() => show(() => axis.whole)}
+      />
+      {/* It has the focus to be moved about in; the selected operation is told as text. */}
+      {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions */}
+      <div
+        ref={area}
+        className="witness-chart history-chart"
+        // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
+        role="group"
+        aria-label="Drawing of the history: arrow keys go from one operation to the next, + and − zoom, A and D move."
+        // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex
+        tabIndex={0}
+        onKeyDown={onKeyDown}
+        {...handlers}
+      >
+        {width > 0 && (
+          <svg width={width} height={layout.height} aria-hidden="true" onClick={onClick}>
+            <Ticks layout={layout} textSize={textSize} />
+            <Faults layout={layout} textSize={textSize} />
+            {layout.rows.map(({ name, y, paths, words }) => (
+              <g key={y}>
+                <text className="t3" x={0} y={y + textSize / 3}>
+                  {name}
+                </text>
+                {paths.map(([type, path]) => (
+                  <path key={type} className={`history-bars ${type}`} d={path} />
+                ))}
+                {words.map(({ x, text }) => (
+                  <text key={uniqueKey(x)} x={x} y={y + textSize / 3}>
+                    {text}
+                  </text>
+                ))}
+              </g>
+            ))}
+            <Selected lanes={lanes} layout={layout} selected={selected} />
+          </svg>
+        )}
+      </div>
+    </figure>
+  );
+}
+
+interface SelectedProps {
+  readonly lanes: ReturnType<typeof placeLanes>;
+  readonly layout: ReturnType<typeof layoutHistory>;
+  readonly selected: number | undefined;
+}
+
+function Selected({ lanes, layout: { rows, x }, selected }: SelectedProps): ReactNode {
+  const row = lanes.findIndex(({ placed }) => placed.some(({ operation }) => operation.index === selected));
+  const found = lanes[row]?.placed.find(({ operation }) => operation.index === selected);
+  if (found === undefined || found.to < x.domain[0] || found.from > x.domain[1]) return null;
+  const start = Math.max(x.range[0], x(found.from)) - 2;
+  const end = Math.max(start + 4, found.to < x.domain[1] ? x(found.to) : x.range[1]) + 1;
+  return (
+    <rect
+      className="history-selected"
+      x={start}
+      y={rows[row]!.y - HISTORY_BAR / 2 - 2}
+      width={end - start}
+      height={HISTORY_BAR + 4}
+      rx={2}
+    />
+  );
+}

@@ -1,0 +1,121 @@
+import type { ReactNode } from "react";
+import { counted, formatTime } from "../../../base/index.ts";
+import type { Judgement } from "../../../judge/index.ts";
+import { FORMAT_TITLES } from "../../../history/index.ts";
+import { Convergence, Elements } from "./element-facts.tsx";
+import { linesText } from "./operation-words.ts";
+import { countText, momentText } from "../../shared/format/time.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+
+/** What the verdict rests on: how the file was read, the faults while it was recorded, the age of its reads. */
+export function HistoryFacts({ judgement }: { readonly judgement: Judgement }): ReactNode {
+  const { read, guess, hints, staleness, elements, convergence, faults, model } = judgement;
+  const notes = [...(guess === undefined ? [] : [guess]), ...read.notes];
+  const uniqueKey = createUniqueKeys();
+  return (
+    <div className="history-facts">
+      {hints.length > 0 && (
+        <section>
+          <h3>What the verdict hangs on</h3>
+          {hints.map((hint) => (
+            <p key={uniqueKey(hint)}>{hint}</p>
+          ))}
+        </section>
+      )}
+      <section>
+        <h3>How the file was read</h3>
+        <p>
+          {counted(read.operations, "operation")} of {counted(read.processes, "process", "processes")}
+          {read.keys > 1 && ` on ${counted(read.keys, "key")}`} from {FORMAT_TITLES[read.format]}, as {model}:{" "}
+          {countText(read.ok)} ok, {countText(read.fail)} failed, {countText(read.unknown)} unknown.
+        </p>
+        {notes.map((note) => (
+          <p key={uniqueKey(note)}>{note}</p>
+        ))}
+      </section>
+      <Occurrences judgement={judgement} />
+      {elements !== undefined && <Elements elements={elements} />}
+      {convergence !== undefined && <Convergence convergence={convergence} />}
+      {staleness !== undefined && <Staleness staleness={staleness} />}
+      {faults.length > 0 && <Faults faults={faults} startUs={read.startUs} />}
+    </div>
+  );
+}
+
+/** How often something went wrong, and since when. */
+function Occurrences({
+  judgement: { anomalies, occurrences },
+}: {
+  readonly judgement: Judgement;
+}): ReactNode {
+  const others = (anomalies ?? []).filter((name) => occurrences.every((one) => one.name !== name));
+  if (occurrences.length + others.length === 0) return null;
+  return (
+    <section>
+      <h3>How often</h3>
+      <ul>
+        {occurrences.map(({ name, count, of, first, last }) => (
+          <li key={name}>
+            <strong>{name}</strong> {countText(count)}
+            {of !== undefined && ` of ${countText(of)}`}{" "}
+            <span className="quiet">
+              {last === undefined ? linesText(first) : `from ${linesText(first)} to ${linesText(last)}`}
+            </span>
+          </li>
+        ))}
+        {others.map((name) => (
+          <li key={name}>
+            <strong>{name}</strong>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+function Staleness({ staleness }: { readonly staleness: NonNullable<Judgement["staleness"]> }): ReactNode {
+  const { reads, stale, versions, us } = staleness;
+  return (
+    <section>
+      <h3>Staleness</h3>
+      <p>
+        {stale === 0 ? "None" : countText(stale)} of {countText(reads)} reads{" "}
+        {stale === 0 ? "was certainly stale." : "returned a value that had certainly been replaced."}
+        {stale > 0 && ` The oldest was ${counted(versions.max, "version")} old`}
+        {stale > 0 && us !== undefined && `, replaced ${formatTime(us.max)} before`}
+        {stale > 0 && "."}
+      </p>
+    </section>
+  );
+}
+
+/** More are only in the drawing. */
+const MOST_FAULTS = 12;
+
+function Faults({
+  faults,
+  startUs = 0,
+}: {
+  readonly faults: Judgement["faults"];
+  readonly startUs: number | undefined;
+}): ReactNode {
+  const uniqueKey = createUniqueKeys();
+  return (
+    <section>
+      <h3>Faults while it was recorded</h3>
+      <ul>
+        {faults.slice(0, MOST_FAULTS).map(({ name, text, fromLine, fromUs, toUs }) => (
+          <li key={uniqueKey(`${fromLine} ${name}`)}>
+            <strong>{name}</strong> {text}{" "}
+            <span className="quiet">
+              line {fromLine}
+              {fromUs !== undefined && `, at ${momentText(fromUs - startUs)}`}
+              {fromUs !== undefined && toUs !== undefined && ` for ${formatTime(toUs - fromUs)}`}
+            </span>
+          </li>
+        ))}
+      </ul>
+      {faults.length > MOST_FAULTS && <p className="quiet">and {faults.length - MOST_FAULTS} more</p>}
+    </section>
+  );
+}

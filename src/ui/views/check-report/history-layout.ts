@@ -1,0 +1,159 @@
+import { countLeading } from "../../../base/index.ts";
+import type { Fault, JudgedOperation } from "../../../judge/index.ts";
+import { clip, clipEnd } from "../consistency-map/clip.ts";
+import { linearScale, type LinearScale } from "../../shared/components/linear-scale.ts";
+import type { Axis, Stretch } from "./axis.ts";
+import { laneName, type CallerLane } from "./caller-lanes.ts";
+import {
+  layoutFaults,
+  layoutTicks,
+  type ChartFault,
+  type ChartLayout,
+  type ChartRoom,
+} from "./chart-layout.ts";
+import type { DrawnOperation } from "./drawn-operations.ts";
+
+type Room = Omit<ChartRoom, "hasWords">;
+
+/** An operation on an axis. Without a known end, `to` is where the next one of its lane begins. */
+interface PlacedOperation {
+  readonly operation: JudgedOperation;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** A lane on an axis: its operations follow one another. */
+export interface PlacedLane {
+  readonly name: string;
+  readonly placed: readonly PlacedOperation[];
+}
+
+export interface HistoryRow {
+  readonly name: string;
+  /** The middle of its bars. */
+  readonly y: number;
+  /** The outlines of all bars of one outcome. */
+  readonly paths: readonly (readonly [type: JudgedOperation["type"], path: string])[];
+  readonly words: readonly { readonly x: number; readonly text: string }[];
+}
+
+export interface HistoryLayout extends Pick<ChartLayout, "left" | "top" | "height" | "ticks"> {
+  readonly x: LinearScale;
+  readonly rows: readonly HistoryRow[];
+  readonly faults: readonly ChartFault[];
+}
+
+export const HISTORY_BAR = 14;
+/** Narrower bars are drawn so wide, and those that touch each other as one: on a screen they could not be told apart. */
+const LEAST_BAR = 2;
+const LEAST_WORDS = 24;
+const PADDING = 4;
+/** Of the width, for the lanes' names at most. */
+const MOST_NAMES = 0.2;
+
+export function placeLanes(
+  lanes: readonly CallerLane[],
+  drawn: readonly DrawnOperation[],
+  axis: Axis,
+): readonly PlacedLane[] {
+  const byIndex = new Map(drawn.map((one) => [one.operation.index, one]));
+  return lanes.map((lane) => {
+    const begins = lane.operations.map(({ index }) => axis.placeOf(byIndex.get(index)!.begin));
+    const placed = lane.operations.map((operation, place) => {
+      const { end } = byIndex.get(operation.index)!;
+      const to = end === undefined ? (begins[place + 1] ?? Infinity) : axis.placeOf(end);
+      return { operation, from: begins[place]!, to };
+    });
+    return { name: laneName(lane), placed };
+  });
+}
+
+/** All that is in sight of a history, px. The cost follows the width of the drawing, not the number of operations. */
+export function layoutHistory(
+  lanes: readonly PlacedLane[],
+  faults: readonly Fault[],
+  axis: Axis,
+  shown: Stretch,
+  room: Room,
+): HistoryLayout {
+  const { width, textSize, widthOf } = room;
+  const left = leftOf(lanes, room);
+  const x = linearScale([shown.from, shown.to], [left, width]);
+  const shownFaults = layoutFaults(faults, axis, x, room);
+  const top = textSize * (shownFaults.length > 0 ? 3.6 : 2);
+  const pitch = HISTORY_BAR + textSize * 0.7;
+  const rows = lanes.map(({ name, placed }, row) => {
+    const y = top + (row + 0.5) * pitch;
+    return { name: clipEnd(name, left - textSize / 2, widthOf), y, ...layoutRow(placed, x, y, widthOf) };
+  });
+  const ticks = layoutTicks(axis, shown, x, left, room);
+  return { left, top, height: top + lanes.length * pitch, x, rows, faults: shownFaults, ticks };
+}
+
+/** Where the bars begin, beside the names. */
+export function leftOf(lanes: readonly PlacedLane[], { width, textSize, widthOf }: Room): number {
+  const widest = lanes.reduce((most, { name }) => Math.max(most, widthOf(name)), 0);
+  return Math.round(Math.min(widest, width * MOST_NAMES) + textSize);
+}
+
+function layoutRow(
+  placed: readonly PlacedOperation[],
+  x: LinearScale,
+  y: number,
+  widthOf: Room["widthOf"],
+): Pick<HistoryRow, "paths" | "words"> {
+  const [left, right] = x.range;
+  const bars = { ok: [] as Bar[], fail: [] as Bar[], info: [] as Bar[] };
+  const words: { x: number; text: string }[] = [];
+  for (let place = firstInSight(placed, x.domain[0]); place < placed.length; place++) {
+    const { operation, from, to } = placed[place]!;
+    if (from > x.domain[1]) break;
+    const start = Math.max(left, x(from));
+    const end = Math.max(start + LEAST_BAR, to < x.domain[1] ? x(to) - 1 : right);
+    const before = bars[operation.type].at(-1);
+    const isNarrow = end - start <= LEAST_BAR;
+    if (isNarrow && before !== undefined && start <= before.end + 1) before.end = end;
+    else bars[operation.type].push({ start, end });
+    const text = end - start < LEAST_WORDS ? "…" : clip(operation.text, end - start - 2 * PADDING, widthOf);
+    if (text !== "…") words.push({ x: start + PADDING, text });
+  }
+  const paths = (["ok", "fail", "info"] as const)
+    .filter((type) => bars[type].length > 0)
+    .map((type) => [type, bars[type].map((bar) => outline(bar, y)).join("")] as const);
+  return { paths, words };
+}
+
+interface Bar {
+  readonly start: number;
+  end: number;
+}
+
+function outline({ start, end }: Bar, y: number): string {
+  const width = (end - start).toFixed(1);
+  return `M${start.toFixed(1)} ${y - HISTORY_BAR / 2}h${width}v${HISTORY_BAR}h-${width}z`;
+}
+
+/** The place of the first operation that ends after `from`. */
+function firstInSight(placed: readonly PlacedOperation[], from: number): number {
+  return countLeading(placed.length, (index) => placed[index]!.to < from);
+}
+
+/** How far from a bar a click still means it, px. */
+const REACH = 8;
+
+/** The operation under the pointer, or the nearest one beside it. */
+export function operationAt(
+  { rows, x }: HistoryLayout,
+  lanes: readonly PlacedLane[],
+  pointer: { readonly x: number; readonly y: number },
+): JudgedOperation | undefined {
+  const row = rows.findIndex(({ y }) => Math.abs(pointer.y - y) <= HISTORY_BAR / 2 + 3);
+  const placed = lanes[row]?.placed ?? [];
+  const at = x.invert(pointer.x);
+  const next = firstInSight(placed, at);
+  const distance = ({ from, to }: PlacedOperation): number =>
+    Math.max(0, x(from) - pointer.x, to === Infinity ? 0 : pointer.x - x(to));
+  return [placed[next - 1], placed[next]]
+    .filter((one) => one !== undefined && distance(one) <= REACH)
+    .sort((a, b) => distance(a!) - distance(b!))[0]?.operation;
+}

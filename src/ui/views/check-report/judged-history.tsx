@@ -1,0 +1,49 @@
+import { useState, type ReactNode } from "react";
+import { formatLevelVerdict } from "../../../checkers/index.ts";
+import type { Judgement } from "../../../judge/index.ts";
+import { CopyButton } from "../../shared/components/copy-button.tsx";
+import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
+import { judgementText } from "./judgement-text.ts";
+import { firstLevel, JudgementView } from "./judgement-view.tsx";
+
+interface Props {
+  readonly judgement: Judgement;
+  /** More buttons beside "Copy as text". */
+  readonly children?: ReactNode;
+  /** Between the name and the answer: the question. */
+  readonly question?: ReactNode;
+}
+
+/** A judged history under its name, opened at the first level that it violates. */
+export function JudgedHistory({ judgement, children, question }: Props): ReactNode {
+  const [level, setLevel] = useState(() => firstLevel(judgement));
+  const shown = level in judgement.levels ? level : firstLevel(judgement);
+  const name = judgement.file.replace(/^.*[/\\]/, "");
+  const verdicts = Object.values(judgement.verdicts);
+  // Levels are ordered from strong to weak.
+  const [decisive] = Object.entries(judgement.verdicts).find(([, verdict]) => verdict === judgement.verdict)!;
+  const countOf = (wanted: string): number => verdicts.filter((verdict) => verdict === wanted).length;
+  return (
+    <>
+      <header className="judged-head">
+        <h1 title={judgement.file}>{name}</h1>
+        <VerdictMark verdict={judgement.verdict} word={formatLevelVerdict(decisive, judgement.verdict)} />
+        {verdicts.length > 1 && (
+          <span className="second">
+            {judgement.verdict === "unknown"
+              ? `${countOf("unknown")} of ${verdicts.length} levels unknown`
+              : `${countOf("invalid") || "none"} of ${verdicts.length} levels violated`}
+          </span>
+        )}
+        <p className="judged-actions">
+          <CopyButton className="outline" what="judgement as text" text={judgementText(judgement, shown)}>
+            Copy as text
+          </CopyButton>
+          {children}
+        </p>
+      </header>
+      {question}
+      <JudgementView judgement={judgement} level={shown} onLevel={setLevel} />
+    </>
+  );
+}

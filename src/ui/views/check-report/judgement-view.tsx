@@ -1,0 +1,85 @@
+import { useState, type ReactNode } from "react";
+import { patternText, type JudgedLevel, type Judgement } from "../../../judge/index.ts";
+import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
+import { culpritOf } from "./drawn-operations.ts";
+import { HistoryFacts } from "./history-facts.tsx";
+import { LevelList } from "./level-list.tsx";
+import { OperationDetails } from "./operation-details.tsx";
+import { OperationList } from "./operation-list.tsx";
+import { StrongerLevel } from "./stronger-level.tsx";
+import { WholeHistory } from "./whole-history.tsx";
+import { WitnessChart } from "./witness-chart.tsx";
+import "./judgement.css";
+
+/** The level that decided the verdict: the one to open first. */
+export function firstLevel({ levels, verdict }: Judgement): string {
+  const all = Object.entries(levels);
+  const deciding = all.filter(([, level]) => level.verdict === verdict);
+  return (deciding.find(([, { follows }]) => follows === undefined) ?? deciding[0] ?? all[0])?.[0] ?? "";
+}
+
+interface Props {
+  readonly judgement: Judgement;
+  /** The chosen level; the first violated one to begin with. */
+  readonly level: string;
+  readonly onLevel: (name: string) => void;
+}
+
+/** A judged history: verdict and why, every level, and the operations that prove a violation, on an axis. */
+export function JudgementView({ judgement, level, onLevel }: Props): ReactNode {
+  const { levels } = judgement;
+  const chosen = levels[level];
+  return (
+    <article className="judgement">
+      <LevelList levels={levels} chosen={level} onChoose={onLevel} />
+      {chosen !== undefined && (
+        <Level key={level} judgement={judgement} name={level} level={chosen} onLevel={onLevel} />
+      )}
+      <HistoryFacts judgement={judgement} />
+    </article>
+  );
+}
+
+interface LevelProps extends Pick<Props, "judgement" | "onLevel"> {
+  readonly name: string;
+  readonly level: JudgedLevel;
+}
+
+function Level({ judgement, name, level, onLevel }: LevelProps): ReactNode {
+  const { witness, verdict, why, follows, budget } = level;
+  const { read, faults, levels } = judgement;
+  const around = witness?.around ?? (follows === undefined ? undefined : levels[follows]?.witness?.around);
+  const [selected, setSelected] = useState(witness === undefined ? undefined : culpritOf(witness)?.index);
+  const all = [...(witness?.operations ?? []), ...(around ?? [])];
+  const operation = all.find(({ index }) => index === selected);
+  return (
+    <>
+      <section className="level-why" aria-labelledby="level-title">
+        <h2 id="level-title">
+          <VerdictMark verdict={verdict} /> <span>{name}</span>
+        </h2>
+        <p className="read">{why}</p>
+        {verdict === "valid" && <StrongerLevel {...{ judgement, name, onLevel }} />}
+        {budget !== undefined && <p className="quiet">More time may decide it.</p>}
+        {witness?.pattern !== undefined && <p className="quiet">Known as {patternText(witness.pattern)}</p>}
+      </section>
+      {witness === undefined ? (
+        <WholeHistory judgement={judgement} />
+      ) : (
+        <>
+          <div className="level-witness">
+            <WitnessChart
+              {...{ witness, around, faults, selected }}
+              startUs={read.startUs}
+              onSelect={setSelected}
+            />
+            <OperationList {...{ witness, read, selected }} onSelect={setSelected} />
+          </div>
+          {operation !== undefined && (
+            <OperationDetails {...{ operation, witness, read }} onSelect={setSelected} />
+          )}
+        </>
+      )}
+    </>
+  );
+}

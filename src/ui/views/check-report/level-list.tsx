@@ -1,0 +1,49 @@
+import type { ReactNode } from "react";
+import type { Judgement } from "../../../judge/index.ts";
+import { useIsNarrow } from "../../shared/components/use-media.ts";
+import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
+
+interface Props {
+  readonly levels: Judgement["levels"];
+  readonly chosen: string;
+  readonly onChoose: (name: string) => void;
+}
+
+const SIGNS = { valid: "✓", invalid: "✗", unknown: "?" } as const;
+
+/** All levels with their verdicts, the strongest first; the chosen one is explained beside. */
+export function LevelList({ levels, chosen, onChoose }: Props): ReactNode {
+  const isNarrow = useIsNarrow();
+  const all = Object.entries(levels);
+  if (isNarrow)
+    return (
+      <label className="level-choice">
+        Consistency level
+        <select value={chosen} onChange={(event) => onChoose(event.currentTarget.value)}>
+          {all.map(([name, { verdict }]) => (
+            <option key={name} value={name}>{`${SIGNS[verdict]} ${name}: ${verdict}`}</option>
+          ))}
+        </select>
+      </label>
+    );
+  return (
+    <nav className="level-list" aria-label="Consistency levels">
+      <p className="label">Consistency levels</p>
+      <ul>
+        {all.map(([name, { verdict }]) => (
+          <li key={name}>
+            <button
+              type="button"
+              aria-current={name === chosen ? "true" : undefined}
+              aria-label={`${name}: ${verdict}`}
+              onClick={() => onChoose(name)}
+            >
+              <VerdictShape verdict={verdict} />
+              <span>{name}</span>
+            </button>
+          </li>
+        ))}
+      </ul>
+    </nav>
+  );
+}

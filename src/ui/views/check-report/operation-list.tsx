@@ -1,0 +1,59 @@
+import { useState, type ReactNode } from "react";
+import type { JudgedWitness, Judgement } from "../../../judge/index.ts";
+import { nameIn } from "./drawn-operations.ts";
+import { linesText, timesText } from "./operation-words.ts";
+
+interface Props {
+  readonly witness: JudgedWitness;
+  readonly read: Judgement["read"];
+  readonly selected: number | undefined;
+  readonly onSelect: (index: number) => void;
+}
+
+/** Rows at first: the last ones, where the violation shows. */
+const FIRST_ROWS = 12;
+
+/** The witness as text, in order: each row selects its operation. */
+export function OperationList({ witness, read, selected, onSelect }: Props): ReactNode {
+  const { operations } = witness;
+  const [isWhole, setWhole] = useState(false);
+  const hidden = isWhole ? 0 : Math.max(0, operations.length - FIRST_ROWS);
+  const isTimed = operations.some(({ invokeUs }) => invokeUs !== undefined);
+  return (
+    <div className="operation-list">
+      {hidden > 0 && (
+        <button type="button" className="textual" onClick={() => setWhole(true)}>
+          Show {hidden} earlier operations
+        </button>
+      )}
+      <table aria-label="Operations of the witness">
+        <thead>
+          <tr>
+            <th>Operation</th>
+            <th>By</th>
+            <th>Lines</th>
+            {isTimed && <th className="list-time">Time</th>}
+          </tr>
+        </thead>
+        <tbody>
+          {operations.slice(hidden).map((operation) => (
+            <tr key={operation.index} className={operation.index === selected ? "selected" : ""}>
+              <td>
+                <button
+                  type="button"
+                  aria-pressed={operation.index === selected}
+                  onClick={() => onSelect(operation.index)}
+                >
+                  <span className="strong">{nameIn(witness, operation.index)}</span> {operation.text}
+                </button>
+              </td>
+              <td>{operation.caller}</td>
+              <td>{linesText(operation).replace(/^lines? /, "")}</td>
+              {isTimed && <td className="list-time">{timesText(operation, read.startUs)}</td>}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}

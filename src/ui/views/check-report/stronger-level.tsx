@@ -1,0 +1,37 @@
+import type { ReactNode } from "react";
+import { levelsOf, weakerThan } from "../../../checkers/index.ts";
+import type { Judgement } from "../../../judge/index.ts";
+
+interface Props {
+  readonly judgement: Judgement;
+  /** A level that holds. */
+  readonly name: string;
+  readonly onLevel: (name: string) => void;
+}
+
+/** Why the history is not more consistent than this: the next stronger level that it violates. */
+export function StrongerLevel({ judgement: { family, levels }, name, onLevel }: Props): ReactNode {
+  const stronger = violatedAbove(family, levels, name);
+  if (stronger === undefined) return null;
+  return (
+    <p className="read stronger-level">
+      The next stronger level,{" "}
+      <button type="button" className="textual" onClick={() => onLevel(stronger)}>
+        {stronger}
+      </button>
+      , is violated: {levels[stronger]!.why}
+    </p>
+  );
+}
+
+/** The weakest violated level of those that imply this one. */
+export function violatedAbove(
+  family: Judgement["family"],
+  levels: Judgement["levels"],
+  name: string,
+): string | undefined {
+  const all = levelsOf(family);
+  return all.findLast(
+    (level) => levels[level.name]?.verdict === "invalid" && weakerThan(all, level.name).includes(name),
+  )?.name;
+}

@@ -1,0 +1,117 @@
+import { useId, useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
+import type { Fault, JudgedOperation, JudgedWitness } from "../../../judge/index.ts";
+import { useTextWidth } from "../consistency-map/use-text-width.ts";
+import { useSize } from "../../shared/components/use-size.ts";
+import { createAxis, hasClock, usualAxis, type Axis } from "./axis.ts";
+import { hasRelationWords, layoutArrows } from "./chart-arrows.ts";
+import { layoutChart } from "./chart-layout.ts";
+import { ArrowLine, ArrowWords, BarMark, Faults, Lanes, Ticks } from "./chart-marks.tsx";
+import { chartMoves } from "./chart-moves.ts";
+import { ChartTools } from "./chart-tools.tsx";
+import { drawnOperations } from "./drawn-operations.ts";
+import { useShown } from "./use-shown.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import "../consistency-map/witness/witness.css";
+
+interface Props {
+  readonly witness: JudgedWitness;
+  readonly around: readonly JudgedOperation[] | undefined;
+  readonly faults: readonly Fault[];
+  readonly startUs: number | undefined;
+  readonly selected: number | undefined;
+  readonly onSelect: (index: number) => void;
+}
+
+/** The operations of a witness on an axis, with what happened around them: to be zoomed, moved about in, and clicked on. */
+export function WitnessChart({ witness, around, faults, startUs, selected, onSelect }: Props): ReactNode {
+  const area = useRef<HTMLDivElement>(null);
+  const arrow = useId();
+  const { width } = useSize(area);
+  const { size: textSize, widthOf } = useTextWidth(area);
+  const [isAlone, setAlone] = useState(false);
+  const [chosen, setChosen] = useState<Axis["kind"]>();
+  const drawn = useMemo(() => drawnOperations(witness, isAlone ? [] : around), [witness, around, isAlone]);
+  const kind = chosen === "time" && !hasClock(drawn) ? "order" : (chosen ?? usualAxis(drawn));
+  const axis = useMemo(() => createAxis(kind, drawn, startUs), [kind, drawn, startUs]);
+  const hasWords = hasRelationWords(witness.relations);
+  const room = { width: Math.max(240, width), textSize, widthOf, hasWords };
+  const { left } = layoutChart(drawn, faults, axis, axis.witness, room);
+  const { shown, show, handlers } = useShown(axis, { left, width: room.width - left }, area);
+  const layout = layoutChart(drawn, faults, axis, shown, room);
+  const arrows = layoutArrows(layout, witness.operations, witness.relations, selected, room);
+
+  const { select, zoom, onKeyDown } = chartMoves({ drawn, axis, selected, onSelect, show });
+  const onClick = ({ target }: MouseEvent): void => {
+    const mark = target instanceof Element ? target.closest("[data-operation]") : null;
+    if (mark !== null) select(Number(mark.getAttribute("data-operation")));
+  };
+  const uniqueKey = createUniqueKeys();
+  return (
+    <figure className="witness-figure">
+      <ChartTools
+        kind={kind}
+        onKind={hasClock(drawn) ? setChosen : undefined}
+        isAlone={isAlone}
+        onAlone={around === undefined || around.length === 0 ? undefined : setAlone}
+        zoom={zoom}
+        showWitness={() => show(() => axis.witness)}
+        showAll={() => show(() => axis.whole)}
+      />
+      {/* It has the focus to be moved about in; the list of operations is its text. */}
+      {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions */}
+      <div
+        ref={area}
+        className="witness-chart"
+        // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
+        role="group"
+        aria-label="Drawing of the operations: arrow keys go from one to the next, + and − zoom, A and D move. The list below has the same as text."
+        // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex
+        tabIndex={0}
+        onKeyDown={onKeyDown}
+        onClick={onClick}
+        {...handlers}
+      >
+        {width > 0 && (
+          <svg width={width} height={layout.height} aria-hidden="true">
+            <defs>
+              <marker
+                id={arrow}
+                viewBox="0 0 8 8"
+                refX="7"
+                refY="4"
+                markerWidth="7"
+                markerHeight="7"
+                orient="auto"
+              >
+                <path d="M0 0.5L7.5 4L0 7.5z" fill="var(--ink-2)" />
+              </marker>
+            </defs>
+            <Ticks layout={layout} textSize={textSize} />
+            <Faults layout={layout} textSize={textSize} />
+            <Lanes layout={layout} width={width} textSize={textSize} />
+            {arrows.map((one) => (
+              <ArrowLine
+                key={uniqueKey(`${one.relation.from} ${one.relation.to} ${one.relation.kind}`)}
+                arrow={one}
+                marker={arrow}
+              />
+            ))}
+            {layout.bars.map((bar) => (
+              <BarMark
+                key={bar.drawn.operation.index}
+                bar={bar}
+                isSelected={bar.drawn.operation.index === selected}
+              />
+            ))}
+            {arrows.map((one) => (
+              <ArrowWords
+                key={uniqueKey(`${one.relation.from} ${one.relation.to} ${one.relation.kind}`)}
+                arrow={one}
+              />
+            ))}
+          </svg>
+        )}
+      </div>
+    </figure>
+  );
+}

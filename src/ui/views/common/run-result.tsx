@@ -1,0 +1,54 @@
+import type { ReactNode } from "react";
+import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
+import { ResultMark } from "../../shared/components/result-mark.tsx";
+import { useRun } from "../../run/state/run-store.ts";
+import { setView } from "../../run/state/view-store.ts";
+import "./run-result.css";
+
+interface Props {
+  /** Identifies the run when two runs are compared. */
+  readonly side?: "A" | undefined;
+  /** Makes it a button that leads to the verdicts in the inspector. */
+  readonly isLink?: boolean;
+}
+
+/** The main result of the run in words, and the number of other findings that are not good news. It is hidden until the lesson's question has been answered. */
+export function RunResult({ side, isLink = false }: Props): ReactNode {
+  const judgement = useRun((state) => state.judgement);
+  const isHidden = useLesson(isWithheld);
+  if (isHidden || judgement === undefined) return null;
+  const { summary } = judgement;
+  const problems = summary.others.filter(({ status }) => status !== "ok");
+  // Good news must not hide the most important problem.
+  const caveat = summary.status === "ok" ? problems.shift() : undefined;
+  const tooltip = [summary, ...summary.others]
+    .map(({ title, detail }) => (detail === "" ? title : `${title}: ${detail}`))
+    .join("\n");
+  const content = (
+    <>
+      <span className="visually-hidden">Result: </span>
+      {side !== undefined && <b>{side} </b>}
+      <ResultMark conclusion={summary} />
+      {caveat !== undefined && <ResultMark conclusion={caveat} />}
+      {problems.length > 0 && <span className="second">+{problems.length} more</span>}
+    </>
+  );
+  return isLink ? (
+    <button type="button" className="run-result" title={tooltip} onClick={goToVerdicts}>
+      {content}
+    </button>
+  ) : (
+    <span className="run-result" title={tooltip}>
+      {content}
+    </span>
+  );
+}
+
+function goToVerdicts(): void {
+  setView({ models: undefined });
+  requestAnimationFrame(() => {
+    const heading = document.getElementById("verdicts");
+    heading?.scrollIntoView({ block: "start" });
+    heading?.focus();
+  });
+}

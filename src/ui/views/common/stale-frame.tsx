@@ -1,0 +1,18 @@
+import type { ReactNode } from "react";
+import { secondsText } from "../../shared/format/time.ts";
+import { useRun } from "../../run/state/run-store.ts";
+
+/** Returns a note with the time of the shown frame while that frame is stale; otherwise undefined. */
+export function useStaleNote(subject: string): string | undefined {
+  return useRun(({ frame, isFrameStale }) =>
+    isFrameStale && frame !== undefined
+      ? `Updating… ${subject} are from ${secondsText(frame.timeUs, 2)} s.`
+      : undefined,
+  );
+}
+
+/** Marks the values that follow it as belonging to another time than the playhead. */
+export function StaleNote(): ReactNode {
+  const note = useStaleNote("The values below");
+  return note !== undefined && <p className="stale-note">{note}</p>;
+}

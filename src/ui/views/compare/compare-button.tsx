@@ -1,0 +1,24 @@
+import type { ReactNode } from "react";
+import { compareWith } from "../../run/engine/run-controller.ts";
+import { CompareIcon } from "../../shared/components/icons.tsx";
+import { useCompared, useRun } from "../../run/state/run-store.ts";
+import { setCompareChooser } from "./compare-store.ts";
+
+/** Asks with what to compare; ends the comparison while there is one. */
+export function CompareButton({ className = "" }: { readonly className?: string }): ReactNode {
+  const isComparing = useCompared((state) => state.info !== undefined);
+  const hasRun = useRun((state) => state.info !== undefined);
+  if (!hasRun) return null;
+  return (
+    <button
+      type="button"
+      className={className}
+      aria-pressed={isComparing}
+      aria-label="Compare"
+      onClick={() => (isComparing ? compareWith(undefined) : setCompareChooser(true))}
+    >
+      <CompareIcon />
+      <span className="word">Compare</span>
+    </button>
+  );
+}

@@ -1,0 +1,164 @@
+import type { ReactNode } from "react";
+import { formatCoverage } from "../../../metrics/index.ts";
+import type { CheckView, Judgement } from "../../../session/index.ts";
+import { metricText } from "../../shared/format/metric.ts";
+import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
+import { CheckMark } from "../../shared/components/check-mark.tsx";
+import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
+import { useCompared, useRun } from "../../run/state/run-store.ts";
+import { differingRows } from "./differing-nodes.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import "./compare.css";
+
+/** Differences of a node's state between the two runs, at the playhead. */
+export function NodeDifference({ node }: { readonly node: number }): ReactNode {
+  const a = useRun((state) => (state.isFrameStale ? undefined : state.frame?.nodes[node]));
+  const b = useCompared((state) => (state.isFrameStale ? undefined : state.frame?.nodes[node]));
+  if (a === undefined || b === undefined) return null;
+  const { rows, same } = differingRows(a, b);
+  if (rows.length === 0) return <p className="quiet compare-same">The same in A and B.</p>;
+  const uniqueKey = createUniqueKeys();
+  return (
+    <table className="compare-table">
+      <Heads what="differs" />
+      <tbody>
+        {rows.map((row) => (
+          <tr key={uniqueKey(row.label)}>
+            <th scope="row">{row.label}</th>
+            <td>{row.a ?? "–"}</td>
+            <td>{row.b ?? "–"}</td>
+          </tr>
+        ))}
+      </tbody>
+      <caption>{same === 0 ? "" : `${same} more are alike.`}</caption>
+    </table>
+  );
+}
+
+function Heads({ what }: { readonly what: string }): ReactNode {
+  return (
+    <thead>
+      <tr>
+        <th scope="col">{what}</th>
+        <th scope="col">A</th>
+        <th scope="col" className="of-b">
+          B
+        </th>
+      </tr>
+    </thead>
+  );
+}
+
+/** Verdicts, metrics and counts of both runs side by side; what differs stands out. */
+export function CompareVerdicts(): ReactNode {
+  const a = useRun((state) => state.judgement);
+  const b = useCompared((state) => state.judgement);
+  const withheld = useLesson(isWithheld);
+  return (
+    <section className="panel">
+      <h2 className="panel-label">A and B over the whole run</h2>
+      {withheld ? (
+        <p className="quiet">
+          Shown once you have made your prediction.{" "}
+          <button type="button" className="textual" onClick={() => commitPrediction("skipped", "")}>
+            Show them now
+          </button>
+        </p>
+      ) : (
+        <>
+          <Verdicts a={a} b={b} />
+          <Numbers a={a} b={b} />
+        </>
+      )}
+    </section>
+  );
+}
+
+interface Both {
+  readonly a: Judgement | undefined;
+  readonly b: Judgement | undefined;
+}
+
+function Verdicts({ a, b }: Both): ReactNode {
+  const names = namesOf(a?.checks, b?.checks);
+  if (a === undefined && b === undefined) return null;
+  return (
+    <table className="compare-table">
+      <Heads what="check" />
+      <tbody>
+        <tr className={a?.summary.title === b?.summary.title ? "" : "differs"}>
+          <th scope="row">result</th>
+          <td>{a?.summary.title ?? "…"}</td>
+          <td>{b?.summary.title ?? "…"}</td>
+        </tr>
+        {names.map((name) => {
+          const [left, right] = [checkOf(a?.checks, name), checkOf(b?.checks, name)];
+          return (
+            <tr key={name} className={left?.verdict === right?.verdict ? "" : "differs"}>
+              <th scope="row">{name}</th>
+              <td>
+                <CheckCell check={left} />
+              </td>
+              <td>
+                <CheckCell check={right} />
+              </td>
+            </tr>
+          );
+        })}
+      </tbody>
+    </table>
+  );
+}
+
+function CheckCell({ check }: { readonly check: CheckView | undefined }): ReactNode {
+  if (check === undefined) return "…";
+  const { verdict, label } = check;
+  return label === undefined ? <CheckMark check={check} /> : <VerdictMark verdict={verdict} word={label} />;
+}
+
+function Numbers({ a, b }: Both): ReactNode {
+  const [left, right] = [numbersOf(a), numbersOf(b)];
+  const names = [...new Set([...left.keys(), ...right.keys()])];
+  if (names.length === 0) return <p className="quiet">Judged once the runs are over.</p>;
+  return (
+    <table className="compare-table numbers">
+      <Heads what="metric" />
+      <tbody>
+        {names.map((name) => (
+          <tr key={name} className={left.get(name) === right.get(name) ? "" : "differs"}>
+            <th scope="row">{name}</th>
+            <td>{left.get(name) ?? "…"}</td>
+            <td>{right.get(name) ?? "…"}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+function namesOf(a: readonly CheckView[] = [], b: readonly CheckView[] = []): string[] {
+  return [...new Set([...a, ...b].map(({ name }) => name))];
+}
+
+function checkOf(checks: readonly CheckView[] | undefined, name: string): CheckView | undefined {
+  return checks?.find((check) => check.name === name);
+}
+
+function numbersOf(judgement: Judgement | undefined): Map<string, string> {
+  if (judgement === undefined) return new Map();
+  const { invoke, ok, fail, info, inFlight } = judgement.operations;
+  const counts = {
+    "operations begun": invoke,
+    ok,
+    fail,
+    unknown: info - inFlight,
+    "in flight": inFlight,
+  };
+  return new Map([
+    ...judgement.metrics.map(([name, value, unit]) => {
+      const coverage = formatCoverage(judgement.coverage[name]);
+      return [name, `${metricText(value, unit)}${coverage === "" ? "" : ` (${coverage})`}`] as const;
+    }),
+    ...Object.entries(counts).map(([name, value]) => [name, String(value)] as const),
+  ]);
+}

@@ -1,0 +1,76 @@
+import { counted, formatPercent, formatTime } from "../../../base/index.ts";
+import { useMemo, type ReactNode } from "react";
+import { countText } from "../../shared/format/time.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { useKnownLevels } from "./use-levels.ts";
+import { measureCost, type Answered, type Latency } from "./cost.ts";
+
+/** The price of consistency in this run: latency, and requests without an answer. */
+export function CostFacts(): ReactNode {
+  const data = useRun((state) => state.data);
+  const isOver = useRun((state) => state.done || state.budget !== undefined);
+  const judged = useKnownLevels()?.entries ?? 0;
+  const cost = useMemo(
+    // The data grows in place. It is measured again with each verdict, not with each new record.
+    () =>
+      data === undefined || (judged === 0 && !isOver)
+        ? undefined
+        : measureCost(data.operations.all, data.faults.spans),
+    [data, judged, isOver],
+  );
+  if (cost === undefined || cost.all.operations === 0) return null;
+  const { reads, writes, all, partitioned } = cost;
+  const isOfTransactions = data?.operations.all[0]?.f === "txn";
+  const noun = isOfTransactions ? "transaction" : "operation";
+  return (
+    <section>
+      <h3>Cost to the clients of this run, the same for every model</h3>
+      <table className="cost">
+        <thead>
+          <tr>
+            <th scope="col">answered</th>
+            <th scope="col" className="number">
+              p50
+            </th>
+            <th scope="col" className="number">
+              p99
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          <Row name={isOfTransactions ? "reading transaction" : "read"} latency={reads} />
+          <Row name={isOfTransactions ? "writing transaction" : "write"} latency={writes} />
+        </tbody>
+      </table>
+      <p className="second">{answeredText("", all, noun)}</p>
+      <p className="second">
+        {partitioned === undefined
+          ? "No request was made during a partition."
+          : answeredText("While the network was partitioned, ", partitioned, noun)}
+      </p>
+      <p>
+        <a href="#/matrix">Compare with other stores</a>
+      </p>
+    </section>
+  );
+}
+
+function Row({ name, latency }: { readonly name: string; readonly latency: Latency | undefined }): ReactNode {
+  return (
+    <tr>
+      <th scope="row">
+        {latency === undefined
+          ? `${name}s`
+          : `${countText(latency.count)} of ${counted(latency.invoked, name)}`}
+      </th>
+      <td className="number">{latency === undefined ? "none" : formatTime(latency.p50Us)}</td>
+      <td className="number">{latency === undefined ? "none" : formatTime(latency.p99Us)}</td>
+    </tr>
+  );
+}
+
+/** `While the network was partitioned, 61% of 84 operations were answered.` */
+function answeredText(when: string, { share, operations }: Answered, noun: string): string {
+  const percent = formatPercent(share === 1 ? 1 : Math.min(0.999, share), 1);
+  return `${when}${percent} of ${counted(operations, noun)} ${operations === 1 ? "was" : "were"} answered.`;
+}

@@ -1,0 +1,159 @@
+import { useEffect, useMemo, type ReactNode } from "react";
+import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
+import { countText } from "../../shared/format/time.ts";
+import { dismiss, notify } from "../../shared/notice/notice-store.ts";
+import { useIsPhone } from "../../shared/components/use-media.ts";
+import { callsSeveral } from "../../run/data/groups.ts";
+import { useCompared, useRun } from "../../run/state/run-store.ts";
+import { useView } from "../../run/state/view-store.ts";
+import { mapLevelsOf, findMapModel, findNamedModel, nameInAddress } from "./hierarchy.ts";
+import { judgeRun, stopJudging } from "./judge-run.ts";
+import { Legend } from "./legend.tsx";
+import type { RunLevels } from "./levels-store.ts";
+import { hiddenModels, lightModels, mostTelling } from "./lit.ts";
+import { MapDrawing } from "./map-drawing.tsx";
+import { MapList } from "./map-list.tsx";
+import { ModelPanel } from "./model-panel.tsx";
+import { chooseModel, closeMap } from "./open-map.ts";
+import { lower } from "./verdicts.ts";
+import { useLevels } from "./use-levels.ts";
+import "./map.css";
+
+/** The consistency models as the hierarchy that they are, lit by the run on the page. */
+export function MapPage(): ReactNode {
+  const isPhone = useIsPhone();
+  const levels = useLevels();
+  const withheld = useLesson(isWithheld);
+  const convergence = useRun((state) => state.judgement?.checks.find(({ name }) => name === "convergence"));
+  const lit = useMemo(
+    () => (withheld ? hiddenModels : lightModels(levels, convergence)),
+    [levels, withheld, convergence],
+  );
+  const front = useRun((state) => state.info?.historyFront);
+  const wanted = useView((state) => state.models) ?? "";
+  const family = levels?.family;
+  const named = findNamedModel(wanted, family);
+  const model = named ?? findMapModel(mostTelling(lit))!;
+  useUnknownName(named === undefined ? wanted : "");
+  useEffect(() => {
+    const onKeyDown = (event: KeyboardEvent): void => {
+      if (event.key === "Escape" && !event.defaultPrevented) closeMap();
+    };
+    addEventListener("keydown", onKeyDown);
+    return () => removeEventListener("keydown", onKeyDown);
+  }, []);
+  useEffect(() => {
+    const compared = useCompared.getState().info;
+    // Two runs stand beside each other in the laboratory.
+    return useCompared.subscribe(({ info }) => {
+      if (info !== undefined && info !== compared) closeMap();
+    });
+  }, []);
+  const onChoose = (id: string): void => chooseModel(nameInAddress(id, family));
+  const look = { lit, chosen: model.id, onChoose };
+  return (
+    <main className="map-page">
+      <div className="map-main">
+        <div className="map-head">
+          <h2>Consistency models that this run satisfies</h2>
+          <button type="button" className="outline" onClick={closeMap}>
+            Back to the run
+          </button>
+        </div>
+        <p className="read">
+          Stronger models stand above weaker ones. A violation spreads upwards, a promise kept spreads down.
+        </p>
+        {front !== undefined && (
+          <p className="read">
+            <strong>The map checks what the clients were told, not what the store did.</strong> They reach the
+            store through “{front}”. A service can repeat a write, and a queue reports success before the
+            store applies it, even for a compare-and-set that then fails.
+          </p>
+        )}
+        {withheld ? <Withheld /> : <Progress levels={levels} />}
+        {isPhone ? <MapList {...look} hasPanel /> : <MapDrawing {...look} />}
+        <Legend lit={lit} family={family} />
+      </div>
+      {!isPhone && (
+        <aside className="map-side" aria-label="The chosen model">
+          <ModelPanel model={model} lit={lit} onChoose={onChoose} />
+        </aside>
+      )}
+    </main>
+  );
+}
+
+/** Says that the address names no model; "" is no name. */
+function useUnknownName(name: string): void {
+  useEffect(() => {
+    if (name === "") return;
+    const subject = "models";
+    notify({ subject, text: `There is no consistency model "${name}": the one that tells most is shown.` });
+    return () => dismiss(subject);
+  }, [name]);
+}
+
+function Withheld(): ReactNode {
+  return (
+    <p className="map-progress">
+      Verdicts are shown once you have made your prediction.{" "}
+      <button type="button" className="textual" onClick={() => commitPrediction("skipped", "")}>
+        Show them now
+      </button>
+    </p>
+  );
+}
+
+/** Progress of the checkers, and the part of the run they cover. Always one line high, so that nothing moves. */
+function Progress({ levels }: { readonly levels: RunLevels | undefined }): ReactNode {
+  const hasClients = useRun((state) => state.info?.historyModel !== undefined);
+  const isSeveral = useRun(({ info }) => callsSeveral(info?.nodes ?? []));
+  const isOver = useRun((state) => state.done || state.budget !== undefined);
+  const version = useRun((state) => state.version);
+  const entries = useRun((state) => state.data?.history.length ?? 0);
+  const isWhole = isOver && version >= 0 && levels?.entries === entries;
+  const soFar = isWhole ? "" : " so far: the run is still being computed";
+  if (!hasClients && isSeveral)
+    return (
+      <p className="map-progress">
+        A model speaks of one system, and the clients of this run call several: each is judged by itself under
+        Verdicts.
+      </p>
+    );
+  if (!hasClients)
+    return (
+      <p className="map-progress">
+        Not applicable: these models describe stored registers and transactions, and this run has neither.
+      </p>
+    );
+  if (levels === undefined) return <p className="map-progress">Waiting for the first operations…</p>;
+  const { phase, judging, results, family, operations } = levels;
+  const all = mapLevelsOf(family);
+  const known = Object.keys(results).length;
+  switch (phase) {
+    case "judging":
+      return (
+        <p className="map-progress">
+          Judging {lower(all.find(({ name }) => name === judging)?.title ?? "…")}: {known} of {all.length}{" "}
+          models known, {countText(operations)} operations{soFar}
+          <button type="button" className="textual" onClick={stopJudging}>
+            Cancel
+          </button>
+        </p>
+      );
+    case "done":
+      return <p className="map-progress">{soFar === "" ? "" : `Judged${soFar}.`}</p>;
+    case "stopped":
+    case "failed":
+      return (
+        <p className="map-progress" role={phase === "failed" ? "alert" : undefined}>
+          {phase === "failed"
+            ? "Judging broke off."
+            : `Cancelled: ${known} of ${all.length} models are known.`}
+          <button type="button" className="textual" onClick={() => void judgeRun(true)}>
+            Judge again
+          </button>
+        </p>
+      );
+  }
+}

@@ -1,0 +1,70 @@
+import { mapLevelsOf } from "./hierarchy.ts";
+import { useEffect, type ReactNode } from "react";
+import { callsSeveral } from "../../run/data/groups.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { judgeRun } from "./judge-run.ts";
+import type { RunLevels } from "./levels-store.ts";
+import { openMap } from "./open-map.ts";
+import { useKnownLevels } from "./use-levels.ts";
+import { lower, strongestHeld } from "./verdicts.ts";
+
+/** Longer histories are checked only when the map is opened. */
+const MOST_ENTRIES = 10_000;
+const AT_REST_MS = 1_000;
+
+/** The map's result in one line, with a link to the map. */
+export function StrongestLine(): ReactNode {
+  const levels = useKnownLevels();
+  const data = useRun((state) => state.data);
+  const isOver = useRun((state) => state.done || state.budget !== undefined);
+  const hasClients = useRun((state) => state.info?.historyModel !== undefined);
+  const isSeveral = useRun(({ info }) => callsSeveral(info?.nodes ?? []));
+  const checks = useRun((state) => state.judgement?.checks);
+  useEffect(() => {
+    if (!isOver || data === undefined || data.history.length > MOST_ENTRIES) return;
+    const timer = setTimeout(() => void judgeRun(), AT_REST_MS);
+    return () => clearTimeout(timer);
+  }, [isOver, data]);
+  if (isSeveral)
+    return (
+      <p className="strongest quiet">
+        The map of consistency models is of one system, and the clients of this run call several.
+      </p>
+    );
+  if (!hasClients) return null;
+  // A model whose check does not apply must not be reported as having held right below that check.
+  const isUnchecked =
+    levels !== undefined &&
+    checks?.some(({ name, verdict }) => verdict === "inapplicable" && name in levels.results) === true;
+  return (
+    <p className="strongest">
+      {levels === undefined || levels.phase === "judging"
+        ? "Which consistency models held: "
+        : isUnchecked
+          ? "The map checks the clients’ history separately, and does not count toward this verdict: "
+          : strongest(levels)}
+      <button type="button" className="textual" onClick={() => openMap()}>
+        see the map
+      </button>
+    </p>
+  );
+}
+
+function strongest({ family, results }: RunLevels): string {
+  const levels = mapLevelsOf(family);
+  const held = strongestHeld(family, results).map((name) => titleOf(levels, name));
+  const isDoubted = Object.values(results).some(({ verdict }) => verdict === "unknown");
+  if (held.length === 0) return isDoubted ? "No model is known to have held: " : "None of the models held: ";
+  const models = held.length === 1 ? "Strongest model that held" : "Strongest models that held";
+  return `${models}${isDoubted ? ", as far as is known" : ""}: ${inWords(held)}. `;
+}
+
+function titleOf(levels: ReturnType<typeof mapLevelsOf>, name: string): string {
+  return lower(levels.find((level) => level.name === name)?.title ?? name);
+}
+
+/** `causal memory and causal convergence` */
+function inWords(words: readonly string[]): string {
+  const last = words.at(-1) ?? "";
+  return words.length < 2 ? last : `${words.slice(0, -1).join(", ")} and ${last}`;
+}

@@ -1,0 +1,49 @@
+import { EventKind } from "../../../run/data/kinds.ts";
+import { densityShare } from "./draw-density.ts";
+import type { Scene } from "../scene.ts";
+
+/**
+ * Ends of connections: a bar across the lane of the node that hears of it, with a dotted line from the node that told it.
+ * Where a node finds out by itself, by a refusal or by silence, the bar stands alone.
+ */
+export function drawDisconnects(scene: Scene): void {
+  const strength = 1 - densityShare(scene);
+  if (strength === 0) return;
+  const { context, palette } = scene;
+  const { columns } = scene.data;
+  const last = Math.min(scene.seenEvent, columns.lastAt(scene.toUs));
+  context.globalAlpha = strength;
+  context.strokeStyle = palette.fault;
+  for (let record = columns.lastAt(scene.fromUs - 1) + 1; record <= last; record++) {
+    if (columns.kind[record] !== EventKind.disconnect) continue;
+    const lane = scene.laneOf[columns.node[record]!];
+    if (lane === undefined) continue;
+    const x = scene.x(columns.timeUs[record]!);
+    context.lineWidth = Math.max(2, palette.line);
+    context.beginPath();
+    context.moveTo(x, lane.y - 6);
+    context.lineTo(x, lane.y + 6);
+    context.stroke();
+    scene.hits.push({ x, y: lane.y, event: record });
+    drawTelling(scene, record, x, lane.y);
+  }
+  context.globalAlpha = 1;
+}
+
+function drawTelling(
+  { context, data: { columns }, laneOf, x }: Scene,
+  record: number,
+  x1: number,
+  y1: number,
+): void {
+  const cause = columns.cause[record]!;
+  const peer = laneOf[columns.peer[record]!];
+  if (peer === undefined || cause >= columns.length || columns.node[cause] === columns.node[record]) return;
+  context.lineWidth = 1;
+  context.setLineDash([1, 3]);
+  context.beginPath();
+  context.moveTo(x(columns.timeUs[cause]!), peer.y);
+  context.lineTo(x1, y1);
+  context.stroke();
+  context.setLineDash([]);
+}

@@ -1,0 +1,166 @@
+import type { KeyboardEvent, ReactNode } from "react";
+import { countText } from "../../shared/format/time.ts";
+import { useRetry } from "../../shared/components/use-retry.ts";
+import { announce } from "../../shared/components/announcer.tsx";
+import { eventWords } from "../../run/data/event-words.ts";
+import { filterNow, setFilter, useFilter, type DiagramFilter } from "../../run/state/filter-store.ts";
+import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
+import { pause, seekEvent } from "../../run/state/player.ts";
+import { runNow, useRun } from "../../run/state/run-store.ts";
+import { select } from "../../run/state/selection-store.ts";
+import { useSeenEvent } from "../../run/state/use-seen-event.ts";
+import { useLaneWindow } from "./lane-window.ts";
+import { MessageFilter, NodeFilter } from "./filter-menus.tsx";
+import { searchNow } from "./search-now.ts";
+import "./filter-bar.css";
+
+/** Above the diagram: looking for events, which messages and nodes are drawn, which logical time stands at them, and how high lanes are. */
+export function FilterBar(): ReactNode {
+  return (
+    <search className="filter-bar" aria-label="Search and filter of the diagram">
+      <SearchField />
+      <MessageFilter />
+      <NodeFilter />
+      <Timestamps />
+      <LaneHeights />
+    </search>
+  );
+}
+
+function SearchField(): ReactNode {
+  const search = useFilter((state) => state.search);
+  const found = useFound();
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (event.key === "Enter") goToMatch(event.shiftKey ? -1 : 1);
+    else if (event.key === "Escape" && filterNow().search !== "") setFilter({ search: "" });
+    else return;
+    event.preventDefault();
+    event.stopPropagation();
+  };
+  return (
+    <div className="filter-search">
+      <input
+        type="search"
+        value={search}
+        placeholder="n4 RequestVote dropped"
+        aria-label="Find in the diagram"
+        onChange={(event) => setFilter({ search: event.currentTarget.value })}
+        onKeyDown={onKeyDown}
+      />
+      <button type="button" className="small" disabled={!found.isAny} onClick={() => goToMatch(-1)}>
+        Previous
+      </button>
+      <button type="button" className="small" disabled={!found.isAny} onClick={() => goToMatch(1)}>
+        Next
+      </button>
+      <output className="quiet">{found.text}</output>
+    </div>
+  );
+}
+
+/** Number of matching events that were played, and the one at the playhead. */
+function useFound(): { readonly isAny: boolean; readonly text: string } {
+  const info = useRun((state) => state.info);
+  const data = useRun((state) => state.data);
+  const event = usePlayhead((state) => (state.isPlaying ? -1 : state.event));
+  const seenEvent = useSeenEvent();
+  useFilter((state) => state.search);
+  useRun((state) => (state.done ? 0 : state.version));
+  const now = info === undefined || data === undefined ? undefined : searchNow(info, data);
+  const isComplete = now?.isComplete ?? true;
+  useRetry(!isComplete);
+  if (now === undefined) return { isAny: false, text: "" };
+  const count = now.search.count(seenEvent + 1);
+  const more = isComplete ? "" : " so far";
+  if (count === 0) return { isAny: false, text: `nothing found${more}` };
+  const at = event >= 0 && now.search.isMatch(event) ? `${countText(now.search.count(event + 1))} of ` : "";
+  return { isAny: true, text: `${at}${countText(count)}${at === "" ? " found" : ""}${more}` };
+}
+
+/** Moves the playhead and the selection to the next or the last match of what was played. */
+function goToMatch(direction: 1 | -1): void {
+  const { info, data } = runNow();
+  if (info === undefined || data === undefined) return;
+  const search = searchNow(info, data)?.search;
+  if (search === undefined) return;
+  const { event, seenEvent } = playheadNow();
+  const found = direction > 0 ? search.next(event + 1, seenEvent + 1) : search.previous(event);
+  if (found < 0) {
+    announce(direction > 0 ? "No later match" : "No earlier match");
+    return;
+  }
+  pause();
+  seekEvent(found);
+  select({ kind: "event", event: found });
+  announce(eventWords(info, data, found));
+}
+
+type Choices = readonly (readonly [DiagramFilter["timestamps"], string])[];
+
+const COMPUTED: Choices = [
+  ["own", "no timestamps"],
+  ["lamport", "Lamport"],
+  ["vector", "vector"],
+];
+
+/** Nodes that stamp events themselves count them in their own way: a second count beside it would contradict it. */
+const OWN: Choices = [
+  ["own", "the nodes' stamps"],
+  ["none", "no timestamps"],
+];
+
+function Timestamps(): ReactNode {
+  const timestamps = useFilter((state) => state.timestamps);
+  const hasStamps = useRun((state) => state.version > 0 && (state.data?.stamps.size ?? 0) > 0);
+  const choices = hasStamps ? OWN : COMPUTED;
+  return (
+    <>
+      <select
+        aria-label="Timestamps"
+        value={choices.some(([value]) => value === timestamps) ? timestamps : choices[0]![0]}
+        onChange={(event) =>
+          setFilter({ timestamps: event.currentTarget.value as DiagramFilter["timestamps"] })
+        }
+      >
+        {choices.map(([value, word]) => (
+          <option key={value} value={value}>
+            {word}
+          </option>
+        ))}
+      </select>
+      {timestamps === "vector" && <VectorOrder />}
+    </>
+  );
+}
+
+/** Fewer lanes have names anyway. */
+const MANY_NODES = 12;
+
+function LaneHeights(): ReactNode {
+  const isTall = useLaneWindow((state) => state.isTall);
+  const isMany = useRun((state) => (state.info?.nodes.length ?? 0) > MANY_NODES);
+  if (!isMany) return null;
+  return (
+    <select
+      aria-label="Lanes"
+      value={isTall ? "named" : "all"}
+      onChange={(event) =>
+        useLaneWindow.setState({ isTall: event.currentTarget.value === "named", fromPx: undefined })
+      }
+    >
+      <option value="all">all lanes in sight</option>
+      <option value="named">every lane with its name</option>
+    </select>
+  );
+}
+
+/** Whose the figures of a vector are, from left to right. */
+function VectorOrder(): ReactNode {
+  const nodes = useRun((state) => state.info?.nodes);
+  const names = nodes?.map(({ name }) => name).join(" ") ?? "";
+  return (
+    <span className="vector-order" title={names}>
+      counts of {names}
+    </span>
+  );
+}

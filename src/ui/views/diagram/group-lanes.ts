@@ -1,0 +1,52 @@
+import type { NodeInfo } from "../../../session/index.ts";
+import { addToGroup } from "../../../base/index.ts";
+import { isSystem, nameInGroup, type NodeGroup } from "../../run/data/groups.ts";
+
+/** Lanes of several systems: each system's clients over its replicas, and all of them by the sides of a partition. */
+export function groupedOrder(
+  ids: readonly number[],
+  groups: readonly NodeGroup[],
+  sideOf: (id: number) => number,
+): number[] {
+  const systems = groups.filter(isSystem);
+  const shown = new Set(ids);
+  const callers = new Map<string | undefined, NodeGroup[]>();
+  for (const group of groups) addToGroup(callers, group.calls, group);
+  const cells = systems.map((system) => {
+    const clients = (callers.get(system.name) ?? []).flatMap(({ nodes }) => nodes);
+    const home = sideOfMost(system.nodes, sideOf);
+    // Clients that a partition does not name reach all sides: they stay with their system.
+    const places = [
+      ...clients.map((id) => ({ id, side: sideOf(id) < 0 ? home : sideOf(id) })),
+      ...system.nodes.map((id) => ({ id, side: sideOf(id) })),
+    ];
+    return places.filter(({ id }) => shown.has(id));
+  });
+  // Sorting is stable: within a side the systems keep their order.
+  return cells
+    .flat()
+    .sort((a, b) => a.side - b.side)
+    .map(({ id }) => id);
+}
+
+function sideOfMost(nodes: readonly number[], sideOf: (id: number) => number): number {
+  const sides = nodes.map(sideOf);
+  const countOf = (side: number): number => sides.filter((one) => one === side).length;
+  return sides.reduce((best, side) => (countOf(side) > countOf(best) ? side : best), sides[0] ?? -1);
+}
+
+/** A lane's name beside that of its group, which stands at the first of its lanes that follow each other. */
+export interface GroupLabel {
+  readonly group: string;
+  readonly isFirst: boolean;
+  readonly name: string;
+}
+
+export function groupLabels(order: readonly number[], nodes: readonly NodeInfo[]): GroupLabel[] {
+  return order.map((id, index) => {
+    const group = nodes[id]!.group!;
+    const before = order[index - 1];
+    const isFirst = before === undefined || nodes[before]!.group !== group;
+    return { group, isFirst, name: nameInGroup(nodes[id]!) };
+  });
+}

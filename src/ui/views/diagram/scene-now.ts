@@ -1,0 +1,142 @@
+import type { RunInfo } from "../../../session/index.ts";
+import { linearScale } from "../../shared/components/linear-scale.ts";
+import { coneOf, extendCone, extendPast, type LightCone } from "../../run/data/light-cone.ts";
+import type { LogicalTime } from "../../run/data/logical-time.ts";
+import type { FaultSpan } from "../../run/data/fault-spans.ts";
+import type { RunData } from "../../run/data/run-data.ts";
+import { filterNow, type DiagramFilter } from "../../run/state/filter-store.ts";
+import { useDifference } from "../../run/state/difference-store.ts";
+import { runNow, useCompared } from "../../run/state/run-store.ts";
+import type { Side } from "../../run/state/sides.ts";
+import { useShownWitness, witnessIn } from "../../run/state/witness-store.ts";
+import { nameRoom } from "./name-room.ts";
+import { heightOfLanes, scrolled } from "./lane-window.ts";
+import { layoutLanes } from "./lanes.ts";
+import type { Palette } from "./drawing/palette.ts";
+import type { Scene } from "./scene.ts";
+import { timesNow } from "./times-now.ts";
+import { searchNow } from "./search-now.ts";
+import { windowNow } from "./view.ts";
+
+/** The diagram's scene, from the stores. Part of the diagram, which is fetched after the stage. */
+
+export interface Surface {
+  readonly context: CanvasRenderingContext2D;
+  readonly palette: Palette;
+  readonly width: number;
+  readonly height: number;
+  readonly isPhone: boolean;
+  readonly textSize: number;
+}
+
+export function sceneOf(surface: Surface, side: Side): Scene | undefined {
+  const { info, data } = side.run.getState();
+  if (info === undefined || data === undefined) return undefined;
+  const { context, palette, width, height, isPhone, textSize } = surface;
+  const { fromUs, toUs } = windowNow(isPhone);
+  const playhead = side.playhead.getState();
+  const plot = {
+    left: nameRoom(info.nodes, textSize, isPhone, width),
+    right: width - (isPhone ? 84 : textSize > 16 ? 190 : 128),
+    top: textSize + 14,
+    bottom: height - textSize - 8,
+  };
+  const filter = filterNow();
+  const room = plot.bottom - plot.top;
+  const high = heightOfLanes(info.nodes.length - filter.hiddenNodes.length, room, textSize);
+  const laidOut = layoutLanes(info.nodes, firstPartition(data), plot.top, plot.top + high, filter);
+  const { lanes, outOfSight } = scrolled(laidOut, high, room);
+  const laneOf: Scene["laneOf"][number][] = [];
+  for (const lane of lanes) laneOf[lane.node] = lane;
+  const { selection, hovered } = side.selection.getState();
+  const selected = selection.kind === "event" && selection.event < data.columns.length ? selection.event : -1;
+  const cone = coneNow(data, info.nodes.length, selected, playhead.seenEvent);
+  const found = searchNow(info, data);
+  const kind = filter.timestamps;
+  const times = kind === "lamport" || kind === "vector" ? timesNow(data, info.nodes.length) : undefined;
+  return {
+    context,
+    palette,
+    info,
+    data,
+    lanes,
+    laneOf,
+    outOfSight,
+    x: linearScale([fromUs, toUs], [plot.left, plot.right]),
+    plot,
+    fromUs,
+    toUs,
+    nowUs: playhead.timeUs,
+    event: playhead.event,
+    seenUs: playhead.seenUs,
+    seenEvent: Math.min(playhead.seenEvent, data.columns.length - 1),
+    selected,
+    hovered,
+    cone,
+    textSize,
+    isPhone,
+    isHidden: hiddenOf(info, filter.hiddenTags),
+    search: found?.search,
+    timestampOf: timestampsFor(kind, data, times?.times),
+    witness: witnessIn(useShownWitness.getState(), data),
+    difference: differenceNow(),
+    isUnfinished:
+      (selected >= 0 && cone === undefined) || found?.isComplete === false || times?.isComplete === false,
+    hits: [],
+  };
+}
+
+function timestampsFor(
+  kind: DiagramFilter["timestamps"],
+  { stamps }: RunData,
+  times: LogicalTime | undefined,
+): Scene["timestampOf"] {
+  if (kind === "own" && stamps.size > 0) return (event) => stamps.get(event) ?? "";
+  if (times === undefined) return undefined;
+  if (kind === "vector") return (event) => times.vector(event)?.join(" ") ?? "";
+  // 0: no event of a node.
+  return (event) => String(times.lamport(event) || "");
+}
+
+/** Two runs beside each other have their lanes in one order: the page's run decides. */
+function firstPartition(data: RunData): FaultSpan | undefined {
+  const isPartition = (span: FaultSpan): boolean => span.groups !== undefined;
+  const compared = useCompared.getState().data;
+  if (compared === undefined) return data.faults.spans.find(isPartition);
+  return (runNow().data ?? data).faults.spans.find(isPartition) ?? compared.faults.spans.find(isPartition);
+}
+
+function differenceNow(): Scene["difference"] {
+  const { at, lanesFromUs } = useDifference.getState();
+  return at === undefined ? undefined : { atUs: at.timeUs, lanesFromUs };
+}
+
+/** By tag, what the reader hides; undefined when that is nothing. */
+function hiddenOf({ tags }: RunInfo, names: readonly string[]): boolean[] | undefined {
+  return names.length === 0 ? undefined : tags.map(({ name }) => names.includes(name));
+}
+
+/** Records that a frame can spare the time for while it follows a light cone. */
+const MOST_RECORDS = 1_000_000;
+
+const cones = new WeakMap<RunData, LightCone>();
+
+/**
+ * The light cone of the selected event up to `seenEvent`; found once and then only followed into the future. Undefined
+ * while it is being found, which in a run of many millions takes more than a frame: ask again.
+ */
+export function coneNow(
+  data: RunData,
+  nodes: number,
+  selected: number,
+  seenEvent: number,
+): LightCone | undefined {
+  if (selected < 0) return undefined;
+  const { columns } = data;
+  let cone = cones.get(data);
+  if (cone?.event === selected) extendPast(cone, columns, MOST_RECORDS);
+  else cones.set(data, (cone = coneOf(columns, selected, nodes, MOST_RECORDS)));
+  const end = Math.min(seenEvent, columns.length - 1);
+  extendCone(cone, columns, Math.min(end, cone.scanned + MOST_RECORDS));
+  return cone.reached === 0 && cone.scanned >= end ? cone : undefined;
+}

@@ -1,0 +1,139 @@
+import { knownPaths, type JsonSchema } from "../../../session/index.ts";
+import type { Place } from "./place.ts";
+
+/** Words that stand for nodes in faults, as the engine knows them (a test compares the two). */
+export const SELECTORS: Readonly<Record<string, string>> = {
+  leader: "whoever leads when the fault strikes",
+  follower: "the first that follows",
+  followers: "all that follow",
+  random: "one that is up, drawn from the seed",
+  all: "every replica",
+};
+const LINK_ENDS: Readonly<Record<string, string>> = {
+  replicas: "every replica",
+  clients: "every client",
+  all: "replicas and clients",
+};
+
+/** A name that a document gives to something, and what it is. */
+export interface Name {
+  readonly name: string;
+  readonly what: string;
+}
+
+/** The names that may stand as a value at a place where the schema asks for one. */
+export function namesFor(root: JsonSchema, { path, data }: Place, schema: JsonSchema): readonly Name[] {
+  const [section, second] = path;
+  const key = path.findLast((part) => typeof part === "string");
+  if (section === "params" && key === "path")
+    return knownPaths(root, data).map((name) => ({ name, what: "a setting" }));
+  const nodes = [...replicasOf(data), ...clientsOf(data)];
+  if (schema.title !== "a name") return speaksOfNodes(schema) ? replicasOf(data, path) : [];
+  if (section === "faults")
+    return [
+      ...nodes,
+      ...groupNames(data),
+      ...regionsOf(data),
+      ...rolesOf(data),
+      ...(key === "partition" ? [{ name: "rest", what: "whoever is left" }] : []),
+    ];
+  if (section === "network" && second === "links")
+    return [...nodes, ...groupNames(data), ...regionsOf(data), ...words(LINK_ENDS)];
+  if (section === "clients" && key === "calls") return systemNames(data);
+  if (section === "workload" || section === "clients") return key === "client" ? clientsOf(data, path) : [];
+  if (section === "cluster" || section === "services") return key === "nodes" ? [] : replicasOf(data, path);
+  return section === "network" || section === "view" ? nodes : [];
+}
+
+/** The names that may be keys of a map at a place. */
+export function keyNamesFor({ path, data }: Place): readonly Name[] {
+  const [section] = path;
+  const isNamed = section === "services" || section === "clients";
+  if (path.length !== (isNamed ? 3 : 2)) return [];
+  if (section === "workload" || section === "clients") return clientsOf(data, path);
+  if (section !== "cluster" && section !== "services") return [];
+  const replicas = replicasOf(data, path);
+  if (path.at(-1) === "nodeOptions") return replicas;
+  const callers = Object.entries(mapIn(data, "clients")).filter(
+    ([, group]) => field(group, "calls") === path[1],
+  );
+  const clients =
+    section === "cluster" ? clientsOf(data) : callers.flatMap(([name]) => clientsOf(data, ["clients", name]));
+  return [...replicas, ...clients];
+}
+
+function speaksOfNodes({ description = "", type, enum: values }: JsonSchema): boolean {
+  return type === "string" && values === undefined && /\b(replica|node)\b/.test(description);
+}
+
+/** Of all systems; only of one where the path leads into it. */
+export function replicasOf(data: unknown, path: Place["path"] = []): Name[] {
+  const services = Object.entries(mapIn(data, "services"));
+  if (services.length === 0) return named(field(field(data, "cluster"), "nodes") ?? 3, "n", "a replica");
+  const wanted = path[0] === "services" ? path[1] : undefined;
+  return services
+    .filter(([name]) => wanted === undefined || name === wanted)
+    .flatMap(([name, system]) => named(field(system, "nodes") ?? 3, name, `a replica of ${name}`));
+}
+
+function clientsOf(data: unknown, path: Place["path"] = []): Name[] {
+  const workload = field(data, "workload");
+  if (workload !== undefined) return named(field(workload, "clients") ?? 1, "c", "a client");
+  const wanted = path[0] === "clients" ? path[1] : undefined;
+  return Object.entries(mapIn(data, "clients"))
+    .filter(([name]) => wanted === undefined || name === wanted)
+    .flatMap(([name, group]) =>
+      named(field(group, "nodes") ?? 1, name, `a client of ${String(field(group, "calls"))}`),
+    );
+}
+
+const systemNames = (data: unknown): Name[] =>
+  Object.keys(mapIn(data, "services")).map((name) => ({ name, what: "a system" }));
+
+function groupNames(data: unknown): Name[] {
+  const clients = Object.keys(mapIn(data, "clients")).map((name) => ({ name, what: "all of these clients" }));
+  return [...systemNames(data).map(({ name }) => ({ name, what: "all of its replicas" })), ...clients];
+}
+
+/** Roles that a system has to be named for, where there are several. */
+const ROLES = ["leader", "follower", "followers"];
+
+function rolesOf(data: unknown): Name[] {
+  const systems = systemNames(data);
+  if (systems.length < 2) return words(SELECTORS);
+  const roles = systems.flatMap(({ name }) =>
+    ROLES.map((role) => ({ name: `${name}.${role}`, what: SELECTORS[role]! })),
+  );
+  return [...roles, ...words(SELECTORS).filter(({ name }) => !ROLES.includes(name))];
+}
+
+function regionsOf(data: unknown): Name[] {
+  return Object.keys(mapIn(field(data, "network"), "regions")).map((name) => ({ name, what: "a region" }));
+}
+
+/** Limit of the offered names. */
+const MOST_NAMES = 50;
+
+function named(value: unknown, letter: string, what: string): Name[] {
+  const names = Array.isArray(value)
+    ? value.filter((name) => typeof name === "string")
+    : Array.from({ length: Math.min(Number(value) || 0, MOST_NAMES) }, (_, index) => `${letter}${index + 1}`);
+  return names.slice(0, MOST_NAMES).map((name) => ({ name, what }));
+}
+
+function words(meanings: Readonly<Record<string, string>>): Name[] {
+  return Object.entries(meanings).map(([name, what]) => ({ name, what }));
+}
+
+function mapIn(value: unknown, key: string): Record<string, unknown> {
+  const found = field(value, key);
+  return isRecord(found) ? found : {};
+}
+
+function field(value: unknown, key: string): unknown {
+  return isRecord(value) && Object.hasOwn(value, key) ? value[key] : undefined;
+}
+
+function isRecord(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}

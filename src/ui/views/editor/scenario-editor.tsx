@@ -1,0 +1,139 @@
+import { useEffect, useState, type ReactNode } from "react";
+import { hasLesson, startWriting, useLesson } from "../../run/state/lesson-store.ts";
+import { useIsSealed } from "../exercises/sealed.ts";
+import { DownloadButton } from "../../shared/components/download-button.tsx";
+import { useRun } from "../../run/state/run-store.ts";
+import { setView } from "../../run/state/view-store.ts";
+import { AtCursor } from "./at-cursor.tsx";
+import { openEditor } from "./code-editor.ts";
+import { isSaved, keepMine, takeTheirs, useDraft, write } from "./draft.ts";
+import { loadFormat } from "./format.ts";
+import { Problem, ProblemList } from "./problem-list.tsx";
+import "./editor.css";
+
+export function ScenarioEditor(): ReactNode {
+  if (useIsSealed())
+    return (
+      <p className="table-empty quiet">The text names the mistake: it is shown once you have found it.</p>
+    );
+  return <Editor />;
+}
+
+/** The scenario as text: an edit runs at once, what is wrong with it is shown where it is. */
+function Editor(): ReactNode {
+  const [frame, setFrame] = useState<HTMLDivElement | null>(null);
+  const [cursor, setCursor] = useState(0);
+  const [isListed, setListed] = useState(false);
+  useEffect(loadFormat, []);
+  useEffect(
+    () => (frame === null ? undefined : openEditor(frame, setCursor, () => setListed((was) => !was))),
+    [frame],
+  );
+  return (
+    <div className="editor">
+      <Conflict />
+      <div ref={setFrame} className="editor-frame" />
+      {isListed ? <ProblemList frame={frame} /> : <FirstProblem frame={frame} />}
+      <div className="editor-foot">
+        <Standing isListed={isListed} onList={() => setListed(!isListed)} />
+        <Tools />
+      </div>
+      <div className="editor-foot editor-hints">
+        <AtCursor cursor={cursor} />
+        <p id="editor-keys" className="editor-keys">
+          <span className="visually-hidden">Ctrl+Space offers words, F8 goes to the next problem. </span>
+          <kbd>Esc</kbd> then <kbd>Tab</kbd> leaves the text
+        </p>
+      </div>
+    </div>
+  );
+}
+
+/** Told without being asked; the others are in the list. */
+function FirstProblem({ frame }: { readonly frame: HTMLElement | null }): ReactNode {
+  const first = useDraft((state) => state.errors[0]);
+  return (
+    <output className="editor-first" aria-label="First problem">
+      {first !== undefined && <Problem frame={frame} error={first} />}
+    </output>
+  );
+}
+
+/** Whether the run is of this text. */
+function Standing({
+  isListed,
+  onList,
+}: {
+  readonly isListed: boolean;
+  readonly onList: () => void;
+}): ReactNode {
+  const count = useDraft((state) => state.errors.length);
+  const saved = useDraft(isSaved);
+  const isRefused = useRun((state) => state.refused !== undefined);
+  const isChecked = useDraft((state) => state.checked === state.text);
+  return (
+    <output className={`editor-standing ${count > 0 ? "wrong" : ""}`}>
+      {count > 0 ? (
+        <>
+          <button type="button" className="textual" aria-expanded={isListed} onClick={onList}>
+            {count === 1 ? "1 problem" : `${count} problems`}
+          </button>{" "}
+          (F8); {isRefused ? "it opens when nothing is wrong" : "the run shown is of the last valid text"}
+        </>
+      ) : saved ? (
+        "The run follows this text"
+      ) : isChecked ? (
+        "Valid; runs when you pause"
+      ) : (
+        "Reading…"
+      )}
+    </output>
+  );
+}
+
+/** The run's text changed while there was unsaved text here: nothing is lost unasked. */
+function Conflict(): ReactNode {
+  const theirs = useDraft((state) => state.theirs);
+  if (theirs === undefined) return null;
+  return (
+    <div className="editor-conflict" role="alert">
+      <p>The run’s text changed elsewhere; what you wrote here is in no run yet.</p>
+      <button type="button" className="outline small" onClick={keepMine}>
+        Keep mine
+      </button>
+      <button type="button" className="outline small" onClick={takeTheirs}>
+        Take the run’s
+      </button>
+    </div>
+  );
+}
+
+/** Opens an empty lesson beside a run that has none. */
+function writeLesson(): void {
+  startWriting();
+  setView({ isLessonOpen: true });
+}
+
+function Tools(): ReactNode {
+  const text = useDraft((state) => state.text);
+  const fileName = useRun((state) => state.info?.fileName ?? "scenario.yaml");
+  const opened = useRun((state) => state.source?.text);
+  const hasOne = useLesson(hasLesson);
+  return (
+    <p className="editor-tools">
+      {opened !== undefined && opened !== text && (
+        <button type="button" className="textual" onClick={() => write(opened)}>
+          Back to the text as opened
+        </button>
+      )}
+      {!hasOne && (
+        <button type="button" className="textual" onClick={writeLesson}>
+          Write a lesson
+        </button>
+      )}
+      <DownloadButton text={text} fileName={fileName}>
+        Download
+      </DownloadButton>
+    </p>
+  );
+}

@@ -1,0 +1,33 @@
+import type { ReactNode } from "react";
+import { DoneIcon } from "../../shared/components/icons.tsx";
+import { useRead } from "../courses/progress.ts";
+import { exercises } from "./exercise.ts";
+import { exerciseHash, keptName } from "./sealed.ts";
+import "./mistakes.css";
+
+/** The mistakes to be found, by protocol and number; those found are ticked. */
+export function ExerciseList(): ReactNode {
+  const solved = useRead((state) => state.names);
+  return (
+    <ul className="exercises">
+      {exercises.map(([protocol, group]) => (
+        <li key={protocol}>
+          <span>{protocol}</span>
+          {group.map(({ name, title }, index) => {
+            const isSolved = solved.includes(keptName(name));
+            return (
+              <a
+                key={name}
+                className="button outline"
+                href={exerciseHash(name)}
+                aria-label={isSolved ? `${title} (found)` : title}
+              >
+                {isSolved ? <DoneIcon /> : index + 1}
+              </a>
+            );
+          })}
+        </li>
+      ))}
+    </ul>
+  );
+}

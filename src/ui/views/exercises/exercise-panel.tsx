@@ -1,0 +1,114 @@
+import { useEffect, useState, type FormEvent, type ReactNode } from "react";
+import { listed } from "../../shared/format/listed.ts";
+import { keepAnswer } from "../lesson/keep-answer.ts";
+import { useLesson } from "../../run/state/lesson-store.ts";
+import { markRead, useRead } from "../courses/progress.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { exerciseAfter, findExercise, type Exercise } from "./exercise.ts";
+import { Explanation } from "./explanation.tsx";
+import { exerciseHash, keptName } from "./sealed.ts";
+import { useWayBack } from "./use-way-back.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import "./mistakes.css";
+
+/** Beside the run of a mistake that is to be found: the task, the question once a check is violated, the explanation. */
+export function ExercisePanel({ name }: { readonly name: string }): ReactNode {
+  const exercise = findExercise(name);
+  const next = exerciseAfter(name);
+  return (
+    <aside className="lesson" aria-label="Find the mistake">
+      {/* Text that scrolls is reached by the keyboard. */}
+      {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex */}
+      <div className="lesson-text" tabIndex={0}>
+        {exercise === undefined ? (
+          <p>This page does not have the exercise “{name}” any more.</p>
+        ) : (
+          <Steps key={name} exercise={exercise} />
+        )}
+      </div>
+      <p className="lesson-foot">
+        <a href="#/gallery">All mistakes</a>
+        {next !== undefined && <a href={exerciseHash(next.name)}>Next: {next.title}</a>}
+      </p>
+    </aside>
+  );
+}
+
+function Steps({ exercise }: { readonly exercise: Exercise }): ReactNode {
+  const { question, name } = exercise;
+  const task = useLesson((state) => state.text);
+  const [chosen, setChosen] = useState<number>();
+  const isSolved = useRead(({ names }) => names.includes(keptName(name)));
+  useWayBack(name, !isSolved && chosen === undefined);
+  const checks = useRun((state) => state.judgement?.checks);
+  const violated = checks?.filter(({ verdict }) => verdict === "invalid").map((check) => check.name) ?? [];
+  const answer = (choice: number): void => {
+    setChosen(choice);
+    void keepAnswer(choice, "", keptName(name));
+    if (choice === question.answer - 1) markRead(keptName(name));
+  };
+  if (isSolved || chosen !== undefined)
+    return <Explanation exercise={exercise} chosen={chosen ?? question.answer - 1} />;
+  return (
+    <>
+      {violated.length === 0 && <p className="prose">{task}</p>}
+      <output className="exercise-found">
+        {violated.length > 0
+          ? `This run violates ${listed(violated)}.`
+          : checks === undefined
+            ? "Computing the run…"
+            : "No check is violated in this run."}
+      </output>
+      {violated.length > 0 && <Question exercise={exercise} onAnswer={answer} />}
+      <Hint text={exercise.mistake.hint} />
+    </>
+  );
+}
+
+interface QuestionProps {
+  readonly exercise: Exercise;
+  readonly onAnswer: (choice: number) => void;
+}
+
+function Question({ exercise: { question }, onAnswer }: QuestionProps): ReactNode {
+  const [choice, setChoice] = useState<number>();
+  const onSubmit = (event: FormEvent): void => {
+    event.preventDefault();
+    if (choice !== undefined) onAnswer(choice);
+  };
+  const uniqueKey = createUniqueKeys();
+  return (
+    <form className="predict" onSubmit={onSubmit}>
+      <fieldset>
+        <legend>{question.ask}</legend>
+        {question.choices.map((text, index) => (
+          <label key={uniqueKey(text)} className="choice">
+            <input type="radio" name="mistake" checked={choice === index} onChange={() => setChoice(index)} />
+            <span>{text}</span>
+          </label>
+        ))}
+      </fieldset>
+      <button type="submit" className="primary" disabled={choice === undefined}>
+        Answer
+      </button>
+    </form>
+  );
+}
+
+/** Time to think without help. */
+const HINT_AFTER_MS = 60_000;
+
+function Hint({ text }: { readonly text: string }): ReactNode {
+  const [isDue, setDue] = useState(false);
+  useEffect(() => {
+    const timer = setTimeout(() => setDue(true), HINT_AFTER_MS);
+    return () => clearTimeout(timer);
+  }, []);
+  if (!isDue) return <p className="quiet">A hint follows after a minute.</p>;
+  return (
+    <details>
+      <summary>Hint</summary>
+      <p className="prose">{text}</p>
+    </details>
+  );
+}

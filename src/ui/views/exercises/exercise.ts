@@ -1,0 +1,62 @@
+import type { Prediction } from "../../shared/catalog/scenarios.ts";
+import { multiPaxos, raft } from "./consensus.ts";
+import type { Mistake, MistakesOf } from "./mistake.ts";
+import { abd, chain, primaryBackup, quorum } from "./replication.ts";
+import { spanner, transactional, twoPhase } from "./transactions.ts";
+import { causal, multiLeader } from "./weak-consistency.ts";
+
+/** A mistake to be found, under a name that does not tell it. */
+export interface Exercise {
+  /** `raft-3`, as in its address. */
+  readonly name: string;
+  /** `Raft 3`. */
+  readonly title: string;
+  readonly mistake: Mistake;
+  readonly question: Prediction;
+}
+
+/** All exercises by protocol, in the order of the gallery. */
+export const exercises: readonly (readonly [protocol: string, readonly Exercise[]])[] = [
+  raft,
+  multiPaxos,
+  abd,
+  quorum,
+  chain,
+  primaryBackup,
+  multiLeader,
+  causal,
+  transactional,
+  spanner,
+  twoPhase,
+].map((all) => [all.title, all.mistakes.map((mistake, index) => toExercise(all, mistake, index))]);
+
+const inOrder = exercises.flatMap(([, group]) => group);
+
+export function findExercise(name: string): Exercise | undefined {
+  return inOrder.find((exercise) => exercise.name === name);
+}
+
+export function exerciseAfter(name: string): Exercise | undefined {
+  return inOrder[inOrder.findIndex((exercise) => exercise.name === name) + 1];
+}
+
+function toExercise(all: MistakesOf, mistake: Mistake, index: number): Exercise {
+  const right = mistake.does;
+  const choices = [right, ...wrongAnswers(all, mistake, index)].toSorted();
+  return {
+    name: `${all.name}-${index + 1}`,
+    title: `${all.title} ${index + 1}`,
+    mistake,
+    question: {
+      ask: "Which rule does the code break?",
+      choices,
+      answer: choices.indexOf(right) + 1,
+    },
+  };
+}
+
+/** Three: the mistakes that follow in the protocol's list, the first ones after the last. */
+function wrongAnswers({ mistakes, others }: MistakesOf, own: Mistake, index: number): readonly string[] {
+  const following = [...mistakes.slice(index + 1), ...mistakes.slice(0, index)].map(({ does }) => does);
+  return (own.others ?? [...following, ...others]).slice(0, 3);
+}

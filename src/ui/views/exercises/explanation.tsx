@@ -1,0 +1,66 @@
+import { details } from "virtual:gallery-details";
+import type { ReactNode } from "react";
+import { CloseIcon, DoneIcon } from "../../shared/components/icons.tsx";
+import { runHash } from "../../shared/navigation/route.ts";
+import type { Exercise } from "./exercise.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+
+interface Props {
+  readonly exercise: Exercise;
+  /** Index of the reader's answer. */
+  readonly chosen: number;
+}
+
+/** After the answer: the right one, the protocol's line beside the code's, and the way to the schedule that exposes it. */
+export function Explanation({ exercise: { question, mistake }, chosen }: Props): ReactNode {
+  const right = question.answer - 1;
+  const name = `known-bad/${mistake.scenario}`;
+  return (
+    <section className="predict" aria-label="The mistake">
+      <h2>{chosen === right ? "Right" : "Not this one"}</h2>
+      <ul>
+        {[...new Set([chosen, right])].map((index) => (
+          <li key={index} className={index === right ? "chosen" : ""}>
+            <span className="choice-mark">{index === right ? <DoneIcon /> : <CloseIcon />}</span>
+            <span>
+              {question.choices[index]}
+              {index !== right && <span className="quiet"> (this code keeps that rule)</span>}
+            </span>
+          </li>
+        ))}
+      </ul>
+      <dl className="mistake-lines">
+        <dt>The protocol</dt>
+        <dd>
+          <Rule text={mistake.right} other={mistake.wrong} />
+        </dd>
+        <dt>This code</dt>
+        <dd className="wrong">
+          <Rule text={mistake.wrong} other={mistake.right} />
+        </dd>
+      </dl>
+      <p className="xs quiet">{mistake.source}</p>
+      <p className="read">{details[name]?.summary}</p>
+      <p>
+        <a className="button outline" href={runHash({ name })}>
+          A schedule that exposes it
+        </a>
+      </p>
+    </section>
+  );
+}
+
+/** Pseudo-code; the lines that the other version lacks stand out. */
+function Rule({ text, other }: { readonly text: string; readonly other: string }): ReactNode {
+  const others = other.split("\n");
+  const uniqueKey = createUniqueKeys();
+  return (
+    <pre>
+      {text.split("\n").map((line) => (
+        <span key={uniqueKey(line)} className={others.includes(line) ? "" : "differs"}>
+          {line}
+        </span>
+      ))}
+    </pre>
+  );
+}

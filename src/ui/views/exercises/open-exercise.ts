@@ -1,0 +1,25 @@
+import { err, ok, type Result } from "../../../base/index.ts";
+import { scenarioFile } from "../../shared/catalog/scenarios.ts";
+import type { Opening } from "../../run/link/opened.ts";
+import { findExercise } from "./exercise.ts";
+import { exerciseText } from "./exercise-text.ts";
+import { exerciseFile } from "./sealed.ts";
+
+const TASK =
+  "The code of this cluster breaks one rule of its protocol. Inject faults until a check is violated, then say which rule it is.";
+
+/** The run of an address like `#/mistake/raft-3`. */
+export async function openingOfExercise(name: string): Promise<Result<Opening, string>> {
+  const exercise = findExercise(name);
+  const scenario = await scenarioFile(`known-bad/${exercise?.mistake.scenario}`);
+  if (exercise === undefined || scenario === undefined)
+    return err(`There is no mistake "${name}" to be found`);
+  const text = exerciseText(scenario.data, exercise.title);
+  return ok({
+    run: { source: { file: exerciseFile(name), text } },
+    // A phone shows the task first; elsewhere it stands beside the run.
+    address: { name, tab: "lesson" },
+    entry: undefined,
+    lesson: TASK,
+  });
+}

@@ -1,0 +1,16 @@
+import type { DocumentAddress } from "../../run/worker-pool/run-source.ts";
+import { runAddress } from "../../shared/navigation/route.ts";
+
+export function failuresHash({ of, seed, set = [] }: DocumentAddress): string {
+  const query = new URLSearchParams();
+  if (seed !== undefined) query.set("seed", seed);
+  for (const [path, value] of set) query.append("set", `${path}=${value}`);
+  const text = query.toString();
+  return `#/failures/${of}${text === "" ? "" : `?${text}`}`;
+}
+
+/** The way back: what follows `#/failures/`, and the part after its `?`. */
+export function readFailuresAddress(of: string, query: string): DocumentAddress {
+  const { seed, set } = runAddress(of, query);
+  return { of, ...(seed === undefined ? {} : { seed }), ...(set === undefined ? {} : { set }) };
+}

@@ -1,0 +1,53 @@
+/** A document from the reader's disk: kept while the page is open, never sent anywhere. */
+export interface OpenedFile {
+  readonly file: string;
+  readonly text: string;
+  readonly lesson: string | undefined;
+}
+
+export const ACCEPTED_FILES = ".yaml,.yml,.json,.jsonl,.ndjson,.md,.log,.edn,.txt,.csv,.hist,.bincode";
+
+let opened: OpenedFile | undefined;
+let count = 0;
+
+export const openedFile = (): OpenedFile | undefined => opened;
+
+/** Opens one scenario, run, trace or recorded history, with a Markdown lesson if there is one. False without a document. */
+export async function openFiles(files: readonly File[]): Promise<boolean> {
+  const document = files.find((file) => /\.(ya?ml|json)$/i.test(file.name)) ?? files[0];
+  if (document === undefined) return false;
+  const histories = await import("./opened-history.ts");
+  if (await histories.isHistory(document)) {
+    const { name } = document;
+    histories.openHistory({ name, content: document, ...(files.length > 1 ? { files } : {}) });
+    return true;
+  }
+  const lesson = files.find((file) => /\.md$/i.test(file.name));
+  const text = await document.text();
+  if (text.includes("lightcone-path")) {
+    const { pack } = await import("../../run/link/pack.ts");
+    location.hash = `#/path/${await pack(text)}`;
+  } else openFile({ file: document.name, text, lesson: await lesson?.text() });
+  return true;
+}
+
+/** Opens the text of a document that was corrected on the page; a lesson that came with it stays. */
+export function openCorrected(file: string, text: string): void {
+  openFile({ file, text, lesson: opened?.file === file ? opened.lesson : undefined });
+}
+
+/** Opens a scenario or saved run from its text. */
+export function openFile(file: OpenedFile): void {
+  opened = file;
+  // The URL must change for the file to open. After a reload, it may already have the next number.
+  if (location.hash === `#/file?${++count}`) count++;
+  location.hash = `#/file?${count}`;
+}
+
+/** Opens the file chooser from code. */
+export function chooseFiles(): void {
+  const input = document.createElement("input");
+  Object.assign(input, { type: "file", multiple: true, accept: ACCEPTED_FILES });
+  input.addEventListener("change", () => void openFiles([...(input.files ?? [])]));
+  input.click();
+}

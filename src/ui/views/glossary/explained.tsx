@@ -1,0 +1,25 @@
+import type { ReactNode } from "react";
+import { entryOf } from "../scenario-list/entries.ts";
+import { Preview } from "../scenario-list/preview.tsx";
+import { findScenario } from "../../shared/catalog/scenarios.ts";
+import { runHash } from "../../shared/navigation/route.ts";
+import type { Term } from "./terms.ts";
+
+/** What a term means, and a run in which it matters. */
+export function Explained({ term: { names, says, lesson } }: { readonly term: Term }): ReactNode {
+  const entry = findScenario(lesson);
+  return (
+    <>
+      <h2>{names[0]}</h2>
+      <p>{says}</p>
+      {entry !== undefined && (
+        <>
+          <Preview entry={entryOf(entry)} beforeQuestion />
+          <p className="xs">
+            See it in <a href={runHash({ name: lesson })}>{entry.title}</a>
+          </p>
+        </>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,54 @@
+import { Suspense, useRef, type ReactNode } from "react";
+import { create } from "zustand";
+import { onDemand } from "../../shared/components/on-demand.tsx";
+import { keepInside, placeBeside } from "../../shared/components/popover.tsx";
+import type { Term } from "./terms.ts";
+import "./terms.css";
+
+const Explained = onDemand(async () => (await import("./explained.tsx")).Explained);
+
+const PANEL = "term-says";
+
+/** The term that was clicked last. */
+const useTerm = create<{ readonly term: Term | undefined }>(() => ({ term: undefined }));
+
+interface Props {
+  readonly term: Term;
+  readonly children?: ReactNode;
+}
+
+/** A term in a text: a click says what it means, in the page's {@link TermPanel}. */
+export function TermWord({ term, children }: Props): ReactNode {
+  return (
+    <button
+      type="button"
+      className="term"
+      popoverTarget={PANEL}
+      onClick={({ currentTarget }) => {
+        useTerm.setState({ term });
+        placeBeside(currentTarget, document.getElementById(PANEL));
+      }}
+    >
+      {children}
+    </button>
+  );
+}
+
+/** Beside the text, not in it: a paragraph cannot hold one. */
+export function TermPanel(): ReactNode {
+  const panel = useRef<HTMLDivElement>(null);
+  const term = useTerm((state) => state.term);
+  return (
+    <div
+      ref={panel}
+      id={PANEL}
+      popover="auto"
+      className="popover term-says"
+      onToggle={() => keepInside(panel.current)}
+    >
+      <Suspense fallback={null}>
+        {term !== undefined && <Explained key={term.names[0]} term={term} />}
+      </Suspense>
+    </div>
+  );
+}

@@ -1,0 +1,71 @@
+import { lookOfRole } from "../common/role-look.ts";
+import { groupsOf } from "../../run/data/groups.ts";
+import { playheadNow } from "../../run/state/playhead-store.ts";
+import { runNow } from "../../run/state/run-store.ts";
+import {
+  clientFaults,
+  linkFaults,
+  messageFaults,
+  nodeFaults,
+  requests,
+  systemFaults,
+  type FaultChoice,
+} from "./fault-entries.ts";
+import type { FaultTarget } from "./fault-menu-store.ts";
+
+const MOST_HEIRS = 6;
+
+/** Faults for a target at the playhead. */
+export function choicesFor(target: FaultTarget, names: readonly string[]): FaultChoice[][] {
+  const atUs = Math.ceil(playheadNow().timeUs);
+  const { data, info, frame } = runNow();
+  const links = frame?.links ?? [];
+  const inForce = new Set(links.map(({ kind }) => kind));
+  if (target.kind === "link") {
+    const ends = [target.from, target.to];
+    const here = links.filter(({ from, to }) => ends.includes(from) && ends.includes(to));
+    const kinds = new Set(here.map(({ kind }) => kind));
+    return linkFaults(names[target.from] ?? "", names[target.to] ?? "", atUs, kinds, inForce);
+  }
+  if (target.kind === "message") {
+    const [from = "", to = ""] = [names[target.from], names[target.to]];
+    const type = info?.tags[target.tag]?.name ?? "";
+    return messageFaults({ from, to, type, sentUs: target.sentUs }, atUs);
+  }
+  if (target.kind === "system") {
+    const nodes = info?.nodes ?? [];
+    const groups = groupsOf(nodes).filter(
+      ({ name, calls }) => name !== target.name && (calls ?? target.name) === target.name,
+    );
+    const hasRoles = nodes.some(
+      ({ group }, id) => group === target.name && data?.nodes.at(id, playheadNow().event).role,
+    );
+    return systemFaults(
+      target.name,
+      groups.map(({ name }) => name),
+      hasRoles,
+      atUs,
+    );
+  }
+  if (target.kind !== "node") return [];
+  if (info?.nodes[target.node]?.kind === "client") {
+    const last = data?.operations.ofNode(target.node)[0] ?? data?.operations.all[0];
+    return clientFaults(
+      names[target.node] ?? "",
+      last?.key || "x",
+      atUs,
+      info.nodes[target.node]?.workload ?? "",
+    );
+  }
+  const { event } = playheadNow();
+  const name = names[target.node] ?? "";
+  const phase = data?.nodes.at(target.node, event);
+  const groups = nodeFaults(name, phase?.status ?? "up", inForce, atUs);
+  if (phase?.status !== "up" || lookOfRole(phase.role) !== "leader") return groups;
+  const system = info?.nodes[target.node]?.group;
+  const others =
+    info?.nodes.filter((node) => node.kind === "replica" && node.name !== name && node.group === system) ??
+    [];
+  const heirs = others.slice(0, MOST_HEIRS).map((node) => node.name);
+  return [...groups, requests(name, heirs)];
+}

@@ -1,0 +1,58 @@
+import { Suspense, useState, type ReactNode } from "react";
+import type { RunInfo } from "../../../session/index.ts";
+import { BranchesButton } from "../branches/branch-names.tsx";
+import { redo, undo } from "../../run/engine/run-controller.ts";
+import { RedoIcon, UndoIcon } from "../../shared/components/icons.tsx";
+import { useIsPhone } from "../../shared/components/use-media.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { InjectWords } from "./inject-words.tsx";
+import { InjectMenu } from "./on-demand.ts";
+import "./fault-tools.css";
+
+/** Undo, redo, and the menu of all faults. */
+export function FaultTools({ children }: { readonly children?: ReactNode }): ReactNode {
+  const info = useRun((state) => state.info);
+  const isPhone = useIsPhone();
+  const [isWanted, setWanted] = useState(false);
+  if (info === undefined) return null;
+  return (
+    <div className="fault-tools">
+      {isPhone && info.branches.length > 1 && <BranchesButton />}
+      <UndoRedo info={info} />
+      {children}
+      {isWanted ? (
+        <Suspense fallback={<InjectButton />}>
+          <InjectMenu info={info} />
+        </Suspense>
+      ) : (
+        <InjectButton onClick={() => setWanted(true)} />
+      )}
+    </div>
+  );
+}
+
+/** Nothing before the first edit. */
+export function UndoRedo({ info }: { readonly info: RunInfo }): ReactNode {
+  if (!info.canUndo && !info.canRedo) return null;
+  return (
+    <>
+      <button type="button" className="small" disabled={!info.canUndo} onClick={() => void undo()}>
+        <UndoIcon />
+        <span className="word">Undo</span>
+      </button>
+      <button type="button" className="small" disabled={!info.canRedo} onClick={() => void redo()}>
+        <RedoIcon />
+        <span className="word">Redo</span>
+      </button>
+    </>
+  );
+}
+
+/** Stands for the menu's own button until it is there. */
+function InjectButton({ onClick }: { readonly onClick?: () => void }): ReactNode {
+  return (
+    <button type="button" className="small" aria-haspopup="menu" aria-expanded={false} onClick={onClick}>
+      <InjectWords />
+    </button>
+  );
+}

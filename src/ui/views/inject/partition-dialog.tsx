@@ -1,0 +1,141 @@
+import { Dialog } from "radix-ui";
+import { useState, type FormEvent, type ReactNode } from "react";
+import type { RunInfo } from "../../../session/index.ts";
+import { edit } from "../../run/engine/run-controller.ts";
+import { secondsText } from "../../shared/format/time.ts";
+import { announce } from "../../shared/components/announcer.tsx";
+import { groupsOf, type NodeGroup } from "../../run/data/groups.ts";
+import { playheadNow } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { isPartition, partitionYaml, sidesText, type Sides } from "./partition-sides.ts";
+import { endPartition, usePartitioning } from "./partition-store.ts";
+import "../../shared/components/dialog.css";
+import "./partition.css";
+
+/** Chooses the sides of a partition without a pointer. */
+export function PartitionDialog(): ReactNode {
+  const isOpen = usePartitioning((state) => state.by === "list");
+  const info = useRun((state) => state.info);
+  return (
+    <Dialog.Root open={isOpen && info !== undefined} onOpenChange={(open) => !open && endPartition()}>
+      <Dialog.Portal>
+        <Dialog.Overlay className="dialog-ground" />
+        <Dialog.Content className="dialog partition-dialog" aria-describedby={undefined}>
+          <Dialog.Title>Partition at {secondsText(playheadNow().timeUs)} s</Dialog.Title>
+          {info !== undefined && <Choice info={info} />}
+        </Dialog.Content>
+      </Dialog.Portal>
+    </Dialog.Root>
+  );
+}
+
+const MOST_LISTED = 60;
+
+interface GroupProps {
+  readonly group: NodeGroup;
+  /** The nodes on the first side. */
+  readonly first: ReadonlySet<number>;
+  readonly put: (nodes: readonly number[], isFirst: boolean) => void;
+  readonly choice: (node: number) => ReactNode;
+}
+
+/** A whole group in one press, or its nodes one by one. */
+function GroupChoice({ group: { name, nodes }, first, put, choice }: GroupProps): ReactNode {
+  const count = nodes.filter((node) => first.has(node)).length;
+  const mark = (box: HTMLInputElement | null): void => {
+    if (box !== null) box.indeterminate = count > 0 && count < nodes.length;
+  };
+  return (
+    <div className="partition-nodes">
+      <label className="partition-group">
+        <input
+          ref={mark}
+          type="checkbox"
+          checked={count === nodes.length}
+          onChange={() => put(nodes, count < nodes.length)}
+        />
+        {name}
+      </label>
+      {nodes.slice(0, MOST_LISTED).map(choice)}
+    </div>
+  );
+}
+
+function Choice({ info }: { readonly info: RunInfo }): ReactNode {
+  const names = info.nodes.map(({ name }) => name);
+  const isReplica = (node: number): boolean => info.nodes[node]?.kind === "replica";
+  const replicas = info.nodes.flatMap(({ kind }, id) => (kind === "replica" ? [id] : []));
+  const groups = groupsOf(info.nodes);
+  const [first, setFirst] = useState<ReadonlySet<number>>(
+    () => new Set(groups[0]?.nodes ?? replicas.slice(0, Math.floor((replicas.length - 1) / 2))),
+  );
+  const [lasts, setLasts] = useState("");
+  const [problem, setProblem] = useState("");
+  const ids = info.nodes.map((_, id) => id);
+  // A client that is on no side reaches everybody.
+  const sides: Sides = [
+    ids.filter((id) => first.has(id)),
+    ids.filter((id) => !first.has(id) && isReplica(id)),
+  ];
+  const put = (nodes: readonly number[], isFirst: boolean): void => {
+    const next = new Set(first);
+    for (const node of nodes)
+      if (isFirst) next.add(node);
+      else next.delete(node);
+    setFirst(next);
+  };
+  const choice = (id: number): ReactNode => (
+    <label key={id}>
+      <input type="checkbox" checked={first.has(id)} onChange={() => put([id], !first.has(id))} />
+      {names[id]}
+    </label>
+  );
+  const submit = (event: FormEvent): void => {
+    event.preventDefault();
+    const yaml = partitionYaml(sides, names, lasts.trim(), groups);
+    const atUs = Math.ceil(playheadNow().timeUs);
+    void edit({ do: "inject", atUs, yaml }, false).then((errors) => {
+      setProblem(errors[0]?.problem ?? "");
+      if (errors.length > 0) return;
+      announce(`Partition ${sidesText(sides, names, groups)}`);
+      endPartition();
+    });
+  };
+  return (
+    <form onSubmit={submit}>
+      <fieldset>
+        <legend>Replicas on one side; the rest are on the other</legend>
+        {groups.length === 0 ? (
+          <div className="partition-nodes">{ids.slice(0, MOST_LISTED).map(choice)}</div>
+        ) : (
+          groups.map((group) => <GroupChoice key={group.name} {...{ group, first, put, choice }} />)
+        )}
+      </fieldset>
+      <p className="partition-words" aria-live="polite">
+        {isPartition(sides, isReplica)
+          ? sidesText(sides, names, groups)
+          : "Replicas on both sides make a partition"}
+      </p>
+      <label className="partition-lasts">
+        for
+        <input
+          type="text"
+          value={lasts}
+          placeholder="until it is healed"
+          onChange={(event) => setLasts(event.currentTarget.value)}
+        />
+      </label>
+      {problem !== "" && (
+        <p className="fault-form-problem" role="alert">
+          {problem}
+        </p>
+      )}
+      <p className="fault-form-ends">
+        <button type="submit" className="primary" disabled={!isPartition(sides, isReplica)}>
+          Inject
+        </button>
+        <Dialog.Close type="button">Cancel</Dialog.Close>
+      </p>
+    </form>
+  );
+}

@@ -1,0 +1,37 @@
+import { flightsAt, type Flight } from "../../run/data/in-flight.ts";
+import { groupsOf, isSystem } from "../../run/data/groups.ts";
+import type { NodeInfo } from "../../../session/index.ts";
+import { playheadNow } from "../../run/state/playhead-store.ts";
+import { runNow } from "../../run/state/run-store.ts";
+import type { FaultTarget } from "./fault-menu-store.ts";
+
+/** Limits of the lists of nodes and pairs: the others are found on the stage. */
+export const MOST_NODES = 12;
+const MOST_LINKED = 8;
+
+/** Each pair of the first replicas once; of several systems, the pairs within each. */
+export function linkTargets(nodes: readonly NodeInfo[]): Extract<FaultTarget, { kind: "link" }>[] {
+  const systems = groupsOf(nodes).filter(isSystem);
+  if (systems.length > 0) return systems.flatMap((system) => pairsOf(system.nodes));
+  return pairsOf(nodes.flatMap(({ kind }, id) => (kind === "replica" ? [id] : [])));
+}
+
+function pairsOf(replicas: readonly number[]): Extract<FaultTarget, { kind: "link" }>[] {
+  const linked = replicas.slice(0, MOST_LINKED);
+  return linked.flatMap((from, index) =>
+    linked.slice(index + 1).map((to) => ({ kind: "link" as const, from, to })),
+  );
+}
+
+/** Of the messages sent last, some end too soon to be changed: this many are looked at. */
+const MOST_ENDING = 200;
+
+/** The newest messages on their way at the playhead that can still be lost or delayed. */
+export function flightsNow(): readonly Flight[] {
+  const { data } = runNow();
+  const { event, timeUs } = playheadNow();
+  if (data === undefined) return [];
+  return flightsAt(data, event, MOST_ENDING, ({ record }) => record >= 0)
+    .newest.filter(({ arrivalUs, sentUs }) => arrivalUs > Math.max(Math.ceil(timeUs), sentUs + 1))
+    .slice(-MOST_NODES);
+}

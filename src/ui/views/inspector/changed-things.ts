@@ -1,0 +1,34 @@
+import type { RunInfo } from "../../../session/index.ts";
+
+/**
+ * The parts of a scenario that the reader changed, in words that follow "you changed": `the drift of n1`, `the faults`.
+ * `ownSeed` is the document's; a file from elsewhere has none that is known here.
+ */
+export function changedThings(
+  { params, set, seed, branch, branches }: Pick<RunInfo, "params" | "set" | "seed" | "branch" | "branches">,
+  ownSeed?: string,
+): readonly string[] {
+  const values = set.map(([path]) => {
+    const param = params.find((one) => one.path === path || one.name === path);
+    return param?.label === undefined ? `the ${param?.name ?? path}` : `“${param.label}”`;
+  });
+  const edits: string[] = [];
+  let at = branches.find(({ id }) => id === branch);
+  while (at?.parent !== undefined) {
+    const { what, parent } = at;
+    if (what === "edited scenario") edits.push("the scenario's text");
+    else if (!/^\S+: /.test(what) && !what.startsWith("seed ")) edits.push("the faults");
+    at = branches.find(({ id }) => id === parent);
+  }
+  const isOtherSeed = ownSeed === undefined ? seed !== branches[0]?.seed : seed !== ownSeed;
+  return Array.from(new Set([...values, ...(isOtherSeed ? ["the seed"] : []), ...edits]));
+}
+
+/** Returns whether a run has a seed other than `ownSeed`, or a setting that `wanted` does not overwrite. */
+export function hasOtherChanges(
+  { set, seed }: Pick<RunInfo, "set" | "seed">,
+  ownSeed: string,
+  wanted: RunInfo["set"],
+): boolean {
+  return seed !== ownSeed || set.some(([path]) => !wanted.some(([other]) => other === path));
+}

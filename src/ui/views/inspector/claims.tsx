@@ -1,0 +1,66 @@
+import type { ReactNode } from "react";
+import type { Judgement, Verdict } from "../../../session/index.ts";
+import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
+import { isExplained, useLesson } from "../../run/state/lesson-store.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { Tries } from "./tries.tsx";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+
+/** The lesson's sentences, held against the run as it is now. One that a reader's change undid was never wrong. */
+export function Claims({ claims }: Pick<Judgement, "claims">): ReactNode {
+  const hasTries = useRun((state) => (state.info?.claimsElsewhere.length ?? 0) > 0);
+  const seenUs = usePlayhead((state) => state.seenUs);
+  // They answer the lesson's question, which the run may not have shown yet.
+  const isTold = useLesson((state) => isExplained(state, seenUs));
+  if (!isTold || (claims.length === 0 && !hasTries)) return null;
+  const uniqueKey = createUniqueKeys();
+  return (
+    <>
+      <h3>
+        <span>The lesson says</span>
+      </h3>
+      <ul className="verdicts claims">
+        {claims.map(({ say, verdict, found, expect, failed, isForOtherSettings }) => (
+          <li key={uniqueKey(say)}>
+            {isForOtherSettings ? (
+              <span className="verdict second">changed</span>
+            ) : (
+              <VerdictMark verdict={verdict} word={TRUTH[verdict]} />
+            )}
+            <span>
+              {say}
+              {isForOtherSettings && (
+                <span className="quiet">
+                  {" "}
+                  Written for other settings. With yours, its condition is {CONDITION[verdict]}.
+                </span>
+              )}
+              <Failed failed={failed} />
+              {verdict === "unknown" && (
+                <span className="quiet">
+                  {" "}
+                  expected {expect}
+                  {found && `; ${found}`}
+                </span>
+              )}
+            </span>
+          </li>
+        ))}
+        <Tries />
+      </ul>
+    </>
+  );
+}
+
+function Failed({ failed }: { readonly failed: string | undefined }): ReactNode {
+  return failed === undefined ? null : <span className="quiet"> Failed: {failed}.</span>;
+}
+
+/** A claim is a sentence: "valid: it is not linearizable" could be read either way. */
+const TRUTH: Readonly<Record<Verdict, string>> = { valid: "true", invalid: "false", unknown: "unknown" };
+const CONDITION: Readonly<Record<Verdict, string>> = {
+  valid: "met",
+  invalid: "not met",
+  unknown: "undecided",
+};

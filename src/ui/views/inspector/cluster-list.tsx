@@ -1,0 +1,98 @@
+import type { ReactNode } from "react";
+import { isLeadingRole } from "../../../base/index.ts";
+import { phaseText } from "../common/role-look.ts";
+import { shortName } from "../../shared/components/short-name.ts";
+import { groupsOf, nameInGroup, spokenName, type NodeGroup } from "../../run/data/groups.ts";
+import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
+import { select, useSelection } from "../../run/state/selection-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+
+const MOST_NODES = 60;
+/** Of a name; its title has all of it. */
+const MOST_LETTERS = 20;
+
+/** All nodes as buttons: the stage's marks for the keyboard, and a table of contents for the inspector. */
+export function ClusterList(): ReactNode {
+  const info = useRun((state) => state.info);
+  const data = useRun((state) => state.data);
+  const selected = useSelection(({ selection }) => (selection.kind === "node" ? selection.node : -1));
+  useRun((state) => state.version);
+  usePlayhead((state) => info?.nodes.map((_, id) => data?.nodes.indexAt(id, state.event)).join());
+  if (info === undefined || data === undefined) return null;
+  const { event } = playheadNow();
+  const groups = groupsOf(info.nodes);
+  const isListed = (node: number): boolean => node < MOST_NODES;
+  const button = (node: number): ReactNode => {
+    const { name } = info.nodes[node]!;
+    const shown = groups.length === 0 ? name : nameInGroup(info.nodes[node]!);
+    const phase = data.nodes.at(node, event);
+    return (
+      <button
+        key={name}
+        title={name.length > MOST_LETTERS ? name : undefined}
+        type="button"
+        className={`small ${isLeadingRole(phase.role) && phase.status === "up" ? "leads" : ""}`}
+        aria-pressed={selected === node}
+        aria-label={[spokenName(name, shown), phaseText(phase)].filter(Boolean).join(", ")}
+        onClick={() => select(selected === node ? { kind: "none" } : { kind: "node", node })}
+      >
+        {shortName(shown, MOST_LETTERS)}
+      </button>
+    );
+  };
+  return (
+    <fieldset className="cluster-list" aria-label="Nodes">
+      {groups.length === 0 ? (
+        info.nodes
+          .map((_, node) => node)
+          .filter(isListed)
+          .map(button)
+      ) : data.samples !== undefined ? (
+        <ServiceGroups groups={groups} button={button} />
+      ) : (
+        groups.map((group) => (
+          <div key={group.name} className="cluster-group">
+            <span className="quiet">{group.name}</span>
+            {group.nodes.filter(isListed).map(button)}
+          </div>
+        ))
+      )}
+      {info.nodes.length > MOST_NODES && data.samples === undefined && (
+        <span className="quiet">and {info.nodes.length - MOST_NODES} more, on the stage</span>
+      )}
+    </fieldset>
+  );
+}
+
+interface GroupsProps {
+  readonly groups: readonly NodeGroup[];
+  readonly button: (node: number) => ReactNode;
+}
+
+/** In a run with services a group is one thing; its nodes are listed once it or one of them is selected. */
+function ServiceGroups({ groups, button }: GroupsProps): ReactNode {
+  const selection = useSelection((state) => state.selection);
+  const chosen = selection.kind === "group" ? selection.name : "";
+  const open = groups.find(
+    ({ name, nodes }) => name === chosen || (selection.kind === "node" && nodes.includes(selection.node)),
+  );
+  return (
+    <>
+      <div className="group-names">
+        {groups.slice(0, MOST_NODES).map(({ name }) => (
+          <button
+            key={name}
+            type="button"
+            className="small"
+            aria-pressed={name === chosen}
+            onClick={() => select(name === chosen ? { kind: "none" } : { kind: "group", name })}
+          >
+            {shortName(name, MOST_LETTERS)}
+          </button>
+        ))}
+        {groups.length > MOST_NODES && <span className="quiet">and {groups.length - MOST_NODES} more</span>}
+      </div>
+      {open !== undefined && <div className="group-nodes">{open.nodes.slice(0, MOST_NODES).map(button)}</div>}
+    </>
+  );
+}

@@ -1,0 +1,177 @@
+import { Suspense, useEffect, useState, type ReactNode } from "react";
+import type { EventDetail } from "../../../session/index.ts";
+import { namedVector, useLogicalTimes } from "../diagram/use-logical-times.ts";
+import { coneNow } from "../diagram/scene-now.ts";
+import { eventDetail } from "../../run/engine/run-controller.ts";
+import { listed } from "../../shared/format/listed.ts";
+import { countText, secondsText } from "../../shared/format/time.ts";
+import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
+import { onDemand } from "../../shared/components/on-demand.tsx";
+import { useRetry } from "../../shared/components/use-retry.ts";
+import { coneCounts } from "../../run/data/cone-counts.ts";
+import { isMessage, NO_CAUSE } from "../../run/data/kinds.ts";
+import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
+import { goToEvent } from "../../run/state/go-to.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { EntryTrailNote } from "./entry-trail-note.tsx";
+import { EventChange } from "./event-change.tsx";
+import { FlightPanel } from "./flight-panel.tsx";
+import { NodeSteps } from "./node-steps.tsx";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+
+const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);
+
+/** An event; or the message whose flight it will end, as long as that is on its way. */
+export function EventPanel({ event }: { readonly event: number }): ReactNode {
+  const data = useRun((state) => state.data);
+  const isOnWay = usePlayhead((state) => {
+    if (data === undefined || event >= data.columns.length || event <= state.event) return false;
+    const cause = data.columns.cause[event]!;
+    return isMessage(data.columns.kind[event]!) && (cause === NO_CAUSE || cause <= state.event);
+  });
+  return isOnWay ? <FlightPanel record={event} /> : <Happened event={event} />;
+}
+
+/** One event, what it changed, why it happened, and how much of the run it touches. */
+function Happened({ event }: { readonly event: number }): ReactNode {
+  const detail = useEventDetail(event);
+  if (detail === undefined) return <p className="quiet">Looking…</p>;
+  const uniqueKey = createUniqueKeys();
+  return (
+    <>
+      <h2>
+        Event {countText(event)} <small>{secondsText(detail.timeUs, 6)} s</small>
+      </h2>
+      <p className="event-text">{detail.text}</p>
+      {detail.notes.map((note) => (
+        <p key={uniqueKey(note)} className="second">
+          {note}
+        </p>
+      ))}
+      <Violated event={event} />
+      <LogicalTimes event={event} />
+      <EntryTrailNote event={event} />
+      <Jump event={event} />
+      <Why detail={detail} event={event} />
+      <EventChange event={event} />
+      <Cone event={event} />
+      <NodeSteps node={detail.node} />
+    </>
+  );
+}
+
+/** Checks that this event shows to be violated: one story for all, since they have one witness or similar ones. */
+function Violated({ event }: { readonly event: number }): ReactNode {
+  const checks = useRun((state) => state.judgement?.checks);
+  const isHidden = useLesson(isWithheld);
+  const broken = checks?.filter((check) => check.verdict === "invalid" && check.event === event) ?? [];
+  const [first] = broken;
+  if (isHidden || first === undefined) return null;
+  return (
+    <section className="violated">
+      <h3>
+        <span>
+          Why {listed(broken.map(({ name }) => name))} {broken.length === 1 ? "is" : "are"} violated
+        </span>
+      </h3>
+      {first.witness === undefined && <p>{first.why}</p>}
+      <Suspense fallback={null}>
+        <ViolationStory check={first} />
+      </Suspense>
+    </section>
+  );
+}
+
+/** Logical times with the names of the nodes that the figures belong to. */
+function LogicalTimes({ event }: { readonly event: number }): ReactNode {
+  const times = useLogicalTimes(event);
+  if (times?.vector === undefined) return null;
+  return (
+    <p className="second xs">
+      Lamport time {countText(times.lamport)}; vector time {namedVector(times.vector)}
+    </p>
+  );
+}
+
+const SHOWN_CAUSES = 7;
+
+function Why({ detail, event }: { readonly detail: EventDetail; readonly event: number }): ReactNode {
+  const [isWhole, setWhole] = useState(false);
+  const shown = isWhole ? detail.why : detail.why.slice(0, SHOWN_CAUSES);
+  const hidden = detail.why.length - shown.length;
+  return (
+    <>
+      <h3>
+        <span>Back along the causes</span>
+      </h3>
+      <ol className="why">
+        {shown.map(({ index, timeUs, text, times }) => (
+          <li key={index}>
+            <button type="button" aria-current={index === event} onClick={() => goToEvent(index)}>
+              <span>{secondsText(timeUs)}</span>
+              <span>
+                {text}
+                {times > 1 && (
+                  <span className="quiet">
+                    , {times === 2 ? "twice" : `${countText(times)} times`} in a row
+                  </span>
+                )}
+              </span>
+            </button>
+          </li>
+        ))}
+      </ol>
+      {hidden > 0 && (
+        <button type="button" className="textual xs" onClick={() => setWhole(true)}>
+          {hidden === 1 ? "1 earlier cause" : `${hidden} earlier causes`}
+        </button>
+      )}
+    </>
+  );
+}
+
+function Jump({ event }: { readonly event: number }): ReactNode {
+  const isHere = usePlayhead((state) => state.event === event);
+  if (isHere) return null;
+  return (
+    <button type="button" className="textual" onClick={() => goToEvent(event)}>
+      Go to this moment
+    </button>
+  );
+}
+
+function Cone({ event }: { readonly event: number }): ReactNode {
+  const data = useRun((state) => state.data);
+  const nodes = useRun((state) => state.info?.nodes.length ?? 0);
+  // Counted when the selection changes and when playing stops.
+  usePlayhead((state) => (state.isPlaying ? -1 : state.seenEvent));
+  const { seenEvent } = playheadNow();
+  const isThere = data !== undefined && event < data.columns.length;
+  const cone = isThere ? coneNow(data, nodes, event, seenEvent) : undefined;
+  useRetry(isThere && cone === undefined);
+  if (event > seenEvent) return <p className="cone-counts">not played yet</p>;
+  if (data === undefined || cone === undefined) return null;
+  const { past, future, concurrent } = coneCounts(cone, data, seenEvent);
+  return (
+    <p className="cone-counts">
+      causal past {countText(past)}, future {countText(future)}, concurrent {countText(concurrent)}
+    </p>
+  );
+}
+
+function useEventDetail(event: number): EventDetail | undefined {
+  const [detail, setDetail] = useState<EventDetail>();
+  const text = useRun((state) => state.info?.text);
+  useEffect(() => {
+    // Asked again after an edit, which changes the run's text.
+    if (text === undefined) return;
+    let isStale = false;
+    void eventDetail(event).then((answer) => {
+      if (!isStale) setDetail(answer);
+    });
+    return () => {
+      isStale = true;
+    };
+  }, [event, text]);
+  return detail?.index === event ? detail : undefined;
+}

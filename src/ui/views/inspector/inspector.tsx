@@ -1,0 +1,90 @@
+import { Suspense, useEffect, useRef, type ReactNode } from "react";
+import { NodeDifference, OrBothVerdicts } from "../compare/on-demand.tsx";
+import { useMarks } from "../../run/state/marks-store.ts";
+import { onDemand, soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { useRun } from "../../run/state/run-store.ts";
+import { useView } from "../../run/state/view-store.ts";
+import { useSelection } from "../../run/state/selection-store.ts";
+import { ClusterList } from "./cluster-list.tsx";
+import "./inspector.css";
+
+const looking = <p className="quiet">Looking…</p>;
+
+// The stage is drawn first; the panels beside it are fetched meanwhile.
+const NodePanel = soonOnDemand(async () => (await import("./node-panel.tsx")).NodePanel, looking);
+const Verdicts = soonOnDemand(async () => (await import("./verdicts.tsx")).Verdicts);
+const EventPanel = soonOnDemand(async () => (await import("./event-panel.tsx")).EventPanel, looking);
+const LinkPanel = soonOnDemand(async () => (await import("./link-panel.tsx")).LinkPanel, looking);
+const Parameters = soonOnDemand(async () => (await import("./parameters/parameters.tsx")).Parameters);
+const OperationPanel = soonOnDemand(
+  async () => (await import("./operation-panel.tsx")).OperationPanel,
+  looking,
+);
+const GroupPanel = soonOnDemand(async () => (await import("../services/group-panel.tsx")).GroupPanel);
+const ComponentPanel = soonOnDemand(
+  async () => (await import("../build/component-panel.tsx")).ComponentPanel,
+);
+const MarksList = onDemand(async () => (await import("../bookmarks/marks-list.tsx")).MarksList);
+
+/** Selection, verdicts and parameters. */
+export function Inspector(): ReactNode {
+  return (
+    <aside className="inspector" aria-label="Inspector">
+      <SelectionPanel />
+      <VerdictsPanel />
+      <ParametersPanel />
+    </aside>
+  );
+}
+
+export function SelectionPanel(): ReactNode {
+  const selection = useSelection((state) => state.selection);
+  const hasServices = useRun((state) => state.data?.samples !== undefined);
+  // Who builds has systems on the stage, and their nodes are as many as wanted.
+  const isBuilding = useView((state) => state.isBuilding === true);
+  const hasMarks = useMarks((state) => state.marks.length > 0);
+  const panel = useRef<HTMLElement>(null);
+  // A new selection is shown from its top, however far the panel was scrolled.
+  const chosen = JSON.stringify(selection);
+  useEffect(() => {
+    if (chosen !== "") panel.current?.closest(".inspector, .view-body")?.scrollTo({ top: 0 });
+  }, [chosen]);
+  return (
+    <>
+      <section ref={panel} className="panel">
+        {!isBuilding && <ClusterList />}
+        {selection.kind === "node" && <NodeDifference node={selection.node} />}
+        {hasServices && (selection.kind === "group" || selection.kind === "none") && (
+          <GroupPanel {...(isBuilding ? { tools: <ComponentPanel /> } : {})} />
+        )}
+        {selection.kind === "node" && <NodePanel node={selection.node} />}
+        {selection.kind === "link" && <LinkPanel from={selection.from} to={selection.to} />}
+        {selection.kind === "event" && <EventPanel event={selection.event} />}
+        {selection.kind === "operation" && <OperationPanel index={selection.index} />}
+      </section>
+      <Suspense fallback={null}>{hasMarks && <MarksList />}</Suspense>
+    </>
+  );
+}
+
+export function VerdictsPanel(): ReactNode {
+  return (
+    <OrBothVerdicts>
+      <section className="panel">
+        <Suspense fallback={null}>
+          <Verdicts />
+        </Suspense>
+      </section>
+    </OrBothVerdicts>
+  );
+}
+
+export function ParametersPanel(): ReactNode {
+  return (
+    <section className="panel">
+      <Suspense fallback={null}>
+        <Parameters />
+      </Suspense>
+    </section>
+  );
+}

@@ -1,0 +1,138 @@
+import { useMemo, type ReactNode } from "react";
+import { useShallow } from "zustand/react/shallow";
+import { counted, formatTime } from "../../../base/index.ts";
+import type { LinkFrame } from "../../../session/index.ts";
+import { countText, secondsText } from "../../shared/format/time.ts";
+import { eventWords } from "../../run/data/event-words.ts";
+import { LinkRecords, quantile } from "../../run/data/link-records.ts";
+import { goToEvent } from "../../run/state/go-to.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { select } from "../../run/state/selection-store.ts";
+import { StaleNote } from "../common/stale-frame.tsx";
+import { Facts, type Fact } from "../../shared/components/facts.tsx";
+import { MessageList } from "./message-list.tsx";
+
+interface Ends {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The link between two nodes. Each direction has its own messages, delays and faults. */
+export function LinkPanel({ from, to }: Ends): ReactNode {
+  const names = useRun(useShallow((state) => [from, to].map((id) => state.info?.nodes[id]?.name ?? "")));
+  return (
+    <>
+      <h2>
+        <span>
+          <button type="button" className="textual" onClick={() => select({ kind: "node", node: from })}>
+            {names[0]}
+          </button>
+          {" – "}
+          <button type="button" className="textual" onClick={() => select({ kind: "node", node: to })}>
+            {names[1]}
+          </button>
+        </span>
+        <small className="quiet">link</small>
+      </h2>
+      <Settings />
+      <Direction from={from} to={to} />
+      <Direction from={to} to={from} />
+    </>
+  );
+}
+
+/** The link settings that are parameters; the others are edited in the scenario. */
+function Settings(): ReactNode {
+  const params = useRun((state) => state.info?.params);
+  const settings =
+    params?.filter(({ path }) => path.startsWith("network.") || path.startsWith("links.")) ?? [];
+  if (settings.length === 0) return null;
+  return (
+    <Facts facts={settings.map(({ name, value }) => ({ label: `set: ${name}`, value, isLong: true }))} />
+  );
+}
+
+const WORDS: Readonly<Record<LinkFrame["kind"], string>> = {
+  partition: "partitioned: nothing passes",
+  cut: "cut: nothing passes",
+  slow: "slow",
+  lossy: "loses messages",
+  duplicate: "duplicates messages",
+  reorder: "reorders messages",
+};
+
+function Direction({ from, to }: Ends): ReactNode {
+  const names = useRun((state) => state.info?.nodes);
+  const conditions = useRun(
+    useShallow(
+      (state) =>
+        state.frame?.links.filter((link) => link.from === from && link.to === to).map(({ kind }) => kind) ??
+        [],
+    ),
+  );
+  const messages = useRun(
+    useShallow(
+      (state) => state.frame?.messages.filter((message) => message.from === from && message.to === to) ?? [],
+    ),
+  );
+  return (
+    <section>
+      <StaleNote />
+      <h3 className="direction">
+        <span>
+          {names?.[from]?.name} to {names?.[to]?.name}
+        </span>
+        <span className={conditions.length > 0 ? "look-fault" : ""}>
+          {conditions.length === 0 ? "open" : [...new Set(conditions)].map((kind) => WORDS[kind]).join("; ")}
+        </span>
+      </h3>
+      <Traffic from={from} to={to} onWay={messages.length} />
+      <MessageList title="On their way" messages={messages} names="to" />
+    </section>
+  );
+}
+
+/** Messages delivered so far, and their latency. */
+function Traffic({ from, to, onWay }: Ends & { readonly onWay: number }): ReactNode {
+  const info = useRun((state) => state.info);
+  const data = useRun((state) => state.data);
+  useRun((state) => state.version);
+  const event = usePlayhead((state) => state.event);
+  const queued = useRun((state) => state.frame?.nodes[to]?.queuedFrom?.[from] ?? 0);
+  const records = useMemo(() => ({ of: data, link: new LinkRecords(from, to) }), [data, from, to]);
+  if (info === undefined || data === undefined) return null;
+  records.link.extend(data.columns);
+  const { arrived, dropped, last } = records.link.countsUntil(event);
+  const delays = records.link.delaysUntil(event, data.columns);
+  const sent = arrived + dropped + onWay + queued;
+  const facts: Fact[] = [
+    { label: "sent", value: countText(sent) },
+    { label: "arrived", value: countText(arrived) },
+    { label: "dropped", value: countText(dropped) },
+    { label: "on their way", value: countText(onWay) },
+  ];
+  if (queued > 0) facts.push({ label: "queued at the receiver", value: countText(queued) });
+  if (delays.length > 0)
+    facts.push({
+      label: `delay of the last ${counted(delays.length, "arrival")}, of ${countText(sent)} sent`,
+      value: delayText(delays),
+      isLong: true,
+    });
+  return (
+    <>
+      <Facts facts={facts} />
+      {last >= 0 && (
+        <button type="button" className="line" onClick={() => goToEvent(last)}>
+          <span>last: {eventWords(info, data, last)}</span>
+          <span className="quiet">{secondsText(data.columns.timeUs[last]!)}</span>
+        </button>
+      )}
+    </>
+  );
+}
+
+function delayText(delays: readonly number[]): string {
+  const [median, high] = [quantile(delays, 0.5), quantile(delays, 0.99)];
+  return `p50 ${formatTime(median ?? 0)}, p99 ${formatTime(high ?? 0)}`;
+}

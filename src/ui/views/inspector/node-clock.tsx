@@ -1,0 +1,102 @@
+import type { ReactNode } from "react";
+import { formatTime } from "../../../base/index.ts";
+import type { NodeFrame } from "../../../session/index.ts";
+import { clockText, countText, secondsText } from "../../shared/format/time.ts";
+import { announce } from "../../shared/components/announcer.tsx";
+import { recordOfTimer } from "../../run/data/find-record.ts";
+import { goToEvent } from "../../run/state/go-to.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { pause, seek } from "../../run/state/player.ts";
+import { runNow, useRun } from "../../run/state/run-store.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+
+const MOST_TIMERS = 8;
+
+/** A node's armed timers and its local clock. */
+export function NodeClock({ node, frame }: { readonly node: number; readonly frame: NodeFrame }): ReactNode {
+  const { driftPpm } = frame.clock;
+  const timers = frame.timers.toSorted((a, b) => a.dueUs - b.dueUs);
+  const uniqueKey = createUniqueKeys();
+  return (
+    <>
+      <h3>
+        <span>Timers and clock</span>
+        <span>
+          {driftPpm === 0
+            ? "no drift"
+            : `${countText(Math.abs(driftPpm))} ppm ${driftPpm > 0 ? "fast" : "slow"}`}
+        </span>
+      </h3>
+      <ul className="lines">
+        {timers.slice(0, MOST_TIMERS).map(({ name, dueUs }) => (
+          <li key={uniqueKey(`${name} ${dueUs}`)}>
+            <Timer node={node} name={name} dueUs={dueUs} />
+          </li>
+        ))}
+      </ul>
+      {timers.length > MOST_TIMERS && <p className="quiet">and {timers.length - MOST_TIMERS} timers more</p>}
+      <LocalTime clock={frame.clock} />
+    </>
+  );
+}
+
+interface TimerProps {
+  readonly node: number;
+  readonly name: string;
+  readonly dueUs: number;
+}
+
+function Timer({ node, name, dueUs }: TimerProps): ReactNode {
+  const leftUs = Math.round((dueUs - useShownTimeUs()) / 100) * 100;
+  return (
+    <button type="button" className="line" onClick={() => goToTimer(node, name, dueUs)}>
+      <span>{name}</span>
+      <span>
+        {leftUs < 0 ? "was due" : "fires"} at {secondsText(dueUs)}
+        {leftUs > 0 && `, in ${formatTime(leftUs)}`}
+      </span>
+    </button>
+  );
+}
+
+/** Goes to the timer's event; for a timer that was set again before, to the time it was due. */
+function goToTimer(node: number, name: string, dueUs: number): void {
+  const { info, data } = runNow();
+  if (info === undefined || data === undefined) return;
+  const tag = info.tags.findIndex((one) => one.name === name);
+  const record = recordOfTimer(data.columns, node, tag, dueUs);
+  if (record >= 0) {
+    goToEvent(record);
+    return;
+  }
+  pause();
+  seek(dueUs);
+  announce(`The ${name} timer did not fire then: it was set anew or stopped before`);
+}
+
+/**
+ * Returns the virtual time that the panel describes, µs. A frame holds the state after the last event, which remains valid up to a
+ * stopped playhead. During playback the frame lags behind, and its timers may have fired since, so the frame's own time applies.
+ */
+function useShownTimeUs(): number {
+  const frameUs = useRun((state) => state.frame?.timeUs ?? 0);
+  return usePlayhead((state) => (state.isPlaying ? frameUs : Math.max(frameUs, Math.round(state.timeUs))));
+}
+
+function LocalTime({ clock }: { readonly clock: NodeFrame["clock"] }): ReactNode {
+  const frameUs = useRun((state) => state.frame?.timeUs ?? 0);
+  const sinceUs = useShownTimeUs() - frameUs;
+  const localUs = clock.localUs + sinceUs * (1 + clock.driftPpm / 1e6);
+  const offUs = localUs - frameUs - sinceUs;
+  return (
+    <dl className="facts">
+      <div className="long">
+        <dt>its clock</dt>
+        <dd>
+          {clockText(localUs)} s
+          {Math.abs(offUs) < 1 ? "" : `, ${formatTime(Math.abs(offUs))} ${offUs > 0 ? "ahead" : "behind"}`}
+        </dd>
+      </div>
+    </dl>
+  );
+}

@@ -1,0 +1,38 @@
+import { counted } from "../../../base/index.ts";
+import type { ReactNode } from "react";
+import type { NodeFrame } from "../../../session/index.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+
+/** The durable state that a restart would find, and writes that it might lose. */
+export function NodeDisk({ disk }: { readonly disk: NodeFrame["disk"] }): ReactNode {
+  const rows: (readonly [string, string])[] = [
+    ...disk.cells,
+    ...disk.files.map(([file, length]) => [file, counted(length, "entry", "entries")] as const),
+  ];
+  if (rows.length === 0 && disk.pendingWrites === 0 && disk.pendingSyncs === 0) return null;
+  const uniqueKey = createUniqueKeys();
+  return (
+    <>
+      <h3>
+        <span>Disk: what a restart finds</span>
+        <span className={disk.lying ? "look-fault" : ""}>
+          {disk.lying ? "loses what it acknowledges" : syncText(disk)}
+        </span>
+      </h3>
+      <ul className="lines">
+        {rows.map(([label, value]) => (
+          <li key={uniqueKey(label)} className="line">
+            <span>{label}</span>
+            <span>{value}</span>
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}
+
+function syncText({ pendingWrites, pendingSyncs }: NodeFrame["disk"]): string {
+  const writes = pendingWrites === 1 ? "1 write not synced" : `${pendingWrites} writes not synced`;
+  if (pendingWrites === 0) return pendingSyncs === 0 ? "all synced" : "a sync is under way";
+  return pendingSyncs === 0 ? writes : `${writes}, a sync is under way`;
+}

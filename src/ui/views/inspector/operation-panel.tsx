@@ -1,0 +1,70 @@
+import type { ReactNode } from "react";
+import { formatTime } from "../../../base/index.ts";
+import { secondsText } from "../../shared/format/time.ts";
+import { soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { operationText, outcomeAt } from "../../run/data/operations.ts";
+import { goToEvent } from "../../run/state/go-to.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+
+const Journey = soonOnDemand(async () => (await import("../services/data/journey.tsx")).Journey);
+const Waterfall = soonOnDemand(async () => (await import("../services/waterfall.tsx")).Waterfall);
+
+/** One call of a client: request, answer and duration. */
+export function OperationPanel({ index }: { readonly index: number }): ReactNode {
+  const operation = useRun((state) => state.data?.operations.all[index]);
+  const names = useRun((state) => state.info?.nodes);
+  const hasSeveral = useRun((state) => operation && state.data?.operations.hasSeveral(operation.node));
+  const hasServices = useRun((state) => state.data?.samples !== undefined);
+  const seenEvent = usePlayhead((state) => state.seenEvent);
+  if (operation === undefined) return null;
+  const outcome = outcomeAt(operation, seenEvent);
+  const isDone = outcome !== "open";
+  return (
+    <>
+      <h2>
+        {operationText(operation, outcome)} <small>{isDone ? outcome : "waits"}</small>
+      </h2>
+      <dl className="facts">
+        <div className="long">
+          <dt>client</dt>
+          <dd>
+            {names?.[operation.node]?.name}
+            {hasSeveral === true && `, process ${operation.process}`}
+          </dd>
+        </div>
+        <div className="long">
+          <dt>invoked</dt>
+          <dd>{secondsText(operation.invokeUs, 6)} s</dd>
+        </div>
+        {isDone && (
+          <div className="long">
+            <dt>{outcome}</dt>
+            <dd>
+              {secondsText(operation.completeUs, 6)} s, after{" "}
+              {formatTime(operation.completeUs - operation.invokeUs)}
+            </dd>
+          </div>
+        )}
+        {isDone && operation.error !== undefined && (
+          <div className="long">
+            <dt>because</dt>
+            <dd>{operation.error}</dd>
+          </div>
+        )}
+      </dl>
+      {hasServices && <Waterfall operation={operation} />}
+      {hasServices && operation.key !== "" && <Journey key={index} operation={operation} />}
+      <p className="panel-actions">
+        <button type="button" className="textual" onClick={() => goToEvent(operation.invokeEvent)}>
+          To its invocation
+        </button>
+        {isDone && (
+          <button type="button" className="textual" onClick={() => goToEvent(operation.completeEvent)}>
+            To its completion
+          </button>
+        )}
+      </p>
+    </>
+  );
+}

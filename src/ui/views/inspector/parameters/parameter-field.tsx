@@ -1,0 +1,211 @@
+import { useId, useState, type ReactNode } from "react";
+import type { InputError } from "../../../../base/index.ts";
+import { isEmbedded } from "../../../shared/navigation/is-embedded.ts";
+import { edit } from "../../../run/engine/run-controller.ts";
+import { openSweep } from "../../experiments/open-experiment.ts";
+import { announce } from "../../../shared/components/announcer.tsx";
+import { useIsHidden } from "../../../run/state/view-store.ts";
+import { listChoices } from "./parameter-choices.ts";
+import { sliderOf, type ParameterSlider } from "./parameter-scale.ts";
+
+/** One adjustable value: a parameter of the scenario, or a setting of its document. */
+export interface Setting {
+  readonly label: string;
+  /** A parameter's name or a document path. */
+  readonly path: string;
+  readonly value: string;
+  /** As the document was opened. */
+  readonly opened: string;
+  readonly range?: readonly [low: string, high: string];
+  readonly choices?: readonly string[];
+  /** Its description in the format's reference. */
+  readonly says?: string;
+  /** An example value, for a setting that has none yet. */
+  readonly example?: string;
+}
+
+/** Shows the value while it is dragged and applies it on release; the run is computed again to the same time. */
+export function ParameterField({ setting }: { readonly setting: Setting }): ReactNode {
+  const { label, path, value, opened } = setting;
+  const [errors, setErrors] = useState<readonly InputError[]>([]);
+  const id = useId();
+  const isReadOnly = useIsHidden("changes");
+  const commit = async (next: string): Promise<void> => {
+    if (next === value) return setErrors([]);
+    const refused = await edit({ do: "set", path, value: next }, false);
+    setErrors(refused);
+    if (refused.length === 0) announce(`${label} is ${next}, it was ${value}: another run, at the same time`);
+  };
+  const props = { id, setting, disabled: isReadOnly, commit: (next: string) => void commit(next) };
+  return (
+    <div className="parameter">
+      <Control {...props} />
+      {!isEmbedded && (
+        <button
+          type="button"
+          className="small parameter-vary"
+          aria-label={`Vary ${label}`}
+          title={`What does ${label} change? Runs over many values and seeds`}
+          onClick={() => openSweep(path)}
+        >
+          vary
+        </button>
+      )}
+      {errors.length > 0 && <Refused id={`${id}-refused`} error={errors[0]!} />}
+      {opened !== value && (
+        <p className="parameter-change">
+          was <b>{opened === "" ? "not set" : opened}</b>
+          {opened !== "" && !isReadOnly && (
+            <button
+              type="button"
+              className="textual"
+              aria-label={`Back to ${opened}: ${label}`}
+              onClick={() => void commit(opened)}
+            >
+              Back
+            </button>
+          )}
+        </p>
+      )}
+    </div>
+  );
+}
+
+interface ControlProps {
+  readonly id: string;
+  readonly setting: Setting;
+  readonly disabled: boolean;
+  readonly commit: (next: string) => void;
+}
+
+/** Few and short choices become radio buttons. */
+const MOST_RADIOS = 3;
+const MOST_LETTERS = 12;
+
+function Control(props: ControlProps): ReactNode {
+  const { id, setting, disabled, commit } = props;
+  const { choices, label, says } = setting;
+  if (choices === undefined) return <QuantityControl {...props} />;
+  const isShort = choices.length <= MOST_RADIOS && choices.join("").length <= MOST_LETTERS;
+  if (isShort) return <Radios {...props} />;
+  return (
+    <>
+      <label htmlFor={id} title={says}>
+        {label}
+      </label>
+      <select
+        disabled={disabled}
+        id={id}
+        value={setting.value}
+        onChange={(event) => commit(event.currentTarget.value)}
+      >
+        {listChoices(choices, setting.value).map(({ value, text }) => (
+          <option key={value} value={value}>
+            {text}
+          </option>
+        ))}
+      </select>
+    </>
+  );
+}
+
+function Radios({ id, setting: { label, says, value, choices }, disabled, commit }: ControlProps): ReactNode {
+  return (
+    <fieldset className="parameter-radios" disabled={disabled}>
+      <legend title={says}>{label}</legend>
+      <div>
+        {listChoices(choices ?? [], value).map(({ value: choice, text }) => (
+          <label key={choice}>
+            <input type="radio" name={id} checked={choice === value} onChange={() => commit(choice)} />
+            {text}
+          </label>
+        ))}
+      </div>
+    </fieldset>
+  );
+}
+
+function QuantityControl({ id, setting, disabled, commit }: ControlProps): ReactNode {
+  const { label, value, says, example } = setting;
+  const [text, setText] = useTextOf(value);
+  const slider = sliderOf(setting);
+  return (
+    <>
+      <label htmlFor={id} title={says}>
+        {label}
+      </label>
+      {slider !== undefined && (
+        <Slider
+          disabled={disabled}
+          label={label}
+          slider={slider}
+          text={text}
+          onTurn={setText}
+          onLetGo={() => commit(text)}
+        />
+      )}
+      <input
+        id={id}
+        type="text"
+        disabled={disabled}
+        className={slider === undefined ? "wide" : ""}
+        autoComplete="off"
+        spellCheck={false}
+        value={text}
+        placeholder={example === undefined ? undefined : `such as ${example}`}
+        aria-describedby={`${id}-refused`}
+        onChange={(event) => setText(event.currentTarget.value)}
+        onBlur={() => commit(text)}
+        onKeyDown={(event) => {
+          if (event.key === "Enter") commit(text);
+          if (event.key === "Escape") setText(value);
+        }}
+      />
+    </>
+  );
+}
+
+/** The text being typed. A new value of the run replaces it. */
+function useTextOf(value: string): [string, (text: string) => void] {
+  const [state, setState] = useState({ value, text: value });
+  if (state.value !== value) setState({ value, text: value });
+  return [state.value === value ? state.text : value, (text) => setState({ value, text })];
+}
+
+interface SliderProps {
+  readonly label: string;
+  readonly slider: ParameterSlider;
+  readonly text: string;
+  readonly disabled: boolean;
+  readonly onTurn: (text: string) => void;
+  readonly onLetGo: () => void;
+}
+
+function Slider({ label, slider, text, disabled, onTurn, onLetGo }: SliderProps): ReactNode {
+  return (
+    <input
+      type="range"
+      disabled={disabled}
+      aria-label={`${label}: slide`}
+      aria-valuetext={text}
+      min={0}
+      max={slider.steps}
+      value={slider.toStep(text)}
+      onChange={(event) => onTurn(slider.fromStep(event.currentTarget.valueAsNumber))}
+      onPointerUp={onLetGo}
+      onKeyUp={onLetGo}
+    />
+  );
+}
+
+/** The reason why a value was refused; the run stays as it is. */
+function Refused({ id, error }: { readonly id: string; readonly error: InputError }): ReactNode {
+  const { problem, nearest, accepted = [] } = error;
+  return (
+    <p id={id} className="parameter-refused" role="alert">
+      {problem}
+      {nearest === undefined ? "" : `; did you mean ${nearest}?`}
+      {nearest === undefined && accepted.length > 0 && <span> {accepted.slice(0, 4).join(", ")}</span>}
+    </p>
+  );
+}

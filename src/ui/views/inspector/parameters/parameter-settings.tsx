@@ -1,0 +1,60 @@
+import { useEffect, useMemo, type ReactNode } from "react";
+import { parse } from "yaml";
+import { counted } from "../../../../base/index.ts";
+import { loadFormat, useFormat } from "../../editor/format.ts";
+import { TELLING_SETTINGS, useIsSealed } from "../../exercises/sealed.ts";
+import { useRun } from "../../../run/state/run-store.ts";
+import { baselineOf } from "../baseline.ts";
+import { ParameterField } from "./parameter-field.tsx";
+import { countOmittedGroups, settingGroups } from "./parameter-groups.ts";
+
+/** A form over the document, made from the format. */
+export function ParameterSettings(): ReactNode {
+  const root = useFormat();
+  const text = useRun((state) => state.info?.text ?? "");
+  const params = useRun((state) => state.info?.params);
+  const source = useRun(
+    (state) => (state.info?.isLessonDetached === true ? baselineOf(state) : state.source)?.text ?? text,
+  );
+  const isSealed = useIsSealed();
+  useEffect(loadFormat, []);
+  // Parsing waits for the format: playback restarts a slow first render, which would then never commit.
+  const data = useMemo(() => root && read(text), [root, text]);
+  const groups = useMemo(
+    () =>
+      root === undefined
+        ? []
+        : settingGroups(
+            root,
+            data,
+            source === text ? data : read(source),
+            new Set([...(params ?? []).map(({ path }) => path), ...(isSealed ? TELLING_SETTINGS : [])]),
+          ),
+    [root, data, text, source, params, isSealed],
+  );
+  if (root === undefined) return <p className="quiet">Reading the format…</p>;
+  const omitted = countOmittedGroups(data);
+  const sections = groups.map(({ title, settings }) => (
+    <section key={title} aria-label={title}>
+      <h3>{title}</h3>
+      {settings.map((setting) => (
+        <ParameterField key={setting.path} setting={setting} />
+      ))}
+    </section>
+  ));
+  return (
+    <>
+      {omitted > 0 && (
+        <p className="quiet">
+          This form omits {counted(omitted, "group")}. Use the Scenario tab to edit all groups.
+        </p>
+      )}
+      {sections}
+    </>
+  );
+}
+
+/** The run's text was read by the engine, so it can be read. */
+function read(text: string): unknown {
+  return parse(text, { logLevel: "silent", uniqueKeys: false, maxAliasCount: 1_000 }) as unknown;
+}

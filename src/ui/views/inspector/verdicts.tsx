@@ -1,0 +1,254 @@
+import { Suspense, type ReactNode } from "react";
+import { counted } from "../../../base/index.ts";
+import { formatCoverage } from "../../../metrics/index.ts";
+import type { CheckView, Conclusion, Judgement } from "../../../session/index.ts";
+import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
+import { listed } from "../../shared/format/listed.ts";
+import { metricText } from "../../shared/format/metric.ts";
+import { countText, secondsText } from "../../shared/format/time.ts";
+import { openFailures } from "../experiments/open-experiment.ts";
+import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
+import { onDemand } from "../../shared/components/on-demand.tsx";
+import { CheckMark } from "../../shared/components/check-mark.tsx";
+import { ResultMark } from "../../shared/components/result-mark.tsx";
+import { operationText, type Operation } from "../../run/data/operations.ts";
+import { goToEvent } from "../../run/state/go-to.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
+import { useChanged } from "./use-changed.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+
+const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);
+const Claims = onDemand(async () => (await import("./claims.tsx")).Claims);
+const StrongestLine = onDemand(
+  async () => (await import("../consistency-map/strongest-line.tsx")).StrongestLine,
+);
+
+/** Verdicts over the whole run, each violation with the way to its evidence. */
+export function Verdicts(): ReactNode {
+  const judgement = useRun((state) => state.judgement);
+  const done = useRun((state) => state.done);
+  const budget = useRun((state) => state.budget);
+  const computedUs = useRun((state) => state.computedUs);
+  const withheld = useLesson(isWithheld);
+  return (
+    <>
+      <h2 id="verdicts" className="panel-label" tabIndex={-1}>
+        Verdicts on the whole run
+      </h2>
+      {budget !== undefined && <p className="budget">The run stopped: it exceeds its budget of {budget}.</p>}
+      {withheld ? (
+        <p className="quiet">
+          Shown once you have made your prediction.{" "}
+          <button type="button" className="textual" onClick={() => commitPrediction("skipped", "")}>
+            Show them now
+          </button>
+        </p>
+      ) : judgement !== undefined ? (
+        <Judged judgement={judgement} />
+      ) : (
+        <p className="quiet">
+          {done ? "Checking…" : `Computed to ${secondsText(computedUs, 1)} s; judged at the end.`}
+        </p>
+      )}
+    </>
+  );
+}
+
+function Operations({ operations }: { readonly operations: Judgement["operations"] }): ReactNode {
+  const { invoke, ok, fail, info, inFlight } = operations;
+  if (invoke === 0) return null;
+  return (
+    <p className="operation-counts">
+      {countText(invoke)} {invoke === 1 ? "operation" : "operations"}: {countText(ok)} ok, {countText(fail)}{" "}
+      fail, {countText(info - inFlight)} unknown
+      {inFlight > 0 && `, ${countText(inFlight)} in flight`}
+    </p>
+  );
+}
+
+function Finding({ conclusion }: { readonly conclusion: Conclusion }): ReactNode {
+  return (
+    <p className="run-summary">
+      <ResultMark conclusion={conclusion} />
+      {conclusion.detail !== "" && <span className="quiet">{conclusion.detail}</span>}
+    </p>
+  );
+}
+
+function Judged({ judgement }: { readonly judgement: Judgement }): ReactNode {
+  const first = useRun((state) => state.data?.violations[0]);
+  const { summary } = judgement;
+  const uniqueKey = createUniqueKeys();
+  return (
+    <>
+      {[summary, ...summary.others].map((conclusion) => (
+        <Finding key={uniqueKey(conclusion.title)} conclusion={conclusion} />
+      ))}
+      {first !== undefined && (
+        <p className="first-violation">
+          <button type="button" className="outline" onClick={() => goToEvent(first.event)}>
+            Jump to the first violation
+          </button>
+        </p>
+      )}
+      <ul className="verdicts">
+        {judgement.checks.map((check) => (
+          <Check key={`${check.name} ${check.why}`} check={check} />
+        ))}
+      </ul>
+      {judgement.checks.length > 0 && <SearchButton />}
+      <Suspense fallback={null}>
+        <StrongestLine />
+      </Suspense>
+      <Suspense fallback={null}>
+        <Claims claims={judgement.claims} />
+      </Suspense>
+      <Operations operations={judgement.operations} />
+      {judgement.untriggered !== undefined && <Untriggered settings={judgement.untriggered} />}
+      {judgement.metrics.length > 0 && <Metrics {...judgement} />}
+    </>
+  );
+}
+
+/** A longer list of untriggered settings starts collapsed. */
+const MAX_EXPANDED_SETTINGS = 5;
+
+function Untriggered({ settings }: { readonly settings: NonNullable<Judgement["untriggered"]> }): ReactNode {
+  return (
+    <details className="untriggered" open={settings.length <= MAX_EXPANDED_SETTINGS}>
+      <summary>Not triggered in this run: {counted(settings.length, "setting")}</summary>
+      <ul>
+        {settings.map(({ setting, evidence }) => (
+          <li key={setting}>
+            <code>{setting}</code>: {evidence}
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}
+
+/** To a search for faults that break what holds here. A frame has no other pages, and a class has those of its teacher. */
+function SearchButton(): ReactNode {
+  const isPrepared = useView((state) => state.hide !== undefined);
+  if (isEmbedded || isPrepared) return null;
+  return (
+    <button type="button" className="textual" onClick={openFailures}>
+      Search for what breaks it
+    </button>
+  );
+}
+
+function Check({ check }: { readonly check: CheckView }): ReactNode {
+  const { name, says, verdict, why } = check;
+  return (
+    <li>
+      <CheckMark check={check} />
+      <div>
+        <details className="check-name">
+          <summary>{check.label ?? name}</summary>
+          <p className="quiet">{says}</p>
+        </details>
+        {verdict !== "valid" && why !== "" && <span className="quiet">{why}</span>}
+        <Unexpected check={check} />
+        {verdict === "invalid" && <Evidence check={check} />}
+      </div>
+    </li>
+  );
+}
+
+/** Where the verdict is not the expected one. That is no fault of a reader who changed the run. */
+function Unexpected({ check: { verdict, expected } }: { readonly check: CheckView }): ReactNode {
+  const changed = useChanged();
+  if (expected === undefined || verdict === "unknown" || verdict === expected) return null;
+  return (
+    <span className="quiet">
+      {changed.length === 0
+        ? `Expected ${expected}.`
+        : `No longer ${expected}, since you changed ${listed(changed)}.`}
+    </span>
+  );
+}
+
+/** The ways to the event and the operations that show a violation; its story, where no event does. */
+function Evidence({ check }: { readonly check: CheckView }): ReactNode {
+  const { event, witness } = check;
+  if (event === undefined)
+    return (
+      <Suspense fallback={null}>
+        <ViolationStory check={check} />
+      </Suspense>
+    );
+  return (
+    <span className="evidence">
+      <button type="button" className="textual" onClick={() => goToEvent(event)}>
+        Show why
+      </button>
+      {witness !== undefined && witness.length > 0 && <Witness entries={witness} />}
+    </span>
+  );
+}
+
+const MOST_WITNESSES = 6;
+
+/** The operations that cannot be explained together, each with its way there; all of them are marked in the history. */
+function Witness({ entries }: { readonly entries: readonly number[] }): ReactNode {
+  const operations = useRun((state) => state.data?.operations);
+  const names = useRun((state) => state.info?.nodes);
+  const found = entries.flatMap((entry) => operations?.ofEntry(entry) ?? []);
+  const witnesses = [...new Set(found)].sort((a, b) => a.index - b.index);
+  return (
+    <>
+      <span className="quiet">Witness:</span>
+      {witnesses.slice(0, MOST_WITNESSES).map((operation) => (
+        <button
+          key={operation.index}
+          type="button"
+          className="textual"
+          onClick={() => showOperation(operation)}
+        >
+          {names?.[operation.node]?.name} {operationText(operation, operation.outcome)}
+        </button>
+      ))}
+      {witnesses.length > MOST_WITNESSES && (
+        <button type="button" className="textual" onClick={() => setView({ tab: "history" })}>
+          {witnesses.length - MOST_WITNESSES} more, in the history
+        </button>
+      )}
+    </>
+  );
+}
+
+/** A client's answer is the evidence: the playhead goes to its completion. */
+function showOperation({ index, invokeEvent, completeEvent }: Operation): void {
+  setView({ tab: "history" });
+  const event = Number.isFinite(completeEvent) ? completeEvent : invokeEvent;
+  goToEvent(event, { kind: "operation", index });
+}
+
+function Metrics({ metrics, coverage, whyUnknown, metricNotes }: Judgement): ReactNode {
+  const uniqueKey = createUniqueKeys();
+  const notes = { ...metricNotes, ...whyUnknown };
+  return (
+    <>
+      <h3>
+        <span>Metrics</span>
+      </h3>
+      <dl className="facts">
+        {metrics.map(([name, value, unit]) => (
+          <div key={uniqueKey(name)} className="long">
+            <dt>{name}</dt>
+            <dd>
+              {metricText(value, unit)}
+              {notes[name] !== undefined && <div className="xs second">{notes[name]}</div>}
+              {coverage[name] !== undefined && (
+                <div className="xs second">{formatCoverage(coverage[name])}</div>
+              )}
+            </dd>
+          </div>
+        ))}
+      </dl>
+    </>
+  );
+}

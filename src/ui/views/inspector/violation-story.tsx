@@ -1,0 +1,39 @@
+import { useEffect, useState, type ReactNode } from "react";
+import type { CheckView, StoryLine } from "../../../session/index.ts";
+import { storyOf } from "../../run/engine/run-controller.ts";
+import { secondsText } from "../../shared/format/time.ts";
+import { goToEvent } from "../../run/state/go-to.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+
+/** The causes of a violation in order of time: calls, faults, leaders, and what the replicas held. */
+export function ViolationStory({ check }: { readonly check: CheckView }): ReactNode {
+  const lines = useStory(check);
+  if (lines === undefined || lines.length === 0) return null;
+  const uniqueKey = createUniqueKeys();
+  return (
+    <ol className="why story" aria-label={`Why ${check.name} is violated`}>
+      {lines.map(({ kind, event, timeUs, text }, index) => (
+        <li key={uniqueKey(`${event} ${text}`)} className={kind}>
+          <button type="button" aria-current={event === check.event} onClick={() => goToEvent(event)}>
+            <span>{timeUs === lines[index - 1]?.timeUs ? "" : secondsText(timeUs)}</span>
+            <span>{text}</span>
+          </button>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+function useStory(check: CheckView): readonly StoryLine[] | undefined {
+  const [story, setStory] = useState<{ readonly of: CheckView; readonly lines: readonly StoryLine[] }>();
+  useEffect(() => {
+    let isStale = false;
+    void storyOf(check).then((lines) => {
+      if (!isStale) setStory({ of: check, lines });
+    });
+    return () => {
+      isStale = true;
+    };
+  }, [check]);
+  return story?.of === check ? story.lines : undefined;
+}

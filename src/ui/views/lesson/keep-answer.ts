@@ -1,0 +1,30 @@
+import type { GivenAnswer } from "../../run/state/answers-store.ts";
+import { runNow } from "../../run/state/run-store.ts";
+import { openingNow } from "../../run/link/opened.ts";
+import { useLesson } from "../../run/state/lesson-store.ts";
+import { useView } from "../../run/state/view-store.ts";
+
+/** Keeps a committed answer for the page of answers, to the open lesson's question unless another one is named. `choice` counts from 0. */
+export async function keepAnswer(choice: number | "skipped", reason: string, lesson?: string): Promise<void> {
+  const asked = lesson === undefined ? openQuestion() : { lesson };
+  if (asked === undefined || choice === "skipped") return;
+  const store = await import("../../run/state/answers-store.ts").catch(() => undefined);
+  const { group } = useView.getState();
+  if (group !== undefined) store?.setAnswers({ group });
+  store?.keepAnswer({ ...asked, choice: choice + 1, reason });
+}
+
+/**
+ * Identifies a gallery question by its lesson. Any other question is stored with the answer. Returns undefined if the question was
+ * written for other settings, because every stored answer is graded.
+ */
+function openQuestion(): Pick<GivenAnswer, "lesson" | "question"> | undefined {
+  const { entry } = openingNow();
+  const { info } = runNow();
+  if (info?.questionWrittenFor !== undefined) return undefined;
+  if (entry !== undefined && info?.hasOwnQuestion !== true) return { lesson: entry.name };
+  const { predict } = useLesson.getState();
+  if (predict === undefined || info === undefined) return undefined;
+  const { ask, choices, answer } = predict;
+  return { lesson: info.title, question: { ask, choices, answer } };
+}

@@ -1,0 +1,76 @@
+import { lazy, Suspense, type ReactNode } from "react";
+import { useExerciseName } from "../exercises/sealed.ts";
+import { soonOnDemand } from "../../shared/components/on-demand.tsx";
+import { setView } from "../../run/state/view-store.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { isExplained, useLesson } from "../../run/state/lesson-store.ts";
+import { PredictionForm } from "./prediction.tsx";
+import "./lesson.css";
+
+// The parser is fetched with the first lesson: a run needs none.
+const Reading = soonOnDemand(
+  async () => (await import("./reading.tsx")).Reading,
+  <p className="quiet">Fetching the lesson…</p>,
+);
+
+const WriteLesson = lazy(async () => ({ default: (await import("./write-lesson.tsx")).WriteLesson }));
+
+const ExercisePanel = lazy(async () => ({
+  default: (await import("../exercises/exercise-panel.tsx")).ExercisePanel,
+}));
+
+export function LessonPanel(): ReactNode {
+  const exercise = useExerciseName();
+  if (exercise === undefined) return <Lesson />;
+  return (
+    <Suspense fallback={<p className="lesson" />}>
+      <ExercisePanel name={exercise} />
+    </Suspense>
+  );
+}
+
+/** The lesson's question, and its text, which gives the answer and therefore comes after it. */
+function Lesson(): ReactNode {
+  const status = useLesson((state) => state.status);
+  const text = useLesson((state) => state.text);
+  const isWriting = useLesson((state) => state.isWriting);
+  const seenUs = usePlayhead((state) => state.seenUs);
+  const isRead = useLesson((state) => isExplained(state, seenUs));
+  return (
+    <aside className="lesson" aria-label="Lesson">
+      {/* Text that scrolls is reached by the keyboard. */}
+      {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex */}
+      <div className="lesson-text" tabIndex={0}>
+        {isWriting ? (
+          <Suspense fallback={null}>
+            <WriteLesson />
+          </Suspense>
+        ) : (
+          <PredictionForm />
+        )}
+        {status === "loading" && isRead && !isWriting && <p className="quiet">Fetching the lesson…</p>}
+        {status === "ready" && isRead && !isWriting && <Reading text={text} />}
+      </div>
+      <p className="lesson-foot">
+        <button type="button" className="textual" onClick={() => setView({ isHelpOpen: true })}>
+          Assumptions
+        </button>
+        <button
+          type="button"
+          className="textual second wide write-toggle"
+          aria-pressed={isWriting}
+          onClick={() => useLesson.setState({ isWriting: !isWriting })}
+        >
+          {isWriting ? "Read it" : "Write"}
+        </button>
+        <button
+          type="button"
+          className="textual second wide"
+          onClick={() => setView({ isLessonOpen: false })}
+        >
+          Hide lesson
+        </button>
+      </p>
+    </aside>
+  );
+}

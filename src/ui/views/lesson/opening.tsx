@@ -1,0 +1,47 @@
+import { useEffect, type ReactNode } from "react";
+import { usualSelection } from "../../run/link/opened.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
+import { endOpening } from "./begin-run.ts";
+import { useLesson } from "../../run/state/lesson-store.ts";
+import { loadLesson } from "./on-demand.tsx";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import "./opening.css";
+
+/** Over the stage, while it is shown alone: first a line that says what this is, then the question. */
+export function Opening(): ReactNode {
+  const line = useLesson((state) => state.opening);
+  const predict = useLesson((state) => state.predict);
+  const isAsked = usePlayhead(({ timeUs, gateUs, event }) => timeUs === gateUs && event >= 0);
+  useEffect(loadLesson, []);
+  if (line === undefined || predict === undefined) return null;
+  const uniqueKey = createUniqueKeys();
+  return (
+    <section className="opening" aria-label="What this is" tabIndex={-1}>
+      {/* Without motion the run begins at its question. */}
+      {isAsked && prefersReducedMotion() && <p className="opening-line">{line}</p>}
+      <h2>{isAsked ? predict.ask : line}</h2>
+      {isAsked && (
+        <p className="opening-choices">
+          {predict.choices.map((text, index) => (
+            <button
+              key={uniqueKey(text)}
+              type="button"
+              className="outline"
+              onClick={() => endOpening(index, usualSelection())}
+            >
+              {text}
+            </button>
+          ))}
+        </p>
+      )}
+      <button
+        type="button"
+        className="textual opening-skip"
+        onClick={() => endOpening("skipped", usualSelection())}
+      >
+        Skip
+      </button>
+    </section>
+  );
+}

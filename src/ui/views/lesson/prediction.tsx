@@ -1,0 +1,152 @@
+import { useState, type FormEvent, type ReactNode } from "react";
+import { momentText } from "../../shared/format/time.ts";
+import { CloseIcon, DoneIcon } from "../../shared/components/icons.tsx";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { play } from "../../run/state/player.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import type { Prediction } from "../../shared/catalog/scenarios.ts";
+import { WAITS } from "../playback/play-or-ask.ts";
+import { keepAnswer } from "./keep-answer.ts";
+import { askedAtUs, commitPrediction, isExplained, useLesson } from "../../run/state/lesson-store.ts";
+import { SoFar } from "./so-far.tsx";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+
+/** Predict, see, explain: the question comes at its moment, the explanation once the run has shown the answer. */
+export function PredictionForm(): ReactNode {
+  const predict = useLesson((state) => state.predict);
+  const answer = useLesson((state) => state.answer);
+  const isAsked = usePlayhead(({ timeUs, gateUs }) => timeUs >= gateUs);
+  if (predict === undefined) return null;
+  if (answer !== undefined) return <Answer predict={predict} answer={answer} />;
+  return isAsked ? <Question predict={predict} /> : <Announced predict={predict} />;
+}
+
+/** Announces a question without showing it, because the reader has not yet seen the events that it depends on. */
+function Announced({ predict }: { readonly predict: Prediction }): ReactNode {
+  const hasText = useLesson((state) => state.status !== "none");
+  return (
+    <section className="predict" aria-label="A question to come">
+      <p className="read">
+        At {momentText(askedAtUs(predict))} the run stops with a question.
+        {hasText && " The lesson follows your answer."}
+      </p>
+      <button type="button" className="textual second" onClick={() => commitPrediction("skipped", "")}>
+        {hasText ? "Read the lesson now" : "Skip the question"}
+      </button>
+      <SoFar />
+    </section>
+  );
+}
+
+function Question({ predict }: { readonly predict: Prediction }): ReactNode {
+  const [choice, setChoice] = useState<number>();
+  const [reason, setReason] = useState("");
+  const onSubmit = (event: FormEvent): void => {
+    event.preventDefault();
+    if (choice === undefined) return;
+    commitPrediction(choice, reason);
+    void keepAnswer(choice, reason);
+    play();
+  };
+  const uniqueKey = createUniqueKeys();
+  return (
+    <form className="predict" onSubmit={onSubmit} tabIndex={-1}>
+      <p className="predict-waits">{WAITS}.</p>
+      <fieldset>
+        <legend>{predict.ask}</legend>
+        {predict.choices.map((text, index) => (
+          <label key={uniqueKey(text)} className="choice">
+            <input
+              type="radio"
+              name="prediction"
+              checked={choice === index}
+              onChange={() => setChoice(index)}
+            />
+            <span>{text}</span>
+          </label>
+        ))}
+      </fieldset>
+      <label className="reason">
+        <span className="label">Because</span>
+        <input
+          type="text"
+          value={reason}
+          placeholder="One line, in your own words"
+          onChange={(event) => setReason(event.currentTarget.value)}
+        />
+      </label>
+      <div className="predict-go">
+        <button type="submit" className="primary" disabled={choice === undefined}>
+          Commit and watch
+        </button>
+        {choice === undefined && (
+          <button type="button" className="textual second" onClick={skip}>
+            Skip
+          </button>
+        )}
+      </div>
+    </form>
+  );
+}
+
+function skip(): void {
+  commitPrediction("skipped", "");
+  play();
+}
+
+interface AnswerProps {
+  readonly predict: Prediction;
+  readonly answer: number | "skipped";
+}
+
+function Answer({ predict, answer }: AnswerProps): ReactNode {
+  const reason = useLesson((state) => state.reason);
+  const seenUs = usePlayhead((state) => state.seenUs);
+  const isRevealed = useLesson((state) => isExplained(state, seenUs));
+  const isChanged = useRun((state) => state.info?.questionWrittenFor !== undefined);
+  const isUngraded = useLesson((state) => state.isUngraded && answer !== "skipped") || isChanged;
+  const isGraded = isRevealed && !isUngraded;
+  const right = isGraded ? predict.answer - 1 : -1;
+  const uniqueKey = createUniqueKeys();
+  return (
+    <section className="predict" aria-label="Your prediction">
+      <h2>{predict.ask}</h2>
+      <ul>
+        {predict.choices.map((text, index) => (
+          <li key={uniqueKey(text)} className={index === answer ? "chosen" : ""}>
+            <span className="choice-mark">
+              {index === right ? <DoneIcon /> : isGraded && index === answer && <CloseIcon />}
+            </span>
+            <span>
+              {text}
+              {index === right && <span className="visually-hidden"> (right)</span>}
+              {index === answer && (
+                <span className="quiet"> (you said this{reason === "" ? "" : `: ${reason}`})</span>
+              )}
+            </span>
+          </li>
+        ))}
+      </ul>
+      {isUngraded && <p className="quiet">Not graded: this question was written for other settings.</p>}
+      {isRevealed ? (
+        <>
+          {isGraded && predict.why !== undefined && <p className="read">{predict.why}</p>}
+          <a className="textual second" href="#/answers">
+            Your answers
+          </a>
+        </>
+      ) : (
+        <p>
+          Now watch the run.{" "}
+          <button
+            type="button"
+            className="textual second"
+            onClick={() => useLesson.setState({ isImpatient: true })}
+          >
+            Explain it now
+          </button>
+        </p>
+      )}
+    </section>
+  );
+}

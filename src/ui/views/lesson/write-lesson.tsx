@@ -1,0 +1,140 @@
+import { useState, type FormEvent, type ReactNode } from "react";
+import { edit } from "../../run/engine/run-controller.ts";
+import { saveFile } from "../../shared/components/save-file.ts";
+import { openingNow, setOpening } from "../../run/link/opened.ts";
+import { playheadNow } from "../../run/state/playhead-store.ts";
+import { runNow, useRun } from "../../run/state/run-store.ts";
+import { setView } from "../../run/state/view-store.ts";
+import type { Prediction } from "../../shared/catalog/scenarios.ts";
+import { useLesson } from "../../run/state/lesson-store.ts";
+import { lessonFiles } from "./lesson-files.ts";
+import "./write-lesson.css";
+
+/** A lesson's text and question, written beside the run; its claims are part of the scenario. */
+export function WriteLesson(): ReactNode {
+  const text = useLesson((state) => state.text);
+  return (
+    <div className="write-lesson">
+      <label>
+        <span>Text, in Markdown</span>
+        <textarea rows={14} value={text} onChange={({ currentTarget }) => write(currentTarget.value)} />
+      </label>
+      <Question />
+      <p>
+        <button type="button" className="textual" onClick={() => setView({ tab: "scenario" })}>
+          Claims are in the scenario
+        </button>
+      </p>
+      <p>
+        <button type="button" className="outline" onClick={save}>
+          Save both files
+        </button>
+      </p>
+    </div>
+  );
+}
+
+/** What is written here is the reader's own lesson from then on: links and files carry it. */
+function write(text: string): void {
+  useLesson.setState({ status: "ready", text });
+  setOpening({ ...openingNow(), entry: undefined, lesson: text });
+}
+
+function save(): void {
+  const { info } = runNow();
+  if (info === undefined) return;
+  for (const [name, content] of lessonFiles(info, useLesson.getState().text))
+    saveFile(name, new Blob([content], { type: "text/plain" }));
+}
+
+const EMPTY: Prediction = { ask: "", choices: ["", ""], answer: 1 };
+
+function Question(): ReactNode {
+  const asked = useRun((state) => state.info?.predict) ?? EMPTY;
+  const [draft, setDraft] = useState<Prediction>(asked);
+  const [problem, setProblem] = useState("");
+  const change = (more: Partial<Prediction>): void => setDraft({ ...draft, ...more });
+  const submit = (event: FormEvent): void => {
+    event.preventDefault();
+    const choices = draft.choices.map((choice) => choice.trim()).filter((choice) => choice !== "");
+    const predict = { ...draft, choices };
+    void edit({ do: "set", path: "predict", value: JSON.stringify(predict) }, false).then(([first]) => {
+      setProblem(first?.problem ?? "");
+      if (first === undefined) useLesson.setState({ predict, answer: "skipped" });
+    });
+  };
+  return (
+    <form onSubmit={submit}>
+      <label>
+        <span>Question</span>
+        <input
+          type="text"
+          value={draft.ask}
+          onChange={(event) => change({ ask: event.currentTarget.value })}
+        />
+      </label>
+      <label>
+        <span>Answers, a line each</span>
+        <textarea
+          rows={3}
+          value={draft.choices.join("\n")}
+          onChange={(event) => change({ choices: event.currentTarget.value.split("\n") })}
+        />
+      </label>
+      <label>
+        <span>Number of the right one</span>
+        <input
+          type="number"
+          min={1}
+          max={draft.choices.length}
+          value={draft.answer}
+          onChange={(event) => change({ answer: Number(event.currentTarget.value) })}
+        />
+      </label>
+      <Moment words="Asked at" value={draft.at} onValue={(at) => change({ at })} />
+      <Moment words="Answer seen at" value={draft.seen} onValue={(seen) => change({ seen })} />
+      <label>
+        <span>Explanation</span>
+        <textarea
+          rows={3}
+          value={draft.why ?? ""}
+          onChange={(event) => change({ why: event.currentTarget.value })}
+        />
+      </label>
+      {problem !== "" && <p role="alert">{problem}</p>}
+      <button type="submit" className="outline" disabled={draft.ask.trim() === ""}>
+        Put the question
+      </button>
+    </form>
+  );
+}
+
+interface MomentProps {
+  readonly words: string;
+  readonly value: string | undefined;
+  readonly onValue: (value: string) => void;
+}
+
+/** A time in the run: written, or taken from the playhead. */
+function Moment({ words, value = "", onValue }: MomentProps): ReactNode {
+  return (
+    <div className="write-moment">
+      <label>
+        <span>{words}</span>
+        <input
+          type="text"
+          value={value}
+          placeholder="0s"
+          onChange={(event) => onValue(event.currentTarget.value)}
+        />
+      </label>
+      <button
+        type="button"
+        className="textual"
+        onClick={() => onValue(`${Math.floor(playheadNow().timeUs)}us`)}
+      >
+        Now
+      </button>
+    </div>
+  );
+}

@@ -1,0 +1,31 @@
+import { secondsText } from "../../shared/format/time.ts";
+import { announce } from "../../shared/components/announcer.tsx";
+import { eventWords } from "../../run/data/event-words.ts";
+import { playheadNow, type Direction } from "../../run/state/playhead-store.ts";
+import { step, stepMoment } from "../../run/state/player.ts";
+import { runNow } from "../../run/state/run-store.ts";
+import { select, selectionNow } from "../../run/state/selection-store.ts";
+
+/**
+ * Steps, and tells screen readers what the step brought. Along a node the selection goes with the playhead where it
+ * was an event: whoever reads one reads on.
+ */
+export function stepAndSay(direction: Direction, node?: number): void {
+  step(direction, node);
+  const { info, data } = runNow();
+  const { event } = playheadNow();
+  if (node !== undefined && event >= 0 && selectionNow().kind === "event") select({ kind: "event", event });
+  if (info === undefined || data === undefined) return;
+  announce(event < 0 ? "Before the first event" : `${nowText()}: ${eventWords(info, data, event)}`);
+}
+
+/** The same for moments. */
+export function stepMomentAndSay(direction: Direction): void {
+  const moment = stepMoment(direction);
+  const none = direction > 0 ? "No later moment is computed" : "No earlier moment";
+  announce(moment === undefined ? none : `${nowText()}: ${moment.text}`);
+}
+
+function nowText(): string {
+  return `${secondsText(playheadNow().timeUs, 6)} seconds`;
+}

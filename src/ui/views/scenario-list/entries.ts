@@ -1,0 +1,39 @@
+import { details, type GalleryDetails } from "virtual:gallery-details";
+import { gallery } from "virtual:gallery";
+import { shownScenarios, type GalleryHead } from "../../shared/catalog/scenarios.ts";
+import { hasWords } from "./search.ts";
+import { compareScenarios, compareTopics } from "./topics.ts";
+
+/** A scenario as the gallery shows it. */
+export type GalleryEntry = GalleryHead & GalleryDetails;
+
+export const shownEntries: readonly GalleryEntry[] = shownScenarios
+  .toSorted((a, b) => compareScenarios(a.name, b.name))
+  .map(entryOf);
+
+/** Deliberate mistakes in protocols, each with the schedule that exposes it. */
+export const knownBad: readonly GalleryEntry[] = gallery
+  .filter(({ name }) => name.startsWith("known-bad/"))
+  .map(entryOf);
+
+export function entryOf(head: GalleryHead): GalleryEntry {
+  return { ...head, ...details[head.name] };
+}
+
+/** The topics in the gallery's order, each with what belongs to it. */
+export function byTopic(entries: readonly GalleryEntry[]): [topic: string, entries: GalleryEntry[]][] {
+  const topics = new Map<string, GalleryEntry[]>();
+  for (const entry of entries) {
+    const topic = entry.name.includes("/") ? entry.name.slice(0, entry.name.indexOf("/")) : "";
+    const list = topics.get(topic);
+    if (list === undefined) topics.set(topic, [entry]);
+    else list.push(entry);
+  }
+  return [...topics].sort(([a], [b]) => compareTopics(a, b));
+}
+
+/** True when every word of a search occurs in a scenario's names, concept, summary or program. */
+export function matches(entry: GalleryEntry, search: string): boolean {
+  const { name, title, also = [], concept, summary, program } = entry;
+  return hasWords([name, title, ...also, concept, summary, program], search);
+}

@@ -1,0 +1,132 @@
+import { parseDuration } from "../../../base/index.ts";
+import { startEngine, type Engine } from "../../run/engine/engine.ts";
+import { RunData } from "../../run/data/run-data.ts";
+import type { RunInfo, Summary } from "../../../session/index.ts";
+import type { GalleryEntry } from "./entries.ts";
+import { scenarioFile } from "../../shared/catalog/scenarios.ts";
+
+/** A run computed far enough for its picture, and the stretch of it that the picture shows. */
+export interface PreviewRun {
+  readonly info: RunInfo;
+  readonly data: RunData;
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+/** Before the fault, and from it on, in usual flights of a message. */
+const BEFORE = 8;
+const AFTER = 56;
+/** Most processor time for a picture, ms. */
+const LONGEST_MS = 1_500;
+const ADVANCE_MS = 25;
+
+let engine: Engine | undefined;
+let users = 0;
+let queue: Promise<unknown> = Promise.resolve();
+const made = new Map<string, PreviewRun | undefined>();
+
+/** One worker computes all pictures, one after another, and ends when none is wanted any more. */
+export function holdPreviewEngine(): () => void {
+  users++;
+  return () => {
+    users--;
+    if (users > 0) return;
+    engine?.stop();
+    engine = undefined;
+    queue = Promise.resolve();
+  };
+}
+
+/**
+ * Undefined when the document does not run: the gallery then shows no picture, and opening it shows why. `beforeQuestion`: the time
+ * that leads up to the lesson's question, where it has a moment.
+ */
+export function previewOf(
+  entry: GalleryEntry,
+  beforeQuestion: boolean,
+  isWanted: () => boolean,
+): Promise<PreviewRun | undefined> {
+  const askedUs = beforeQuestion ? usOf(entry.predict?.at) : undefined;
+  const key = `${entry.name} ${askedUs}`;
+  if (made.has(key)) return Promise.resolve(made.get(key));
+  const answer = queue.then(async () => {
+    if (!isWanted()) return undefined;
+    const run = await compute(entry, askedUs, isWanted).catch(() => undefined);
+    if (isWanted()) made.set(key, run);
+    return run;
+  });
+  queue = answer;
+  return answer;
+}
+
+/** Runs a scenario to its end and returns its main result; undefined if it does not run or is no longer wanted. */
+export function summaryOf(entry: GalleryEntry, isWanted: () => boolean): Promise<Summary | undefined> {
+  const run = async (): Promise<Summary | undefined> => {
+    const opened = await open(entry, isWanted);
+    if (opened === undefined) return undefined;
+    while (isWanted()) {
+      const progress = await opened.mine.ask((api) => api.advance(ADVANCE_MS));
+      if (progress === undefined) return undefined;
+      if (progress.done || progress.budget !== undefined)
+        return (await opened.mine.ask((api) => api.judge()))?.summary;
+    }
+    return undefined;
+  };
+  const answer = queue.then(run).catch(() => undefined);
+  queue = answer;
+  return answer;
+}
+
+async function open(
+  entry: GalleryEntry,
+  isWanted: () => boolean,
+): Promise<{ mine: Engine; info: RunInfo } | undefined> {
+  const file = await scenarioFile(entry.name);
+  // Whoever left the gallery meanwhile would share the engine of its next visitor.
+  if (file === undefined || !isWanted()) return undefined;
+  engine ??= startEngine(() => (engine = undefined));
+  const mine = engine;
+  const opened = await mine.ask((api) => api.open(file));
+  return opened?.ok === true ? { mine, info: opened.value } : undefined;
+}
+
+async function compute(
+  entry: GalleryEntry,
+  askedUs: number | undefined,
+  isWanted: () => boolean,
+): Promise<PreviewRun | undefined> {
+  const opened = await open(entry, isWanted);
+  if (opened === undefined) return undefined;
+  const { mine, info } = opened;
+  const data = new RunData(info);
+  const faultUs = usOf(entry.firstFault);
+  const window = (): { fromUs: number; toUs: number } =>
+    askedUs === undefined ? windowOf(data, faultUs) : windowBefore(data, askedUs);
+  const endMs = performance.now() + LONGEST_MS;
+  for (let isDone = false; !isDone && performance.now() < endMs;) {
+    const progress = await mine.ask((api) => api.advance(ADVANCE_MS));
+    if (progress === undefined) return undefined;
+    data.append(progress);
+    isDone = progress.done || progress.budget !== undefined || progress.computedUs > window().toUs;
+  }
+  return { info, data, ...window() };
+}
+
+/** The time around the first fault; without one, around the first election; otherwise the start. */
+function windowOf(data: RunData, focusUs: number | undefined): { fromUs: number; toUs: number } {
+  const leader = data.moments.at("leader", 0);
+  const at = focusUs ?? leader?.timeUs ?? 0;
+  const usual = data.usualFlightUs;
+  const isElection = focusUs === undefined && leader !== undefined;
+  const fromUs = Math.max(0, at - usual * (isElection ? AFTER * 0.6 : BEFORE));
+  return { fromUs, toUs: fromUs + usual * (BEFORE + AFTER) };
+}
+
+function windowBefore({ usualFlightUs }: RunData, toUs: number): { fromUs: number; toUs: number } {
+  return { fromUs: Math.max(0, toUs - usualFlightUs * (BEFORE + AFTER)), toUs };
+}
+
+function usOf(text: string | undefined): number | undefined {
+  const duration = text === undefined ? undefined : parseDuration(text);
+  return duration?.ok === true && duration.value > 0 ? duration.value : undefined;
+}

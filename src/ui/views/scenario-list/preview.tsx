@@ -1,0 +1,76 @@
+import { useEffect, useRef, useState, type ReactNode } from "react";
+import { fitCanvas } from "../../shared/components/fit-canvas.ts";
+import { useSize } from "../../shared/components/use-size.ts";
+import { themeKey, useTheme } from "../../shared/theme/theme-store.ts";
+import { drawPreview } from "./draw-preview.ts";
+import { previewOf, holdPreviewEngine, type PreviewRun } from "./preview-engine.ts";
+import type { GalleryEntry } from "./entries.ts";
+import "./preview.css";
+
+interface Props {
+  readonly entry: GalleryEntry;
+  readonly isLarge?: boolean;
+  /** Shows what leads up to the lesson's question, not the first fault. */
+  readonly beforeQuestion?: boolean;
+  /** Has it computed out of sight as well, and is told when it is there: for paper, which is not scrolled. */
+  readonly onMade?: () => void;
+}
+
+/** A part of the scenario's own run, computed when it scrolls into sight. Decoration, hidden from screen readers. */
+export function Preview({ entry, isLarge = false, beforeQuestion = false, onMade }: Props): ReactNode {
+  const canvas = useRef<HTMLCanvasElement>(null);
+  const run = usePreview(canvas, entry, beforeQuestion, onMade);
+  const { width, height } = useSize(canvas);
+  const theme = useTheme(themeKey);
+  const textSize = useTheme(({ isProjector }) => (isProjector ? 20 : 12));
+  useEffect(() => {
+    const context = canvas.current?.getContext("2d") ?? null;
+    if (context === null || width === 0 || run === undefined) return;
+    fitCanvas(context, width, height);
+    drawPreview(context, run, { width, height, isLarge, theme, textSize });
+  }, [run, width, height, theme, textSize, isLarge]);
+  return (
+    <canvas
+      ref={canvas}
+      className={`preview ${isLarge ? "large" : ""} ${run === undefined ? "" : "drawn"}`}
+      aria-hidden="true"
+    />
+  );
+}
+
+function usePreview(
+  canvas: { current: HTMLCanvasElement | null },
+  entry: GalleryEntry,
+  beforeQuestion: boolean,
+  onMade: (() => void) | undefined,
+): PreviewRun | undefined {
+  const [run, setRun] = useState<PreviewRun>();
+  useEffect(() => {
+    const element = canvas.current;
+    if (element === null) return;
+    let isMounted = true;
+    const release = holdPreviewEngine();
+    const make = async (): Promise<void> => {
+      const made = await previewOf(entry, beforeQuestion, () => isMounted);
+      if (!isMounted) return;
+      setRun(made);
+      onMade?.();
+    };
+    const observer = new IntersectionObserver(
+      ([seen]) => {
+        if (seen?.isIntersecting !== true) return;
+        observer.disconnect();
+        void make();
+      },
+      { rootMargin: "200px" },
+    );
+    if (onMade === undefined) observer.observe(element);
+    else void make();
+    return () => {
+      isMounted = false;
+      observer.disconnect();
+      release();
+    };
+  }, [canvas, entry, beforeQuestion, onMade]);
+  return run;
+}

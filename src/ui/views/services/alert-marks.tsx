@@ -1,0 +1,62 @@
+import type { ReactNode } from "react";
+import { countLeading } from "../../../base/index.ts";
+import type { Firing } from "../../../metrics/index.ts";
+import { pause, seek } from "../../run/state/player.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { useTheme } from "../../shared/theme/theme-store.ts";
+import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../timeline/timeline-scale.ts";
+import { alertText } from "./data/alerts.ts";
+import { loadOf } from "./data/run-load.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+
+interface Props {
+  readonly x: TimeScale;
+  readonly rows: TimelineRows;
+  readonly isPhone: boolean;
+  /** Where other words stand, px. */
+  readonly taken: readonly (readonly [from: number, to: number])[];
+  /** A mark is pressed: where it leads. */
+  readonly onPress: (jump: () => void) => void;
+}
+
+/** Alerts on the timeline, as far as the run was played. */
+export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNode {
+  const info = useRun((state) => state.info);
+  const data = useRun((state) => state.data);
+  useRun((state) => state.version);
+  const firings = info === undefined || data === undefined ? [] : loadOf(info, data).alerts.firings;
+  const count = usePlayhead(({ seenUs }) =>
+    countLeading(firings.length, (index) => firings[index]!.fromUs <= seenUs),
+  );
+  const size = useTheme((state) => state.isProjector) ? 20 : 12;
+  const widthOf = (firing: Firing): number => textWidth(alertText(firing), size);
+  const labels = placeLabels(
+    firings.slice(0, count),
+    (firing) => Math.min(x(firing.fromUs), x.range[1] - widthOf(firing)),
+    widthOf,
+    taken,
+  );
+  const uniqueKey = createUniqueKeys();
+  return labels.map(({ item, x: at, isShown }) => (
+    <g
+      key={uniqueKey(`${item.alert.name} ${item.fromUs}`)}
+      className="moment-mark"
+      onPointerDown={() =>
+        onPress(() => {
+          pause();
+          seek(item.fromUs);
+        })
+      }
+    >
+      <title>{alertText(item)}</title>
+      <circle cx={x(item.fromUs)} cy={rows.line} r="9" fill="transparent" />
+      <path className="alert-mark" d={`M${x(item.fromUs)} ${rows.line - 6}l6 10h-12z`} />
+      {isShown && !isPhone && (
+        <text className="tf" x={at - 4} y={rows.words}>
+          {alertText(item)}
+        </text>
+      )}
+    </g>
+  ));
+}

@@ -1,0 +1,20 @@
+import type { ReactNode } from "react";
+import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
+import { openExperiment } from "../experiments/open-experiment.ts";
+
+/** Leads to the page that searches for the load up to which this run comes back. A frame has no other pages. */
+export function BreakingPointButton(): ReactNode {
+  if (isEmbedded) return null;
+  return (
+    <button
+      type="button"
+      className="textual"
+      title="Up to which load does it come back by itself?"
+      onClick={() =>
+        openExperiment(async () => (await import("../experiments/open-boundary.ts")).openBoundary())
+      }
+    >
+      Breaking point
+    </button>
+  );
+}

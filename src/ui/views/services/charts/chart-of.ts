@@ -1,0 +1,89 @@
+import type { TimeBins } from "../../charts/time-bins.ts";
+import { cacheLoad } from "../data/cache-load.ts";
+import { cacheRowsOf } from "./cache-rows.ts";
+import type { CallGroup } from "../data/call-graph.ts";
+import { binSpan, loadBins } from "../data/load-bins.ts";
+import { loadRowsOf, type LoadRow, type Peaks } from "./load-rows.ts";
+import { queueLoad } from "../data/queue-load.ts";
+import { queueRowsOf } from "./queue-rows.ts";
+import { MEAN_US, type ChartedLevel, type RunLoad } from "../data/run-load.ts";
+import { clientsOf, servicePoint } from "../data/service-point.ts";
+import { streamLoad } from "../data/stream-load.ts";
+import { streamRowsOf } from "./stream-rows.ts";
+
+export type RowValues = ReadonlyMap<string, ReturnType<LoadRow["says"]>>;
+
+/** What a system did over the run's time, bin by bin. It grows with the run, and each bin is counted once. */
+export interface Chart {
+  readonly bins: TimeBins;
+  /** Bins that are counted. */
+  readonly length: number;
+  /** Counts the bins that are over by `computedUs`. */
+  extend(computedUs: number): void;
+  rows(): readonly LoadRow[];
+  /** The values of each row at a sample, by row id. Rates and peaks cover `MEAN_US`, as rates do everywhere else on the screen. The levels of a stale sample are unknown. */
+  valuesAt(row: number, isStale?: boolean): RowValues;
+}
+
+export function chartOf(load: RunLoad, group: CallGroup, untilUs: number, isCounted: boolean): Chart {
+  if (group.kind === "cache")
+    return binned(load, group, untilUs, (row, us) => cacheLoad(load, group, row, us), cacheRowsOf);
+  if (group.kind === "queue")
+    return binned(load, group, untilUs, (row, us) => queueLoad(load, group, row, us), queueRowsOf);
+  if (group.kind === "stream")
+    return binned(load, group, untilUs, (row, us) => streamLoad(load, group, row, us), streamRowsOf);
+  const clients = clientsOf(load, group.name);
+  const hasTimeout = clients.every((one) => load.hasTimeout(one));
+  return binned(
+    load,
+    group,
+    untilUs,
+    (row, us) => servicePoint(load, group.name, row, us),
+    (points, peaks) => loadRowsOf(points, peaks, { hasClients: clients.length > 0, hasTimeout, isCounted }),
+  );
+}
+
+function binned<T>(
+  load: RunLoad,
+  { nodes }: CallGroup,
+  untilUs: number,
+  at: (row: number, meanUs: number) => T,
+  rowsOf: (all: readonly T[], peaks: Peaks) => readonly LoadRow[],
+): Chart {
+  const bins = loadBins(untilUs);
+  const all: T[] = [];
+  const peaks: Peaks["byBin"][number][] = [];
+  const isReplicated = nodes.length > 1;
+  const peaksAt = (row: number, spanUs: number): Peaks["byBin"][number] => {
+    const of = (measure: ChartedLevel): number => load.peakOf(measure, nodes, row, spanUs);
+    return { queued: of("queued"), lag: of("lag"), age: of("age"), entries: of("entries") };
+  };
+  return {
+    bins,
+    get length() {
+      return all.length;
+    },
+    extend(computedUs) {
+      while (all.length < bins.count) {
+        const [fromUs, toUs] = binSpan(bins, all.length);
+        if (toUs > computedUs || load.rowAt(toUs) === load.rowAt(fromUs)) break;
+        all.push(at(load.rowAt(toUs), toUs - fromUs));
+        peaks.push(peaksAt(load.rowAt(toUs), toUs - fromUs));
+      }
+    },
+    rows: () => rowsOf(all, { byBin: peaks, isReplicated }),
+    // Which rows exist depends on the whole run, so the sample is appended to it.
+    valuesAt: (row, isStale = false) => {
+      const rows = rowsOf([...all, at(row, MEAN_US)], {
+        byBin: [...peaks, peaksAt(row, MEAN_US)],
+        isReplicated,
+      });
+      return new Map(
+        rows.map(({ id, says, isLevel }) => {
+          const [strong, more] = says(all.length);
+          return [id, [isStale && isLevel === true ? "–" : strong, more]];
+        }),
+      );
+    },
+  };
+}

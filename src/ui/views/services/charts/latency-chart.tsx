@@ -1,0 +1,82 @@
+import { useMemo, type ReactNode } from "react";
+import { formatTime, percentile } from "../../../../base/index.ts";
+import { isAnswered, type Operation } from "../../../run/data/operations.ts";
+import { runNow, useRun } from "../../../run/state/run-store.ts";
+import { select } from "../../../run/state/selection-store.ts";
+import { BinSlider, useKnownBins } from "./bin-slider.tsx";
+import type { CallGroup } from "../data/call-graph.ts";
+import { BIN_US, formatCovered } from "../data/latencies.ts";
+import { LatencyGrid, rowAt, rowOf } from "./latency-grid.ts";
+import { LatencyPlot } from "./latency-plot.tsx";
+import { binSpan, loadBins } from "../data/load-bins.ts";
+import { clientsOf } from "../data/service-point.ts";
+import type { RunLoad } from "../data/run-load.ts";
+
+interface Props {
+  readonly load: RunLoad;
+  readonly group: CallGroup;
+}
+
+/** How long the clients of a service waited for their answers, all of them at once. A click selects one that came then. */
+export function LatencyChart({ load, group: { name: service } }: Props): ReactNode {
+  const untilUs = useRun((state) => state.info?.untilUs ?? 0);
+  const { grid, clients } = useMemo(() => {
+    const [bins, callers] = [loadBins(untilUs), clientsOf(load, service)];
+    return { grid: new LatencyGrid(load, callers, bins), clients: callers };
+  }, [load, service, untilUs]);
+  const { bins } = grid;
+  const known = useKnownBins(load, bins, untilUs);
+  grid.extend(known.computedUs);
+  const shown = Math.min(known.seen, grid.answers.length);
+  const took = (bin: number): readonly string[] => {
+    const [from, to] = binSpan(bins, bin).map((us) => Math.round(us / BIN_US));
+    const all = clients.flatMap(({ name }) => load.latencies(name).between(from!, to!)).sort((a, b) => a - b);
+    if (all.length === 0) return ["no answers"];
+    const share = (part: number): string => formatTime(percentile(all, part));
+    return [
+      `p50 ${share(0.5)}`,
+      `p99 ${share(0.99)}`,
+      formatCovered(all.length / (all.length + (grid.failed[bin] ?? 0))),
+    ];
+  };
+  const words = (bin: number): string =>
+    `${took(bin).join(", ")}, ${grid.failed[bin] ?? 0} without an answer`;
+  const ids = clients.flatMap(({ nodes }) => nodes);
+  return (
+    <BinSlider
+      label={`Times to an answer of ${service}`}
+      {...{ bins, untilUs, shown, words }}
+      onChoose={(bin, height) => {
+        const [low, high] = grid.span(shown);
+        const row = height === undefined ? undefined : rowAt(height, low, high);
+        selectOne(ids, bin * bins.widthUs, (bin + 1) * bins.widthUs, (operation) => {
+          if (row === undefined) return true;
+          return row > high
+            ? !isAnswered(operation)
+            : isAnswered(operation) && rowOf(operation.completeUs - operation.invokeUs) === row;
+        });
+      }}
+    >
+      {(bin, room) => <LatencyPlot {...{ grid, shown, says: shown === 0 ? [] : took(bin), ...room }} />}
+    </BinSlider>
+  );
+}
+
+/** The first operation of some clients that ended in a span of time and is wanted. */
+function selectOne(
+  clients: readonly number[],
+  fromUs: number,
+  toUs: number,
+  isWanted: (operation: Operation) => boolean,
+): void {
+  const { data } = runNow();
+  if (data === undefined) return;
+  const { moments, operations } = data;
+  const end = moments.rankAfter("operation", toUs);
+  for (let rank = moments.rankAfter("operation", fromUs); rank < end; rank++) {
+    const operation = operations.all[moments.valueAt("operation", rank)]!;
+    if (!clients.includes(operation.node) || !isWanted(operation)) continue;
+    select({ kind: "operation", index: operation.index });
+    return;
+  }
+}

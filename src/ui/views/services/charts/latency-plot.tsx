@@ -1,0 +1,105 @@
+import { memo, type ReactNode } from "react";
+import { formatTime } from "../../../../base/index.ts";
+import { heightInRows, leastOf, type LatencyGrid } from "./latency-grid.ts";
+import type { PlotRoom, Scale } from "./plot-frame.tsx";
+
+interface Props extends PlotRoom {
+  readonly grid: LatencyGrid;
+  /** Bins that were played. */
+  readonly shown: number;
+  /** Times of the moment that is read, in words. */
+  readonly says: readonly string[];
+}
+
+/** From so many answers in a cell on it has the next colour. */
+const STEPS = [1, 3, 10, 30, 100, 300];
+
+/** A heat map of latencies: time to the right, longer answers above, a colour for how many there are. */
+export function LatencyPlot({ grid, shown, says, ...room }: Props): ReactNode {
+  const { x, top, right, textSize: size, isPhone } = room;
+  const [low, high] = grid.span(shown);
+  const height = (room.bottom - top) / heightInRows(low, high);
+  const yOf = (row: number): number => room.bottom - (row - low + 1) * height;
+  const [from = 0, to = 0] = x.range();
+  const decades = Array.from({ length: 8 }, (_, power) => 5 * power).filter(
+    (row) => row >= low && row <= high + 1,
+  );
+  const key = Math.min(size * 1.4, (room.bottom - top) / (STEPS.length + 6));
+  return (
+    <g style={{ fontSize: size }}>
+      <Cells {...{ grid, shown, x, top, height, yOf }} />
+      <text x={isPhone ? from + 2 : 0} y={top + height / 2 + size * 0.35} className="t2 halo">
+        no answer
+      </text>
+      {decades.map((row) => (
+        <g key={row}>
+          <path className="load-grid" d={`M${from} ${yOf(row) + height}H${to}`} />
+          <text
+            x={isPhone ? from + 2 : from - 6}
+            y={yOf(row) + height + (isPhone ? -3 : size * 0.35)}
+            className={isPhone ? "t2 halo" : "t2 end"}
+          >
+            {formatTime(leastOf(row))}
+          </text>
+        </g>
+      ))}
+      <text x={right + 10} y={top + size * 1.2} className="t2">
+        in a cell
+      </text>
+      {STEPS.map((count, step) => (
+        <g key={count} transform={`translate(${right + 10} ${top + size * 1.6 + step * key})`}>
+          <rect className={`heat-${step}`} width={size} height={key - 2} />
+          <text x={size * 1.5} y={key / 2 + size * 0.3}>
+            {count}
+          </text>
+        </g>
+      ))}
+      {says.map((words, index) => (
+        <text
+          key={words}
+          x={right + 10}
+          y={room.bottom - size * (0.1 + (says.length - 1 - index) * 1.3)}
+          className={index < 2 ? "tb" : "t2"}
+        >
+          {words}
+        </text>
+      ))}
+    </g>
+  );
+}
+
+interface CellsProps {
+  readonly grid: LatencyGrid;
+  readonly shown: number;
+  readonly x: Scale;
+  readonly top: number;
+  readonly height: number;
+  readonly yOf: (row: number) => number;
+}
+
+/** One path for each colour: thousands of cells are six elements. */
+const Cells = memo(
+  function Cells({ grid, shown, x, top, height, yOf }: CellsProps): ReactNode {
+    const paths = STEPS.map(() => "");
+    const add = (bin: number, y: number, count: number): void => {
+      const step = STEPS.findLastIndex((least) => count >= least);
+      if (step < 0) return;
+      const [x0, x1] = [x(bin * grid.bins.widthUs), x((bin + 1) * grid.bins.widthUs)];
+      paths[step] +=
+        `M${x0.toFixed(1)} ${y.toFixed(1)}H${x1.toFixed(1)}v${height.toFixed(1)}H${x0.toFixed(1)}z`;
+    };
+    for (let bin = 0; bin < shown; bin++) {
+      add(bin, top, grid.failed[bin]!);
+      for (const [row, count] of grid.answers[bin]!) add(bin, yOf(row), count);
+    }
+    // Colours have no other identity than their place.
+    // oxlint-disable-next-line react/no-array-index-key
+    return paths.map((path, step) => <path key={step} className={`heat-${step}`} d={path} />);
+  },
+  (a, b) =>
+    a.grid === b.grid &&
+    a.shown === b.shown &&
+    a.height === b.height &&
+    a.top === b.top &&
+    a.x.range().join() === b.x.range().join(),
+);

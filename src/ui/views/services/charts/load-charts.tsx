@@ -1,0 +1,116 @@
+import { useMemo, useState, type ReactNode } from "react";
+import { countText } from "../../../shared/format/time.ts";
+import { useRun } from "../../../run/state/run-store.ts";
+import { select, useSelection } from "../../../run/state/selection-store.ts";
+import { BinSlider, useKnownBins } from "./bin-slider.tsx";
+import { abridgeGroups, isMeasured, MAX_SHOWN_GROUPS, type CallGroup } from "../data/call-graph.ts";
+import { chartOf, type RowValues } from "./chart-of.ts";
+import { LatencyChart } from "./latency-chart.tsx";
+import { LoadPlot } from "./load-plot.tsx";
+import type { RunLoad } from "../data/run-load.ts";
+import { useLoad } from "../data/use-load.ts";
+import "../services.css";
+import "./load-charts.css";
+
+/** What a system was asked and did over the run's time, one row under the other on one axis. */
+export function LoadCharts({ onMore }: { readonly onMore: () => void }): ReactNode {
+  const now = useLoad();
+  const chosen = useSelection(({ selection }) =>
+    selection.kind === "group"
+      ? selection.name
+      : selection.kind === "node"
+        ? (now?.load.groups.find(({ nodes }) => nodes.includes(selection.node))?.name ?? "")
+        : "",
+  );
+  const isCounted = useRun((state) => state.info?.isCounted) === true;
+  const [isLatency, setLatency] = useState(false);
+  if (now === undefined) return null;
+  const services = now.load.groups.filter(isMeasured);
+  const service = services.find(({ name }) => name === chosen) ?? services[0]!;
+  // A run that only counts has no single answers.
+  const hasClients =
+    !isCounted &&
+    now.load.groups.some(({ kind, calls }) => kind === "clients" && calls.includes(service.name));
+  const Chart = isLatency && hasClients ? LatencyChart : Rows;
+  return (
+    <div className="load-charts">
+      {services.length > 1 && <Services services={services} shown={service} />}
+      <Chart key={service.name} load={now.load} group={service} />
+      {hasClients && (
+        <button
+          type="button"
+          className="small load-latency"
+          aria-pressed={isLatency}
+          onClick={() => setLatency(!isLatency)}
+        >
+          Latencies
+        </button>
+      )}
+      <button type="button" className="small load-more" onClick={onMore}>
+        More charts
+      </button>
+    </div>
+  );
+}
+
+function Services({
+  services,
+  shown,
+}: {
+  readonly services: readonly CallGroup[];
+  readonly shown: CallGroup;
+}): ReactNode {
+  return (
+    <fieldset className="load-services" aria-label="System">
+      {abridgeGroups(services, shown.name).map(({ name }) => (
+        <button
+          key={name}
+          type="button"
+          className="small"
+          aria-pressed={name === shown.name}
+          onClick={() => select({ kind: "group", name })}
+        >
+          {name}
+        </button>
+      ))}
+      {services.length > MAX_SHOWN_GROUPS && (
+        <span className="quiet">and {countText(services.length - MAX_SHOWN_GROUPS)} more</span>
+      )}
+    </fieldset>
+  );
+}
+
+interface RowsProps {
+  readonly load: RunLoad;
+  readonly group: CallGroup;
+}
+
+function Rows({ load, group }: RowsProps): ReactNode {
+  const untilUs = useRun((state) => state.info?.untilUs ?? 0);
+  const isCounted = useRun((state) => state.info?.isCounted) === true;
+  const chart = useMemo(() => chartOf(load, group, untilUs, isCounted), [load, group, untilUs, isCounted]);
+  const { bins } = chart;
+  const known = useKnownBins(load, bins, untilUs);
+  chart.extend(known.computedUs);
+  const shown = Math.min(known.seen, chart.length);
+  // The chart grows in place.
+  // oxlint-disable-next-line react/exhaustive-deps
+  const rows = useMemo(() => chart.rows(), [chart, shown]);
+  const { row = -1, timeUs = 0 } = useLoad() ?? {};
+  const now = chart.valuesAt(row, load.isStale(group.nodes, timeUs));
+  const valuesOf = (bin: number, isPointed: boolean): RowValues =>
+    isPointed ? new Map(rows.map(({ id, says }) => [id, says(bin)])) : now;
+  const words = (bin: number, isPointed: boolean): string => {
+    const values = valuesOf(bin, isPointed);
+    return rows
+      .map(({ id, title }) => `${title} ${(values.get(id) ?? []).filter(Boolean).join(", ")}`)
+      .join("; ");
+  };
+  return (
+    <BinSlider label={`${group.name} over time`} {...{ bins, untilUs, shown, words }}>
+      {(bin, room, isPointed) => (
+        <LoadPlot {...{ rows, bins, shown, ...room }} values={valuesOf(bin, isPointed)} />
+      )}
+    </BinSlider>
+  );
+}

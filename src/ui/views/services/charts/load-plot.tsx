@@ -1,0 +1,185 @@
+import { scaleLinear } from "d3";
+import { memo, type ReactNode } from "react";
+import { isolatedBins, type TimeBins } from "../../charts/time-bins.ts";
+import type { RowValues } from "./chart-of.ts";
+import { topOf, type LoadRow, type Shape } from "./load-rows.ts";
+import type { PlotRoom, Scale } from "./plot-frame.tsx";
+import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
+
+interface Props extends PlotRoom {
+  readonly rows: readonly LoadRow[];
+  readonly bins: TimeBins;
+  /** Bins that were played. */
+  readonly shown: number;
+  /** The values next to the rows: those at the playhead, or of the bin under the pointer. */
+  readonly values: RowValues;
+}
+
+/** Height of two lines of labels plus the gap to the next row. Large text shrinks to fit it. */
+const ROW_HEIGHT_EM = 2.8;
+const MIN_TEXT_SIZE = 12;
+
+/** Rows of charts under each other, with the values of one moment at their end. */
+export function LoadPlot({
+  rows,
+  bins,
+  shown,
+  values,
+  x,
+  top,
+  bottom,
+  right,
+  textSize: maxTextSize,
+  isPhone,
+}: Props): ReactNode {
+  const each = (bottom - top) / rows.length;
+  const textSize = Math.min(maxTextSize, Math.max(MIN_TEXT_SIZE, Math.floor(each / ROW_HEIGHT_EM)));
+  return (
+    <>
+      <defs>
+        <pattern id="rungs" width="4" height="4" patternUnits="userSpaceOnUse">
+          {/* The tint keeps a bar visible if it is narrow enough to fall between two stripes. */}
+          <rect width="4" height="4" fill="var(--flow)" fillOpacity="0.4" />
+          <rect width="1.5" height="4" fill="var(--flow)" />
+        </pattern>
+      </defs>
+      {rows.map((row, index) => {
+        const base = top + (index + 1) * each;
+        const [strong, more] = (shown === 0 ? undefined : values.get(row.id)) ?? ["", ""];
+        const two = more !== "" || isPhone;
+        const middle = base - each / 2 + textSize * 0.35;
+        return (
+          <g key={row.id} style={{ fontSize: textSize }}>
+            <Curves row={row} bins={bins} shown={shown} x={x} base={base} height={each - 8} />
+            <Labels row={row} bins={bins} shown={shown} x={x} base={base} height={each - 8} />
+            {!isPhone && (
+              <>
+                <text x={0} y={middle - textSize * 0.6} className="tb">
+                  {row.title}
+                </text>
+                <text x={0} y={middle + textSize * 0.6} className="t3">
+                  {row.detail}
+                </text>
+              </>
+            )}
+            <text x={right + 10} y={middle - (two ? textSize * 0.6 : 0)} className="tb">
+              {strong}
+            </text>
+            <text x={right + 10} y={middle + textSize * 0.6} className="t2">
+              {isPhone && (row.isQualified !== true || more === "") ? row.title : more}
+            </text>
+          </g>
+        );
+      })}
+    </>
+  );
+}
+
+interface CurvesProps {
+  readonly row: LoadRow;
+  readonly bins: TimeBins;
+  readonly shown: number;
+  readonly x: Scale;
+  readonly base: number;
+  readonly height: number;
+}
+
+const Curves = memo(
+  function Curves({ row, bins, shown, x, base, height }: CurvesProps): ReactNode {
+    const y = scaleLinear([0, topOf(row, shown)], [base, base - height]);
+    const [from = 0, to = 0] = x.range();
+    return (
+      <>
+        <path className="load-base" d={`M${from} ${Math.round(base) + 0.5}H${to}`} />
+        {row.shapes.map((shape) => (
+          <path
+            key={shape.look}
+            className={`load-${shape.look}`}
+            d={pathOf(shape, bins, shown, x, y)}
+            {...(shape.look === "again" ? { fill: "url(#rungs)" } : {})}
+          />
+        ))}
+        {row.shapes
+          .filter(({ look }) => !AREAS.includes(look) && look !== "outline")
+          .flatMap(({ look, values }) =>
+            isolatedBins(values, shown).map((bin) => (
+              <circle
+                key={`${look} ${bin}`}
+                className={`load-dot load-${look}`}
+                cx={x((bin + 0.5) * bins.widthUs)}
+                cy={y(values[bin]!)}
+                r={look === "line" ? 1.25 : 2.5}
+              />
+            )),
+          )}
+      </>
+    );
+  },
+  (a, b) =>
+    a.row === b.row &&
+    a.shown === b.shown &&
+    a.base === b.base &&
+    a.height === b.height &&
+    a.x.range().join() === b.x.range().join(),
+);
+
+/** Before the first value where there is room, and over it where there is none. */
+function Labels({ row, bins, shown, x, base, height }: CurvesProps): ReactNode {
+  const y = scaleLinear([0, topOf(row, shown)], [base, base - height]);
+  const [from = 0] = x.range();
+  const uniqueKey = createUniqueKeys();
+  return row.shapes.map(({ label, values }) => {
+    const first = values.slice(0, shown).findIndex((value) => value !== undefined);
+    if (label === undefined || first < 0) return null;
+    const at = x((first + 0.5) * bins.widthUs);
+    const isBefore = at - from > label.length * 8 + 8;
+    const level = y(values[first]!);
+    return (
+      <text
+        key={uniqueKey(label)}
+        className={isBefore ? "t2 end" : "halo"}
+        x={isBefore ? at - 6 : from + 2}
+        y={isBefore ? level + 4 : level - 4}
+      >
+        {label}
+      </text>
+    );
+  });
+}
+
+const AREAS: readonly Shape["look"][] = ["flow", "again", "good", "burn"];
+
+/** Areas and outlines have steps, as what is counted; lines go through the middles of bins, and break where there is nothing. */
+function pathOf(
+  { look, values, from }: Shape,
+  { widthUs }: TimeBins,
+  shown: number,
+  x: Scale,
+  y: Scale,
+): string {
+  const at = (bin: number): string => x(bin * widthUs).toFixed(1);
+  const heightOf = (all: Shape["values"], bin: number): string => y(all[bin] ?? 0).toFixed(1);
+  if (shown === 0) return "";
+  if (AREAS.includes(look)) {
+    let path = `M${at(0)} ${from === undefined ? y(0) : heightOf(from, 0)}`;
+    for (let bin = 0; bin < shown; bin++) path += `V${heightOf(values, bin)}H${at(bin + 1)}`;
+    if (from === undefined) return `${path}V${y(0)}Z`;
+    for (let bin = shown - 1; bin >= 0; bin--) path += `V${heightOf(from, bin)}H${at(bin)}`;
+    return `${path}Z`;
+  }
+  let path = "";
+  let isOpen = false;
+  for (let bin = 0; bin < shown; bin++) {
+    if (values[bin] === undefined) isOpen = false;
+    else if (look === "outline") {
+      path += isOpen
+        ? `V${heightOf(values, bin)}H${at(bin + 1)}`
+        : `M${at(bin)} ${heightOf(values, bin)}H${at(bin + 1)}`;
+      isOpen = true;
+    } else {
+      path += `${isOpen ? "L" : "M"}${at(bin + 0.5)} ${heightOf(values, bin)}`;
+      isOpen = true;
+    }
+  }
+  return path;
+}

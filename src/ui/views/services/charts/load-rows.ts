@@ -1,0 +1,195 @@
+import { formatTime } from "../../../../base/index.ts";
+import { countText, formatMean } from "../../../shared/format/time.ts";
+import { formatCovered } from "../data/latencies.ts";
+import type { ChartedLevel } from "../data/run-load.ts";
+import type { ServicePoint } from "../data/service-point.ts";
+
+type Values = readonly (number | undefined)[];
+
+/** One shape in a row of the charts. `area`: from the axis up; `over`: on top of the area `of`. */
+export interface Shape {
+  readonly look: "flow" | "again" | "good" | "burn" | "outline" | "line" | "dashed" | "unheard" | "limit";
+  readonly values: Values;
+  /** An area stands on these values; on the axis without them. */
+  readonly from?: Values;
+  /** Stands at its beginning. */
+  readonly label?: string;
+}
+
+/** One quantity over time. */
+export interface LoadRow {
+  readonly id: string;
+  readonly title: string;
+  readonly detail: string;
+  readonly shapes: readonly Shape[];
+  /** Where the scale ends; with the largest value unless given. */
+  readonly top?: number;
+  /** Whether the value misleads without the words after it, so that a narrow screen shows them instead of the title. */
+  readonly isQualified?: boolean;
+  /** Whether the strong words describe the instant of a sample, unlike a rate. */
+  readonly isLevel?: boolean;
+  /** Its value at a bin in words: the strong ones, and more. */
+  readonly says: (bin: number) => readonly [strong: string, more: string];
+}
+
+/** The highest value of each level in each bin, at any one replica. */
+export interface Peaks {
+  readonly byBin: readonly Readonly<Record<ChartedLevel, number>>[];
+  readonly isReplicated: boolean;
+}
+
+/**
+ * Returns a row that draws the peak of a level in each bin, so that a burst between two samples is visible.
+ *
+ * @param current - The level of the whole system at the end of each bin.
+ */
+export function levelRow(
+  title: string,
+  level: ChartedLevel,
+  current: readonly number[],
+  { byBin, isReplicated }: Peaks,
+): LoadRow {
+  const values = byBin.map((peaks) => peaks[level]);
+  const isAge = level === "age";
+  const format = (value = 0): string => (isAge && value > 0 ? formatTime(value) : countText(value));
+  return {
+    id: title,
+    title,
+    detail: isReplicated ? "peak per replica" : "peak",
+    shapes: [{ look: isAge ? "line" : "flow", values }],
+    isQualified: true,
+    isLevel: true,
+    says: (bin) => [
+      isAge ? `age ${current[bin] ? format(current[bin]) : "–"}` : `${format(current[bin])} ${title}`,
+      `${isReplicated ? "replica peak" : "peak"} ${format(values[bin])}`,
+    ],
+  };
+}
+
+/** The rows of charts that a service has something for. A run that only counts has no single answers: of their times there is a mean. */
+export function loadRowsOf(
+  points: readonly ServicePoint[],
+  peaks: Peaks,
+  { hasClients, hasTimeout, isCounted }: Record<"hasClients" | "hasTimeout" | "isCounted", boolean>,
+): readonly LoadRow[] {
+  const of = <Name extends keyof ServicePoint>(name: Name): ServicePoint[Name][] =>
+    points.map((point) => point[name]);
+  const [asked, again, done, inTime, waiting] = [
+    of("asked"),
+    of("again"),
+    of("done"),
+    of("inTime"),
+    of("waiting"),
+  ];
+  const [capacity, p50, p99, stays] = [of("capacity"), of("p50"), of("p99"), of("stays")];
+  const [attempts, burn, coverage] = [of("attempts"), of("burn"), of("coverage")];
+  const first = asked.map((all, bin) => all - again[bin]!);
+  const rate = (values: Values, bin: number): string => formatMean(values[bin] ?? 0);
+  const time = (us: number | undefined): string => (us === undefined ? "–" : formatTime(us));
+  const decades = burn.map(decadesOf);
+  const allowed = burn.map(() => ALLOWED);
+  const rows: LoadRow[] = [
+    {
+      id: "asked",
+      title: "asked",
+      detail: "a second",
+      shapes: [
+        { look: "flow", values: first },
+        { look: "again", values: asked, from: first },
+        { look: "limit", values: capacity, label: "capacity" },
+      ],
+      says: (bin) => [rate(asked, bin), `${rate(first, bin)} of them new`],
+    },
+    {
+      id: "answered",
+      title: "answered",
+      detail: "a second",
+      shapes: [
+        ...(hasClients && inTime.some((value) => value !== undefined)
+          ? [{ look: "good", values: inTime } as const]
+          : []),
+        { look: "outline", values: done },
+      ],
+      says: (bin) =>
+        hasClients && inTime[bin] !== undefined
+          ? [`${rate(inTime, bin)} ${hasTimeout ? "in time" : "answered"}`, `${rate(done, bin)} done`]
+          : [rate(done, bin), ""],
+    },
+    levelRow("waiting", "queued", waiting, peaks),
+  ];
+  if (!hasClients) return rows;
+  return [
+    ...rows,
+    isCounted
+      ? {
+          id: "latency",
+          title: "time inside",
+          detail: "mean",
+          shapes: [{ look: "line", values: stays }],
+          says: (bin) => [time(stays[bin]), ""],
+        }
+      : {
+          id: "latency",
+          title: "time to answer",
+          detail: "p50, p99",
+          isQualified: true,
+          shapes: [
+            { look: "line", values: p50 },
+            { look: "dashed", values: p99 },
+            { look: "unheard", values: stays },
+          ],
+          says: (bin) =>
+            stays[bin] === undefined
+              ? [
+                  `${time(p50[bin])}, ${time(p99[bin])}`,
+                  coverage[bin] === undefined ? "" : formatCovered(coverage[bin]),
+                ]
+              : [`${time(stays[bin])} inside`, inTime[bin] === 0 ? "none succeeded" : ""],
+        },
+    {
+      id: "attempts",
+      title: "attempts",
+      detail: "per request",
+      shapes: [{ look: "line", values: attempts }],
+      // Completed requests lag behind a stall; the ratio of all attempts to first attempts does not.
+      says: (bin) => [
+        attempts[bin] === undefined ? "none completed" : `${attempts[bin].toFixed(1)} if completed`,
+        first[bin]! > 0 ? `${(asked[bin]! / first[bin]!).toFixed(1)} sent per new` : "",
+      ],
+    },
+    {
+      id: "budget",
+      title: "error budget",
+      detail: "burn rate",
+      shapes: [
+        { look: "burn", values: decades.map((value = 0) => Math.max(ALLOWED, value)), from: allowed },
+        { look: "line", values: decades },
+        { look: "limit", values: allowed, label: "1×" },
+      ],
+      top: DECADES,
+      says: (bin) => [burnText(burn[bin]), ""],
+    },
+  ];
+}
+
+/** Burn rates are drawn on a logarithmic scale from 0.1 to 1,000: a rate of 1, which is allowed, is one decade up. */
+const DECADES = 4;
+const ALLOWED = 1;
+
+function decadesOf(burnRate: number | undefined): number | undefined {
+  return burnRate && Math.min(DECADES, Math.max(0, Math.log10(burnRate) + ALLOWED));
+}
+
+function burnText(rate: number | undefined): string {
+  if (rate === undefined) return "–";
+  return `${rate < 10 ? Number(rate.toFixed(1)) : countText(rate)}×`;
+}
+
+/** From 0 up to the largest value that is shown. */
+export function topOf({ shapes, top: given }: LoadRow, shown: number): number {
+  if (given !== undefined) return given;
+  let top = 0;
+  for (const { values } of shapes)
+    for (let bin = 0; bin < shown; bin++) top = Math.max(top, values[bin] ?? 0);
+  return top > 0 ? top : 1;
+}

@@ -1,0 +1,54 @@
+import { countText, formatMean } from "../../../shared/format/time.ts";
+import { levelRow, type LoadRow, type Peaks } from "./load-rows.ts";
+import { fullAt, type QueueLoad } from "../data/queue-load.ts";
+
+/** The rows of a queue's chart. */
+export function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly LoadRow[] {
+  const valuesOf = (what: (now: QueueLoad) => number): readonly number[] => all.map(what);
+  const arrived = valuesOf((now) => now.arrived);
+  const done = valuesOf((now) => now.acknowledged);
+  const waiting = valuesOf((now) => now.waiting);
+  const ages = valuesOf((now) => now.ageUs);
+  const again = valuesOf((now) => now.redelivered);
+  const away = valuesOf((now) => now.refused + now.dropped);
+  const length = levelRow("waiting", "queued", waiting, peaks);
+  const longest = Math.max(0, ...peaks.byBin.map(({ queued }) => queued));
+  const bound = all.map(({ replicaRoom: room }) => (fullAt({ room }, longest).isBound ? room : undefined));
+  const text = (values: readonly number[], bin: number): string => formatMean(values[bin] ?? 0);
+  return [
+    {
+      id: "arrived",
+      title: "arrive",
+      detail: "a second",
+      shapes: [
+        { look: "flow", values: arrived },
+        { look: "outline", values: done },
+      ],
+      says: (bin) => [text(arrived, bin), `${text(done, bin)} done`],
+    },
+    {
+      ...length,
+      shapes: [...length.shapes, { look: "limit", values: bound, label: "room" }],
+      says(bin) {
+        const [current, peak] = length.says(bin);
+        // The longer label of a replica's peak fills the line.
+        return [current, peaks.isReplicated ? peak : `${peak}, ${countText(all[bin]?.out ?? 0)} out`];
+      },
+    },
+    levelRow("age", "age", ages, peaks),
+    {
+      id: "again",
+      title: "delivered again",
+      detail: "a second",
+      shapes: [{ look: "again", values: again }],
+      says: (bin) => [text(again, bin), `${countText(all[bin]?.dead ?? 0)} given up`],
+    },
+    {
+      id: "away",
+      title: "turned away",
+      detail: "a second",
+      shapes: [{ look: "flow", values: away }],
+      says: (bin) => [text(away, bin), ""],
+    },
+  ];
+}

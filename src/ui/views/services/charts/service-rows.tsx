@@ -1,0 +1,127 @@
+import type { ReactNode } from "react";
+import type { CallGroup } from "../data/call-graph.ts";
+import type { ServiceLoad } from "../data/run-load.ts";
+import type { Box } from "../graph/graph-layout.ts";
+import type { LoadNow } from "../data/use-load.ts";
+
+/** More replicas share a row each, and more slots a cell. */
+const MOST_ROWS = 6;
+const MOST_CELLS = 16;
+/** The queue's part of the width. */
+export const QUEUE = 0.42;
+
+interface RowsProps extends LoadNow {
+  readonly group: CallGroup;
+  readonly box: Box;
+  readonly now: ServiceLoad;
+}
+
+/** A row for each replica: those who wait in a bar as long as its room, and a cell for each slot. Those that get no requests have a small cross, and those that are down a cross over the whole row. A row whose sample is stale is an empty frame. */
+export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): ReactNode {
+  const waiting = merged(load.levels("queued", group.nodes, row));
+  const busy = merged(load.levels("busy", group.nodes, row));
+  const slots = merged(load.levels("slots", group.nodes, row));
+  const running = merged(group.nodes.map((node) => Number(load.statusOf(node, timeUs) !== "down")));
+  const stale = merged(group.nodes.map((node) => Number(load.isStale([node], timeUs))));
+  const isEach = waiting.length === group.nodes.length;
+  const height = (box.y1 - box.y0) / waiting.length;
+  const inner = box.x1 - box.x0;
+  const queueX = box.x0;
+  const slotsX = queueX + inner * QUEUE + 8;
+  // Without a bound the bar is as long as the longest queue so far.
+  const bound = now.room > 0 ? now.room - now.slots : Math.max(now.slots, load.mostWaiting(group.name, row));
+  const each = Math.max(1, bound / waiting.length);
+  const queueWidth = inner * QUEUE;
+  return (
+    <g>
+      {waiting.map((count, index) => {
+        const y = box.y0 + index * height;
+        const thick = Math.max(2, Math.min(14, height - 1.5));
+        const filled = Math.min(1, count / each) * queueWidth;
+        return (
+          // Rows have no other identity than their place.
+          // oxlint-disable-next-line react/no-array-index-key
+          <g key={index} transform={`translate(0 ${y + (height - thick) / 2})`}>
+            {isEach && running[index] === 1 && load.isOut(group.nodes[index]!, row) && (
+              <path className="taken-out" d={`M${slotsX - 6.5} ${thick / 2 - 2.5}l5 5m0-5l-5 5`} />
+            )}
+            {running[index] === 0 ? (
+              <path
+                className="replica-down"
+                d={`M${queueX} 0l${inner} ${thick}m0 ${-thick}l${-inner} ${thick}`}
+              />
+            ) : stale[index]! > 0 ? (
+              <rect className="queue-room" x={queueX} y={0.5} width={inner} height={Math.max(1, thick - 1)} />
+            ) : (
+              <>
+                <rect
+                  className="queue-room"
+                  x={queueX}
+                  y={0.5}
+                  width={queueWidth}
+                  height={Math.max(1, thick - 1)}
+                />
+                <rect className="queue" x={queueX} width={filled} height={thick} />
+                <Cells
+                  x={slotsX}
+                  width={box.x1 - slotsX}
+                  height={thick}
+                  busy={busy[index]!}
+                  slots={slots[index]!}
+                />
+              </>
+            )}
+          </g>
+        );
+      })}
+    </g>
+  );
+}
+
+interface CellsProps {
+  readonly x: number;
+  readonly width: number;
+  readonly height: number;
+  readonly busy: number;
+  readonly slots: number;
+}
+
+function Cells({ x, width, height, busy, slots }: CellsProps): ReactNode {
+  const count = Math.min(MOST_CELLS, Math.max(1, Math.round(slots)));
+  const pitch = width / count;
+  const full = slots === 0 ? 0 : Math.round((busy / slots) * count);
+  const cell = (index: number, inset: number): string => {
+    const [w, h] = [Math.max(1, pitch - 1.5 - 2 * inset), Math.max(1, height - 2 * inset)];
+    return `M${x + index * pitch + inset} ${inset}h${w}v${h}h${-w}z`;
+  };
+  const cells = Array.from({ length: count }, (_, index) => index);
+  return (
+    <>
+      <path
+        className="slots-free"
+        d={cells
+          .slice(full)
+          .map((index) => cell(index, 0.5))
+          .join("")}
+      />
+      <path
+        className="slots-busy"
+        d={cells
+          .slice(0, full)
+          .map((index) => cell(index, 0))
+          .join("")}
+      />
+    </>
+  );
+}
+
+/** At most so many rows: the values of neighbours are added up. */
+export function merged(values: readonly number[]): readonly number[] {
+  const each = Math.ceil(values.length / MOST_ROWS);
+  const rows: number[] = [];
+  values.forEach((value, index) => {
+    const row = Math.floor(index / each);
+    rows[row] = (rows[row] ?? 0) + value;
+  });
+  return rows;
+}

@@ -1,0 +1,37 @@
+import { formatMean } from "../../../shared/format/time.ts";
+import { levelRow, type LoadRow, type Peaks } from "./load-rows.ts";
+import type { StreamLoad } from "../data/stream-load.ts";
+
+/** The rows of a stream's chart. */
+export function streamRowsOf(all: readonly StreamLoad[], peaks: Peaks): readonly LoadRow[] {
+  const valuesOf = (what: keyof StreamLoad): readonly number[] => all.map((now) => now[what]);
+  const text = (what: keyof StreamLoad, bin: number): string => formatMean(all[bin]?.[what] ?? 0);
+  return [
+    {
+      id: "arrived",
+      title: "arrive",
+      detail: "a second",
+      shapes: [
+        { look: "flow", values: valuesOf("arrived") },
+        { look: "outline", values: valuesOf("processed") },
+      ],
+      says: (bin) => [text("arrived", bin), `${text("processed", bin)} processed`],
+    },
+    levelRow("behind", "lag", valuesOf("lag"), peaks),
+    levelRow("age", "age", valuesOf("ageUs"), peaks),
+    {
+      id: "again",
+      title: "delivered again",
+      detail: "a second",
+      shapes: [{ look: "again", values: valuesOf("redelivered") }],
+      says: (bin) => [text("redelivered", bin), ""],
+    },
+    {
+      id: "rebalances",
+      title: "rebalances",
+      detail: "so far",
+      shapes: [{ look: "line", values: valuesOf("rebalances") }],
+      says: (bin) => [text("rebalances", bin), ""],
+    },
+  ];
+}

@@ -1,0 +1,79 @@
+import {
+  AnswerSeries,
+  BurnWatch,
+  isSuccess,
+  priorRateOf,
+  type ClientLoadPlan,
+  type Firing,
+} from "../../../../metrics/index.ts";
+import type { RecordedEntry } from "../../../run/data/progress.ts";
+import type { Samples } from "../../../run/data/samples.ts";
+import type { GroupSeries } from "./group-series.ts";
+
+/** `alert: 14.4× over 1 h` */
+export function alertText({ alert }: Firing): string {
+  return `alert: ${alert.burnRate}× over ${alert.name.replace(/\D/, " $&")}`;
+}
+
+/** The alerts on the error budget of each client group, as the samples come in. */
+export class Alerts {
+  /** In order of time. An alert is on while it is on for any group. */
+  firings: readonly Firing[] = [];
+  readonly #groups: readonly {
+    series: GroupSeries;
+    answers: AnswerSeries;
+    watch: BurnWatch;
+  }[];
+  readonly #answersByNode = new Map<number, AnswerSeries>();
+  #rows = 0;
+  #entries = 0;
+
+  constructor(
+    clients: readonly {
+      series: GroupSeries;
+      nodes: readonly number[];
+      objective: number;
+      loads: readonly ClientLoadPlan[];
+    }[],
+  ) {
+    const all = clients.flatMap(({ loads }) => loads);
+    this.#groups = clients.map(({ series, nodes, objective, loads }) => {
+      const answers = new AnswerSeries();
+      for (const node of nodes) this.#answersByNode.set(node, answers);
+      return { series, answers, watch: new BurnWatch(answers, objective, priorRateOf(loads, all)) };
+    });
+  }
+
+  /** To be called when the clients' series have the samples. */
+  extend({ length, timesUs }: Samples, history: readonly RecordedEntry[]): void {
+    for (; this.#rows < length; this.#rows++) {
+      const timeUs = timesUs[this.#rows]!;
+      this.#addCompletions(history, timeUs);
+      for (const { series, answers } of this.#groups) {
+        const total = (measure: string): number => series.at(measure, this.#rows) ?? 0;
+        answers.addSample(timeUs, total("ok"), total("failed") + total("unknown"));
+      }
+    }
+    this.#addCompletions(history, Infinity);
+    for (const { watch } of this.#groups) watch.extend();
+    const merged: Firing[] = [];
+    for (const firing of this.#groups
+      .flatMap(({ watch }) => watch.firings)
+      .sort((a, b) => a.fromUs - b.fromUs)) {
+      const index = merged.findLastIndex(({ alert }) => alert === firing.alert);
+      const last = merged[index];
+      if (last === undefined || last.toUs < firing.fromUs) merged.push(firing);
+      else merged[index] = { ...last, toUs: Math.max(last.toUs, firing.toUs) };
+    }
+    this.firings = merged;
+  }
+
+  #addCompletions(history: readonly RecordedEntry[], beforeUs: number): void {
+    for (; (history[this.#entries]?.timeUs ?? Infinity) < beforeUs; this.#entries++) {
+      const entry = history[this.#entries]!;
+      if (entry.type === "invoke" || (entry.update?.position ?? "last") !== "last") continue;
+      const succeeded = Number(isSuccess(entry));
+      this.#answersByNode.get(entry.node)?.addCompletions(entry.timeUs, succeeded, 1 - succeeded);
+    }
+  }
+}

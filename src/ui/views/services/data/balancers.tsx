@@ -1,0 +1,94 @@
+import type { ReactNode } from "react";
+import { countText } from "../../../shared/format/time.ts";
+import { LETTER, shortName } from "../../../shared/components/short-name.ts";
+import type { CallGroup } from "./call-graph.ts";
+import { GroupButton } from "../group-button.tsx";
+import type { RunLoad } from "./run-load.ts";
+import type { Box, LoopPlaces } from "../graph/graph-layout.ts";
+
+interface Props {
+  readonly load: RunLoad;
+  readonly row: number;
+  readonly places: LoopPlaces;
+  readonly textSize: number;
+}
+
+/** Where along the way of requests a balancer stands: right of the words for what is new, left of those for what arrives. */
+const ALONG = 0.52;
+/** In letters: a way that is shorter has no room for the name. */
+const LEAST_WAY = 52;
+
+/** Returns the position of the load balancer between clients and the system that they call. */
+export function balancerX({ x0, x1 }: Box): number {
+  return x0 + (x1 - x0) * ALONG;
+}
+
+/** Balancers as bars across the flows that they spread. */
+export function Balancers({ load, row, places, textSize }: Props): ReactNode {
+  const named = new Map(load.groups.map((group) => [group.name, group]));
+  const drawn = new Set<string>();
+  return load.groups.flatMap((caller) =>
+    Array.from(caller.through, ([to, by]) => {
+      const group = named.get(by);
+      const target = places.systems.get(to);
+      if (group === undefined || target === undefined || drawn.has(by)) return null;
+      drawn.add(by);
+      const isFirst = places.loop.clients === caller;
+      const left = isFirst ? places.loop.box.x0 : (places.systems.get(caller.name)?.x1 ?? 0);
+      const isRoomy = target.x0 - left > LEAST_WAY * LETTER * textSize;
+      const x = isFirst ? balancerX(places.loop.box) : left + (target.x0 - left) * 0.4;
+      const servers = named.get(to)!.nodes.length;
+      return (
+        <Bar
+          key={by}
+          {...{ group, load, row, servers, x, textSize, isRoomy }}
+          y0={target.y0}
+          y1={target.y1}
+        />
+      );
+    }),
+  );
+}
+
+interface BarProps {
+  readonly group: CallGroup;
+  readonly load: RunLoad;
+  readonly row: number;
+  /** Nodes behind it. */
+  readonly servers: number;
+  readonly x: number;
+  readonly y0: number;
+  readonly y1: number;
+  readonly textSize: number;
+  readonly isRoomy: boolean;
+}
+
+function Bar({ group, load, row, servers, x, y0, y1, textSize: size, isRoomy }: BarProps): ReactNode {
+  const alive = load.serversInUse(group.name, row);
+  const lacks = row >= 0 && alive < servers ? `${countText(alive)} of ${countText(servers)}` : "";
+  const half = isRoomy ? (Math.min(group.name.length, 14) * LETTER * size) / 2 + 4 : 12;
+  return (
+    <GroupButton
+      group={group}
+      says={`spreads over ${lacks === "" ? countText(alive) : lacks}`}
+      box={{ x0: x - half, x1: x + half, y0: y0 - size * 1.7, y1: Math.max(y1, y0 + 8) + 4 }}
+    >
+      <path className="balancer" d={`M${x} ${y0 - 4}V${Math.max(y1, y0 + 8)}`} />
+      {isRoomy && (
+        <text className="mid t2 halo" x={x} y={y0 - size * 0.65} style={{ fontSize: size }}>
+          {shortName(group.name, 14)}
+        </text>
+      )}
+      {lacks !== "" && (
+        <text
+          className="mid tf halo"
+          x={x}
+          y={y0 - size * (isRoomy ? 1.95 : 0.65)}
+          style={{ fontSize: size }}
+        >
+          {lacks}
+        </text>
+      )}
+    </GroupButton>
+  );
+}

@@ -1,0 +1,80 @@
+import { toPercent } from "../../../../base/index.ts";
+import { countText, formatMean } from "../../../shared/format/time.ts";
+import type { Wordings } from "../graph/packed-words.ts";
+import type { CallGroup } from "./call-graph.ts";
+import { MEAN_US, type RunLoad, type SampledFact } from "./run-load.ts";
+
+/** What a cache did at a moment: a second, as the mean of the last seconds, and how full it was. */
+export interface CacheLoad {
+  readonly hits: number;
+  readonly misses: number;
+  /** Reads answered with a value whose time was over. */
+  readonly stale: number;
+  readonly writes: number;
+  readonly evicted: number;
+  readonly entries: number;
+  readonly room: number;
+  /** Writes that were answered and that the store does not have yet. */
+  readonly unwritten: number;
+}
+
+export function cacheLoad(load: RunLoad, { name }: CallGroup, row: number, meanUs = MEAN_US): CacheLoad {
+  const rate = (measure: string): number => load.rate(name, measure, row, meanUs) ?? 0;
+  const level = (measure: string, at = row): number => load.series(name).at(measure, at) ?? 0;
+  return {
+    hits: rate("hits"),
+    misses: rate("misses"),
+    stale: rate("stale"),
+    writes: rate("writes"),
+    evicted: rate("evicted"),
+    entries: level("entries"),
+    room: level("room", Math.max(0, row)),
+    unwritten: level("unwritten"),
+  };
+}
+
+export const readsOf = ({ hits, misses, stale }: CacheLoad): number => hits + misses + stale;
+
+/** The share of reads that were answered from memory, stale ones included; undefined while there are none. */
+export function hitRatio(now: CacheLoad): number | undefined {
+  const reads = readsOf(now);
+  return reads > 0 ? (now.hits + now.stale) / reads : undefined;
+}
+
+/** Formats a fraction as a whole percentage, without rounding to 0% or 100%. */
+export function percentText(share: number | undefined): string {
+  if (share === undefined) return "–";
+  const rounded = toPercent(share, 0);
+  if (rounded === 100 && share < 1) return "> 99%";
+  return rounded === 0 && share > 0 ? "< 1%" : `${rounded}%`;
+}
+
+export function cacheWords(now: CacheLoad): readonly Wordings[] {
+  const { misses, stale, evicted, unwritten } = now;
+  const ratio = hitRatio(now);
+  const [percent, missed, old, gone] = [percentText(ratio), ...[misses, stale, evicted].map(formatMean)];
+  return [
+    ratio === undefined ? ["no reads"] : [`${percent} from memory`, `${percent} hits`, percent],
+    misses === 0 ? [] : [`${missed} missed a second`, `${missed} missed`],
+    stale === 0 ? [] : [`${old} stale`],
+    unwritten < 0.5 ? [] : [`${countText(unwritten)} not written yet`, `${countText(unwritten)} unwritten`],
+    evicted === 0 ? [] : [`${gone} evicted`],
+  ];
+}
+
+export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
+  // A cache that is down has no room.
+  const entries = now.room > 0 ? `${countText(now.entries)} of ${countText(now.room)}` : "–";
+  const rate = (value: number): string => `${formatMean(value)}/s`;
+  return [
+    { label: "entries", isLevel: true, value: entries, isLong: true },
+    { label: "hits", value: rate(now.hits + now.stale) },
+    { label: "misses", value: rate(now.misses) },
+    { label: "stale", value: rate(now.stale) },
+    { label: "evicted", value: rate(now.evicted) },
+    { label: "writes", value: rate(now.writes) },
+    ...(now.unwritten > 0
+      ? [{ label: "not written yet", isLevel: true, value: countText(now.unwritten) }]
+      : []),
+  ];
+}

@@ -1,0 +1,38 @@
+import { addToGroup, toPercent } from "../../../../base/index.ts";
+import { isSuccess } from "../../../../metrics/index.ts";
+import type { RecordedEntry } from "../../../run/data/progress.ts";
+
+/** Width of a bin, µs: that of the engine's samples. */
+export const BIN_US = 100_000;
+
+/** Formats the fraction of completed requests that a percentile covers. It is rounded down, so 100% means all of them. */
+export function formatCovered(fraction: number): string {
+  return `${toPercent(fraction, 0, Math.floor)}% of completed`;
+}
+
+/** Times to an answer of a group of clients, by the bin in which the answer came. */
+export class Latencies {
+  readonly #tookUs = new Map<number, number[]>();
+  /** The start of each unfinished update, by id. Its reads and compare-and-sets are one request, as in the metrics. */
+  readonly #updateStartsUs = new Map<number, number>();
+
+  /** Records an operation of the group. Calls must be in order of completion. */
+  add(invokeUs: number, completeUs: number, completion: RecordedEntry): void {
+    const { update } = completion;
+    const startUs = (update && this.#updateStartsUs.get(update.id)) ?? invokeUs;
+    if (update?.position === "inner") {
+      this.#updateStartsUs.set(update.id, startUs);
+      return;
+    }
+    if (update !== undefined) this.#updateStartsUs.delete(update.id);
+    if (isSuccess(completion))
+      addToGroup(this.#tookUs, Math.floor(completeUs / BIN_US), completeUs - startUs);
+  }
+
+  /** Those that arrived in the bins `from ≤ bin < to`, µs, unsorted. */
+  between(from: number, to: number): readonly number[] {
+    const all: number[] = [];
+    for (let bin = from; bin < to; bin++) for (const us of this.#tookUs.get(bin) ?? []) all.push(us);
+    return all;
+  }
+}

@@ -1,0 +1,19 @@
+import { timeBins, type TimeBins } from "../../charts/time-bins.ts";
+import { BIN_US } from "./latencies.ts";
+
+export interface LoadBins extends TimeBins {
+  /** The end of the last bin, which may be shorter than the others, µs. */
+  readonly endUs: number;
+}
+
+/** Returns bins that cover a run up to the last multiple of `BIN_US`. No bin is narrower than the interval between samples. */
+export function loadBins(untilUs: number): LoadBins {
+  const endUs = Math.max(1, Math.floor(untilUs / BIN_US)) * BIN_US;
+  const widthUs = Math.max(BIN_US, timeBins(endUs).widthUs);
+  return { widthUs, count: Math.ceil(endUs / widthUs), endUs };
+}
+
+/** Returns the start and end of a bin, µs. */
+export function binSpan({ widthUs, endUs }: LoadBins, bin: number): readonly [fromUs: number, toUs: number] {
+  return [bin * widthUs, Math.min(endUs, (bin + 1) * widthUs)];
+}

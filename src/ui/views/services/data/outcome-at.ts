@@ -1,0 +1,24 @@
+import { formatRecovery } from "../../../../metrics/index.ts";
+import type { Judgement } from "../../../../session/index.ts";
+
+/** A negative or inconclusive verdict appears this long after the fault, or at the end of the run if that is earlier, µs. */
+const REVEAL_DELAY_US = 5_000_000;
+
+/** Returns the recovery verdict once the playhead has reached the time at which it becomes visible. */
+export function outcomeAt(
+  { recovery, summary }: Pick<Judgement, "recovery" | "summary">,
+  timeUs: number,
+  untilUs: number,
+): "valid" | "invalid" | "unknown" | "inapplicable" | undefined {
+  if (recovery === undefined) return undefined;
+  if (recovery.kind === "recovered") {
+    if (timeUs < (recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs)) return undefined;
+    if (recovery.isWithoutEffect) return "unknown";
+    // The summary marks a recovery as degraded if a harmful fault repeats, earlier requests never complete, or a system stays saturated.
+    const { title } = formatRecovery(recovery);
+    const conclusion = [summary, ...summary.others].find((one) => one.title === title);
+    return conclusion?.status === "degraded" ? "inapplicable" : "valid";
+  }
+  if (timeUs < Math.min(untilUs, recovery.faultEndUs + REVEAL_DELAY_US)) return undefined;
+  return recovery.kind === "not-recovered" ? "invalid" : "unknown";
+}

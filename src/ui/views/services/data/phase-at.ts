@@ -1,0 +1,37 @@
+import { countLeading, isLeadingRole } from "../../../../base/index.ts";
+import type { NodePhase } from "../../../run/data/node-history.ts";
+import type { RunData } from "../../../run/data/run-data.ts";
+
+/** A node's phase at a time, whatever happened at it included; undefined before the first. */
+export function phaseAt({ nodes }: RunData, node: number, timeUs: number): NodePhase | undefined {
+  const phases = nodes.phases(node);
+  return phases[countLeading(phases.length, (index) => phases[index]!.timeUs <= timeUs) - 1];
+}
+
+export const leads = (phase: NodePhase | undefined): boolean =>
+  phase !== undefined && phase.status === "up" && isLeadingRole(phase.role);
+
+/** What a system without numbers of its own does at a time. */
+interface SystemState {
+  readonly phases: readonly (NodePhase | undefined)[];
+  /** The node that leads. */
+  readonly leader: number | undefined;
+  readonly down: number;
+  /** Empty where there is nothing to tell. */
+  readonly says: string;
+}
+
+export function systemAt(
+  data: RunData,
+  group: readonly number[],
+  names: readonly { readonly name: string }[],
+  timeUs: number,
+): SystemState {
+  const phases = group.map((node) => phaseAt(data, node, timeUs));
+  const leader = group.find((_, index) => leads(phases[index]));
+  const hasRoles = group.some((node) => data.nodes.phases(node).some(({ role }) => isLeadingRole(role)));
+  const down = phases.filter((phase) => phase?.status === "down").length;
+  if (group.length === 1) return { phases, leader, down, says: phases[0]?.status ?? "" };
+  const lacks = hasRoles ? "no leader" : down > 0 ? `${down} of ${phases.length} down` : "";
+  return { phases, leader, down, says: leader === undefined ? lacks : `${names[leader]?.name} leads` };
+}

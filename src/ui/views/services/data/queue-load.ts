@@ -1,0 +1,107 @@
+import { formatTime } from "../../../../base/index.ts";
+import { countText, formatMean } from "../../../shared/format/time.ts";
+import type { Wordings } from "../graph/packed-words.ts";
+import type { CallGroup } from "./call-graph.ts";
+import { MEAN_US, type RunLoad, type SampledFact } from "./run-load.ts";
+import { scaleTop } from "../charts/scale-top.ts";
+
+/** What a queue did at a moment: a second, as the mean of the last seconds, and what was in it. */
+export interface QueueLoad {
+  readonly arrived: number;
+  readonly acknowledged: number;
+  readonly redelivered: number;
+  /** For want of room, or because they were too old. */
+  readonly refused: number;
+  readonly dropped: number;
+  readonly waiting: number;
+  /** Messages in the hands of consumers. */
+  readonly out: number;
+  /** Senders that wait for room. */
+  readonly blocked: number;
+  readonly dead: number;
+  /** Messages lost so far, in a crash or by a consumer that acknowledged them before it failed. */
+  readonly lost: number;
+  /** The age of the oldest waiting message, µs. */
+  readonly ageUs: number;
+  /** Messages that may wait; 0 where there is no bound. */
+  readonly room: number;
+  /** The same for the largest replica. */
+  readonly replicaRoom: number;
+}
+
+export function queueLoad(
+  load: RunLoad,
+  { name, nodes }: CallGroup,
+  row: number,
+  meanUs = MEAN_US,
+): QueueLoad {
+  const rate = (measure: string): number => load.rate(name, measure, row, meanUs) ?? 0;
+  const level = (measure: string, at = row): number => load.series(name).at(measure, at) ?? 0;
+  return {
+    arrived: rate("offered"),
+    acknowledged: rate("acknowledged"),
+    redelivered: rate("redelivered"),
+    refused: rate("refused"),
+    dropped: rate("dropped"),
+    waiting: level("queued"),
+    out: level("out"),
+    blocked: level("blocked"),
+    dead: level("dead letters"),
+    lost: level("lost"),
+    ageUs: Math.max(0, ...load.levels("age", nodes, row)),
+    room: level("room", Math.max(0, row)),
+    replicaRoom: Math.max(0, ...load.levels("room", nodes, Math.max(0, row))),
+  };
+}
+
+/** A room that is so many times the longest queue tells nothing of it. */
+const FAR = 100;
+
+/** The number of messages that fills the drawing: the room, or what is a little more than the longest queue so far. */
+export function fullAt(
+  { room }: Pick<QueueLoad, "room">,
+  longest: number,
+): { readonly full: number; readonly isBound: boolean } {
+  const isBound = room > 0 && room < FAR * Math.max(1, longest);
+  return { full: isBound ? room : scaleTop(longest), isBound };
+}
+
+export function queueWords(now: QueueLoad): readonly Wordings[] {
+  const { waiting, out, blocked, dead, redelivered, ageUs } = now;
+  const [wait, hands, letters, again] = [waiting, out, dead, redelivered].map(formatMean);
+  const away = now.refused + now.dropped;
+  const age = formatTime(ageUs);
+  return [
+    waiting < 0.5 ? ["nothing waits"] : [`${wait} wait`],
+    ageUs <= 0 || waiting < 0.5 ? [] : [`the oldest for ${age}`, `for ${age}`],
+    out < 0.5 ? [] : [`${hands} with consumers`, `${hands} out`],
+    blocked < 0.5 ? [] : [`${countText(blocked)} senders held back`, `${countText(blocked)} held back`],
+    away === 0 ? [] : [`${formatMean(away)} turned away`],
+    now.lost === 0 ? [] : [`${countText(now.lost)} lost`],
+    dead < 0.5 ? [] : [dead === 1 ? "1 dead letter" : `${letters} dead letters`, `${letters} dead`],
+    redelivered === 0 ? [] : [`${again} delivered again`, `${again} again`],
+  ];
+}
+
+export function queueFacts(now: QueueLoad): readonly SampledFact[] {
+  const rate = (value: number): string => `${formatMean(value)}/s`;
+  const most = now.room > 0 && now.waiting <= now.room ? ` of ${countText(now.room)}` : "";
+  return [
+    { label: "waiting", isLevel: true, value: `${countText(now.waiting)}${most}`, isLong: true },
+    {
+      label: "the oldest has waited",
+      isLevel: true,
+      value: now.ageUs > 0 ? formatTime(now.ageUs) : "–",
+      isLong: true,
+    },
+    { label: "with consumers", isLevel: true, value: countText(now.out), isLong: true },
+    { label: "arrive", value: rate(now.arrived) },
+    { label: "done", value: rate(now.acknowledged) },
+    { label: "again", value: rate(now.redelivered) },
+    { label: "refused", value: rate(now.refused) },
+    { label: "dropped", value: rate(now.dropped) },
+    { label: "dead letters", value: countText(now.dead) },
+    ...(now.lost > 0 ? [{ label: "lost", value: countText(now.lost) }] : []),
+    ...(now.blocked > 0 ? [{ label: "held back", isLevel: true, value: countText(now.blocked) }] : []),
+  ];
+}

@@ -1,0 +1,22 @@
+import type { ReactNode } from "react";
+import { percentText, readsOf, type CacheLoad } from "./cache-load.ts";
+import { PartsBar } from "../parts-bar.tsx";
+
+/** Where a cache's answers come from. */
+export function ReadShares({ now }: { readonly now: CacheLoad }): ReactNode {
+  const reads = readsOf(now);
+  const parts = [
+    { name: "memory", size: now.hits },
+    { name: "memory, too old", size: now.stale },
+    { name: "the system behind", size: now.misses },
+  ].filter(({ size }) => size > 0);
+  if (parts.length === 0) return null;
+  return (
+    <>
+      <h3>
+        <span>Where answers to reads come from</span>
+      </h3>
+      <PartsBar parts={parts.map((part) => ({ ...part, text: percentText(part.size / reads) }))} />
+    </>
+  );
+}

@@ -1,0 +1,602 @@
+import { sum } from "d3";
+import { addToGroup, countLeading, mean } from "../../../../base/index.ts";
+import { strictestObjective } from "../../../../metrics/index.ts";
+import type { RunInfo } from "../../../../session/index.ts";
+import type { Fact } from "../../../shared/components/facts.tsx";
+import { quantile } from "../../../run/data/link-records.ts";
+import type { NodeStatus } from "../../../run/data/node-history.ts";
+import type { RunData } from "../../../run/data/run-data.ts";
+import { Samples } from "../../../run/data/samples.ts";
+import { Alerts } from "./alerts.ts";
+import { callGraphOf, type CallGroup } from "./call-graph.ts";
+import { GroupSeries } from "./group-series.ts";
+import { Latencies } from "./latencies.ts";
+import { phaseAt } from "./phase-at.ts";
+
+/** Rates are means over the samples of so much time, µs. */
+export const MEAN_US = 3_000_000;
+
+/** Shown in place of the counts of a stale sample (see `RunLoad.isStale`), longest wording first. */
+export const NO_COUNTS = ["no current counts", "no counts"] as const;
+
+/** The relative difference between the two sides of Little's law up to which a service counts as steady. */
+const MAX_LITTLE_ERROR = 0.05;
+
+/** Completions per busy slot that a capacity estimate needs. Partly completed requests then shift it by at most a tenth. */
+const MIN_COMPLETIONS_PER_SLOT = 10;
+/** The measures that count what has used a slot, and so accounts for "time in slots". */
+const COMPLETIONS = ["served", "failed", "checked"];
+
+/** Samples near a row that must agree with the capacity estimate of their period, within three standard errors. */
+const COMPARED_SAMPLES = 30;
+
+/** Utilization from which a capacity estimate is a measured throughput rather than an extrapolation. */
+const SATURATED = 0.9;
+
+/** A replica whose demand exceeds the mean by up to this fraction still counts as evenly loaded. */
+const MAX_IMBALANCE = 0.1;
+
+/** The levels whose peaks the session tracks. */
+export type ChartedLevel = "queued" | "lag" | "age" | "entries";
+
+/** What a service did at a moment: a second, as the mean of the last seconds, and how full it was. */
+export interface ServiceLoad {
+  /** Requests sent to it, also while it is paused, down or unreachable. */
+  readonly offered: number;
+  /** The retries among `offered`. */
+  readonly repeated: number;
+  /** For want of room, over a limit, or so that others wait less. */
+  readonly refused: number;
+  /** The part of `refused` that found the queue full. */
+  readonly overflowed: number;
+  readonly expired: number;
+  readonly failed: number;
+  readonly served: number;
+  /** Attempts of its own calls, including retries. */
+  readonly sent: number;
+  /** Requests that wait for a slot, for the CPU or for a pause to end. */
+  readonly waiting: number;
+  readonly busy: number;
+  readonly slots: number;
+  /** Requests that may be inside; 0 where there is no bound. */
+  readonly room: number;
+  /** Requests inside, the mean of the last seconds. */
+  readonly inside: number;
+  /** Mean time inside of the requests that left in the last seconds, µs; undefined if none left. */
+  readonly staysUs: number | undefined;
+  /** Whether Little's law relates `inside` to `staysUs`. It does not while a backlog grows or drains. */
+  readonly isSteady: boolean;
+  /** Requests per second that its running replicas can complete at the current speed; undefined if none runs, they are unevenly loaded, or the run does not tell. */
+  readonly capacity: number | undefined;
+}
+
+export interface SampledFact extends Fact {
+  /** It describes the instant of the sample, unlike a rate or a total. */
+  readonly isLevel?: boolean;
+}
+
+/** What clients asked for and got, a second. */
+export interface ClientLoad {
+  readonly begun: number;
+  readonly ok: number;
+  readonly failed: number;
+  /** Successful responses that arrived after their request had ended. */
+  readonly late: number;
+  /** The part of `sent` that is not a first attempt: retries, hedged requests and followed redirects. */
+  readonly repeated: number;
+  /** Attempts that left the clients. Those that a circuit breaker or a limit rejected are not included. */
+  readonly sent: number;
+  /** Attempts of the requests that completed. */
+  readonly completedAttempts: number;
+  /** Operations that they are to begin in a second; 0 for those that wait for their answers first. */
+  readonly load: number;
+}
+
+/**
+ * The load of a run's systems at any moment, from the engine's samples: the cost of a question does not depend on the number of
+ * requests.
+ */
+export class RunLoad {
+  readonly groups: readonly CallGroup[];
+  readonly alerts: Alerts;
+  readonly #info: RunInfo;
+  readonly #data: RunData;
+  readonly #systems: readonly CallGroup[];
+  readonly #groupsByName = new Map<string, CallGroup>();
+  readonly #callers = new Map<string, CallGroup[]>();
+  readonly #series = new Map<string, GroupSeries>();
+  /** The column of the samples, by measure and node. */
+  readonly #columns = new Map<string, Map<number, number>>();
+  readonly #latencies = new Map<string, Latencies>();
+  readonly #latenciesByNode = new Map<number, Latencies>();
+  /** By service, queue or stream and row, the most that waited up to then. */
+  readonly #longest = new Map<string, number[]>();
+  /** The most requests a second that were sent to or from one group, as far as the run is computed. */
+  peak = 0;
+  readonly #mostLoad = new Map<string, number>();
+  #rows = 0;
+  #operations = 0;
+  #begun: { readonly system: string; readonly row: number; readonly perSecond: number } | undefined;
+  /** The number of samples, history entries and faults that `extend` has processed. */
+  #processed = -1;
+
+  constructor(info: RunInfo, data: RunData) {
+    this.groups = callGraphOf(info);
+    this.#systems = this.groups.filter(({ kind }) => kind !== "clients");
+    this.#info = info;
+    this.#data = data;
+    const columnsByNode = new Map<number, number[]>();
+    for (const [column, { name, node }] of info.measures.entries()) {
+      this.#columns.set(name, (this.#columns.get(name) ?? new Map<number, number>()).set(node, column));
+      addToGroup(columnsByNode, node, column);
+    }
+    for (const group of this.groups) {
+      const { name, kind, nodes, calls } = group;
+      this.#groupsByName.set(name, group);
+      for (const system of new Set(calls)) addToGroup(this.#callers, system, group);
+      const columns = new Map<string, number[]>();
+      for (const column of nodes.flatMap((node) => columnsByNode.get(node) ?? []))
+        addToGroup(columns, info.measures[column]!.name, column);
+      this.#series.set(name, new GroupSeries(data.samples ?? NO_SAMPLES, info.measures.length, columns));
+      if (kind === "clients") {
+        const latencies = new Latencies();
+        this.#latencies.set(name, latencies);
+        for (const node of nodes) this.#latenciesByNode.set(node, latencies);
+      }
+      if (kind === "service" || kind === "queue" || kind === "stream") this.#longest.set(name, []);
+    }
+    const clients = this.groups.filter(({ kind }) => kind === "clients");
+    this.alerts = new Alerts(
+      clients.map((group) => ({
+        series: this.series(group.name),
+        nodes: group.nodes,
+        objective: this.objectiveOf(group),
+        loads: group.nodes.flatMap((node) => this.#info.nodes[node]!.load ?? []),
+      })),
+    );
+  }
+
+  /** Takes in what the run has more. */
+  extend(): void {
+    const { samples, history, faults } = this.#data;
+    if (samples === undefined) return;
+    // Every render calls this method, usually without new data.
+    const available = samples.length + history.length + faults.spans.length;
+    if (available === this.#processed) return;
+    this.#processed = available;
+    this.#addLatencies();
+    this.alerts.extend(samples, history);
+    for (; this.#rows < samples.length; this.#rows++) this.#addRow(this.#rows);
+  }
+
+  /** The last sample at or before a moment; −1 before the first. */
+  rowAt(timeUs: number): number {
+    const { length, timesUs } = this.#data.samples ?? NO_SAMPLES;
+    return countLeading(length, (row) => timesUs[row]! <= timeUs) - 1;
+  }
+
+  timeAt(row: number): number {
+    return row < 0 ? 0 : (this.#data.samples?.timesUs[row] ?? 0);
+  }
+
+  /** The time of the last sample, µs. */
+  get sampledUs(): number {
+    return this.timeAt((this.#data.samples?.length ?? 0) - 1);
+  }
+
+  /** The time span of the means at a row, µs. It exceeds `MEAN_US` late in a long run, where samples are further apart. */
+  windowUs(row: number): number {
+    return Math.max(MEAN_US, this.timeAt(row) - this.timeAt(this.rowAt(this.timeAt(row) - MEAN_US)));
+  }
+
+  group(name: string): CallGroup | undefined {
+    return this.#groupsByName.get(name);
+  }
+
+  /** The groups that call a system, directly or through a load balancer. */
+  callersOf(system: string): readonly CallGroup[] {
+    return this.#callers.get(system) ?? [];
+  }
+
+  hasOtherBottleneck(nodes: readonly number[]): boolean {
+    return nodes.some((node) => this.#info.nodes[node]!.hasOtherBottleneck);
+  }
+
+  /** The number of servers that a load balancer sends requests to. If its replicas disagree, it is the highest. */
+  serversInUse(balancer: string, row: number): number {
+    const { nodes } = this.group(balancer)!;
+    return Math.max(0, ...this.levels("alive", nodes, Math.max(0, row)));
+  }
+
+  series(group: string): GroupSeries {
+    return this.#series.get(group)!;
+  }
+
+  latencies(group: string): Latencies {
+    return this.#latencies.get(group)!;
+  }
+
+  /** Returns a latency quantile over the successful requests of all `clients` that completed in the bins `from ≤ bin < to`, µs. */
+  latencyQuantile(
+    clients: readonly CallGroup[],
+    fraction: number,
+    from: number,
+    to: number,
+  ): number | undefined {
+    const all = clients.flatMap(({ name }) => this.latencies(name).between(from, to));
+    return quantile(
+      all.sort((a, b) => a - b),
+      fraction,
+    );
+  }
+
+  /** Returns the objective of a client group. */
+  objectiveOf({ nodes }: CallGroup): number {
+    return strictestObjective(nodes.map((node) => this.#info.nodes[node]!.objective));
+  }
+
+  /** Whether all clients of a group have a timeout. Without one, a response of any age counts, so it is not "in time". */
+  hasTimeout({ nodes }: CallGroup): boolean {
+    return nodes.every((node) => this.#info.nodes[node]!.hasNoTimeout !== true);
+  }
+
+  /** A total's growth a second over the last seconds before a row; undefined where it is not measured. */
+  rate(group: string, measure: string, row: number, meanUs = MEAN_US): number | undefined {
+    const series = this.#series.get(group);
+    return series?.at(measure, row) === undefined ? undefined : this.#ratesAt(row, meanUs)(series, measure);
+  }
+
+  /** Returns a function for the rates of any group over the `meanUs` that end at a row. A total that is not measured has the rate 0. */
+  #ratesAt(row: number, meanUs = MEAN_US): (series: GroupSeries | undefined, measure: string) => number {
+    const from = this.rowAt(this.timeAt(row) - meanUs);
+    const spanUs = this.timeAt(row) - this.timeAt(from);
+    return (series, measure) =>
+      spanUs <= 0 ? 0 : ((series?.between(measure, from, row) ?? 0) * 1e6) / spanUs;
+  }
+
+  /** Returns the operations per second that all callers of a system begin. The last result is cached, because each caller asks for it. */
+  begunByCallers(system: string, row: number): number {
+    if (this.#begun?.system !== system || this.#begun.row !== row) {
+      const rate = this.#ratesAt(row);
+      const perSecond = sum(this.callersOf(system).map(({ name }) => rate(this.series(name), "begun")));
+      this.#begun = { system, row, perSecond };
+    }
+    return this.#begun.perSecond;
+  }
+
+  service(group: string, row: number, meanUs = MEAN_US): ServiceLoad {
+    const rate = (measure: string): number => this.rate(group, measure, row, meanUs) ?? 0;
+    // Before the first sample there is a size already.
+    const level = (measure: string, at = row): number => this.#series.get(group)?.at(measure, at) ?? 0;
+    const [served, failed, slots] = [rate("served"), rate("failed"), level("slots", Math.max(0, row))];
+    const expired = rate("expired");
+    const inside = rate("time inside") / 1e6;
+    const refused = rate("refused") + rate("throttled") + rate("shed");
+    const departed = rate("departed");
+    const departedUs = rate("time of departed");
+    return {
+      offered: rate("offered"),
+      repeated: rate("offered retries"),
+      refused,
+      overflowed: rate("refused"),
+      expired,
+      failed,
+      served,
+      sent: rate("sent"),
+      waiting: level("queued"),
+      busy: level("busy"),
+      slots,
+      room: level("room", Math.max(0, row)),
+      inside,
+      staysUs: departed > 0 ? departedUs / departed : undefined,
+      isSteady: Math.abs(departedUs / 1e6 - inside) < MAX_LITTLE_ERROR * inside,
+      capacity: this.#capacity(group, row, meanUs, !this.#callsOthers(group)),
+    };
+  }
+
+  /** Like `ServiceLoad.capacity`, but assuming that the systems that it calls keep their current latency at any load. */
+  slotCapacity(group: string, row: number, meanUs: number): number | undefined {
+    return this.#capacity(group, row, meanUs, true);
+  }
+
+  #callsOthers(group: string): boolean {
+    return (this.group(group)?.calls.length ?? 0) > 0;
+  }
+
+  clients(group: string, row: number, meanUs = MEAN_US): ClientLoad {
+    const [series, rateOf] = [this.#series.get(group), this.#ratesAt(row, meanUs)];
+    const rate = (measure: string): number => rateOf(series, measure);
+    return {
+      begun: rate("begun"),
+      ok: rate("ok"),
+      failed: rate("failed") + rate("unknown"),
+      late: rate("late"),
+      repeated: rate("resent"),
+      sent: rate("attempts"),
+      completedAttempts: rate("completed attempts"),
+      // The load is set before the first sample is taken.
+      load: series?.at("load", Math.max(0, row)) ?? 0,
+    };
+  }
+
+  /** The mean of a level over the last seconds before a row. */
+  meanOf(group: string, measure: string, row: number): number {
+    const from = Math.max(0, this.rowAt(this.timeAt(row) - MEAN_US) + 1);
+    let total = 0;
+    for (let at = from; at <= row; at++) total += this.#series.get(group)?.at(measure, at) ?? 0;
+    return row < from ? 0 : total / (row - from + 1);
+  }
+
+  /** Returns the highest value of a level at any one node in the `spanUs` that end at a row, including between samples. */
+  peakOf(measure: ChartedLevel, nodes: readonly number[], row: number, spanUs: number): number {
+    // A tracked interval excludes the events at its end, which the sample includes.
+    let peak = Math.max(0, ...this.levels(measure, nodes, row));
+    for (let at = this.rowAt(this.timeAt(row) - spanUs) + 1; at <= row; at++)
+      peak = Math.max(peak, ...this.levels(`peak ${measure}`, nodes, at));
+    return peak;
+  }
+
+  /** The longest queue up to a row. */
+  mostWaiting(group: string, row: number): number {
+    return this.#longest.get(group)?.[row] ?? 0;
+  }
+
+  /** The most requests a second that clients were to begin, as far as the run is computed. */
+  mostLoad(group: string): number {
+    return this.#mostLoad.get(group) ?? 0;
+  }
+
+  /** The nodes' own level of a measure at a row, in the order of `nodes`. */
+  levels(measure: string, nodes: readonly number[], row: number): readonly number[] {
+    const { values } = this.#data.samples ?? NO_SAMPLES;
+    const columns = this.#columns.get(measure);
+    return nodes.flatMap((node) => {
+      const column = columns?.get(node);
+      return column === undefined ? [] : (values[row * this.#info.measures.length + column] ?? 0);
+    });
+  }
+
+  /** Whether a node is up, paused or down at a time. */
+  statusOf(node: number, timeUs: number): NodeStatus {
+    return phaseAt(this.#data, node, timeUs)?.status ?? "up";
+  }
+
+  /** Returns the time of the last sample, or change of a node's status or role, at or before `timeUs`. */
+  lastChangeUs(timeUs: number): number {
+    return this.#info.nodes.reduce(
+      (lastUs, _, node) => Math.max(lastUs, phaseAt(this.#data, node, timeUs)?.timeUs ?? 0),
+      this.timeAt(this.rowAt(timeUs)),
+    );
+  }
+
+  /** Whether the last sample found one of `nodes` in another status than it has at `timeUs`, so that its levels no longer apply. */
+  isStale(nodes: readonly number[], timeUs: number): boolean {
+    // Times before the first sample use the sizes of the first sample.
+    const sampleUs = this.timeAt(Math.max(0, this.rowAt(timeUs)));
+    return nodes.some((node) => this.statusOf(node, sampleUs) !== this.statusOf(node, timeUs));
+  }
+
+  /** Describes the nodes that do not run at a time: `down` if all are, otherwise counts such as `1 of 3 paused`. */
+  describeStopped(nodes: readonly number[], timeUs: number): string[] {
+    return ["down", "paused"].flatMap((status) => {
+      const count = nodes.filter((node) => this.statusOf(node, timeUs) === status).length;
+      return count === 0 ? [] : count === nodes.length ? status : `${count} of ${nodes.length} ${status}`;
+    });
+  }
+
+  /** Whether a balancer gives a node no requests at a row. */
+  isOut(node: number, row: number): boolean {
+    return this.#data.takenOut.isOut(this.#info.nodes[node]!.name, this.timeAt(row));
+  }
+
+  /**
+   * Whether a replica of a service gets more work per slot than the others, in the last seconds before a row or over the period
+   * between the faults around it. Unless the split adapts, that replica saturates before the service reaches its total capacity.
+   */
+  isUnevenlyLoaded(group: string, row: number): boolean {
+    const { nodes } = this.group(group)!;
+    if (nodes.length === 1) return false;
+    const timeUs = this.timeAt(row);
+    const [fromUs, toUs] = this.periodAt(timeUs);
+    const [from, to] = [this.rowAt(fromUs), this.rowAt(toUs)];
+    const running = nodes.filter((node) => this.statusOf(node, timeUs) === "up");
+    // Requests to stopped replicas do not load the others.
+    const offered = sum(this.#growth("offered", running, from, to));
+    return (
+      offered < (1 - MAX_IMBALANCE) * this.series(group).between("offered", from, to) ||
+      this.#isUneven(running, from, to) ||
+      this.#isUneven(running, this.rowAt(timeUs - MEAN_US), row)
+    );
+  }
+
+  /** Returns the period around a time in which no fault starts or ends, µs. */
+  periodAt(timeUs: number): readonly [fromUs: number, toUs: number] {
+    let [fromUs, toUs] = [0, Infinity];
+    for (const { startUs, endUs = Infinity } of this.#data.faults.spans)
+      for (const edgeUs of [startUs, endUs])
+        if (edgeUs <= timeUs) fromUs = Math.max(fromUs, edgeUs);
+        else toUs = Math.min(toUs, edgeUs);
+    return [fromUs, toUs];
+  }
+
+  /** Returns a key that is equal at two rows if the same faults and reconfigurations apply and the services have the same slots. */
+  configurationAt(row: number): string {
+    const timeUs = this.timeAt(row);
+    const faults = this.#data.faults.spans.filter(
+      ({ kind, startUs, endUs = Infinity }) =>
+        kind !== "load" && startUs <= timeUs && (timeUs < endUs || (kind === "change" && endUs === startUs)),
+    );
+    const slots = this.#systems.map(({ name }) => this.series(name).at("slots", Math.max(0, row)));
+    return `${faults.map(({ id }) => id).join()} ${slots.join()}`;
+  }
+
+  /** The growth of each node's own total between two rows. */
+  #growth(measure: string, nodes: readonly number[], from: number, to: number): number[] {
+    const before = this.levels(measure, nodes, from);
+    return this.levels(measure, nodes, to).map((value, index) => value - before[index]!);
+  }
+
+  /** Compares the demand of replicas between two rows: requests offered × mean time in a slot ÷ slots. */
+  #isUneven(nodes: readonly number[], from: number, to: number): boolean {
+    const growth = (measure: string): number[] => this.#growth(measure, nodes, from, to);
+    const [offered, slotUs] = [growth("offered"), growth("time in slots")];
+    const parts = COMPLETIONS.map(growth);
+    const done = nodes.map((_, index) => sum(parts.map((part) => part[index]!)));
+    const demands = this.levels("slots", nodes, Math.floor((from + to) / 2)).flatMap((slots, index) =>
+      slots === 0 ? [] : (offered[index]! * slotUs[index]!) / Math.max(1, done[index]!) / slots,
+    );
+    // The standard error of a replica's demand relative to the mean, for a random split and exponential service times.
+    const error = Math.sqrt((2 * (demands.length - 1)) / Math.max(1, sum(done)));
+    const limit = mean(demands) * (1 + Math.max(MAX_IMBALANCE, 3 * error));
+    return demands.some((demand) => demand > limit);
+  }
+
+  /**
+   * Estimates capacity from completions per unit of slot time. Requests in progress at the edges of the window distort that ratio,
+   * so the window doubles until they are negligible. The estimate is discarded if the last `meanUs` contradict it.
+   * Replicas that are paused now are left out, and so is the time that the others spent paused.
+   * A service with a bottleneck other than its slots has an estimate only while they are saturated, as has any service unless `extrapolates`.
+   */
+  #capacity(group: string, row: number, meanUs: number, extrapolates: boolean): number | undefined {
+    if (!this.#series.has(group)) return undefined;
+    const { nodes } = this.group(group)!;
+    const paused = nodes.filter((node) => this.statusOf(node, this.timeAt(row)) === "paused");
+    if (paused.length === nodes.length) return undefined;
+    const running = nodes.filter((node) => !paused.includes(node));
+    const at = this.#totalsWithout(group, paused);
+    const [slots, busyAtEnd] = [at("slots", row), at("busy", row)];
+    if (slots === 0 || this.isUnevenlyLoaded(group, row)) return undefined;
+    const windowOf = (spanUs: number): { from: number; done: number; busy: number; slotSeconds: number } => {
+      const from = this.rowAt(this.timeAt(row) - spanUs);
+      const growth = (measure: string): number => at(measure, row) - at(measure, from);
+      return {
+        from,
+        done: sum(COMPLETIONS.map(growth)),
+        busy: at("busy", from),
+        slotSeconds: (growth("time in slots") - this.#pausedSlotUs(running, from, row)) / 1e6,
+      };
+    };
+    const recent = windowOf(meanUs);
+    if (recent.slotSeconds <= 0) return undefined;
+    if (
+      (!extrapolates || this.hasOtherBottleneck(nodes)) &&
+      recent.slotSeconds < (SATURATED * slots * meanUs) / 1e6
+    )
+      return undefined;
+    const overPeriod = this.periodCapacity(group, row);
+    if (overPeriod !== undefined) return overPeriod;
+    const min = (recent.done - recent.busy) / recent.slotSeconds;
+    const max = (recent.done + busyAtEnd) / recent.slotSeconds;
+    for (let spanUs = meanUs; ; spanUs *= 2) {
+      const { from, done, busy, slotSeconds } = windowOf(spanUs);
+      if (done > 0 && done >= MIN_COMPLETIONS_PER_SLOT * Math.max(busy, busyAtEnd)) {
+        const perSlot = done / slotSeconds;
+        return perSlot >= min && perSlot <= max ? slots * perSlot : undefined;
+      }
+      if (from < 0) return undefined;
+    }
+  }
+
+  /**
+   * Returns the capacity of a service over the period between the faults around a row. It has far less sampling error than the last
+   * seconds alone.
+   *
+   * @returns Undefined if the service's speed depends on its load, the period has too few completions, or the samples near the row differ
+   * from it, as with another mix of requests.
+   */
+  periodCapacity(group: string, row: number): number | undefined {
+    const { nodes } = this.group(group)!;
+    if (this.#callsOthers(group) || this.hasOtherBottleneck(nodes)) return undefined;
+    const at = this.#totalsWithout(
+      group,
+      nodes.filter((node) => this.statusOf(node, this.timeAt(row)) === "paused"),
+    );
+    const [fromUs, toUs] = this.periodAt(this.timeAt(row));
+    const [from, to] = [fromUs === 0 ? -1 : this.rowAt(fromUs - 1) + 1, this.rowAt(toUs - 1)];
+    const done = (first: number, last: number): number =>
+      sum(COMPLETIONS.map((measure) => at(measure, last) - at(measure, first)));
+    const slotUs = (first: number, last: number): number =>
+      at("time in slots", last) - at("time in slots", first);
+    if (done(from, to) < MIN_COMPLETIONS_PER_SLOT * Math.max(1, at("busy", from), at("busy", to)))
+      return undefined;
+    const meanUs = slotUs(from, to) / done(from, to);
+    const start = Math.max(from, row - COMPARED_SAMPLES);
+    const residuals = Array.from(
+      { length: Math.min(COMPARED_SAMPLES, to - start) },
+      (_, index) =>
+        slotUs(start + index, start + index + 1) - meanUs * done(start + index, start + index + 1),
+    );
+    return meanUs > 0 && Math.abs(sum(residuals)) <= 3 * Math.hypot(...residuals)
+      ? (at("slots", Math.max(0, row)) * 1e6) / meanUs
+      : undefined;
+  }
+
+  /** Returns a function that sums a measure over the nodes of a group other than `excluded`. */
+  #totalsWithout(group: string, excluded: readonly number[]): (measure: string, row: number) => number {
+    const series = this.series(group);
+    return (measure, row) =>
+      (series.at(measure, row) ?? 0) - (excluded.length === 0 ? 0 : sum(this.levels(measure, excluded, row)));
+  }
+
+  /**
+   * Returns the time between two rows for which requests held slots of paused nodes, µs. For a pause that contains no sample, the
+   * number of busy slots comes from the sample before it.
+   */
+  #pausedSlotUs(nodes: readonly number[], from: number, to: number): number {
+    const [fromUs, toUs] = [this.timeAt(from), this.timeAt(to)];
+    let sumUs = 0;
+    for (const node of nodes) {
+      const phases = this.#data.nodes.phases(node);
+      const first = countLeading(phases.length, (index) => phases[index]!.timeUs <= fromUs) - 1;
+      for (let index = Math.max(0, first); (phases[index]?.timeUs ?? toUs) < toUs; index++) {
+        const { status, timeUs } = phases[index]!;
+        if (status !== "paused") continue;
+        const endUs = Math.min(toUs, phases[index + 1]?.timeUs ?? toUs);
+        const last = phases[index + 1]?.timeUs === endUs ? this.rowAt(endUs - 1) : to;
+        sumUs += (this.levels("busy", [node], last)[0] ?? 0) * (endUs - Math.max(fromUs, timeUs));
+      }
+    }
+    return sumUs;
+  }
+
+  #addLatencies(): void {
+    const { operations, moments, history } = this.#data;
+    for (const ended = moments.count("operation"); this.#operations < ended; this.#operations++) {
+      const { node, invokeUs, completeUs, completeEntry } =
+        operations.all[moments.valueAt("operation", this.#operations)]!;
+      this.#latenciesByNode.get(node)?.add(invokeUs, completeUs, history[completeEntry]!);
+    }
+  }
+
+  #addRow(row: number): void {
+    const rate = this.#ratesAt(row);
+    for (const name of this.#latencies.keys()) {
+      const series = this.series(name);
+      const load = series.at("load", row) ?? 0;
+      if (load > this.mostLoad(name)) this.#mostLoad.set(name, load);
+      this.peak = Math.max(this.peak, rate(series, "begun") + rate(series, "resent"));
+    }
+    for (const [name, longest] of this.#longest) {
+      const series = this.series(name);
+      this.peak = Math.max(this.peak, rate(series, "offered"), rate(series, "sent"));
+      longest.push(Math.max(longest[row - 1] ?? 0, series.at("queued", row) ?? 0));
+    }
+  }
+}
+
+const NO_SAMPLES = new Samples();
+
+const loads = new WeakMap<RunData, RunLoad>();
+
+/** The load of a run, up to date with what is known of it. It lives as long as the run's data. */
+export function loadOf(info: RunInfo, data: RunData): RunLoad {
+  let load = loads.get(data);
+  if (load === undefined) loads.set(data, (load = new RunLoad(info, data)));
+  load.extend();
+  return load;
+}
+
+/** Shortens the text of `describeStopped`: `1 of 3 down` becomes `1 down`. */
+export function withoutTotals(text: string): string {
+  return text.replaceAll(/ of \d+/g, "");
+}

@@ -1,0 +1,68 @@
+import { formatTime } from "../../../../base/index.ts";
+import { countText, formatMean } from "../../../shared/format/time.ts";
+import type { CallGroup } from "./call-graph.ts";
+import type { Wordings } from "../graph/packed-words.ts";
+import { MEAN_US, type RunLoad, type SampledFact } from "./run-load.ts";
+
+/** What a stream did at a moment: a second, as the mean of the last seconds, and how far its slowest group was behind. */
+export interface StreamLoad {
+  readonly arrived: number;
+  readonly processed: number;
+  readonly redelivered: number;
+  /** Messages that the groups have given up so far. */
+  readonly lost: number;
+  /** Messages that the group furthest behind has not processed. */
+  readonly lag: number;
+  /** Age of the oldest of them, µs. */
+  readonly ageUs: number;
+  /** Times so far that consumers came or went. */
+  readonly rebalances: number;
+}
+
+export function streamLoad(
+  load: RunLoad,
+  { name, nodes }: CallGroup,
+  row: number,
+  meanUs = MEAN_US,
+): StreamLoad {
+  const rate = (measure: string): number => load.rate(name, measure, row, meanUs) ?? 0;
+  const so = (measure: string): number => load.series(name).at(measure, row) ?? 0;
+  return {
+    arrived: rate("offered"),
+    processed: rate("processed"),
+    redelivered: rate("redelivered"),
+    lost: so("lost"),
+    lag: so("lag"),
+    ageUs: Math.max(0, ...load.levels("age", nodes, row)),
+    rebalances: so("rebalances"),
+  };
+}
+
+export function streamWords({ lag, ageUs, redelivered, lost }: StreamLoad): readonly Wordings[] {
+  const [behind, again, gone] = [lag, redelivered, lost].map(formatMean);
+  const age = formatTime(ageUs);
+  return [
+    lag < 0.5 ? ["no lag"] : [`${behind} behind`],
+    lag < 0.5 ? [] : [`the oldest for ${age}`, `for ${age}`],
+    redelivered === 0 ? [] : [`${again} delivered again`, `${again} again`],
+    lost < 0.5 ? [] : [`${gone} lost`],
+  ];
+}
+
+export function streamFacts(now: StreamLoad): readonly SampledFact[] {
+  const rate = (value: number): string => `${formatMean(value)}/s`;
+  return [
+    { label: "behind", isLevel: true, value: countText(now.lag), isLong: true },
+    {
+      label: "the oldest has waited",
+      isLevel: true,
+      value: now.lag > 0 ? formatTime(now.ageUs) : "–",
+      isLong: true,
+    },
+    { label: "arrive", value: rate(now.arrived) },
+    { label: "processed", value: rate(now.processed) },
+    { label: "again", value: rate(now.redelivered) },
+    { label: "lost", value: countText(now.lost) },
+    { label: "rebalances so far", value: countText(now.rebalances), isLong: true },
+  ];
+}

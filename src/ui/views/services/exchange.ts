@@ -1,0 +1,135 @@
+import { countText, formatMean } from "../../shared/format/time.ts";
+import type { CallGroup } from "./data/call-graph.ts";
+import { MEAN_US, type RunLoad } from "./data/run-load.ts";
+
+/** What clients and the system that they call exchange, a second. */
+export interface Exchange {
+  /** Operations that begin. */
+  readonly first: number;
+  /** Requests that were sent before. */
+  readonly again: number;
+  /** Attempts that leave the clients. */
+  readonly sent: number;
+  /** Attempts that a load balancer sends on to the system; undefined without one. */
+  readonly forwarded: Attempts | undefined;
+  readonly refused: number;
+  /** The part of `refused` that found the queue full. */
+  readonly overflowed: number;
+  /** Successful responses that arrived after their request had ended, as counted by clients with a policy. */
+  readonly late: number;
+  readonly inTime: number;
+  readonly hasTimeout: boolean;
+  /** Operations that end without an answer. */
+  readonly errors: number;
+}
+
+/** Attempts per second on one edge, and the retries among them. */
+type Attempts = Pick<Exchange, "sent" | "again">;
+
+/** Formats the rate of successful requests. */
+export function formatAnswered({ inTime, hasTimeout }: Exchange, isWide = true): string {
+  return `${formatMean(inTime)} answered${isWide && hasTimeout ? " in time" : ""}`;
+}
+
+/** Says why a service rejects requests. */
+export function rejectionCause({ refused, overflowed }: Exchange): string {
+  if (refused === overflowed) return "no room left";
+  return overflowed === 0 ? "throttled or shed" : "full, throttled or shed";
+}
+
+/**
+ * Rounds the rates so that `first + again - heldBack = sent`. `heldBack` counts new requests that the client queued or rejected.
+ * It is negative if the client sends requests that it queued earlier, or several requests for one operation.
+ */
+export function roundAttempts({
+  first,
+  again,
+  sent,
+}: Exchange): Record<"again" | "heldBack" | "sent", number> {
+  const firstSent = Math.round(Math.abs(first + again - sent) < 0.5 ? first : sent - again);
+  return {
+    again: Math.round(sent) - firstSent,
+    heldBack: Math.round(first) - firstSent,
+    sent: Math.round(sent),
+  };
+}
+
+/**
+ * Formats the rate of sent attempts, with its difference from the sum of new requests and retries. If a load balancer forwards
+ * a different rate, formats that instead. Returns undefined if only new requests are sent.
+ */
+export function formatSent(exchange: Exchange, isWide: boolean): string | undefined {
+  const forwarded = exchange.forwarded?.sent ?? exchange.sent;
+  // Requests on their way to the load balancer cause small differences.
+  if (Math.abs(forwarded - exchange.sent) > Math.max(1, 0.05 * exchange.sent))
+    return `${formatMean(forwarded)} forwarded`;
+  const { again, heldBack, sent } = roundAttempts(exchange);
+  if (again <= 0 && heldBack <= 0) return undefined;
+  const shown = countText(sent);
+  if (heldBack === 0) return `${shown} sent`;
+  if (heldBack < 0) {
+    const noun = heldBack === -1 ? "other attempt" : "other attempts";
+    return `${shown} sent (${countText(-heldBack)} ${isWide ? noun : "other"})`;
+  }
+  return isWide
+    ? `${shown} sent, ${countText(heldBack)} held back`
+    : `${shown} of ${countText(sent + heldBack)} sent`;
+}
+
+/**
+ * The exchange of a group of clients at a row. A service does not know whose request it repeats or refuses: where several call it, each
+ * has its part in proportion to what it asks for. Of any other system, and of a service that other systems call too, only what the clients count is known.
+ */
+export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exchange {
+  const target = clients.calls[0]!;
+  const own = load.clients(clients.name, row);
+  const balancer = clients.through.get(target);
+  const known = {
+    first: own.begun,
+    again: own.repeated,
+    sent: own.sent,
+    inTime: own.ok,
+    errors: own.failed,
+    late: own.late,
+    hasTimeout: load.hasTimeout(clients),
+  };
+  const callers = load.callersOf(target);
+  const isService = load.group(target)?.kind === "service";
+  if (!isService || callers.some(({ kind }) => kind !== "clients"))
+    return {
+      ...known,
+      forwarded: balancer === undefined ? undefined : estimateForwarded(load, balancer, known, row),
+      refused: 0,
+      overflowed: 0,
+    };
+  const { offered, repeated, refused, overflowed } = load.service(target, row);
+  const begun = load.begunByCallers(target, row);
+  const share = begun === 0 ? 1 / callers.length : own.begun / begun;
+  return {
+    ...known,
+    forwarded: balancer === undefined ? undefined : { sent: offered * share, again: repeated * share },
+    refused: refused * share,
+    overflowed: overflowed * share,
+  };
+}
+
+/** Estimates what a load balancer forwards from its own counts: what it admits while it has a server, plus its retries. */
+function estimateForwarded(
+  load: RunLoad,
+  balancer: string,
+  { sent, again }: Attempts,
+  row: number,
+): Attempts {
+  const rate = (measure: string): number => load.rate(balancer, measure, row) ?? 0;
+  const offered = rate("offered");
+  if (offered === 0) return { sent: 0, again: 0 };
+  const series = load.series(balancer);
+  const from = load.rowAt(load.timeAt(row) - MEAN_US);
+  let admitted = 0;
+  for (let at = from + 1; at <= row; at++)
+    if (load.serversInUse(balancer, at) > 0)
+      admitted += series.between("arrived", at - 1, at) - series.between("throttled", at - 1, at);
+  const passed = admitted / series.between("offered", from, row);
+  const retried = (rate("retried") * sent) / offered;
+  return { sent: sent * passed + retried, again: again * passed + retried };
+}

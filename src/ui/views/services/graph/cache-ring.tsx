@@ -1,0 +1,35 @@
+import type { ReactNode } from "react";
+import { CallStart } from "../data/call-start.tsx";
+import type { Box } from "./graph-layout.ts";
+
+interface Props {
+  /** Undefined while there are no reads. */
+  readonly ratio: number | undefined;
+  readonly box: Box;
+}
+
+/** Px. */
+const LARGEST = 16;
+
+/** A ring that is as full as the share of reads that are answered from memory; the way on is for the others. */
+export function CacheRing({ ratio = 0, box: { x0, x1, y0, y1 } }: Props): ReactNode {
+  const thick = Math.min(6, (y1 - y0) / 4);
+  const radius = Math.min(LARGEST, (y1 - y0) / 2) - thick / 2;
+  const [x, y] = [x0 + radius + thick / 2, (y0 + y1) / 2];
+  const round = 2 * Math.PI * radius;
+  return (
+    <>
+      <CallStart x0={x + radius + thick / 2} x1={x1} y={y} />
+      <circle className="cache-missed" cx={x} cy={y} r={radius} strokeWidth={thick} />
+      <circle
+        className="cache-hit"
+        cx={x}
+        cy={y}
+        r={radius}
+        strokeWidth={thick}
+        strokeDasharray={`${ratio * round} ${round}`}
+        transform={`rotate(-90 ${x} ${y})`}
+      />
+    </>
+  );
+}

@@ -1,0 +1,67 @@
+import type { ReactNode } from "react";
+import type { CallLine, CardPlaces } from "./card-layout.ts";
+import { GroupCard } from "./group-card.tsx";
+import { queueLoad } from "../data/queue-load.ts";
+import type { RunLoad } from "../data/run-load.ts";
+import type { LoadNow } from "../data/use-load.ts";
+import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
+
+interface Props extends LoadNow {
+  readonly places: CardPlaces;
+}
+
+/** A graph of several services: a card for each group, and a line for each call. */
+export function CallCards({ load, row, timeUs, places: { cards, lines, textSize } }: Props): ReactNode {
+  const uniqueKey = createUniqueKeys();
+  return (
+    <>
+      <g aria-hidden="true">
+        {lines.map((line) => (
+          <Line
+            key={uniqueKey(`${line.from} ${line.to}`)}
+            line={line}
+            isStuck={getsNothing(load, line.from, row)}
+          />
+        ))}
+      </g>
+      {cards.map((card) => (
+        <GroupCard key={card.group.name} {...{ card, load, row, timeUs, textSize }} />
+      ))}
+    </>
+  );
+}
+
+/** Nothing comes back from whom a service or a queue calls. */
+function getsNothing(load: RunLoad, name: string, row: number): boolean {
+  const group = load.group(name);
+  if (group?.kind === "queue") {
+    const { waiting, acknowledged } = queueLoad(load, group, row);
+    return waiting > 0 && acknowledged === 0;
+  }
+  if (group?.kind !== "service") return false;
+  const { served, failed } = load.service(name, row);
+  return served + failed === 0;
+}
+
+/** Px. */
+const TIP = 6;
+
+function Line({
+  line: { points },
+  isStuck,
+}: {
+  readonly line: CallLine;
+  readonly isStuck: boolean;
+}): ReactNode {
+  const end = points.at(-1)!;
+  const way = [...points.slice(0, -1), { x: end.x - TIP, y: end.y }];
+  return (
+    <>
+      <path
+        className={`call-line ${isStuck ? "stuck" : ""}`}
+        d={`M${way.map(({ x, y }) => `${x} ${y}`).join("L")}`}
+      />
+      <path className="call-tip" d={`M${end.x} ${end.y}l${-TIP - 1} ${-TIP / 2}v${TIP}z`} />
+    </>
+  );
+}

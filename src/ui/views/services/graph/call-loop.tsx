@@ -1,0 +1,55 @@
+import type { ReactNode } from "react";
+import { Balancers } from "../data/balancers.tsx";
+import { CallEdge } from "./call-edge.tsx";
+import { ClientLoop } from "./client-loop.tsx";
+import { exchangeOf } from "../exchange.ts";
+import { scaleTop } from "../charts/scale-top.ts";
+import { ServiceMark } from "./service-mark.tsx";
+import type { CallRoom, LoopPlaces } from "./graph-layout.ts";
+import { StoreMark } from "./store-mark.tsx";
+import type { LoadNow } from "../data/use-load.ts";
+
+interface Props extends LoadNow, CallRoom {
+  readonly places: LoopPlaces;
+}
+
+/** Clients and the one system that they call, as flows that are as wide as their rates. */
+export function CallLoop({ load, row, timeUs, places, width, height, textSize }: Props): ReactNode {
+  const { loop, systems, listed } = places;
+  // The scale changes in steps: a wider flow is a higher rate, not another scale.
+  const scale = places.band / scaleTop(load.peak);
+  const target = systems.get(loop.target)!;
+  const { sent } = load.service(loop.target, row);
+  return (
+    <>
+      {Array.from(systems, ([name, box]) =>
+        box === target ? null : <CallEdge key={name} from={target} to={box} width={sent * scale} />,
+      )}
+      <ClientLoop
+        place={loop}
+        target={target}
+        flows={exchangeOf(load, loop.clients, row)}
+        scale={scale}
+        textSize={textSize}
+      />
+      <Balancers {...{ load, row, places, textSize }} />
+      {load.groups.map((group) => {
+        const box = systems.get(group.name);
+        if (box === undefined) return null;
+        return group.kind === "service" ? (
+          <ServiceMark key={group.name} {...{ group, load, row, timeUs, box, scale, textSize }} />
+        ) : (
+          <StoreMark key={group.name} group={group} box={box} textSize={textSize} isInLine={false} />
+        );
+      })}
+      {listed !== undefined && (
+        <StoreMark
+          group={listed}
+          box={{ x0: 8, x1: width - 8, y0: height - textSize * 2.2, y1: height }}
+          textSize={textSize}
+          isInLine
+        />
+      )}
+    </>
+  );
+}

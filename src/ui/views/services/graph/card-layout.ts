@@ -1,0 +1,183 @@
+import { addToGroup } from "../../../../base/index.ts";
+import { layersOf, type CallGroup } from "../data/call-graph.ts";
+import type { Box, CallRoom } from "./graph-layout.ts";
+
+/** The place of a group in a graph of many: its name, a bar, and lines of words. */
+export interface Card {
+  readonly group: CallGroup;
+  readonly box: Box;
+  readonly bar: Box;
+  /** Lines of words that have room below the bar. */
+  readonly lines: number;
+}
+
+interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+/** The way of calls from one card to another: it passes between the cards. */
+export interface CallLine {
+  readonly from: string;
+  readonly to: string;
+  readonly points: readonly Point[];
+}
+
+export interface CardPlaces {
+  readonly cards: readonly Card[];
+  readonly lines: readonly CallLine[];
+  /** Smaller than the room's where there are many. */
+  readonly textSize: number;
+}
+
+/** In heights of the text. */
+export const LINE = 1.3;
+const LEAST_WIDTH = 6.2;
+const MOST_WIDTH = 17;
+const LEAST_HEIGHT = 4.1;
+const MOST_HEIGHT = 8;
+const MOST_BAR = 3;
+const APART = 2;
+/** For lines that pass under a band of cards. */
+const CHANNEL = 0.8;
+/** The number of parallel lanes for edges, and the spacing between them. */
+const LANES = 3;
+const LANE = 0.17;
+
+const SIZES = [1, 0.9, 0.8, 0.7];
+const MOST_BANDS = 6;
+
+/** Callers stand left of whom they call. What is too wide for one band goes on in the next. */
+export function placeCards(groups: readonly CallGroup[], room: CallRoom): CardPlaces {
+  const edges = edgesOf(groups);
+  const layerOf = layersOf(
+    groups.map(({ name }) => name),
+    edges,
+  );
+  const layers: CallGroup[][] = [];
+  for (const group of groups) (layers[layerOf.get(group.name)!] ??= []).push(group);
+  const grid = gridOf(layers.filter(Boolean), room);
+  const cards = cardsOf(grid, room);
+  return { cards, lines: linesOf(edges, cards, grid, room), textSize: grid.textSize };
+}
+
+interface Edge {
+  readonly from: string;
+  readonly to: string;
+}
+
+/** Balancers stand between others here. */
+function edgesOf(groups: readonly CallGroup[]): readonly Edge[] {
+  const edges = new Map<string, Edge>();
+  for (const { name, calls, through } of groups) {
+    for (const to of calls) {
+      const by = through.get(to);
+      const way = by === undefined ? [name, to] : [name, by, to];
+      way.slice(1).forEach((next, index) => {
+        const edge = { from: way[index]!, to: next };
+        edges.set(JSON.stringify(edge), edge);
+      });
+    }
+  }
+  return Array.from(edges.values());
+}
+
+interface Grid {
+  readonly columns: readonly (readonly CallGroup[])[];
+  readonly bands: number;
+  /** Columns in a band. */
+  readonly across: number;
+  readonly textSize: number;
+}
+
+/** The largest text, and then the fewest bands, with which all cards have room. */
+function gridOf(layers: readonly (readonly CallGroup[])[], { width, height, textSize }: CallRoom): Grid {
+  let grid: Grid | undefined;
+  for (const size of SIZES.map((part) => part * textSize)) {
+    for (let bands = 1; bands <= MOST_BANDS; bands++) {
+      const most = Math.floor((height / bands - CHANNEL * size) / (LEAST_HEIGHT * size));
+      if (most < 1) break;
+      const columns = layers.flatMap((layer) => chunksOf(layer, most));
+      const across = Math.ceil(columns.length / bands);
+      grid = { columns, bands, across, textSize: size };
+      if (width - sideOf(width) * 2 >= across * (LEAST_WIDTH + APART) * size) return grid;
+    }
+  }
+  return grid ?? { columns: layers, bands: 1, across: layers.length, textSize };
+}
+
+const sideOf = (width: number): number => (width < 440 ? 8 : 24);
+
+/** Parts of about the same length. */
+function chunksOf(layer: readonly CallGroup[], most: number): CallGroup[][] {
+  const each = Math.ceil(layer.length / Math.ceil(layer.length / most));
+  return Array.from({ length: Math.ceil(layer.length / each) }, (_, index) =>
+    layer.slice(index * each, (index + 1) * each),
+  );
+}
+
+function cardsOf({ columns, bands, across, textSize: size }: Grid, { width, height }: CallRoom): Card[] {
+  const side = sideOf(width);
+  const apart = APART * size;
+  // Lines that begin a band need room left of it.
+  const left = side + (bands > 1 ? apart : 0);
+  const pitch = (width - side - left + apart) / across;
+  const band = height / bands;
+  return columns.flatMap((column, index) => {
+    const x0 = left + (index % across) * pitch;
+    const x1 = x0 + Math.min(MOST_WIDTH * size, pitch - apart);
+    const share = (band - CHANNEL * size) / column.length;
+    const high = Math.min(MOST_HEIGHT * size, share - 0.2 * size);
+    return column.map((group, row): Card => {
+      const y0 = Math.floor(index / across) * band + share * (row + 0.5) - high / 2;
+      const lines = Math.max(1, Math.min(3, Math.floor((high / size - 2.6) / LINE)));
+      const barY0 = y0 + 1.5 * size;
+      const barY1 = Math.min(barY0 + MOST_BAR * size, y0 + high - (lines * LINE + 0.2) * size);
+      return { group, box: { x0, x1, y0, y1: y0 + high }, bar: { x0, x1, y0: barY0, y1: barY1 }, lines };
+    });
+  });
+}
+
+function linesOf(
+  edges: readonly Edge[],
+  cards: readonly Card[],
+  { columns, bands, across, textSize: size }: Grid,
+  { height }: CallRoom,
+): CallLine[] {
+  const cardOf = new Map(cards.map((card) => [card.group.name, card]));
+  const placeOf = new Map(columns.flatMap((column, index) => column.map(({ name }) => [name, index])));
+  const lanes = lanesOf(edges);
+  return edges.flatMap(({ from, to }): CallLine[] => {
+    const [a, b] = [cardOf.get(from), cardOf.get(to)];
+    if (a === undefined || b === undefined) return [];
+    const lane = lanes.get(to)! * LANE * size;
+    const [start, end] = [
+      { x: a.bar.x1 + 3, y: (a.bar.y0 + a.bar.y1) / 2 },
+      { x: b.bar.x0 - 3, y: (b.bar.y0 + b.bar.y1) / 2 },
+    ];
+    const turnX = b.box.x0 - size + lane;
+    const [column, next] = [placeOf.get(from)!, placeOf.get(to)!];
+    const isBeside = next === column + 1 && next % across > 0;
+    if (isBeside)
+      return [{ from, to, points: [start, { x: turnX, y: start.y }, { x: turnX, y: end.y }, end] }];
+    const leaveX = a.box.x1 + 0.5 * size + lane;
+    const underY = (Math.floor(column / across) + 1) * (height / bands) - (CHANNEL / 2) * size + lane;
+    const way = [
+      { x: leaveX, y: start.y },
+      { x: leaveX, y: underY },
+      { x: turnX, y: underY },
+      { x: turnX, y: end.y },
+    ];
+    return [{ from, to, points: [start, ...way, end] }];
+  });
+}
+
+/** By the system that is called, −1 to 1. Lines run into one only where all their callers call the same. */
+function lanesOf(edges: readonly Edge[]): ReadonlyMap<string, number> {
+  const callers = new Map<string, string[]>();
+  for (const { from, to } of edges) addToGroup(callers, to, from);
+  const sets = Array.from(new Set(Array.from(callers.values(), (names) => JSON.stringify(names))));
+  return new Map(
+    Array.from(callers, ([to, names]) => [to, (sets.indexOf(JSON.stringify(names)) % LANES) - 1]),
+  );
+}

@@ -1,0 +1,32 @@
+import type { ReactNode } from "react";
+import { CallStart } from "../data/call-start.tsx";
+import type { Exchange } from "../exchange.ts";
+import { scaleTop } from "../charts/scale-top.ts";
+import type { Box } from "./graph-layout.ts";
+
+interface Props {
+  readonly flows: Exchange;
+  /** The most requests a second at one service: the bars' scale. */
+  readonly peak: number;
+  readonly box: Box;
+}
+
+/** What clients ask, new and again, and below it what they get in time: the longer, the more a second. */
+export function ClientBars({ flows, peak, box: { x0, x1, y0, y1 } }: Props): ReactNode {
+  const { first, again, inTime } = flows;
+  const scale = (x1 - x0) / scaleTop(peak);
+  const thick = Math.max(3, Math.min(12, (y1 - y0) / 3));
+  const middle = (y0 + y1) / 2;
+  const bar = (look: string, from: number, rate: number, y: number): ReactNode =>
+    rate > 0 && (
+      <path className={look} d={`M${x0 + from * scale} ${y}h${rate * scale}`} strokeWidth={thick} />
+    );
+  return (
+    <>
+      <CallStart x0={x0 + (first + again) * scale} x1={x1} y={middle} />
+      {bar("flow", 0, first, middle)}
+      {bar("flow again", first, again, middle)}
+      {bar("flow good", 0, inTime, middle + thick + 1)}
+    </>
+  );
+}

@@ -1,0 +1,188 @@
+import type { ReactNode } from "react";
+import { countText, formatMean } from "../../../shared/format/time.ts";
+import { LETTER, shortName } from "../../../shared/components/short-name.ts";
+import { balancerX } from "../data/balancers.tsx";
+import { GroupButton } from "../group-button.tsx";
+import { loopPaths, type Flow, type LoopPaths, type LoopWidths } from "./loop-paths.ts";
+import { formatAnswered, formatSent, rejectionCause, roundAttempts, type Exchange } from "../exchange.ts";
+import type { Box, LoopPlace } from "./graph-layout.ts";
+
+interface Props {
+  readonly place: LoopPlace;
+  readonly target: Box;
+  /** Requests a second. */
+  readonly flows: Exchange;
+  /** Width of one request a second, px. */
+  readonly scale: number;
+  readonly textSize: number;
+}
+
+/** What clients ask of a system and get from it. The texture says who still waits; the width is the rate. */
+export function ClientLoop({ place, target, flows, scale, textSize }: Props): ReactNode {
+  const widths = widthsOf(flows, scale, balancerX(place.box));
+  const paths = loopPaths(place.box, widths, target.x1, target.y1 + 4);
+  return (
+    <>
+      <g aria-hidden="true">
+        <Solid flow={paths.first[0]} look="flow" />
+        <Solid flow={paths.first[1]} look="flow" />
+        <Solid flow={paths.first[2]} look="flow" />
+        <Solid flow={paths.again[0]} look="flow again" />
+        <Solid flow={paths.again[1]} look="flow again" />
+        <Hollow flow={paths.late} look="late" />
+        <Solid flow={paths.inTime} look="flow good" />
+        {/* A narrow one is its crosses alone. */}
+        {paths.refused.width >= NARROW && <Hollow flow={paths.refused} look="" />}
+        {paths.errors.width >= NARROW && <Hollow flow={paths.errors} look="" />}
+        <path className="crosses" d={paths.crosses.map(({ x, y }) => cross(x, y)).join("")} />
+      </g>
+      <Words place={place} target={target} flows={flows} paths={paths} textSize={textSize} />
+      <Clients place={place} flows={flows} paths={paths} textSize={textSize} />
+    </>
+  );
+}
+
+/** Px. */
+const NARROW = 8;
+
+/** A flow that is there can be seen, however thin. */
+function widthsOf(flows: Exchange, scale: number, x: number): LoopWidths {
+  const { forwarded } = flows;
+  const width = (rate: number): number => (rate < 1e-9 ? 0 : Math.max(1.5, rate * scale));
+  return {
+    first: width(flows.first),
+    again: width(flows.again),
+    sent: width(flows.sent - flows.again),
+    forwarded: forwarded && {
+      x,
+      first: width(forwarded.sent - forwarded.again),
+      again: width(forwarded.again),
+    },
+    refused: width(flows.refused),
+    late: width(flows.late),
+    inTime: width(flows.inTime),
+    errors: width(flows.errors),
+  };
+}
+
+function Solid({ flow, look }: { readonly flow: Flow; readonly look: string }): ReactNode {
+  return flow.width > 0 && <path className={look} d={flow.path} strokeWidth={flow.width} />;
+}
+
+/** Two edges with nothing between: nobody gains by it. */
+function Hollow({ flow, look }: { readonly flow: Flow; readonly look: string }): ReactNode {
+  if (flow.width === 0) return null;
+  return (
+    <>
+      <path className={`flow-edge ${look}`} d={flow.path} strokeWidth={flow.width} />
+      {flow.width > 2 && <path className="flow-hollow" d={flow.path} strokeWidth={flow.width - 2} />}
+    </>
+  );
+}
+
+const cross = (x: number, y: number): string => `M${x - 2.6} ${y - 2.6}l5.2 5.2m0-5.2l-5.2 5.2`;
+
+interface WordsProps extends Omit<Props, "scale"> {
+  readonly paths: LoopPaths;
+}
+
+function Words({ place: { box }, target, flows, paths, textSize: size }: WordsProps): ReactNode {
+  const { first, refused, late, inTime, errors } = flows;
+  const isWide = box.x1 - box.x0 > size * LETTER * 44;
+  const sent = formatSent(flows, isWide);
+  const line = size * 1.25;
+  const over = box.y0 - size * 0.6;
+  const under = box.y1 + size * 1.15;
+  const gap = target.y1 + 4;
+  return (
+    <g style={{ fontSize: size }} className="flow-words">
+      <text x={box.x0} y={over} className="tb">
+        {sent === undefined || first < 0.5 ? formatMean(first) : countText(first)}{" "}
+        {isWide ? "new a second" : "new"}
+      </text>
+      {sent !== undefined && (
+        <text x={box.x1 - 10} y={over} className="tb end">
+          {sent}
+        </text>
+      )}
+      <text x={box.x0} y={under}>
+        {inTime > 0 && <tspan className="good-words">{formatAnswered(flows, isWide)}</tspan>}
+        {errors > 0 && (
+          <tspan dx={inTime > 0 ? size : 0}>
+            {formatMean(errors)} {isWide ? "unsuccessful" : "errors"}
+          </tspan>
+        )}
+      </text>
+      {refused > 0 && (
+        <text x={paths.turnsAt.x + 12} y={gap + line} className="halo">
+          {formatMean(refused)} refused
+          {isWide && (
+            <tspan className="t2" x={paths.turnsAt.x + 12} dy={line}>
+              {rejectionCause(flows)}
+            </tspan>
+          )}
+        </text>
+      )}
+      {late > 0 && (
+        <text x={paths.fallsAt.x - 8} y={paths.inside.y1 - size * 1.5} className="end halo">
+          {formatMean(late)} answers
+          <tspan className="t2" x={paths.fallsAt.x - 8} dy={line}>
+            late or duplicate
+          </tspan>
+        </text>
+      )}
+    </g>
+  );
+}
+
+/** Letters of a name that fit in the middle under its square. */
+const CENTRED_LETTERS = 12;
+
+function Clients({ place, flows, paths, textSize: size }: Omit<WordsProps, "target">): ReactNode {
+  const { name, nodes } = place.clients;
+  const { x, y } = paths.clients;
+  const side = size * 2;
+  const room = paths.inside.x1 - x - side;
+  const isRoomy = paths.inside.y1 - paths.inside.y0 > side + size * 2;
+  const top = y - side / 2 - (isRoomy ? size * 0.6 : 0);
+  const left = x - side / 2;
+  // A long name begins under its square's edge: there is more room to the right.
+  const isLong = name.length > CENTRED_LETTERS;
+  const letters = Math.max(CENTRED_LETTERS, (paths.inside.x1 - left) / (size * LETTER));
+  const { again } = roundAttempts(flows);
+  const hasWords = again > 0 && room > size * LETTER * 14;
+  const says = `${formatMean(flows.first)} requests a second, ${formatAnswered(flows)}`;
+  return (
+    <GroupButton
+      group={place.clients}
+      says={says}
+      box={{ x0: left - 6, y0: top - 10, x1: left + side + 10, y1: top + side + size * 1.6 }}
+    >
+      {nodes.length > 1 && (
+        <path
+          className="client-stack"
+          d={`M${left + 6} ${top - 6}h${side}v${side}M${left + 3} ${top - 3}h${side}v${side}`}
+        />
+      )}
+      <rect className="client-square" x={left} y={top} width={side} height={side} />
+      <text className="mid tb" x={x} y={top + side / 2 + size * 0.35} style={{ fontSize: size }}>
+        {name.slice(0, 1)}
+      </text>
+      {isRoomy && (
+        <text
+          className={isLong ? "t2 halo" : "mid t2 halo"}
+          x={isLong ? left : x}
+          y={top + side + size * 1.15}
+          style={{ fontSize: size }}
+        >
+          {shortName(name, letters)}
+        </text>
+      )}
+      {hasWords && (
+        <text className="halo" x={left + side + size} y={top + side / 2} style={{ fontSize: size }}>
+          <tspan className="tb">{countText(again)} ask again</tspan>
+        </text>
+      )}
+    </GroupButton>
+  );
+}

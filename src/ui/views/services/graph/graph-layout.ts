@@ -1,0 +1,89 @@
+import type { CallGroup } from "../data/call-graph.ts";
+
+export interface Box {
+  readonly x0: number;
+  readonly y0: number;
+  readonly x1: number;
+  readonly y1: number;
+}
+
+/** The place of a group of clients, with the ways to and from the system that it calls. */
+export interface LoopPlace {
+  readonly clients: CallGroup;
+  readonly target: string;
+  /** From the left edge to the system's gate, and between the words above and below. */
+  readonly box: Box;
+}
+
+/** Places of clients at the left, the system that they call, and the one behind it. */
+export interface LoopPlaces {
+  readonly loop: LoopPlace;
+  /** By name. Of a store: around its ring. */
+  readonly systems: ReadonlyMap<string, Box>;
+  /** A system that has no room of its own: a line of words names it. */
+  readonly listed: CallGroup | undefined;
+  /** Width of the widest flow, px. */
+  readonly band: number;
+}
+
+export interface CallRoom {
+  readonly width: number;
+  readonly height: number;
+  readonly textSize: number;
+}
+
+/** In heights of the text: a loop with its words, and a store with those below its ring. */
+const LEAST_LOOP = 17;
+const STORE = 6.6;
+const STORE_WORDS = 5.2;
+const APART = 2.4;
+const SIDE = 24;
+
+/** Places the same groups in the same way, whatever flows between them. Undefined for any other graph than clients, a system and a store. */
+export function placeLoop(groups: readonly CallGroup[], room: CallRoom): LoopPlaces | undefined {
+  const chain = chainOf(groups);
+  if (chain === undefined) return undefined;
+  const { clients, target, store } = chain;
+  const { width, textSize } = room;
+  const side = width < textSize * 37 ? textSize * 0.7 : SIDE;
+  const first = Math.min(250, Math.max(textSize * 9.5, width * 0.27));
+  const behind = store === undefined ? 0 : textSize * (STORE + APART);
+  const isShort = width - 2 * side - first - behind < textSize * LEAST_LOOP;
+  const listed = isShort ? store : undefined;
+  const height = room.height - (listed === undefined ? 0 : textSize * 2.4);
+  const [above, below] = [textSize * 2.9, textSize * 1.7];
+  const band = Math.min(54, Math.max(6, (height - above - below) * 0.3));
+  const x1 = width - side - (listed === undefined ? behind : 0);
+  const box = { x0: x1 - first, x1, y0: above, y1: above + band };
+  const systems = new Map([[target.name, box]]);
+  if (store !== undefined && listed === undefined) systems.set(store.name, storeBox(box, room, width - side));
+  const loop = { x0: side, x1: box.x0, y0: above, y1: height - below };
+  return { loop: { clients, target: target.name, box: loop }, systems, listed, band };
+}
+
+interface Chain {
+  readonly clients: CallGroup;
+  readonly target: CallGroup;
+  readonly store: CallGroup | undefined;
+}
+
+function chainOf(groups: readonly CallGroup[]): Chain | undefined {
+  const [clients, ...others] = groups.filter(({ kind }) => kind === "clients");
+  const systems = groups.filter(({ kind }) => kind !== "clients" && kind !== "balancer");
+  const target = systems.find(
+    ({ name, kind }) => name === clients?.calls[0] && (kind === "service" || kind === "store"),
+  );
+  if (clients === undefined || target === undefined || others.length > 0 || systems.length > 2)
+    return undefined;
+  const store = systems.find((system) => system !== target);
+  const isChain = store === undefined || (store.kind === "store" && target.calls.includes(store.name));
+  return isChain ? { clients, target, store } : undefined;
+}
+
+/** Opposite of who calls it, as far as the words below have room. */
+function storeBox({ y0, y1 }: Box, { height, textSize }: CallRoom, x1: number): Box {
+  const free = height - STORE_WORDS * textSize;
+  const half = Math.max(textSize, Math.min(textSize * 2.5, height * 0.28, free / 2 - textSize * 0.6));
+  const middle = Math.max(Math.min((y0 + y1) / 2, free - half), half + textSize * 0.6);
+  return { x0: x1 - textSize * STORE, x1, y0: middle - half, y1: middle + half };
+}

@@ -1,0 +1,154 @@
+import type { ReactNode } from "react";
+import { countText, formatMean } from "../../../shared/format/time.ts";
+import { LETTER, shortName } from "../../../shared/components/short-name.ts";
+import { useRun } from "../../../run/state/run-store.ts";
+import type { CallGroup } from "../data/call-graph.ts";
+import { LINE, type Card } from "./card-layout.ts";
+import { ClientBars } from "./client-bars.tsx";
+import { exchangeOf, formatAnswered } from "../exchange.ts";
+import { GroupButton } from "../group-button.tsx";
+import { NodeRow } from "./node-row.tsx";
+import { OPEN, OpenButton } from "../open-button.tsx";
+import { packedWords, spoken, type Wordings } from "./packed-words.ts";
+import { leads, systemAt } from "../data/phase-at.ts";
+import { NO_COUNTS, withoutTotals, type RunLoad } from "../data/run-load.ts";
+import { ServiceRows } from "../charts/service-rows.tsx";
+import { SystemDrawing } from "./system-drawing.tsx";
+import { systemWords } from "../system-words.ts";
+import type { LoadNow } from "../data/use-load.ts";
+import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
+
+interface Props extends LoadNow {
+  readonly card: Card;
+  readonly textSize: number;
+}
+
+/** A group among many: its name, what it holds as a bar, and as many words as have room. */
+export function GroupCard({ card, textSize: size, ...now }: Props): ReactNode {
+  const { group, box, bar, lines } = card;
+  const letters = Math.floor((box.x1 - box.x0) / (size * LETTER));
+  const { drawing, words } = useContent(card, now);
+  const hasNodes = group.kind !== "clients" && group.kind !== "balancer";
+  const hasOpen = hasNodes && letters >= Math.min(group.name.length, 7) + OPEN;
+  const style = { fontSize: size };
+  const uniqueKey = createUniqueKeys();
+  return (
+    <>
+      <GroupButton
+        group={group}
+        says={spoken(words)}
+        box={{ x0: box.x0 - 4, x1: box.x1 + 4, y0: box.y0, y1: box.y1 }}
+      >
+        {drawing}
+        <text className="tb group-name" x={box.x0} y={box.y0 + size * 1.1} style={style}>
+          {shortName(group.name, letters - (hasOpen ? OPEN : 0))}
+        </text>
+        {packedWords(words, letters, lines).map((line, index) => (
+          <text
+            key={uniqueKey(line[0] ?? "")}
+            x={box.x0}
+            y={bar.y1 + size * (1.15 + index * LINE)}
+            style={style}
+          >
+            {line.join("\u{2002}")}
+          </text>
+        ))}
+      </GroupButton>
+      {hasOpen && (
+        <OpenButton group={group} x={box.x1} y={box.y0 + size * 1.1} textSize={size} anchor="end" />
+      )}
+    </>
+  );
+}
+
+interface Content {
+  readonly drawing: ReactNode;
+  /** What matters most comes first. */
+  readonly words: readonly Wordings[];
+}
+
+function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Content {
+  const data = useRun((state) => state.data);
+  const names = useRun((state) => state.info?.nodes);
+  if (group.kind === "clients") {
+    const flows = exchangeOf(load, group, row);
+    return { drawing: <ClientBars flows={flows} peak={load.peak} box={bar} />, words: clientWords(flows) };
+  }
+  const stopped = load.describeStopped(group.nodes, timeUs);
+  const isDown = stopped[0] === "down";
+  const status = stopped.map((text) => [text, withoutTotals(text)]);
+  const isStale = load.isStale(group.nodes, timeUs);
+  if (group.kind === "service") {
+    const now = load.service(group.name, row);
+    return {
+      drawing: <ServiceRows {...{ group, load, row, timeUs, now }} box={bar} />,
+      words: isDown ? status : [...status, ...(isStale ? [NO_COUNTS] : serviceWords(now))],
+    };
+  }
+  if (isStale && !isDown && group.kind !== "store") {
+    const marks = group.nodes.map((node) => (load.statusOf(node, timeUs) === "down" ? "out" : "up"));
+    return { drawing: <NodeRow marks={marks} box={bar} isCalling />, words: [...status, NO_COUNTS] };
+  }
+  const own = systemWords(load, group, row);
+  if (own !== undefined) {
+    if (isDown)
+      return {
+        drawing: <NodeRow marks={group.nodes.map(() => "out")} box={bar} isCalling />,
+        words: status,
+      };
+    return { drawing: <SystemDrawing {...{ load, group, row }} box={bar} />, words: [...status, ...own] };
+  }
+  if (group.kind === "balancer") {
+    const marks = serversOf(load.groups, group.name).map((node) => (load.isOut(node, row) ? "out" : "up"));
+    const alive = countText(load.serversInUse(group.name, row));
+    const all = countText(marks.length);
+    return {
+      drawing: <NodeRow marks={marks} box={bar} isCalling />,
+      words: isDown
+        ? status
+        : [...status, [`spreads over ${alive} of ${all}`, `to ${alive} of ${all}`, `${alive} of ${all}`]],
+    };
+  }
+  if (data === undefined) return { drawing: null, words: [] };
+  const { phases, says } = systemAt(data, group.nodes, names ?? [], timeUs);
+  const marks = phases.map((phase) => (phase?.status === "down" ? "out" : leads(phase) ? "leader" : "up"));
+  return {
+    drawing: <NodeRow marks={marks} box={bar} isCalling={group.calls.length > 0} />,
+    words: says === "" ? [] : [[says, says.replace(" leads", "")]],
+  };
+}
+
+/** The nodes behind a balancer. */
+function serversOf(groups: readonly CallGroup[], balancer: string): readonly number[] {
+  const behind = new Set(
+    groups.flatMap(({ through }) => Array.from(through).flatMap(([to, by]) => (by === balancer ? [to] : []))),
+  );
+  return groups.flatMap(({ name, nodes }) => (behind.has(name) ? nodes : []));
+}
+
+function clientWords(flows: ReturnType<typeof exchangeOf>): readonly Wordings[] {
+  const { first, again, inTime, errors } = flows;
+  const [new_, ok, repeated, failed] = [first, inTime, again, errors].map(formatMean);
+  return [
+    [`${new_} new a second`, `${new_} new`],
+    [formatAnswered(flows), formatAnswered(flows, false), `${ok} ok`],
+    again === 0 ? [] : [`${repeated} ask again`, `${repeated} again`],
+    errors === 0 ? [] : [`${failed} unsuccessful`, `${failed} errors`],
+  ];
+}
+
+function serviceWords({
+  waiting,
+  busy,
+  slots,
+  refused,
+  capacity,
+}: ReturnType<RunLoad["service"]>): readonly Wordings[] {
+  const full = `${countText(busy)} of ${countText(slots)}`;
+  return [
+    waiting < 0.5 ? [] : [`${countText(waiting)} wait`],
+    [`${full} busy`, full, `${countText(busy)} busy`],
+    refused === 0 ? [] : [`${formatMean(refused)} refused`],
+    capacity === undefined ? [] : [`capacity ≈ ${formatMean(capacity)}/s`, `≈ ${formatMean(capacity)}/s`],
+  ];
+}

@@ -1,0 +1,143 @@
+import type { Box } from "./graph-layout.ts";
+
+/** Widths of the flows between clients and the system that they call, px. */
+export interface LoopWidths {
+  /** Asked for the first time, and again. */
+  readonly first: number;
+  readonly again: number;
+  /** First attempts that leave the clients. */
+  readonly sent: number;
+  /** What a load balancer at `x` sends on. */
+  readonly forwarded: { readonly x: number; readonly first: number; readonly again: number } | undefined;
+  readonly refused: number;
+  /** Answers that nobody waits for, and those that came in time. */
+  readonly late: number;
+  readonly inTime: number;
+  /** Operations that end without an answer. */
+  readonly errors: number;
+}
+
+export interface Flow {
+  readonly path: string;
+  readonly width: number;
+}
+
+interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+export interface LoopPaths {
+  /** One flow for each section: up to the clients, from them, and from a load balancer. */
+  readonly first: readonly [Flow, Flow, Flow];
+  readonly again: readonly [Flow, Flow];
+  readonly refused: Flow;
+  readonly late: Flow;
+  readonly inTime: Flow;
+  readonly errors: Flow;
+  /** Along the refused flow, and along the errors: where a cross stands. */
+  readonly crosses: readonly Point[];
+  /** The clients, where flows come back and leave anew. */
+  readonly clients: Point;
+  /** The free room inside of the loop, right of the clients. */
+  readonly inside: Box;
+  /** Right of where refused requests turn back. */
+  readonly turnsAt: Point;
+  /** The way down from the system's end, its left edge. */
+  readonly fallsAt: Point;
+}
+
+/** Radius of the corner where answers turn to the clients, px. */
+const CORNER = 20;
+const CROSSES_APART = 13;
+
+/**
+ * The ways of requests and answers. What is asked enters above from the left; what finds no room turns back at the gate; answers leave
+ * the system at its far end `exitX`, from `exitY` down, and come back below. Where they meet the clients, some leave, and some
+ * go round to be asked again.
+ */
+export function loopPaths(
+  { x0, y0, x1, y1 }: Box,
+  widths: LoopWidths,
+  exitX: number,
+  exitY: number,
+): LoopPaths {
+  const { again, sent, forwarded, refused, late, inTime, errors } = widths;
+  const first = Math.max(widths.first, sent);
+  // Below, from the outside to the inside.
+  const inTimeY = y1 - inTime / 2;
+  const lateY = y1 - inTime - late / 2;
+  const refusedY = y1 - inTime - late - refused / 2;
+  const errorsY = y1 - inTime - errors / 2;
+  const backY = Math.min(refusedY - refused / 2, errorsY - errors / 2 - again) + again / 2;
+  const againY = y0 + first + again / 2;
+  const round = Math.max(4, (backY - againY) / 2);
+  const clientsX = x0 + 6 + round + again / 2;
+
+  const endX = forwarded?.x ?? x1;
+  const atGate = forwarded === undefined ? first + again : forwarded.first + forwarded.again;
+  // Sections overlap by half a pixel, so that no seam shows.
+  const section = (fromX: number, toX: number, width: number, y = y0): Flow => ({
+    path: `M${Math.max(x0, fromX - 0.5)} ${y + width / 2}H${toX}`,
+    width,
+  });
+
+  const turnY = y0 + atGate - refused / 2;
+  const turn = Math.max(4, (refusedY - turnY) / 2);
+  const turnX = Math.max(clientsX + 8, x1 - 7 - turn - refused / 2);
+
+  const inTimeX = exitX - inTime / 2;
+  const lateX = exitX - inTime - late / 2;
+  // Round one corner, the one outside of the other.
+  const fall = (y: number, x: number): string => {
+    const radius = CORNER + x - lateX;
+    return `M${x} ${exitY}V${y - radius}A${radius} ${radius} 0 0 1 ${x - radius} ${y}`;
+  };
+  return {
+    first: [
+      section(x0, Math.min(clientsX, endX), widths.first),
+      section(Math.min(clientsX, endX), endX, sent),
+      section(endX, x1, forwarded?.first ?? 0),
+    ],
+    again: [
+      { path: `M${clientsX} ${backY}A${round} ${round} 0 0 1 ${clientsX} ${againY}H${endX}`, width: again },
+      section(endX, x1, forwarded?.again ?? 0, y0 + (forwarded?.first ?? 0)),
+    ],
+    refused: {
+      path: `M${turnX} ${turnY}A${turn} ${turn} 0 0 1 ${turnX} ${refusedY}H${clientsX}`,
+      width: refused,
+    },
+    late: { path: `${fall(lateY, lateX)}H${clientsX}`, width: late },
+    inTime: { path: `${fall(inTimeY, inTimeX)}H${x0}`, width: inTime },
+    errors: { path: `M${clientsX} ${errorsY}H${x0}`, width: errors },
+    crosses: [
+      ...(refused > 0 ? crossesOn({ x: turnX, y: turnY }, turn, clientsX) : []),
+      ...(errors > 0 ? crossesBetween(clientsX - CROSSES_APART / 2, x0, errorsY) : []),
+    ],
+    clients: { x: clientsX, y: (againY + again / 2 + backY - again / 2) / 2 },
+    inside: {
+      x0: clientsX,
+      x1: turnX + (refused > 0 ? turn * 0.6 : 0),
+      y0: y0 + first + again,
+      y1: refusedY - refused / 2,
+    },
+    turnsAt: { x: turnX + turn + refused / 2, y: (turnY + refusedY) / 2 },
+    fallsAt: { x: lateX - late / 2, y: (exitY + lateY) / 2 },
+  };
+}
+
+/** Round the half circle that begins at a point, and then back along the line to `toX`. */
+function crossesOn({ x, y }: Point, radius: number, toX: number): Point[] {
+  const round = Math.PI * radius;
+  const crosses: Point[] = [];
+  for (let way = round * 0.2; way < round; way += CROSSES_APART) {
+    const angle = way / radius - Math.PI / 2;
+    crosses.push({ x: x + radius * Math.cos(angle), y: y + radius + radius * Math.sin(angle) });
+  }
+  return [...crosses, ...crossesBetween(x, toX, y + 2 * radius)];
+}
+
+function crossesBetween(from: number, to: number, y: number): Point[] {
+  const count = Math.max(0, Math.floor((from - to) / CROSSES_APART));
+  return Array.from({ length: count }, (_, index) => ({ x: from - (index + 0.5) * CROSSES_APART, y }));
+}

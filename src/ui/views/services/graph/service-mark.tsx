@@ -1,0 +1,87 @@
+import type { ReactNode } from "react";
+import { counted } from "../../../../base/index.ts";
+import { countText, formatMean } from "../../../shared/format/time.ts";
+import { LETTER, shortName } from "../../../shared/components/short-name.ts";
+import type { CallGroup } from "../data/call-graph.ts";
+import { GroupButton } from "../group-button.tsx";
+import { OPEN, OpenButton } from "../open-button.tsx";
+import { NO_COUNTS, withoutTotals } from "../data/run-load.ts";
+import { QUEUE, ServiceRows } from "../charts/service-rows.tsx";
+import type { Box } from "./graph-layout.ts";
+import type { LoadNow } from "../data/use-load.ts";
+
+interface Props extends LoadNow {
+  readonly group: CallGroup;
+  readonly box: Box;
+  /** Width of one request a second, px. */
+  readonly scale: number;
+  readonly textSize: number;
+}
+
+/** A service: its gate, those who wait in a bar as long as its room, and a cell for each slot; a row for each replica. */
+export function ServiceMark({ group, load, row, timeUs, box, scale, textSize: size }: Props): ReactNode {
+  const now = load.service(group.name, row);
+  const { waiting, busy, slots } = now;
+  const isStale = load.isStale(group.nodes, timeUs);
+  const capacity = isStale ? undefined : now.capacity;
+  const waits = isStale ? NO_COUNTS[0] : `${countText(waiting)} wait`;
+  const full = isStale ? "" : `${countText(busy)} of ${counted(slots, "slot")} busy`;
+  const letters = (box.x1 - box.x0) / (size * LETTER);
+  const can = capacity === undefined ? "" : `capacity ≈ ${formatMean(capacity)}/s`;
+  const stopped = load.describeStopped(group.nodes, timeUs).join(", ");
+  const isShort = letters < 26;
+  const name = shortName(group.name, isShort ? letters * 0.5 : 16);
+  const status = [stopped, withoutTotals(stopped)].find(
+    ({ length }) => name.length + length + OPEN <= letters,
+  );
+  const slotsX = box.x0 + 8 + (box.x1 - box.x0 - 8) * QUEUE + 8;
+  return (
+    <>
+      <Gate box={box} opening={(capacity ?? (now.served > 0 ? Infinity : 0)) * scale} />
+      <GroupButton
+        group={group}
+        says={[stopped, waits, full, can].filter(Boolean).join(", ")}
+        box={{ x0: box.x0 + 3, x1: box.x1 + 4, y0: box.y0 - 4, y1: Math.max(box.y1 + 4, box.y0 + 22) }}
+      >
+        <ServiceRows {...{ group, load, row, timeUs, now }} box={{ ...box, x0: box.x0 + 8 }} />
+        <g style={{ fontSize: size }} className="flow-words">
+          <text x={box.x0 + 8} y={box.y0 - size * 1.95} className="halo">
+            <tspan className="tb group-name">{name}</tspan>
+            {stopped !== "" ? (
+              <tspan dx={size * 0.5} className="tf tb">
+                {status}
+              </tspan>
+            ) : (
+              letters > 22 && <tspan dx={size * 0.5}>{can}</tspan>
+            )}
+          </text>
+          <text x={box.x0 + 8} y={box.y0 - size * 0.65} className="halo">
+            {isStale && isShort ? NO_COUNTS[1] : waiting > 0 || !isShort ? waits : ""}
+          </text>
+          <text
+            x={isShort ? box.x1 : slotsX}
+            y={box.y0 - size * 0.65}
+            className={isShort ? "end halo" : "halo"}
+          >
+            {isShort
+              ? waiting > 0 || isStale
+                ? ""
+                : `${countText(busy)} of ${countText(slots)}`
+              : letters > 32 || isStale
+                ? full
+                : `${countText(busy)} of ${countText(slots)} busy`}
+          </text>
+        </g>
+      </GroupButton>
+      <OpenButton group={group} x={box.x1} y={box.y0 - size * 1.95} textSize={size} anchor="end" />
+    </>
+  );
+}
+
+/** Its opening is as wide as what the service can do, on the scale of the flows: what does not fit turns back. It is fully open for a working service of unknown capacity. */
+function Gate({ box: { x0, y0, y1 }, opening }: { readonly box: Box; readonly opening: number }): ReactNode {
+  const to = Math.min(y1 + 4, Math.max(y0 + 4, y0 + opening));
+  return (
+    <path className="gate" d={`M${x0} ${y0 - 11}V${y0 - 1}M${x0} ${to + 1}V${y1 + 12}`} aria-hidden="true" />
+  );
+}

@@ -1,0 +1,46 @@
+import type { ReactNode } from "react";
+import { useStaleNote } from "../../common/stale-frame.tsx";
+import { useRun } from "../../../run/state/run-store.ts";
+import { cacheLoad, hitRatio } from "../data/cache-load.ts";
+import { CacheRing } from "./cache-ring.tsx";
+import type { CallGroup } from "../data/call-graph.ts";
+import { fullAt, queueLoad } from "../data/queue-load.ts";
+import { QueueRails } from "./queue-rails.tsx";
+import type { RunLoad } from "../data/run-load.ts";
+import { scaleTop } from "../charts/scale-top.ts";
+import { merged } from "../charts/service-rows.tsx";
+import type { Box } from "./graph-layout.ts";
+
+interface Props {
+  readonly load: RunLoad;
+  readonly group: CallGroup;
+  readonly row: number;
+  readonly box: Box;
+}
+
+/** A cache, a queue or a stream at a row. */
+export function SystemDrawing({ load, group, row, box }: Props): ReactNode {
+  if (group.kind === "cache") return <CacheRing ratio={hitRatio(cacheLoad(load, group, row))} box={box} />;
+  if (group.kind === "stream") return <Lanes {...{ load, group, row, box }} />;
+  const now = queueLoad(load, group, row);
+  return <QueueRails lanes={[now.waiting]} {...fullAt(now, load.mostWaiting(group.name, row))} box={box} />;
+}
+
+/** A lane for each partition: what the group of consumers that is furthest behind has still to do there. */
+function Lanes({ load, group: { name, nodes }, row, box }: Props): ReactNode {
+  const partitions = useRun((state) => state.frame?.nodes[nodes[0]!]?.partitions) ?? NONE;
+  const staleNote = useStaleNote("The lanes");
+  const lanes = merged(
+    partitions.map(({ end, readers }) => end - Math.min(...readers.map(({ done }) => done))),
+  );
+  const most = Math.max(load.mostWaiting(name, row) / Math.max(1, lanes.length), ...lanes);
+  if (lanes.length === 0) return null;
+  return (
+    <g className={staleNote === undefined ? undefined : "stale-lanes"}>
+      {staleNote !== undefined && <title>{staleNote}</title>}
+      <QueueRails lanes={lanes} full={scaleTop(most)} isBound={false} box={box} />
+    </g>
+  );
+}
+
+const NONE: readonly never[] = [];

@@ -1,0 +1,61 @@
+import type { KeyboardEvent, MouseEvent, ReactNode } from "react";
+import { openFaultMenu } from "../inject/fault-menu-store.ts";
+import { useSelection } from "../../run/state/selection-store.ts";
+import { selectOn, useSide } from "../../run/state/sides.ts";
+import type { CallGroup } from "./data/call-graph.ts";
+import type { Box } from "./graph/graph-layout.ts";
+
+interface Props {
+  readonly group: CallGroup;
+  /** What it does now, for whoever cannot see it. */
+  readonly says: string;
+  readonly box: Box;
+  readonly children: ReactNode;
+}
+
+const SAMPLE_NOTE =
+  "The queue length is sampled every 100 ms (less often after 10 minutes), so it can differ from the exact value in the node inspector.";
+
+/** A group on the stage: the first click selects it, a click on what is selected opens the faults of a system. */
+export function GroupButton({ group, says, box, children }: Props): ReactNode {
+  const { name, kind } = group;
+  const side = useSide();
+  const isSelected = useSelection(({ selection }) => selection.kind === "group" && selection.name === name);
+  const hasFaults = side.isPage && isSelected && kind !== "clients";
+  const open = ({ currentTarget }: MouseEvent | KeyboardEvent): void => {
+    if (hasFaults) openFaultMenu({ kind: "system", name }, currentTarget);
+    else selectOn(side, { kind: "group", name });
+  };
+  return (
+    <g className={`call-group ${isSelected ? "selected" : ""}`} data-group={name}>
+      {/* The button's name says what these words say. */}
+      <g aria-hidden="true">{children}</g>
+      <g
+        className="call-press"
+        // An SVG group cannot be a button element; role and keys make it one.
+        // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
+        role="button"
+        tabIndex={0}
+        aria-haspopup={hasFaults ? "menu" : undefined}
+        aria-label={`${name}, ${says}${!side.isPage ? ", in run B" : hasFaults ? ": faults" : ""}`}
+        onClick={open}
+        onKeyDown={(event) => {
+          if (event.key !== "Enter" && event.key !== " ") return;
+          event.preventDefault();
+          event.stopPropagation();
+          open(event);
+        }}
+      >
+        {kind !== "clients" && kind !== "balancer" && kind !== "store" && <title>{SAMPLE_NOTE}</title>}
+        <rect
+          className="call-hit"
+          x={box.x0}
+          y={box.y0}
+          width={box.x1 - box.x0}
+          height={box.y1 - box.y0}
+          rx="4"
+        />
+      </g>
+    </g>
+  );
+}

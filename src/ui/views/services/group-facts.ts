@@ -1,0 +1,95 @@
+import { counted, formatTime } from "../../../base/index.ts";
+import { countText, formatMean } from "../../shared/format/time.ts";
+import type { Fact } from "../../shared/components/facts.tsx";
+import { cacheFacts, cacheLoad } from "./data/cache-load.ts";
+import type { CallGroup } from "./data/call-graph.ts";
+import { queueFacts, queueLoad } from "./data/queue-load.ts";
+import type { RunLoad, SampledFact } from "./data/run-load.ts";
+import { streamFacts, streamLoad } from "./data/stream-load.ts";
+
+/** Returns the measurements of a group from the last sample at a time. The levels of a stale sample are unknown. */
+export function groupFacts(load: RunLoad, group: CallGroup, timeUs: number): readonly Fact[] {
+  const row = load.rowAt(timeUs);
+  const facts = ownFacts(load, group, row);
+  return load.isStale(group.nodes, timeUs)
+    ? facts.map((fact) => (fact.isLevel === true ? { ...fact, value: "–" } : fact))
+    : [...facts, ...waitFacts(load, group, row)];
+}
+
+/** Lists the waits that `ownFacts` does not show separately, while there are any. */
+function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): readonly Fact[] {
+  const level = (measure: string): number | undefined => load.series(name).at(measure, row);
+  const [queued = 0, waiting] = [level("queued"), level("waiting")];
+  const counts = {
+    "waiting for CPU or resume": waiting === undefined ? queued : 0,
+    "waiting for CPU": waiting === undefined ? 0 : queued - waiting,
+    "waiting for a connection or resume": kind === "balancer" ? waiting : 0,
+    "running beyond the cores": level("waiting for cpu"),
+    "calls waiting in bulkheads": level("waiting for pool"),
+  };
+  return Object.entries(counts).flatMap(([label, count = 0]) =>
+    count > 0 ? [{ label, value: countText(count), isLong: true }] : [],
+  );
+}
+
+function ownFacts(load: RunLoad, group: CallGroup, row: number): readonly SampledFact[] {
+  const { name, kind } = group;
+  if (kind === "store") return [];
+  if (kind === "cache") return cacheFacts(cacheLoad(load, group, row));
+  if (kind === "queue") return queueFacts(queueLoad(load, group, row));
+  if (kind === "stream") return streamFacts(streamLoad(load, group, row));
+  const facts = kind === "clients" ? clientFacts : kind === "balancer" ? balancerFacts : serviceFacts;
+  return facts(load, name, row);
+}
+
+const rate = (value: number): string => `${formatMean(value)}/s`;
+
+function clientFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
+  const { begun, ok, failed, repeated } = load.clients(name, row);
+  return [
+    { label: "ask", value: rate(begun) },
+    { label: "ask again", value: rate(repeated) },
+    { label: "answered", value: rate(ok) },
+    { label: "errors", value: rate(failed) },
+  ];
+}
+
+function balancerFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
+  const growth = (measure: string): string => rate(load.rate(name, measure, row) ?? 0);
+  const level = (measure: string): string => countText(load.series(name).at(measure, row) ?? 0);
+  return [
+    { label: "offered", value: growth("offered") },
+    { label: "answered", value: growth("answered") },
+    { label: "no answer", value: growth("failed") },
+    { label: "retried", value: growth("retried") },
+    { label: "under way", isLevel: true, value: level("in flight") },
+    { label: "spread over", isLevel: true, value: countText(load.serversInUse(name, row)) },
+  ];
+}
+
+function serviceFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
+  const { offered, repeated, refused, inside, staysUs, isSteady, busy, slots, waiting, room, capacity } =
+    load.service(name, row);
+  const law =
+    staysUs === undefined || !isSteady ? "" : ` = ${rate((inside / staysUs) * 1e6)} × ${formatTime(staysUs)}`;
+  // Requests that wait for the CPU or for a pause to end do not count toward the concurrency limit.
+  const most = room > 0 && waiting <= room - slots ? ` of ${countText(room - slots)}` : "";
+  return [
+    {
+      label: "busy now",
+      isLevel: true,
+      value: `${countText(busy)} of ${counted(slots, "slot")}`,
+      isLong: true,
+    },
+    { label: "waiting now", isLevel: true, value: `${countText(waiting)}${most}`, isLong: true },
+    {
+      label: `inside, ${load.windowUs(row) / 1e6} s mean`,
+      value: `${formatMean(inside)}${law}`,
+      isLong: true,
+    },
+    { label: "offered", value: rate(offered) },
+    { label: "estimated capacity", isLevel: true, value: capacity === undefined ? "–" : rate(capacity) },
+    { label: "repeated", value: rate(repeated) },
+    { label: "refused", value: rate(refused) },
+  ];
+}

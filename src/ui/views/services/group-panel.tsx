@@ -1,0 +1,179 @@
+import { useMemo, type ReactNode } from "react";
+import { counted } from "../../../base/index.ts";
+import { countText } from "../../shared/format/time.ts";
+import { Facts, type Fact } from "../../shared/components/facts.tsx";
+import { useRun } from "../../run/state/run-store.ts";
+import { select, useSelection } from "../../run/state/selection-store.ts";
+import { useSide } from "../../run/state/sides.ts";
+import { cacheLoad } from "./data/cache-load.ts";
+import { isMeasured, MAX_SHOWN_GROUPS, type CallGroup } from "./data/call-graph.ts";
+import { groupFacts } from "./group-facts.ts";
+import { LoadDial } from "./load-dial.tsx";
+import { LoadStory } from "./load-story-list.tsx";
+import { Partitions } from "./data/partitions.tsx";
+import { ReadShares } from "./data/read-shares.tsx";
+import type { RunLoad } from "./data/run-load.ts";
+import { systemAt } from "./data/phase-at.ts";
+import { clientsOf } from "./data/service-point.ts";
+import { TimeSharesBar } from "./time-shares-bar.tsx";
+import { useLoad, type LoadNow } from "./data/use-load.ts";
+import "./group-panel.css";
+
+/**
+ * A system or a group of clients at the playhead: the selected one, or the first that is measured. Whoever has `tools` to change it finds them, and
+ * its load, before the figures.
+ */
+export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode {
+  const now = useLoad();
+  const chosen = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
+  const group = now?.load.group(chosen) ?? now?.load.groups.find(isMeasured);
+  if (now === undefined || group === undefined) return null;
+  const { load, row, timeUs } = now;
+  const facts = groupFacts(load, group, timeUs);
+  const stopped = load.describeStopped(group.nodes, timeUs).join(", ");
+  const dials = <LoadDials {...now} group={group} />;
+  return (
+    <>
+      {load.groups.length > MAX_SHOWN_GROUPS && <GroupSelect groups={load.groups} selected={group.name} />}
+      <h2>
+        {group.name} <small className="second">{sizeOf(load, group, row)}</small>
+      </h2>
+      {group.kind !== "store" && stopped !== "" && <p className="look-fault">{stopped}</p>}
+      {tools !== undefined && dials}
+      {tools}
+      {group.kind === "store" ? <StoreFacts group={group} measured={facts} /> : <Facts facts={facts} />}
+      {group.kind === "service" && group.nodes.length > 1 && <Replicas {...now} group={group} />}
+      {group.kind === "stream" && <Partitions group={group} />}
+      {group.kind === "cache" && <ReadShares now={cacheLoad(load, group, row)} />}
+      {["service", "cache", "clients"].includes(group.kind) && <TimeSharesBar {...{ load, group, row }} />}
+      {isMeasured(group) && <LoadStory {...now} service={group.name} />}
+      {tools === undefined && dials}
+    </>
+  );
+}
+
+/** Selects any group, including those that the stage and the lists omit. */
+function GroupSelect({
+  groups,
+  selected,
+}: {
+  readonly groups: readonly CallGroup[];
+  readonly selected: string;
+}): ReactNode {
+  // The panel renders with every sample, but the options do not depend on it.
+  return useMemo(
+    () => (
+      <select
+        className="group-select"
+        aria-label="Group"
+        value={selected}
+        onChange={(event) => select({ kind: "group", name: event.currentTarget.value })}
+      >
+        {groups.map(({ name }) => (
+          <option key={name}>{name}</option>
+        ))}
+      </select>
+    ),
+    [groups, selected],
+  );
+}
+
+const MAX_DIALS = 12;
+
+/** The load sliders of a client group, or of the client groups that call a system. */
+function LoadDials({ load, group, row }: GroupProps): ReactNode {
+  const all = group.kind === "clients" ? [group] : clientsOf(load, group.name);
+  return (
+    <>
+      {all.slice(0, MAX_DIALS).map((clients) => (
+        <LoadDial key={clients.name} {...{ load, clients, row }} />
+      ))}
+      {all.length > MAX_DIALS && (
+        <p className="second">
+          and {countText(all.length - MAX_DIALS)} more; select a client group to see its load
+        </p>
+      )}
+    </>
+  );
+}
+
+function sizeOf(load: RunLoad, { kind, nodes }: CallGroup, row: number): string {
+  const count = countText(nodes.length);
+  if (kind === "clients") return nodes.length === 1 ? "one client" : `${count} clients`;
+  if (kind !== "service") return nodes.length === 1 ? "one node" : `${count} nodes`;
+  // A replica that is down has no slots.
+  const sizes = [...new Set(load.levels("slots", nodes, Math.max(0, row)))].filter((slots) => slots > 0);
+  const each = sizes.length === 1 ? counted(sizes[0]!, "slot") : "";
+  return nodes.length === 1 ? each : `${count} replicas${each === "" ? "" : `, ${each} each`}`;
+}
+
+function StoreFacts({
+  group,
+  measured,
+}: {
+  readonly group: CallGroup;
+  readonly measured: readonly Fact[];
+}): ReactNode {
+  const data = useRun((state) => state.data);
+  const nodes = useRun((state) => state.info?.nodes);
+  const { playhead } = useSide();
+  if (data === undefined || nodes === undefined) return null;
+  const { down, says } = systemAt(data, group.nodes, nodes, playhead.getState().timeUs);
+  const up = `${group.nodes.length - down} of ${group.nodes.length}`;
+  return (
+    <Facts
+      facts={[
+        ...(says === "" ? [] : [{ label: "now", value: says }]),
+        { label: "up", value: up },
+        ...measured,
+      ]}
+    />
+  );
+}
+
+interface GroupProps extends LoadNow {
+  readonly group: CallGroup;
+}
+
+/** More are too many to tell apart. */
+const MOST_REPLICAS = 12;
+
+/** Each node by itself: one that is slow has the longest queue. */
+function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): ReactNode {
+  const names = useRun((state) => state.info?.nodes);
+  const busy = load.levels("busy", nodes, row);
+  const waiting = load.levels("queued", nodes, row);
+  return (
+    <table className="replicas" aria-label={`Nodes of ${name}`}>
+      <thead>
+        <tr>
+          <th scope="col">node</th>
+          <th scope="col">busy</th>
+          <th scope="col">waiting</th>
+        </tr>
+      </thead>
+      <tbody>
+        {nodes.slice(0, MOST_REPLICAS).map((node, index) => (
+          <tr key={node}>
+            <th scope="row">
+              <button type="button" className="textual" onClick={() => select({ kind: "node", node })}>
+                {names?.[node]?.name}
+              </button>
+              {load.statusOf(node, timeUs) !== "up" && (
+                <small className="look-fault"> {load.statusOf(node, timeUs)}</small>
+              )}
+              {load.isOut(node, row) && <small className="second"> taken out</small>}
+            </th>
+            <td>{load.isStale([node], timeUs) ? "–" : countText(busy[index] ?? 0)}</td>
+            <td>{load.isStale([node], timeUs) ? "–" : countText(waiting[index] ?? 0)}</td>
+          </tr>
+        ))}
+        {nodes.length > MOST_REPLICAS && (
+          <tr>
+            <td colSpan={3}>and {countText(nodes.length - MOST_REPLICAS)} more</td>
+          </tr>
+        )}
+      </tbody>
+    </table>
+  );
+}

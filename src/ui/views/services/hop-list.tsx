@@ -1,0 +1,55 @@
+import type { ReactNode } from "react";
+import { formatTime } from "../../../base/index.ts";
+import type { HopInfo } from "../../../session/index.ts";
+import { secondsText } from "../../shared/format/time.ts";
+import { goToEvent } from "../../run/state/go-to.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import type { Selection } from "../../run/state/selection-store.ts";
+
+interface Props {
+  readonly label: string;
+  readonly hops: readonly HopInfo[];
+  /** They are several operations: each says what was asked and answered, and not how long it took. */
+  readonly hasAsks: boolean;
+  /** Stays selected when a hop is pressed. */
+  readonly selection: Selection;
+}
+
+/** Requests from node to node, each with its answer, as far as they were played. A click goes to where it was sent. */
+export function HopList({ label, hops, hasAsks, selection }: Props): ReactNode {
+  const names = useRun((state) => state.info?.nodes);
+  const seenUs = usePlayhead((state) => state.seenUs);
+  const now = usePlayhead((state) => state.event);
+  return (
+    <ol className="why" aria-label={label}>
+      {hops.map((hop, index) => (
+        // One event may send several, and a link may double them: only the place tells them apart.
+        // oxlint-disable-next-line react/no-array-index-key
+        <li key={index}>
+          <button
+            type="button"
+            aria-current={hop.event === now}
+            onClick={() => goToEvent(hop.event, selection)}
+          >
+            <span>{secondsText(hop.sentUs)}</span>
+            <span>
+              {names?.[hop.from]?.name} → {names?.[hop.to]?.name}
+              {hasAsks && ` ${hop.asks}`} <span className="second">{endOf(hop, seenUs, hasAsks)}</span>
+            </span>
+          </button>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+function endOf(
+  { isLost, sentUs, answer = "", answeredUs = Infinity }: HopInfo,
+  seenUs: number,
+  isShort: boolean,
+): string {
+  if (isLost) return "is lost";
+  if (answeredUs > seenUs) return isShort ? "no answer yet" : "no answer";
+  return isShort ? answer : `${answer}, ${formatTime(answeredUs - sentUs)}`;
+}

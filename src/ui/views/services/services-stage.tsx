@@ -1,0 +1,42 @@
+import { useEffect, useMemo, type ReactNode } from "react";
+import { usePartitioning } from "../inject/partition-store.ts";
+import type { RunInfo } from "../../../session/index.ts";
+import type { RunData } from "../../run/data/run-data.ts";
+import { useStageEdit } from "../topology/editing/edit-store.ts";
+import { ClusterDrawing } from "../topology/stage.tsx";
+import { useSide } from "../../run/state/sides.ts";
+import { callGraphOf } from "./data/call-graph.ts";
+import { CallStage } from "./graph/call-stage.tsx";
+import { openGroup, useOpened } from "./opened-store.ts";
+import { Outcome } from "./outcome.tsx";
+import "./services.css";
+
+/** The stage of a run with services: how its systems call each other, or the nodes of the one that is opened. */
+export function ServicesStage({ info, data }: { readonly info: RunInfo; readonly data: RunData }): ReactNode {
+  const { isPage } = useSide();
+  // What is edited or partitioned are nodes.
+  const isEditing = useStageEdit((state) => state.isEditing) && isPage;
+  const isParting = usePartitioning((state) => state.by === "line") && isPage;
+  const name = useOpened((state) => state.name);
+  const opened = useMemo(() => callGraphOf(info), [info]).find((group) => group.name === name);
+  useEffect(() => () => openGroup(""), []);
+  if (isEditing || isParting) return <ClusterDrawing info={info} data={data} />;
+  if (opened === undefined)
+    return (
+      <>
+        <Outcome />
+        <CallStage />
+      </>
+    );
+  return (
+    <>
+      <p className="call-back">
+        <button type="button" className="small" onClick={() => openGroup("")}>
+          ← All systems
+        </button>
+        <b>{name}</b>
+      </p>
+      <ClusterDrawing info={info} data={data} only={opened.nodes} />
+    </>
+  );
+}

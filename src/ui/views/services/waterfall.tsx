@@ -1,0 +1,88 @@
+import { useEffect, useState, type ReactNode } from "react";
+import { formatTime } from "../../../base/index.ts";
+import type { AttemptInfo } from "../../../session/index.ts";
+import { attemptsOf } from "../../run/engine/run-controller.ts";
+import { outcomeAt, type Operation } from "../../run/data/operations.ts";
+import { goToEvent } from "../../run/state/go-to.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import "./waterfall.css";
+
+/** What became of one request to a service: each attempt as a bar on one axis from the call's beginning, a click goes to its arrival. */
+export function Waterfall({ operation }: { readonly operation: Operation }): ReactNode {
+  const all = useAttempts(operation);
+  const seenUs = usePlayhead((state) => state.seenUs);
+  const isOver = usePlayhead((state) => outcomeAt(operation, state.seenEvent) !== "open");
+  const attempts = all.filter(({ sentUs }) => sentUs <= seenUs);
+  if (attempts.length === 0) return null;
+  const { invokeUs } = operation;
+  const overUs = isOver ? operation.completeUs : seenUs;
+  const endUs = Math.max(overUs, ...attempts.map(({ answeredUs = 0 }) => Math.min(answeredUs, seenUs)));
+  const share = (us: number): string => `${(100 * (us - invokeUs)) / Math.max(1, endUs - invokeUs)}%`;
+  return (
+    <>
+      <h3>
+        <span>{attempts.length === 1 ? "One attempt" : `${attempts.length} attempts`}</span>
+        <span>{formatTime(endUs - invokeUs)}</span>
+      </h3>
+      <ol className="waterfall" aria-label="Attempts">
+        {attempts.map((attempt, index) => {
+          const { number, event, sentUs, to } = attempt;
+          const answeredUs = (attempt.answeredUs ?? Infinity) <= seenUs ? attempt.answeredUs : undefined;
+          // Whoever asks again has given up the attempt before, unless both are under way at once.
+          const givenUpUs = Math.min(attempts[index + 1]?.sentUs ?? Infinity, overUs);
+          const heardUs = Math.min(answeredUs ?? Infinity, givenUpUs);
+          return (
+            <li key={number}>
+              <button type="button" onClick={() => goToEvent(event)}>
+                <span>
+                  <b>{number}</b> {to}{" "}
+                  <span className="second">{endOf(attempt, answeredUs, givenUpUs, isOver)}</span>
+                </span>
+                <span className="waterfall-lane" aria-hidden="true">
+                  <i
+                    className={number > 1 ? "again" : ""}
+                    style={{ left: share(sentUs), right: `calc(100% - ${share(heardUs)})` }}
+                  />
+                  {answeredUs !== undefined && answeredUs > givenUpUs && (
+                    <i
+                      className="late"
+                      style={{ left: share(givenUpUs), right: `calc(100% - ${share(answeredUs)})` }}
+                    />
+                  )}
+                </span>
+              </button>
+            </li>
+          );
+        })}
+      </ol>
+    </>
+  );
+}
+
+function endOf(
+  { sentUs, isLost, answer = "" }: AttemptInfo,
+  answeredUs: number | undefined,
+  givenUpUs: number,
+  isOver: boolean,
+): string {
+  if (isLost) return "is lost";
+  if (answeredUs === undefined) return isOver ? "never answers" : "works on it, or has it in its queue";
+  const words = answer === "ok" ? "answers" : answer === "fail" || answer === "info" ? "fails" : answer;
+  const late = answeredUs > givenUpUs ? `, ${formatTime(answeredUs - givenUpUs)} too late` : "";
+  return `${words} after ${formatTime(answeredUs - sentUs)}${late}`;
+}
+
+function useAttempts(operation: Operation): readonly AttemptInfo[] {
+  const [found, setFound] = useState<{ readonly of: Operation; readonly attempts: readonly AttemptInfo[] }>();
+  const { invokeEvent: event, process, node, completeUs: untilUs } = operation;
+  useEffect(() => {
+    let isStale = false;
+    void attemptsOf({ event, process, node, untilUs }).then((attempts) => {
+      if (!isStale) setFound({ of: operation, attempts });
+    });
+    return () => {
+      isStale = true;
+    };
+  }, [operation, event, process, node, untilUs]);
+  return found?.of === operation ? found.attempts : [];
+}

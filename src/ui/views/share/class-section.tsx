@@ -1,0 +1,132 @@
+import { useEffect, useMemo, useState, type ReactNode } from "react";
+import { secondsText } from "../../shared/format/time.ts";
+import { linkWithoutPlace } from "../../run/link/without-place.ts";
+import type { LinkState } from "../../run/link/link-state.ts";
+import { addressOf } from "../../run/link/state-now.ts";
+import { LONGEST_LINK } from "../../run/link/write-link.ts";
+import { CopyButton } from "../../shared/components/copy-button.tsx";
+import { isFile } from "../../shared/navigation/is-file.ts";
+import { openingNow } from "../../run/link/opened.ts";
+import { runNow } from "../../run/state/run-store.ts";
+import { useView } from "../../run/state/view-store.ts";
+import { DownloadRun } from "./download-run.tsx";
+import { onlyShownBranch } from "./shown-branch.ts";
+import { absolute } from "./use-shared.ts";
+
+/** What a class may see and do, each with the word for it in a link. */
+const PARTS = [
+  ["changes", "change the run"],
+  ["lesson", "read the lesson and answer its question"],
+  ["details", "look into nodes and verdicts"],
+  ["views", "see diagram, events and history"],
+] as const;
+
+/** A link for a class, or a file: it has only what is ticked. */
+export function ClassSection({ state }: { readonly state: LinkState }): ReactNode {
+  const [hidden, setHidden] = useState<readonly string[]>(["changes"]);
+  const [group, setGroup] = useState("");
+  const [isHere, setHere] = useState(false);
+  const [hasBranches, setHasBranches] = useState(state.place.compared !== undefined);
+  const prepared = useMemo(() => {
+    const shared = hasBranches ? state : withoutOtherBranches(state);
+    return prepare(isHere ? shared : linkWithoutPlace(shared), hidden.join(" "), group.trim());
+  }, [state, isHere, hasBranches, hidden, group]);
+  const { predict, questionWrittenFor } = runNow().info ?? {};
+  const isUngraded = predict !== undefined && questionWrittenFor !== undefined && !hidden.includes("lesson");
+  return (
+    <section>
+      <h3>For a class</h3>
+      {isUngraded && (
+        <p className="quiet">
+          Answers will not be graded or stored, because the run has changed since its question was written.
+          Use Write to update the question.
+        </p>
+      )}
+      <fieldset>
+        <legend>Students may</legend>
+        {PARTS.map(([part, words]) => (
+          <label key={part}>
+            <input
+              type="checkbox"
+              checked={!hidden.includes(part)}
+              onChange={({ currentTarget }) =>
+                setHidden(
+                  PARTS.map(([one]) => one).filter((one) =>
+                    one === part ? !currentTarget.checked : hidden.includes(one),
+                  ),
+                )
+              }
+            />
+            {words}
+          </label>
+        ))}
+      </fieldset>
+      <label>
+        <input type="checkbox" checked={isHere} onChange={() => setHere(!isHere)} />
+        Begin at this moment, {secondsText(state.place.timeUs)} s
+      </label>
+      {state.run.branches.length > 0 && (
+        <label>
+          <input type="checkbox" checked={hasBranches} onChange={() => setHasBranches(!hasBranches)} />
+          Include the other branches
+        </label>
+      )}
+      <label className="class-code">
+        Class code{" "}
+        <input
+          type="text"
+          value={group}
+          maxLength={40}
+          placeholder="none"
+          onChange={(event) => setGroup(event.currentTarget.value)}
+        />
+      </label>
+      <p className="share-ways">
+        <GiveOn state={prepared} />
+        <a className="textual second" href="#/class">
+          Collect answers
+        </a>
+      </p>
+    </section>
+  );
+}
+
+function withoutOtherBranches(state: LinkState): LinkState {
+  const { compared: _, ...place } = state.place;
+  return {
+    ...state,
+    place,
+    run: onlyShownBranch(state.run, runNow().info!, openingNow().entry !== undefined),
+  };
+}
+
+function prepare(start: LinkState, hide: string, group: string): LinkState {
+  const { path } = useView.getState();
+  const view = { ...start.place.view, path, hide, group: group === "" ? undefined : group };
+  return { ...start, place: { ...start.place, view } };
+}
+
+/** A link; the run as a file where a link would open nothing, or would be cut on its way. */
+function GiveOn({ state }: { readonly state: LinkState }): ReactNode {
+  const [link, setLink] = useState("");
+  useEffect(() => {
+    let isCurrent = true;
+    void addressOf(state).then((hash) => {
+      if (isCurrent) setLink(absolute(hash));
+    });
+    return () => {
+      isCurrent = false;
+    };
+  }, [state]);
+  if (isFile() || link.length > LONGEST_LINK)
+    return (
+      <DownloadRun className="outline" state={state}>
+        Download run for a class
+      </DownloadRun>
+    );
+  return (
+    <CopyButton className="outline" text={link} what="the link for a class">
+      Copy link for a class
+    </CopyButton>
+  );
+}

@@ -1,0 +1,22 @@
+import type { ReactNode } from "react";
+import type { LinkState } from "../../run/link/link-state.ts";
+import { runFileName, runFileText } from "../../run/link/run-file.ts";
+import { DownloadButton } from "../../shared/components/download-button.tsx";
+import { useRun } from "../../run/state/run-store.ts";
+
+interface Props {
+  readonly state: LinkState;
+  readonly children: ReactNode;
+  readonly className?: string;
+}
+
+/** Saves the run with all its branches, and with what the page shows of it. */
+export function DownloadRun({ state, children, className = "primary" }: Props): ReactNode {
+  const info = useRun((run) => run.info);
+  const fileName = info === undefined ? "run.json" : runFileName(info);
+  return (
+    <DownloadButton className={className} text={runFileText(state)} fileName={fileName}>
+      {children}
+    </DownloadButton>
+  );
+}

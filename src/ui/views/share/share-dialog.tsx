@@ -1,0 +1,108 @@
+import type { ReactNode } from "react";
+import { CopyButton } from "../../shared/components/copy-button.tsx";
+import { Dialog } from "../../shared/components/dialog.tsx";
+import { secondsText } from "../../shared/format/time.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { ClassSection } from "./class-section.tsx";
+import { DownloadRun } from "./download-run.tsx";
+import { DownloadScenario } from "./download-scenario.tsx";
+import { ExportMenu } from "./export-menu.tsx";
+import { KeepForm } from "./keep-form.tsx";
+import { LinkSection } from "./link-section.tsx";
+import { setShareOpen } from "./share-store.ts";
+import { useShared, type Shared } from "./use-shared.ts";
+import "./share-dialog.css";
+
+/** Links, files and data to share this run or to keep it. */
+export function ShareDialog(): ReactNode {
+  const shared = useShared();
+  return (
+    <Dialog title="Share and keep this run" className="share-dialog" onClose={() => setShareOpen(false)}>
+      {shared === undefined || shared === "late" ? (
+        <output className="quiet">
+          {shared === undefined ? "One moment…" : "The engine is still computing up to this moment…"}
+        </output>
+      ) : (
+        <div className="share-columns">
+          <div>
+            <LinkSection shared={shared} />
+            <section>
+              <h3>On this device</h3>
+              <KeepForm state={shared.state} />
+            </section>
+            <SameRun shared={shared} />
+          </div>
+          <div>
+            <ClassSection state={shared.state} />
+            <Files shared={shared} />
+            <ExportMenu />
+          </div>
+        </div>
+      )}
+    </Dialog>
+  );
+}
+
+function Files({ shared: { state } }: { readonly shared: Shared }): ReactNode {
+  return (
+    <section>
+      <h3>Files</h3>
+      <p className="share-ways">
+        <DownloadRun className="outline" state={state}>
+          Download run
+        </DownloadRun>
+        <DownloadScenario className="outline" />
+      </p>
+      <p className="quiet">
+        The run has all branches and opens here; the scenario is this branch alone, for the page and the
+        command line.
+      </p>
+      {import.meta.env.MODE === "complete" && (
+        <p className="quiet">
+          <a href="lightcone.html" download>
+            Lightcone itself
+          </a>{" "}
+          is one file too, which runs without a network.
+        </p>
+      )}
+    </section>
+  );
+}
+
+/** Command, seed, fingerprint and state: equal ones mean the same run, anywhere. */
+function SameRun({ shared: { state } }: { readonly shared: Shared }): ReactNode {
+  const info = useRun((run) => run.info);
+  const fingerprint = useRun((run) => run.fingerprint);
+  if (info === undefined) return null;
+  const { timeUs, stateHash } = state.place;
+  return (
+    <section>
+      <h3>The same run elsewhere</h3>
+      <dl>
+        <Fact term="command" text={info.command} />
+        <Fact term="seed" text={info.seed} />
+        {fingerprint === undefined ? (
+          <div>
+            <dt>fingerprint</dt>
+            <dd className="quiet">known once the run is computed to its end</dd>
+          </div>
+        ) : (
+          <Fact term="fingerprint" text={fingerprint} />
+        )}
+        {stateHash !== undefined && <Fact term={`state at ${secondsText(timeUs)} s`} text={stateHash} />}
+      </dl>
+    </section>
+  );
+}
+
+function Fact({ term, text }: { readonly term: string; readonly text: string }): ReactNode {
+  return (
+    <div>
+      <dt>{term}</dt>
+      <dd>
+        <code>{text}</code>
+        <CopyButton text={text} what={term} />
+      </dd>
+    </div>
+  );
+}

@@ -1,0 +1,42 @@
+import type { RunInfo, SavedRun } from "../../../session/index.ts";
+import { scenarioName } from "../../shared/catalog/scenarios.ts";
+
+type Branches = SavedRun["branches"];
+
+/**
+ * Reduces a saved tree to the run that is shown. A variation of a gallery lesson stays a branch of that lesson, which keeps the
+ * lesson's text. Any other run becomes a scenario of its own.
+ *
+ * Changes made after the question was written stay in separate branches. Merging them into the question's run would grade it with
+ * an answer that was written for other settings.
+ */
+export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: boolean): SavedRun {
+  if (run.shown === 0) return { ...run, branches: [] };
+  const base = (info.predict === undefined ? undefined : info.questionWrittenFor) ?? info;
+  const before = pathTo(
+    run,
+    info.branches.findIndex(({ id }) => id === base.branch),
+  );
+  const after = pathTo(run, run.shown).slice(before.length);
+  if (hasGalleryLesson && info.isLessonDetached !== true)
+    return withPath(run, [...merged(before), ...merged(after)]);
+  // The name of a gallery file would bring back that file's lesson.
+  const file = scenarioName(run.file) === undefined ? run.file : "scenario.yaml";
+  const source = before.length === 0 ? {} : { text: base.text, seed: base.seed, set: [] };
+  // These are not merged: a new title and a new setting in one branch would count as a new scenario with its own question.
+  return withPath({ ...run, file, ...source }, after);
+}
+
+/** Returns the branches that lead from `main` (excluded) to the one at `place`. */
+function pathTo(run: SavedRun, place: number): Branches {
+  const branch = run.branches[place - 1];
+  return branch === undefined ? [] : [...pathTo(run, branch.parent), branch];
+}
+
+function merged(path: Branches): Branches {
+  return path.slice(-1).map((last) => ({ ...last, changes: path.flatMap(({ changes }) => changes) }));
+}
+
+function withPath(run: SavedRun, path: Branches): SavedRun {
+  return { ...run, branches: path.map((branch, parent) => ({ ...branch, parent })), shown: path.length };
+}

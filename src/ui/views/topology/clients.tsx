@@ -1,0 +1,257 @@
+import type { KeyboardEvent, ReactNode } from "react";
+import { formatTime } from "../../../base/index.ts";
+import { TRANSACTION } from "../../../history/index.ts";
+import { wrapWords } from "../../shared/components/fit-words.ts";
+import { shortName } from "../../shared/components/short-name.ts";
+import { spokenName } from "../../run/data/groups.ts";
+import {
+  operationText,
+  Operations,
+  outcomeAt,
+  type Operation,
+  type Outcome,
+} from "../../run/data/operations.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { useSide } from "../../run/state/sides.ts";
+import { countLabelLines } from "./client-strip.ts";
+import { nameSizeIn } from "./layout/name-size.ts";
+import type { Point } from "./layout/stage-layout.ts";
+
+interface Props {
+  readonly clients: readonly number[];
+  readonly names: readonly string[];
+  /** The names as they stand in the squares, beside those of their groups. */
+  readonly marks: readonly string[];
+  readonly points: readonly Point[];
+  readonly selected: number;
+  readonly isPhone: boolean;
+  /** Beside several systems each client has two lines as wide as on any other screen. */
+  readonly isGrouped: boolean;
+  /** Of the stage, px: words that would reach beyond its edges begin or end there. */
+  readonly width: number;
+  /** Of it, what the clients may use. */
+  readonly height: number;
+  /** Of the square, px. */
+  readonly side: number;
+  readonly textSize: number;
+  /** Without it the squares are only pictures. */
+  readonly onOpen: ((node: number, target: Element) => void) | undefined;
+}
+
+/** More clients on a phone stand so close to the nodes that their words would cover them. */
+const MOST_ON_PHONE = 4;
+
+/** Letters that fit between the stage's edge and the nodes. */
+const LETTERS = 15;
+const LETTERS_ON_PHONE = 10;
+/** Height of a line, in sizes of its text. */
+const LINE = 1.2;
+
+/** Clients are squares outside of the cluster; below each stand its latest operation and the answer. */
+export function Clients(props: Props): ReactNode {
+  const { clients, names, marks, points, selected, isGrouped, width, height, side, textSize, onOpen } = props;
+  const isPhone = props.isPhone && !isGrouped;
+  const sizeFor = (letters: number): number | undefined => nameSizeIn(side * 0.9, letters, side * 0.46);
+  const common = sizeFor(Math.max(0, ...clients.map((id) => marks[id]!.length)));
+  // Small squares stand close together: their names and words are in the inspector.
+  const isCrowd = side < textSize * 1.5;
+  const letters = isPhone ? LETTERS_ON_PHONE : LETTERS;
+  const line = textSize * LINE;
+  const lines =
+    isGrouped || isCrowd
+      ? clients.map(() => 2)
+      : countLabelLines(
+          clients.map((client) => points[client]),
+          { side, height, line, above: common === undefined ? line : 0 },
+        );
+  return clients.map((client, index) => {
+    const point = points[client];
+    if (point === undefined) return null;
+    // Beside the name of its group a number is enough, whatever others are called.
+    const nameSize = marks === names ? common : sizeFor(marks[client]!.length);
+    const edge = point.x < width / 2 ? 4 - point.x : width - 4 - point.x;
+    return (
+      <g key={client} transform={`translate(${point.x} ${point.y})`}>
+        <Square
+          name={names[client]!}
+          mark={marks[client]!}
+          side={side}
+          nameSize={nameSize}
+          isSelected={selected === client}
+          onOpen={onOpen === undefined ? undefined : (target) => onOpen(client, target)}
+        />
+        {nameSize === undefined && !isCrowd && (
+          <Words
+            lines={[
+              shortName(marks[client]!, Math.max(letters, lettersBeside(point, points, textSize, width))),
+            ]}
+            y={-side / 2 - textSize * 0.5}
+            {...{ textSize, edge, isPhone }}
+            classOf={() => "tb"}
+          />
+        )}
+        {!isCrowd && lines[index]! > 0 && (!isPhone || clients.length <= MOST_ON_PHONE) && (
+          <ClientWords
+            client={client}
+            y={side / 2 + textSize * LINE}
+            textSize={textSize}
+            edge={edge}
+            isPhone={isPhone}
+            letters={letters}
+            most={lines[index]!}
+          />
+        )}
+      </g>
+    );
+  });
+}
+
+/** Of a node's mark and its words, px. */
+const NODE_ROOM = 110;
+
+/** Letters that fit between the stage's edge and the next node at this height. */
+function lettersBeside({ x, y }: Point, points: readonly Point[], textSize: number, width: number): number {
+  const isLeft = x < width / 2;
+  const room = points
+    .filter((other) => Math.abs(other.y - y) < NODE_ROOM && (isLeft ? other.x > x : other.x < x))
+    .reduce((least, other) => Math.min(least, isLeft ? other.x : width - other.x), width / 2);
+  return (room - NODE_ROOM) / ((textSize - 1) * GLYPH);
+}
+
+interface SquareProps {
+  readonly name: string;
+  readonly mark: string;
+  readonly side: number;
+  /** Of the name; undefined when it stands over the square. */
+  readonly nameSize: number | undefined;
+  readonly isSelected: boolean;
+  readonly onOpen: ((target: Element) => void) | undefined;
+}
+
+function Square({ name, mark, side, nameSize, isSelected, onOpen }: SquareProps): ReactNode {
+  const { isPage } = useSide();
+  const onKeyDown = (event: KeyboardEvent<SVGGElement>): void => {
+    if (event.key !== "Enter" && event.key !== " ") return;
+    event.preventDefault();
+    event.stopPropagation();
+    onOpen?.(event.currentTarget);
+  };
+  const picture = (
+    <>
+      {isSelected && (
+        <rect
+          className="node-selected"
+          x={-side / 2 - 6}
+          y={-side / 2 - 6}
+          width={side + 12}
+          height={side + 12}
+        />
+      )}
+      <rect className="client-square" x={-side / 2} y={-side / 2} width={side} height={side} />
+      {(nameSize === undefined || mark !== name) && <title>{name}</title>}
+      {nameSize !== undefined && (
+        <text className="mid tb node-name" y={nameSize * 0.36} style={{ fontSize: nameSize }}>
+          {mark}
+        </text>
+      )}
+    </>
+  );
+  if (onOpen === undefined) return <g aria-hidden="true">{picture}</g>;
+  return (
+    <g
+      className="client-mark"
+      // An SVG group cannot be a button element; role and keys make it one.
+      // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
+      role="button"
+      tabIndex={0}
+      aria-haspopup={isPage && isSelected ? "menu" : undefined}
+      aria-label={`${spokenName(name, mark)}${!isPage ? ", in run B" : isSelected ? ": operations" : ""}`}
+      onClick={(event) => onOpen(event.currentTarget)}
+      onKeyDown={onKeyDown}
+    >
+      {picture}
+    </g>
+  );
+}
+
+interface WordsProps {
+  readonly client: number;
+  readonly y: number;
+  readonly textSize: number;
+  /** The stage's edge, seen from the square's middle. */
+  readonly edge: number;
+  /** Words begin or end at the edge, however short. */
+  readonly isPhone: boolean;
+  /** In a line. */
+  readonly letters: number;
+  /** Lines. */
+  readonly most: number;
+}
+
+function ClientWords({ client, y, textSize, edge, isPhone, letters, most }: WordsProps): ReactNode {
+  const data = useRun((state) => state.data);
+  const event = usePlayhead((state) => state.event);
+  // Whole milliseconds: no need to draw more often than the words change.
+  const timeMs = usePlayhead((state) => Math.floor(state.timeUs / 1_000));
+  const list = data?.operations.ofNode(client) ?? [];
+  const operation = list[Operations.countUntil(list, event) - 1];
+  if (operation === undefined) return null;
+  const outcome = outcomeAt(operation, event);
+  const answer =
+    most === 1
+      ? []
+      : wrapWords(answerText(operation, event, timeMs, isPhone || most === 2), letters, most > 2 ? 2 : 1);
+  // Text that does not fit is complete in the inspector and in the history.
+  const asked = wrapWords(askedText(operation, outcome), letters, most - answer.length);
+  const classOf = (line: number): string => (line < asked.length ? "t2" : "t3");
+  return <Words lines={[...asked, ...answer]} {...{ y, textSize, edge, isPhone, classOf }} />;
+}
+
+interface LinesProps extends Pick<WordsProps, "y" | "textSize" | "edge" | "isPhone"> {
+  readonly lines: readonly string[];
+  readonly classOf: (line: number) => string;
+}
+
+/** Lines in the middle of a client's square; where the stage ends too soon for that, from its edge. */
+function Words({ lines, y, textSize, edge, isPhone, classOf }: LinesProps): ReactNode {
+  const longest = Math.max(...lines.map(({ length }) => length));
+  const isCentred = !isPhone && longest * (textSize - 1) * GLYPH <= Math.abs(edge) * 2;
+  const anchor = isCentred ? "mid" : edge < 0 ? "" : "end";
+  return lines.map((line, index) => (
+    <text
+      // Lines have no other name than their place.
+      // oxlint-disable-next-line react/no-array-index-key
+      key={index}
+      className={`${anchor} ${classOf(index)} halo`}
+      x={isCentred ? 0 : edge}
+      y={y + index * textSize * LINE}
+      style={{ fontSize: textSize - 1 }}
+    >
+      {line}
+    </text>
+  ));
+}
+
+/** Width of a letter, in sizes of its text. */
+const GLYPH = 0.54;
+
+/** Of a transaction no step is broken: lines end between two. */
+function askedText(operation: Operation, outcome: Outcome): string {
+  const text = operationText(operation, outcome);
+  return operation.f === TRANSACTION ? text.replaceAll(/(?<!,) /g, "\u00A0") : text;
+}
+
+/** A figure and its unit stay together. */
+const amountText = (us: number): string => formatTime(us).replaceAll(" ", "\u00A0");
+
+function answerText(operation: Operation, event: number, timeMs: number, isShort: boolean): string {
+  const outcome = outcomeAt(operation, event);
+  if (outcome === "open") {
+    const waitsMs = timeMs - Math.floor(operation.invokeUs / 1_000);
+    return waitsMs > 0 ? `waits ${amountText(waitsMs * 1_000)}` : "waits";
+  }
+  if (outcome === "ok") return `ok, ${amountText(operation.completeUs - operation.invokeUs)}`;
+  if (outcome === "info") return isShort ? "unknown" : "gave up: unknown";
+  return operation.error === undefined ? "fail" : `fail: ${operation.error}`;
+}

@@ -1,0 +1,105 @@
+import type { ReactNode } from "react";
+import { addToGroup } from "../../../base/index.ts";
+import type { LinkFrame } from "../../../session/index.ts";
+import { isSystem, type NodeGroup } from "../../run/data/groups.ts";
+import { LinkFault } from "./links.tsx";
+import { between } from "./on-the-way.ts";
+import type { Point } from "./layout/stage-layout.ts";
+
+interface Props {
+  readonly groups: readonly NodeGroup[];
+  readonly points: readonly Point[];
+  /** Of marks, px. */
+  readonly radius: number;
+  readonly conditions: readonly LinkFrame[];
+  /** -1 where a node stands on no side. Links across a wall need no mark of their own. */
+  readonly sideOf: (node: number) => number;
+}
+
+/** Between systems only links with a fault are drawn: one line for all links from one group to another, if all have it. */
+export function CrossLinks({ groups, points, radius, conditions, sideOf }: Props): ReactNode {
+  const isWalled = (a: number, b: number): boolean =>
+    sideOf(a) !== sideOf(b) && sideOf(a) !== -1 && sideOf(b) !== -1;
+  const clients = groups.filter((group) => !isSystem(group)).flatMap(({ nodes }) => nodes);
+  const others = (from: readonly number[], to: readonly number[]): Point[] =>
+    clients.flatMap((node) => (from.includes(node) || to.includes(node) ? [] : (points[node] ?? [])));
+  return crossings(
+    groups,
+    conditions.filter(({ from, to }) => !isWalled(from, to)),
+  ).map(({ from, to, kind }) => {
+    const [a, b] = [boxOf(from, points, radius), boxOf(to, points, radius)];
+    const ends = { from: edgeOf(a, b), to: edgeOf(b, a) };
+    return (
+      <LinkFault
+        key={`${from.join()}-${to.join()}-${kind}`}
+        kind={kind}
+        {...ends}
+        share={freeShare(ends.from, ends.to, others(from, to))}
+      />
+    );
+  });
+}
+
+/** Shares of a way at which its word may stand, the best first. */
+const SHARES = [0.62, 0.5, 0.74, 0.38, 0.86, 0.26, 0.14];
+/** Room of a client with the words under it, px: to each side, above and below its middle. */
+const CLIENT = { aside: 62, above: 36, below: 60 };
+
+/** Where a word stands over no client that it does not concern; the usual place when there is none. */
+export function freeShare(from: Point, to: Point, clients: readonly Point[]): number | undefined {
+  return SHARES.find((share) => {
+    const { x, y } = between(from, to, share, 0, 0);
+    return clients.every(
+      (one) => Math.abs(x - one.x) > CLIENT.aside || y < one.y - CLIENT.above || y > one.y + CLIENT.below,
+    );
+  });
+}
+
+export interface Crossing {
+  readonly from: readonly number[];
+  readonly to: readonly number[];
+  readonly kind: LinkFrame["kind"];
+}
+
+/** Faulty links from one group to another: all of them as one, or each by itself. */
+export function crossings(groups: readonly NodeGroup[], conditions: readonly LinkFrame[]): Crossing[] {
+  const groupOf = new Map(groups.flatMap((group) => group.nodes.map((node) => [node, group] as const)));
+  const found = new Map<string, LinkFrame[]>();
+  for (const condition of conditions) {
+    const [from, to] = [groupOf.get(condition.from), groupOf.get(condition.to)];
+    if (from === undefined || to === undefined || from === to) continue;
+    const key = `${from.name} ${to.name} ${condition.kind}`;
+    addToGroup(found, key, condition);
+  }
+  return Array.from(found.values()).flatMap((links): Crossing[] => {
+    const { from, to, kind } = links[0]!;
+    const [a, b] = [groupOf.get(from)!.nodes, groupOf.get(to)!.nodes];
+    if (links.length === a.length * b.length) return [{ from: a, to: b, kind }];
+    return links.map((link) => ({ from: [link.from], to: [link.to], kind }));
+  });
+}
+
+interface Box extends Point {
+  readonly halfWidth: number;
+  readonly halfHeight: number;
+}
+
+function boxOf(nodes: readonly number[], points: readonly Point[], radius: number): Box {
+  const own = nodes.flatMap((node) => points[node] ?? []);
+  const [xs, ys] = [own.map(({ x }) => x), own.map(({ y }) => y)];
+  const [x0, x1, y0, y1] = [Math.min(...xs), Math.max(...xs), Math.min(...ys), Math.max(...ys)];
+  const around = radius + 6;
+  return {
+    x: (x0 + x1) / 2,
+    y: (y0 + y1) / 2,
+    halfWidth: (x1 - x0) / 2 + around,
+    halfHeight: (y1 - y0) / 2 + around,
+  };
+}
+
+/** The point at which the way to another box leaves this one. */
+function edgeOf({ x, y, halfWidth, halfHeight }: Box, to: Point): Point {
+  const [dx, dy] = [to.x - x, to.y - y];
+  const share = Math.min(1, halfWidth / Math.max(1, Math.abs(dx)), halfHeight / Math.max(1, Math.abs(dy)));
+  return { x: x + dx * share, y: y + dy * share };
+}

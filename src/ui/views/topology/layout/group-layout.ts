@@ -1,0 +1,255 @@
+import { LETTER } from "../../../shared/components/short-name.ts";
+import type { NodeGroup } from "../../../run/data/groups.ts";
+import { placeClients, stripOf, type ClientStrip } from "../client-strip.ts";
+import { evenRing } from "./even-ring.ts";
+import { zonesOf, type Cell, type GroupPart, type Sides, type Zone } from "../group-zones.ts";
+import { nameSizeIn } from "./name-size.ts";
+import { beside, isCrowded, stacked, type Placement, type Room } from "./place-ring.ts";
+
+import type { LabelSide, Point, StageLayout } from "./stage-layout.ts";
+
+/**
+ * Places of the nodes of several systems: each in a ring or a row of its own, with its clients beside it, in rows and
+ * columns that leave the marks as large as they can be. Pure geometry.
+ */
+
+export interface GroupInput extends Sides {
+  readonly groups: readonly NodeGroup[];
+  readonly width: number;
+  readonly height: number;
+  readonly isPhone: boolean;
+  /** Text size of the labels, px. */
+  readonly textSize: number;
+  /** Letters of the longest name in a mark. */
+  readonly nameLetters: number;
+}
+
+export interface GroupLayout extends StageLayout {
+  /** What stands together under one name. */
+  readonly parts: readonly (GroupPart & { readonly width: number })[];
+}
+
+/** Height of a group's name, in sizes of its text. */
+const TITLE = 1.6;
+/** Widths of a label, in sizes of its text: with long words, with short ones. */
+const LABELS = [7.8, 5];
+/** Smaller marks have no labels: there is no room for them. */
+const LEAST_LABELLED = 16;
+/** A small system has room for its name, too: it counts as if it had so many nodes more. */
+const LEAST_WEIGHT = 6;
+/** Beside the outermost labels, px. */
+const ASIDE = 18;
+/** Below the lowest labels, px. */
+const FOOT = 6;
+/** Smaller marks have no name in them. */
+const LEAST_NAMED = 8;
+const LEAST_RADIUS = 5;
+
+interface Look {
+  readonly radius: number;
+  /** Most rows of systems. */
+  readonly rows: number;
+  /** Sizes of text; 0 without labels. */
+  readonly label: number;
+}
+
+interface Placed extends Look {
+  readonly points: Point[];
+  readonly labelSides: LabelSide[];
+  readonly clientSide: number;
+  readonly parts: GroupLayout["parts"][number][];
+}
+
+export function layoutGroups(input: GroupInput): GroupLayout {
+  const { width, height, isPhone } = input;
+  const margin = isPhone ? 4 : 16;
+  const { sides, under } = zonesOf(input.groups, input, { left: margin, right: width - margin, height });
+  const zones = under === undefined ? sides : [...sides, under];
+  const placed = largest(zones, input);
+  const walls = sides.slice(1).map(({ x0, y1 }, index) => ({
+    x: (sides[index]!.x1 + x0) / 2,
+    halfWidth: isPhone ? 6 : 8,
+    y1: y1 - 4,
+  }));
+  const { points, labelSides, radius, label, clientSide, parts } = placed;
+  return {
+    points,
+    labelSides,
+    radius,
+    walls,
+    clientSide,
+    parts,
+    columns: sides.map(({ x0, x1 }, index) => ({ nodes: input.sides[index]!, x0, x1 })),
+    footLines: 0,
+    hasLabels: label > 0,
+    isShort: isPhone || label < LABELS[0]!,
+    nameSize: nameSizeOf(radius, input.nameLetters),
+    labelLetters: (label || LABELS[0]! * 2) / LETTER,
+  };
+}
+
+/** Size of a name of so many letters inside of a mark; undefined where it does not fit. */
+export function nameSizeOf(radius: number, letters: number): number | undefined {
+  return radius < LEAST_NAMED ? undefined : nameSizeIn(radius * 1.75, letters, radius * 0.7);
+}
+
+/** With labels where they fit, and then with the largest marks. */
+function largest(zones: readonly Zone[], input: GroupInput): Placed {
+  const most = Math.round(input.isPhone ? 20 : input.textSize * 2);
+  const looks = [
+    ...LABELS.flatMap((label) =>
+      [1, 2, 3].flatMap((rows) => looksDown(most, LEAST_LABELLED, { label, rows })),
+    ),
+    ...looksDown(most, LEAST_RADIUS + 1, { label: 0, rows: Infinity }),
+  ];
+  for (const look of looks) {
+    // Labels have no room for names: those must fit into the marks.
+    if (look.label > 0 && nameSizeOf(look.radius, input.nameLetters) === undefined) continue;
+    const placed = placeZones(zones, look, input, false);
+    if (placed !== undefined) return placed;
+  }
+  return placeZones(zones, { radius: LEAST_RADIUS, label: 0, rows: Infinity }, input, true)!;
+}
+
+function looksDown(from: number, to: number, look: Omit<Look, "radius">): Look[] {
+  return Array.from({ length: from - to + 1 }, (_, less) => ({ ...look, radius: from - less }));
+}
+
+function placeZones(
+  zones: readonly Zone[],
+  look: Look,
+  input: GroupInput,
+  must: boolean,
+): Placed | undefined {
+  const placed: Placed = {
+    ...look,
+    points: [],
+    labelSides: [],
+    clientSide: clientSideOf(look, input),
+    parts: [],
+  };
+  const fit = zones.every((zone) => {
+    const most = zone.cells.length;
+    for (let rows = 1; rows <= Math.min(most, look.rows); rows++) {
+      // Too little room for all: the most even grid is the best.
+      const found = placeRows(zone, rows, look, input, must && rows >= Math.sqrt(most));
+      if (found === undefined) continue;
+      found.forEach((cell) => add(cell, placed));
+      return true;
+    }
+    return false;
+  });
+  return fit ? placed : undefined;
+}
+
+function clientSideOf({ radius, label }: Look, { isPhone, textSize }: GroupInput): number {
+  return label > 0 ? (isPhone ? 30 : Math.round(textSize * 2.6)) : Math.min(textSize * 1.4, radius * 1.8);
+}
+
+interface PlacedCell {
+  readonly parts: GroupLayout["parts"];
+  readonly points: ReadonlyMap<number, Point>;
+  readonly labelSides: ReadonlyMap<number, LabelSide>;
+}
+
+function add({ parts, points, labelSides }: PlacedCell, placed: Placed): void {
+  placed.parts.push(...parts);
+  for (const [node, point] of points) placed.points[node] = point;
+  for (const [node, side] of labelSides) placed.labelSides[node] = side;
+}
+
+/** The cells in so many rows of one height, each as wide as it is full. */
+function placeRows(
+  zone: Zone,
+  rows: number,
+  look: Look,
+  input: GroupInput,
+  must: boolean,
+): PlacedCell[] | undefined {
+  const { cells, x0, x1, y0, y1 } = zone;
+  const inRow = Math.ceil(cells.length / rows);
+  const height = (y1 - y0) / Math.ceil(cells.length / inRow);
+  const placed: PlacedCell[] = [];
+  for (let first = 0; first < cells.length; first += inRow) {
+    const row = cells.slice(first, first + inRow);
+    const strips = row.map(({ clients }) =>
+      stripOf(clients, height, clientSideOf(look, input), look.label > 0, input.textSize, must),
+    );
+    const fixed = strips.reduce((sum, strip) => sum + (strip?.width ?? Infinity), 0);
+    const weights = row.map(({ system }) => (system === undefined ? 0 : system.nodes.length + LEAST_WEIGHT));
+    const total = weights.reduce((sum, weight) => sum + weight, 0);
+    const free = Math.max(0, x1 - x0 - fixed);
+    let x = x0;
+    for (const [index, cell] of row.entries()) {
+      const strip = strips[index];
+      if (strip === undefined) return undefined;
+      const spare = total === 0 ? free / row.length : (free * weights[index]!) / total;
+      const box = { x0: x, x1: x + strip.width + spare, y0: y0 + (first / inRow) * height, height };
+      const isRight = index === row.length - 1 && zone.isLast && !(zone.isFirst && index === 0);
+      const found = placeCell(cell, strip, { ...box, isRight }, look, input, must);
+      if (found === undefined) return undefined;
+      placed.push(found);
+      x = box.x1;
+    }
+  }
+  return placed;
+}
+
+interface Box {
+  readonly x0: number;
+  readonly x1: number;
+  readonly y0: number;
+  readonly height: number;
+  /** The clients stand on the right. */
+  readonly isRight: boolean;
+}
+
+function placeCell(
+  { system, clients }: Cell,
+  strip: ClientStrip,
+  { x0, x1, y0, height, isRight }: Box,
+  look: Look,
+  input: GroupInput,
+  must: boolean,
+): PlacedCell | undefined {
+  const points = placeClients(strip, isRight ? x1 - strip.width : x0, y0, height);
+  const parts = clients.map((part) => ({ ...part, width: strip.width }));
+  if (system === undefined) return { parts, points, labelSides: new Map() };
+  const column = {
+    nodes: system.nodes,
+    x0: isRight ? x0 : x0 + strip.width,
+    x1: isRight ? x1 - strip.width : x1,
+  };
+  const over = input.textSize * TITLE;
+  const found = placeNodes(column, height - over - (look.label > 0 ? FOOT : 0), look, input, must);
+  if (found === undefined) return undefined;
+  const labelSides = new Map<number, LabelSide>();
+  system.nodes.forEach((node, index) => {
+    const { x, y } = found.points[index]!;
+    points.set(node, { x, y: y + y0 + over });
+    labelSides.set(node, found.labelSides[index]!);
+  });
+  return { parts: [{ ...system, width: column.x1 - column.x0 }, ...parts], points, labelSides };
+}
+
+type Column = StageLayout["columns"][number];
+
+function placeNodes(
+  column: Column,
+  height: number,
+  { radius, label }: Look,
+  { textSize, isPhone }: GroupInput,
+  must: boolean,
+): Placement | undefined {
+  if (label > 0) {
+    const room: Room = { height, radius, textSize, isPhone, slack: 0, labelHeight: textSize * 1.6 + 19 };
+    const labelWidth = label * textSize;
+    const inner = { ...column, x0: column.x0 + ASIDE, x1: column.x1 - ASIDE };
+    const found = beside(inner, column, room, labelWidth) ?? stacked(column, column, room, labelWidth, false);
+    return found === undefined || isCrowded(found.points, radius) ? undefined : found;
+  }
+  const points = evenRing(column, height, radius);
+  const isNarrow = Math.min(height, column.x1 - column.x0) < radius * 2;
+  if (!must && (isNarrow || isCrowded(points, radius + 2))) return undefined;
+  return { points, labelSides: points.map(() => "above") };
+}

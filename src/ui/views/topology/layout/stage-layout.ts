@@ -1,0 +1,245 @@
+import { LETTER } from "../../../shared/components/short-name.ts";
+import { nameSizeIn } from "./name-size.ts";
+import { beside, stacked, type Placement, type Room } from "./place-ring.ts";
+import { crowdRadius } from "./ring.ts";
+
+/** Places of nodes, labels and walls on the stage, from its size and the sides of a partition. Pure geometry. */
+
+export interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+export type LabelSide = "left" | "right" | "above" | "below";
+
+/** A partition's wall: a vertical band between two sides, from the top down to where a bridge leaves it open. */
+export interface Wall {
+  readonly x: number;
+  readonly halfWidth: number;
+  readonly y1: number;
+}
+
+export interface Column {
+  readonly nodes: readonly number[];
+  readonly x0: number;
+  readonly x1: number;
+}
+
+export interface StageLayout {
+  /** By node id. */
+  readonly points: readonly Point[];
+  readonly radius: number;
+  /** On which side of a node its label stands, by node id: where no link leaves it. */
+  readonly labelSides: readonly LabelSide[];
+  readonly walls: readonly Wall[];
+  /** The sides, from the left. */
+  readonly columns: readonly Column[];
+  /** Lines of words that fit under the drawing: none unless it is partitioned. */
+  readonly footLines: number;
+  /** Room for words and log strips; `isShort` when only for few words. */
+  readonly hasLabels: boolean;
+  readonly isShort: boolean;
+  /** Text size of names inside of the replicas' marks; undefined when they stand in the labels. */
+  readonly nameSize: number | undefined;
+  /** Letters of a name that a label has room for. */
+  readonly labelLetters: number;
+  /** Side of a client's square. */
+  readonly clientSide: number;
+}
+
+export interface StageInput {
+  readonly replicas: readonly number[];
+  readonly clients: readonly number[];
+  /** Replicas that can still reach each other; one side when nothing parts them. */
+  readonly sides: readonly (readonly number[])[];
+  /** Replicas that reach more than one side: under the end of the wall. */
+  readonly bridges: readonly number[];
+  /** Clients that a partition put on the first side, or on another; the rest stand where there is room. */
+  readonly clientsOf: { readonly first: ReadonlySet<number>; readonly others: ReadonlySet<number> };
+  readonly width: number;
+  readonly height: number;
+  readonly isPhone: boolean;
+  /** Text size of the labels, px: everything scales with it. */
+  readonly textSize: number;
+  /** Letters of the longest name of a replica. */
+  readonly nameLetters: number;
+}
+
+/** Height of a line of words under a partitioned drawing, in sizes of its text. */
+export const FOOT_LINE = 1.35;
+/** Widths of a label, in sizes of its text: with long words, with short ones, and with names that are tried one by one. */
+const LONG_LABEL = 7.8;
+const SHORT_LABEL = 5;
+const NAME_WIDTHS = [12, 11, 10, 9, LONG_LABEL, 6.5];
+/** A name's line in a label. */
+export const NAME_LINE = 1.25;
+/** Width of a side's words in one line, in sizes of their text; with the names of bridges. */
+const FOOT_WIDTH = 13;
+const FOOT_WIDTH_NAMED = 18;
+
+export function layoutStage(input: StageInput): StageLayout {
+  const { replicas, clients, width, isPhone, textSize } = input;
+  const margin = clients.length === 0 ? 16 : isPhone ? 60 : textSize * 8.4;
+  const sides = input.sides.length > 0 ? input.sides : [replicas];
+  const { columns, bridge } = columnsOf(sides, input.bridges, margin, width - margin);
+  const footLines = isPhone || columns.length < 2 ? 0 : footLinesOf(columns, bridge, input);
+  const height = input.height - footLines * textSize * FOOT_LINE;
+  const clientColumns = clientColumnsOf(input);
+  const share = height / Math.max(1, ...clientColumns.map(({ length }) => length));
+  const clientSide = Math.max(4, Math.min(isPhone ? 30 : Math.round(textSize * 2.6), share - 4));
+  const all = bridge === undefined ? columns : [...columns, bridge];
+  const radius = nodeRadius(all, height, isPhone ? 20 : textSize * 2);
+  const hasLabels = radius >= 14;
+  const nameSize = nameSizeIn(radius * 1.75, input.nameLetters, radius * 0.7);
+  const labelHeight = textSize * (nameSize === undefined ? 1.6 + NAME_LINE : 1.6) + 19;
+  const slack = clients.length === 0 ? 0 : margin * 0.08;
+  const room: Room = { height, radius, textSize, isPhone, slack, labelHeight };
+  const place = (labelWidth: number, must: boolean): Placement | undefined =>
+    placeColumns(columns, bridge, room, labelWidth * textSize, must);
+  const widest = nameSize === undefined ? input.nameLetters * LETTER : 0;
+  const widths = [
+    ...NAME_WIDTHS.filter((one) => one < widest + 1.5),
+    ...(isPhone || nameSize === undefined ? [] : [LONG_LABEL]),
+  ];
+  const fitting = widths.find((labelWidth) => place(labelWidth, false) !== undefined);
+  const labelWidth = fitting ?? SHORT_LABEL;
+  const { points, labelSides } = place(labelWidth, fitting === undefined)!;
+  const end = Math.min(height - 4, ...input.bridges.map((node) => points[node]!.y - radius - textSize));
+  const walls = wallsBetween(columns, isPhone, end);
+  placeClients(clientColumns, width, height, isPhone ? 28 : textSize * 4, clientSide, points);
+  const isShort = isPhone || labelWidth < LONG_LABEL;
+  const labelLetters = labelWidth / LETTER;
+  const labels = { labelSides, hasLabels, isShort, nameSize, labelLetters };
+  return { points, radius, walls, columns, footLines, clientSide, ...labels };
+}
+
+function footLinesOf(
+  columns: readonly Column[],
+  bridge: Column | undefined,
+  { width, textSize }: StageInput,
+): number {
+  const xs = [0, ...columns.slice(1).map(({ x0 }, index) => (columns[index]!.x1 + x0) / 2), width];
+  const narrowest = Math.min(...xs.slice(1).map((x, index) => x - xs[index]!));
+  return narrowest < textSize * (bridge === undefined ? FOOT_WIDTH : FOOT_WIDTH_NAMED) ? 2 : 1;
+}
+
+/** All columns with labels of this width; undefined when they do not fit, unless they must. */
+function placeColumns(
+  columns: readonly Column[],
+  bridge: Column | undefined,
+  room: Room,
+  labelWidth: number,
+  must: boolean,
+): Placement | undefined {
+  const placement: Placement = { points: [], labelSides: [] };
+  const last = columns.length - 1;
+  for (const [place, column] of columns.entries()) {
+    const edges = {
+      x0: column.x0 - (place === 0 ? room.slack : -14),
+      x1: column.x1 + (place === last ? room.slack : -14),
+    };
+    const found = beside(column, edges, room, labelWidth) ?? stacked(column, edges, room, labelWidth, must);
+    if (found === undefined) return undefined;
+    put(column, found, placement);
+  }
+  if (bridge === undefined) return placement;
+  const found = underWall(bridge, room, labelWidth, must);
+  if (found !== undefined) put(bridge, found, placement);
+  return found && placement;
+}
+
+function put({ nodes }: Column, found: Placement, placement: Placement): void {
+  nodes.forEach((node, index) => {
+    placement.points[node] = found.points[index]!;
+    placement.labelSides[node] = found.labelSides[index]!;
+  });
+}
+
+/** More bridges than these make a ring of their own. */
+const MOST_IN_ROW = 3;
+/** The wall's share of the height above a ring of bridges. */
+const OVER_RING = 0.3;
+
+/** Bridges stand low, where the wall has ended: a few in a row, with their labels below. */
+function underWall(column: Column, room: Room, labelWidth: number, must: boolean): Placement | undefined {
+  const { height, radius, labelHeight } = room;
+  const { nodes, x0, x1 } = column;
+  if (nodes.length > MOST_IN_ROW) {
+    const ring = { ...room, height: height * (1 - OVER_RING) };
+    const found = beside(column, column, ring, labelWidth) ?? stacked(column, column, ring, labelWidth, must);
+    const lower = ({ x, y }: Point): Point => ({ x, y: y + height * OVER_RING });
+    return found && { ...found, points: found.points.map(lower) };
+  }
+  const apart = (x1 - x0) / nodes.length;
+  if (apart < labelWidth && !must) return undefined;
+  const y = height - radius - labelHeight;
+  return {
+    points: nodes.map((_, index) => ({ x: x0 + apart * (index + 0.5), y })),
+    labelSides: nodes.map(() => "below"),
+  };
+}
+
+/** Columns as wide as their sides are large, and one for the bridges in the middle of them. */
+function columnsOf(
+  sides: readonly (readonly number[])[],
+  bridges: readonly number[],
+  left: number,
+  right: number,
+): { readonly columns: readonly Column[]; readonly bridge: Column | undefined } {
+  const middle = bridges.length === 0 ? -1 : Math.ceil(sides.length / 2);
+  const groups = middle === -1 ? sides : [...sides.slice(0, middle), bridges, ...sides.slice(middle)];
+  const total = groups.reduce((sum, group) => sum + group.length + 1, 0);
+  let x = left;
+  const all = groups.map((nodes): Column => {
+    const x0 = x;
+    x += ((right - left) * (nodes.length + 1)) / total;
+    return { nodes, x0, x1: x };
+  });
+  return { columns: all.filter((_, index) => index !== middle), bridge: all[middle] };
+}
+
+function nodeRadius(columns: readonly Column[], height: number, most: number): number {
+  const largest = Math.max(
+    1,
+    ...columns.map(({ nodes, x0, x1 }) => nodes.length / Math.max(1, (x1 - x0) / 400)),
+  );
+  const crowded = (height * 0.95) / (largest + 1.5);
+  return Math.max(
+    5,
+    Math.min(most, height / 9, crowded, ...columns.map((column) => crowdRadius(column, height))),
+  );
+}
+
+/** Clients left and right of the ring: on their side of a partition, otherwise in turn. */
+function clientColumnsOf({ clients, clientsOf }: StageInput): readonly (readonly number[])[] {
+  const isLeft = (client: number, index: number): boolean =>
+    clientsOf.first.has(client) || (!clientsOf.others.has(client) && index % 2 === 0);
+  return [clients.filter(isLeft), clients.filter((client, index) => !isLeft(client, index))];
+}
+
+function placeClients(
+  columns: readonly (readonly number[])[],
+  width: number,
+  height: number,
+  inset: number,
+  side: number,
+  points: Point[],
+): void {
+  columns.forEach((column, right) => {
+    column.forEach((client, index) => {
+      const x = right === 1 ? width - inset : inset;
+      const share = height / column.length;
+      // A little above the middle of its share where words stand under it.
+      points[client] = { x, y: share * (index + 0.5) - Math.min(14, Math.max(0, (share - side) / 2)) };
+    });
+  });
+}
+
+/** In the middle of what is between two sides. */
+function wallsBetween(columns: readonly Column[], isPhone: boolean, y1: number): Wall[] {
+  return columns.slice(1).map(({ x0 }, index) => ({
+    x: (columns[index]!.x1 + x0) / 2,
+    halfWidth: isPhone ? 6 : 8,
+    y1,
+  }));
+}

@@ -1,0 +1,122 @@
+import { memo, type ReactNode } from "react";
+import type { NodeFrame } from "../../../session/index.ts";
+import { wrapWords } from "../../shared/components/fit-words.ts";
+import { phaseText, phaseTextClass } from "../common/role-look.ts";
+import { termColor } from "../../shared/components/term-color.ts";
+import type { NodePhase } from "../../run/data/node-history.ts";
+import { NAME_LINE, type LabelSide } from "./layout/stage-layout.ts";
+
+type LogCells = NonNullable<NodeFrame["log"]>;
+
+interface Props {
+  /** The node's name, if it does not fit into the mark. */
+  readonly name: string | undefined;
+  readonly phase: NodePhase;
+  /** Stands where a role would. */
+  readonly brief: string | undefined;
+  readonly log: LogCells | undefined;
+  readonly side: LabelSide;
+  readonly radius: number;
+  /** Room for few words and a short strip. */
+  readonly isShort: boolean;
+  readonly textSize: number;
+}
+
+/** A replica's document has more words than there is room for in one line. */
+const BRIEF_LETTERS = 16;
+const BRIEF_LINES = 3;
+
+/** A long name, role and term in words, and the newest entries of the node's log: a square an entry, dashed if not committed. */
+export const NodeLabel = memo(function NodeLabel(props: Props): ReactNode {
+  const { name, phase, brief, log, side, radius, isShort, textSize } = props;
+  const cell = Math.max(6, Math.round(textSize * (isShort ? 0.5 : 0.62)));
+  const { x, anchor, text, strip } = placeOf(side, radius, textSize, cell, name !== undefined);
+  const shown = log?.slice(isShort ? -7 : -9) ?? [];
+  const width = shown.length * (cell + 2) - 2;
+  const words = phaseText(phase, isShort);
+  const lines = words === "" ? wrapWords(brief ?? "", BRIEF_LETTERS, BRIEF_LINES) : [words];
+  const step = textSize * 1.2;
+  // What has several lines has no log, so that there is room for two where one and the log's strip would be.
+  const first = text - (side === "above" ? Math.max(0, lines.length - 2) : 0) * step;
+  const stripX = anchor === "mid" ? -width / 2 : anchor === "end" ? x - width : x;
+  return (
+    <g className="node-label">
+      {name !== undefined && (
+        <text
+          className={`${anchor} tb halo`}
+          x={x}
+          y={text - textSize * NAME_LINE}
+          style={{ fontSize: textSize }}
+        >
+          {name}
+        </text>
+      )}
+      {lines.map((line, index) => (
+        <text
+          // oxlint-disable-next-line react/no-array-index-key
+          key={index}
+          className={`${anchor} halo ${phaseTextClass(phase)}`}
+          x={x}
+          y={first + index * step}
+          style={{ fontSize: textSize }}
+        >
+          {line}
+        </text>
+      ))}
+      <LogStrip log={shown} cell={cell} x={stripX} y={strip} />
+    </g>
+  );
+});
+
+interface LabelPlace {
+  readonly x: number;
+  /** A class: `mid`, `end`, or none for text that begins at x. */
+  readonly anchor: "mid" | "end" | "";
+  /** Base line of the words, upper edge of the strip. */
+  readonly text: number;
+  readonly strip: number;
+}
+
+function placeOf(
+  side: LabelSide,
+  radius: number,
+  textSize: number,
+  cell: number,
+  hasName: boolean,
+): LabelPlace {
+  const apart = radius + 12;
+  if (side === "below") {
+    const text = apart + textSize * (hasName ? 0.8 + NAME_LINE : 0.8);
+    return { x: 0, anchor: "mid", text, strip: text + 7 };
+  }
+  if (side === "above") return { x: 0, anchor: "mid", text: -apart - cell - 9, strip: -apart - cell };
+  const x = side === "left" ? -apart : apart;
+  const lower = hasName ? (textSize * NAME_LINE) / 2 : 0;
+  return { x, anchor: side === "left" ? "end" : "", text: lower - 2, strip: lower + 6 };
+}
+
+interface StripProps {
+  readonly log: LogCells;
+  readonly cell: number;
+  readonly x: number;
+  readonly y: number;
+}
+
+function LogStrip({ log, cell, x, y }: StripProps): ReactNode {
+  const pitch = cell + 2;
+  return (
+    <g aria-hidden="true">
+      {log.map(({ index, term, committed }, place) => (
+        <rect
+          key={index}
+          className={committed ? "log-cell" : "log-cell open"}
+          x={x + place * pitch + (committed ? 0 : 0.5)}
+          y={y + (committed ? 0 : 0.5)}
+          width={committed ? cell : cell - 1}
+          height={committed ? cell : cell - 1}
+          style={{ fill: termColor(term).fill }}
+        />
+      ))}
+    </g>
+  );
+}

@@ -1,0 +1,142 @@
+import { memo, type KeyboardEvent, type MouseEvent, type ReactNode } from "react";
+import type { NodePhase } from "../../run/data/node-history.ts";
+import { crossPath } from "../../shared/components/glyphs.ts";
+import { lookOfRole, phaseText } from "../common/role-look.ts";
+import { shortName } from "../../shared/components/short-name.ts";
+import { spokenName } from "../../run/data/groups.ts";
+import type { Point } from "./layout/stage-layout.ts";
+import { useSide } from "../../run/state/sides.ts";
+
+interface Props {
+  readonly id: number;
+  readonly name: string;
+  /** Its name as it stands in the mark, beside that of its group. */
+  readonly mark: string;
+  readonly phase: NodePhase;
+  readonly radius: number;
+  /** Of its name; undefined when that does not fit into the mark. */
+  readonly nameSize: number | undefined;
+  readonly isSelected: boolean;
+  /** Its state is another one in the run beside this one. */
+  readonly isDifferent: boolean;
+  /** Without it the mark is only a picture: an element above it takes the pointer and the keys. */
+  readonly onOpen: ((node: number, target: Element) => void) | undefined;
+}
+
+/** A smaller leader needs all of its disc for its number, px. */
+const SMALL = 12;
+/** Letters of a name that stands above a mark. */
+const MOST_LETTERS = 20;
+
+/** One replica: leader is a disc in a ring, candidate dashed, follower a thin ring; crashed is crossed out. */
+export const NodeMark = memo(function NodeMark(props: Props): ReactNode {
+  const { id, name, mark, phase, radius, isSelected, isDifferent, onOpen } = props;
+  const { isPage } = useSide();
+  const words = [spokenName(name, mark), phaseText(phase), isDifferent ? "differs" : ""].filter(Boolean);
+  const open = (event: MouseEvent | KeyboardEvent): void => onOpen?.(id, event.currentTarget);
+  const onKeyDown = (event: KeyboardEvent<SVGGElement>): void => {
+    if (event.key !== "Enter" && event.key !== " ") return;
+    event.preventDefault();
+    event.stopPropagation();
+    open(event);
+  };
+  if (onOpen === undefined)
+    return (
+      <g aria-hidden="true">
+        <Picture {...props} />
+      </g>
+    );
+  return (
+    // An SVG group cannot be a button element; role and keys make it one.
+    <g
+      className="node"
+      // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
+      role="button"
+      tabIndex={0}
+      aria-haspopup={isPage && isSelected ? "menu" : undefined}
+      aria-label={`${words.join(", ")}${!isPage ? ", in run B" : isSelected ? ": faults" : ""}`}
+      onClick={open}
+      onKeyDown={onKeyDown}
+    >
+      <circle className="node-hit" r={radius + 8} />
+      <Picture {...props} />
+    </g>
+  );
+});
+
+function Picture(props: Props): ReactNode {
+  const { name, mark, phase, radius, nameSize, isSelected, isDifferent } = props;
+  return (
+    <>
+      {(nameSize === undefined || mark !== name) && <title>{name}</title>}
+      {isSelected && <circle className="node-selected" r={radius + 6} />}
+      {isDifferent && (
+        <>
+          <circle className="node-differs" r={radius + 8.5} />
+          <circle className="node-differs" r={radius + 11} />
+        </>
+      )}
+      <Body phase={phase} radius={radius} rim={mark !== name && radius < SMALL ? 1 : 4} />
+      {phase.status === "down" && <path className="node-cross" d={crossPath(radius * 0.95)} />}
+      {nameSize !== undefined && (
+        <text
+          className={`node-name mid tb ${isFilled(phase) ? "on-disc" : "halo"}`}
+          y={nameSize * 0.34}
+          style={{ fontSize: nameSize }}
+        >
+          {mark}
+        </text>
+      )}
+    </>
+  );
+}
+
+interface NameProps extends Pick<Props, "mark" | "radius" | "isSelected"> {
+  readonly point: Point | undefined;
+  readonly phase: NodePhase | undefined;
+}
+
+/** Where names fit neither into marks nor beside them: that of the leader and of the selected node, over all marks. */
+export function NameAbove({ point, mark, phase, radius, isSelected }: NameProps): ReactNode {
+  if (point === undefined || phase === undefined || !(isSelected || isFilled(phase))) return null;
+  return (
+    <text className="node-name mid tb halo" x={point.x} y={point.y - radius - 8}>
+      {shortName(mark, MOST_LETTERS)}
+    </text>
+  );
+}
+
+interface BodyProps extends Pick<Props, "phase" | "radius"> {
+  /** Between a leader's disc and the edge of its mark, px. */
+  readonly rim: number;
+}
+
+function Body({ phase, radius, rim }: BodyProps): ReactNode {
+  if (phase.status === "down") return <circle className="node-ring node-down" r={radius - 2} />;
+  const look = lookOfRole(phase.role);
+  return (
+    <>
+      {look === "leader" ? (
+        <>
+          <circle className="node-ring node-leader" r={radius + 1} />
+          <circle
+            className={`node-disc ${phase.status === "paused" ? "node-stopped" : ""}`}
+            r={radius - rim}
+          />
+        </>
+      ) : (
+        <circle className={`node-ring node-${look}`} r={radius - 2} />
+      )}
+      {phase.status === "paused" && (
+        <path
+          className="node-pause"
+          d={`M${-radius * 0.3} ${radius * 0.38}v${radius * 0.28}M${radius * 0.3} ${radius * 0.38}v${radius * 0.28}`}
+        />
+      )}
+    </>
+  );
+}
+
+function isFilled({ role, status }: NodePhase): boolean {
+  return lookOfRole(role) === "leader" && status === "up";
+}

@@ -1,0 +1,37 @@
+import type { ReactNode } from "react";
+import type { NodeFrame } from "../../../session/index.ts";
+import { countText } from "../../shared/format/time.ts";
+import type { Point, StageLayout } from "./layout/stage-layout.ts";
+
+interface Props {
+  readonly frames: readonly NodeFrame[] | undefined;
+  readonly layout: Pick<StageLayout, "radius" | "labelSides">;
+  readonly points: readonly Point[];
+  readonly textSize: number;
+}
+
+/** A node that is up shows its queue only from this length on, so that the label does not flicker under normal load. */
+const MIN_BUSY_QUEUE = 10;
+
+/** Shows how many messages wait at each paused or overloaded node, on the side without its label. */
+export function QueuedMessages({ frames, layout, points, textSize }: Props): ReactNode {
+  const { radius, labelSides } = layout;
+  return Array.from(frames?.entries() ?? [], ([node, { status, queuedFrom = {} }]) => {
+    const count = Object.values(queuedFrom).reduce((sum, one) => sum + one, 0);
+    const point = points[node];
+    if (point === undefined || status === "down" || count < (status === "paused" ? 1 : MIN_BUSY_QUEUE))
+      return null;
+    const offset = labelSides[node] === "below" ? -radius - 10 : radius + 8 + textSize;
+    return (
+      <text
+        key={node}
+        className="mid tf halo"
+        x={point.x}
+        y={point.y + offset}
+        style={{ fontSize: textSize - 1 }}
+      >
+        {countText(count)} waiting
+      </text>
+    );
+  });
+}

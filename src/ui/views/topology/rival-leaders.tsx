@@ -1,0 +1,37 @@
+import { useMemo, type ReactNode } from "react";
+import { isLeadingRole } from "../../../base/index.ts";
+import type { NodeInfo } from "../../../session/index.ts";
+import { listed } from "../../shared/format/listed.ts";
+import { groupsOf, isSystem, type NodeGroup } from "../../run/data/groups.ts";
+import type { NodePhase } from "../../run/data/node-history.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+
+const NO_NODES: readonly NodeInfo[] = [];
+
+/** Over the stage: the nodes of one system that all lead at the playhead; nothing while none has a rival. */
+export function RivalLeaders(): ReactNode {
+  const nodes = useRun((state) => state.info?.nodes) ?? NO_NODES;
+  const data = useRun((state) => state.data);
+  const systems = useMemo(() => groupsOf(nodes).filter(isSystem), [nodes]);
+  const words = usePlayhead(({ event }) =>
+    data === undefined
+      ? ""
+      : rivalsOf(systems, (node) => data.nodes.at(node, event))
+          .map((rivals) => `${listed(rivals.map((node) => nodes[node]!.name))} lead`)
+          .join("; "),
+  );
+  return words === "" ? null : <strong className="rival-leaders">{words}</strong>;
+}
+
+/** For each system in which several nodes lead: these nodes. */
+export function rivalsOf(
+  systems: readonly NodeGroup[],
+  phaseOf: (node: number) => Pick<NodePhase, "role" | "status">,
+): number[][] {
+  const leads = (node: number): boolean => {
+    const { role, status } = phaseOf(node);
+    return status === "up" && isLeadingRole(role);
+  };
+  return systems.map(({ nodes }) => nodes.filter(leads)).filter(({ length }) => length > 1);
+}

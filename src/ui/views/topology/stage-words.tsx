@@ -1,0 +1,94 @@
+import { Suspense, type ReactNode } from "react";
+import { clockText, secondsText } from "../../shared/format/time.ts";
+import { FaultTools } from "../inject/fault-tools.tsx";
+import { groupsOf } from "../../run/data/groups.ts";
+import { STORY_KINDS } from "../../run/data/moments.ts";
+import { goToEvent } from "../../run/state/go-to.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { useSide } from "../../run/state/sides.ts";
+import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
+import { useIsPhone } from "../../shared/components/use-media.ts";
+import { EditButton, EditTools } from "./editing/edit-on-demand.tsx";
+import { useStageEdit } from "./editing/edit-store.ts";
+import { FaultsInForce } from "./faults-in-force.tsx";
+import { useGroupStage } from "./use-group-stage.ts";
+
+/** The row above the drawing: the clock, the last moment, faults in force, and the tools to inject them. */
+export function StageWords({ children }: { readonly children?: ReactNode }): ReactNode {
+  const { isPage } = useSide();
+  const isPhone = useIsPhone();
+  const hasRun = useRun((state) => state.info !== undefined);
+  const isEditing = useStageEdit((state) => state.isEditing) && isPage;
+  // Compared runs are not edited; on a phone the button stands among the settings.
+  const hasEdit = hasRun && isPage && children === undefined && !isPhone && !isEmbedded;
+  return (
+    <div className="stage-words">
+      <Clock />
+      <div className="stage-now">
+        {children ??
+          (!isEditing && (
+            <>
+              <LastMoment />
+              <FaultsInForce />
+            </>
+          ))}
+      </div>
+      {isEditing ? (
+        <Suspense fallback={null}>
+          <EditTools />
+        </Suspense>
+      ) : (
+        <FaultTools>{hasEdit && <EditButton className="small" />}</FaultTools>
+      )}
+    </div>
+  );
+}
+
+function Clock(): ReactNode {
+  const text = usePlayhead((state) => clockText(state.timeUs));
+  return (
+    <p className="clock">
+      <span data-testid="clock">{text}</span> <small>s</small>
+    </p>
+  );
+}
+
+/** More names than this many letters are on the stage, and in the event's panel. */
+const LONGEST_LIST = 40;
+
+/** A fault's text ends with the nodes that it affected: `partition store | rest [store1 store2 | …]`. */
+function withoutLongList(text: string): string {
+  const from = text.lastIndexOf(" [");
+  return from > 0 && text.endsWith("]") && text.length - from > LONGEST_LIST ? text.slice(0, from) : text;
+}
+
+/** The last thing worth telling at or before the playhead. */
+function LastMoment(): ReactNode {
+  const data = useRun((state) => state.data);
+  useRun((state) => state.version);
+  usePlayhead((state) => data?.moments.countUntil(state.event, STORY_KINDS));
+  const groupStage = useGroupStage(useRun((state) => groupsOf(state.info?.nodes ?? []).length > 0));
+  const { run, playhead } = useSide();
+  const moment = data?.moments.last(playhead.getState().event, STORY_KINDS);
+  if (moment === undefined) return null;
+  const words = (
+    <>
+      <span className="quiet">{secondsText(moment.timeUs)}</span> {withoutLongList(moment.text)}
+    </>
+  );
+  // The playhead counts the events of the page's run.
+  const isPage = run.getState === useRun.getState;
+  return (
+    <p className={`last-moment ${moment.kind === "violation" ? "broken" : ""}`}>
+      {groupStage !== undefined && <groupStage.RivalLeaders />}
+      {isPage ? (
+        <button type="button" title="To this moment" onClick={() => goToEvent(moment.event)}>
+          {words}
+        </button>
+      ) : (
+        words
+      )}
+    </p>
+  );
+}

@@ -1,0 +1,1 @@
+export { button } from "../shared/button.ts"; // caught: ui has only the folders shared, run, views, pages

@@ -1,0 +1,2 @@
+import { button } from "../shared/button.ts";
+export const home = button;

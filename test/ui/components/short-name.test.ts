@@ -1,9 +1,0 @@
-import { expect, test } from "vitest";
-import { shortName } from "../../../src/ui/components/short-name.ts";
-
-test("a long name keeps its beginning and its end", () => {
-  expect(shortName("postgres-replica-1", 18)).toBe("postgres-replica-1");
-  expect(shortName("postgres-replica-1", 13)).toBe("postgr…lica-1");
-  expect(shortName("postgres-replica-1", 1)).toBe("p…1");
-  for (const letters of [3, 4, 10, 39]) expect(shortName("x".repeat(40), letters)).toHaveLength(letters);
-});

@@ -1,0 +1,105 @@
+import { beforeEach, expect, test } from "vitest";
+import { firstReadable, textsIn, toText } from "../../../../src/ui/pages/answers/answer-text.ts";
+import { keepAnswer, useAnswers, type Answers } from "../../../../src/ui/run/state/answers-store.ts";
+import { forgetClass, takeIn, useClass } from "../../../../src/ui/pages/answers/class-store.ts";
+import { toCsv } from "../../../../src/ui/pages/answers/export-answers.ts";
+import { inWords } from "../../../../src/ui/pages/answers/question-of.ts";
+import { tallies } from "../../../../src/ui/pages/answers/tally.ts";
+
+const LESSON = "replication/one-copy";
+
+const answersOf = (id: string, choice: number, reason = ""): Answers => ({
+  id,
+  student: `Student ${id}`,
+  group: "7b",
+  given: [{ lesson: LESSON, choice, reason }],
+});
+
+beforeEach(forgetClass);
+
+test("answers come back from their text, out of a whole chat", async () => {
+  const [a, b] = [answersOf("a", 1, "n1 reads its disk, „alles“"), answersOf("b", 2)];
+  const chat = `10:02 here: ${await toText(a)}.\n10:03 mine\n${await toText(b)}\nthanks`;
+  const read = await Promise.all(textsIn(chat).map(firstReadable));
+  expect(read).toEqual([
+    { ok: true, value: a },
+    { ok: true, value: b },
+  ]);
+});
+
+test("only a question from the gallery has a link", () => {
+  const answer = { lesson: LESSON, choice: 1, reason: "" };
+  const question = { ask: "Why?", choices: ["a", "b"], answer: 1 };
+  expect(inWords(answer).hash).toContain(LESSON);
+  expect(inWords({ ...answer, lesson: "My lesson", question }).hash).toBeUndefined();
+  expect(inWords({ ...answer, question })).toMatchObject({ title: LESSON, hash: undefined });
+});
+
+test("a text that was cut in half is told, and the rest is counted", async () => {
+  const whole = await toText(answersOf("a", 1));
+  const taken = await takeIn(`${whole.slice(0, whole.length / 2)}\n${await toText(answersOf("b", 2))}`);
+  expect(taken.students).toBe(1);
+  expect(taken.refused).toEqual([expect.stringMatching(/^LCA1-.* cannot be read: it is cut off or damaged/)]);
+  expect(useClass.getState().all.map(({ id }) => id)).toEqual(["b"]);
+});
+
+test("a mail program may break a text into lines, and quote it", async () => {
+  const answers = answersOf(
+    "a",
+    1,
+    "a reason that is long enough for several lines of an e-mail, even when it is packed",
+  );
+  const lines = (await toText(answers)).match(/.{1,60}/g)!;
+  expect(lines.length).toBeGreaterThan(2);
+  const taken = await takeIn(`Here it is:\n> ${lines.join("\r\n> ")}\nthanks\nKim`);
+  expect(taken).toEqual({ students: 1, refused: [] });
+  expect(useClass.getState().all).toEqual([answers]);
+});
+
+test("two students of one browser are two", async () => {
+  await takeIn(
+    `${await toText(answersOf("a", 1))} ${await toText({ ...answersOf("a", 2), student: "Lee" })}`,
+  );
+  expect(useClass.getState().all).toHaveLength(2);
+});
+
+test("a student's answers replace the former ones", async () => {
+  await takeIn(await toText(answersOf("a", 1)));
+  await takeIn(`${await toText(answersOf("b", 1))} ${await toText(answersOf("a", 3, "second thoughts"))}`);
+  expect(tallies(useClass.getState().all)).toEqual([
+    {
+      lesson: LESSON,
+      counts: [1, 0, 1],
+      reasons: [{ lesson: LESSON, choice: 3, reason: "second thoughts" }],
+    },
+  ]);
+});
+
+test("the first answer to a question counts", () => {
+  for (const choice of [3, 1]) keepAnswer({ lesson: LESSON, choice, reason: "" });
+  expect(useAnswers.getState().given).toEqual([{ lesson: LESSON, choice: 3, reason: "" }]);
+});
+
+test("a name that begins like a formula stays a name", () => {
+  expect(toCsv([{ ...answersOf("a", 1), student: "=1+1" }])).toContain("7b,'=1+1,");
+});
+
+test("a table has a row for each answer, in words", () => {
+  const [head, row] = toCsv([answersOf("a", 1, 'it says "no"')]).split("\r\n");
+  expect(head).toBe("class,student,lesson,question,answer,right,reason");
+  expect(row).toMatch(/^7b,Student a,One copy of the data,.*,1,yes,"it says ""no"""$/);
+  const unknown = toCsv([{ ...answersOf("a", 2), given: [{ lesson: "no/such", choice: 2, reason: "" }] }]);
+  expect(unknown.split("\r\n")[1]).toBe("7b,Student a,no/such,,answer 2,,");
+});
+
+test("answers to a teacher's own question carry its choices, including one that nobody picked", async () => {
+  const question = { ask: "Does it recover?", choices: ["At once", "Slowly", "Never"], answer: 3 };
+  const revised = { ...question, choices: ["Yes", "No"], answer: 1 };
+  const given = [question, revised].map((one) => ({ lesson: "Exam", question: one, choice: 1, reason: "" }));
+  await takeIn(await toText({ ...answersOf("a", 1), given }));
+  const { all } = useClass.getState();
+  expect(tallies(all).map((tally) => tally.question)).toEqual([question, revised]);
+  expect(toCsv(all)).toContain(
+    "Exam,Does it recover?,At once,no,\r\n7b,Student a,Exam,Does it recover?,Yes,yes,",
+  );
+});

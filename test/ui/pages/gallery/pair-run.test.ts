@@ -1,0 +1,61 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { createSession, type RunInfo } from "../../../../src/session/index.ts";
+import { differingOperation } from "../../../../src/ui/views/compare/differing-operation.ts";
+import { PAIR, pairRun } from "../../../../src/ui/pages/gallery/pair-run.ts";
+import { findPairs, pairs } from "../../../../src/ui/pages/gallery/pairs.ts";
+import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+
+const source = (name: string): { file: string; text: string } => {
+  const file = `scenarios/${name}.yaml`;
+  return { file, text: readFileSync(file, "utf8") };
+};
+
+/** The first call that ended otherwise in the second run, by the pair's title. Commit wait answers the same, only later. */
+const outcomes: Readonly<Record<string, { a: string; b: string }>> = {
+  CAP: { a: "write x 2 gets no answer", b: "write x 2 succeeds" },
+  Fencing: { a: "write x 3 succeeds", b: "write x 3 gets no answer" },
+  "Last write wins, or a merge": { a: "read cart = milk", b: "read cart = bread, milk" },
+  "A lease and its clock": { a: "read x = 1", b: "read x fails" },
+  PreVote: { a: "read x = 25", b: "read x = 17" },
+};
+
+test.each(pairs.map((pair) => [pair.title, pair] as const))(
+  "%s: both runs are named, and by the moment that is shown clients have been told different things",
+  async (title, pair) => {
+    const session = createSession(() => performance.now());
+    const [first, second] = pair.sides.map(({ scenario }) => source(scenario));
+    const opened = await session.restore(pairRun(pair, first!, second!.text));
+    if (!opened.ok) throw new Error(JSON.stringify(opened.error));
+    const { branches } = opened.value;
+    const ids = [PAIR.shown, PAIR.compared].map((at) => branches[at]!);
+    expect(ids.map(({ name }) => name)).toEqual(pair.sides.map(({ name }) => name));
+    const [a, b] = [await over(ids[0]!.id), await over(ids[1]!.id)];
+    const found = differingOperation(a.operations, b.operations);
+    expect({ a: found?.a, b: found?.b }).toEqual(outcomes[title] ?? { a: undefined, b: undefined });
+    expect(toldUntil(pair.atUs, a)).not.toEqual(toldUntil(pair.atUs, b));
+
+    async function over(branch: number): Promise<RunData> {
+      const info: RunInfo = await session.show(branch, true);
+      const data = new RunData(info);
+      for (let done = false; !done;) {
+        const progress = await session.advance(50, info.branch);
+        data.append(progress);
+        ({ done } = progress);
+      }
+      return data;
+    }
+  },
+);
+
+/** What each client has been told until then. */
+function toldUntil(timeUs: number, { operations }: RunData): unknown[] {
+  const ended = operations.all.filter(({ completeUs }) => completeUs <= timeUs);
+  return ended.map(({ node, outcome, output }) => [node, outcome, output]);
+}
+
+test("pairs are found by what they compare", () => {
+  expect(findPairs("cap").map(({ title }) => title)).toEqual(["CAP"]);
+  expect(findPairs("prevote")).toHaveLength(1);
+  expect(findPairs("no such thing")).toEqual([]);
+});

@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import { matches, shownEntries } from "../../../../src/ui/views/scenario-list/entries.ts";
+import { findPairs } from "../../../../src/ui/pages/gallery/pairs.ts";
+import { hasWords } from "../../../../src/ui/views/scenario-list/search.ts";
+
+test("a search finds texts that have all of its words, in any order and form", () => {
+  const texts = ["Known bad: a vote is forgotten in a crash", undefined, "Linearizable"];
+  for (const search of ["", "vote is forgotten", "CRASH vote", "linearizability", "linear"])
+    expect(hasWords(texts, search), search).toBe(true);
+  for (const search of ["vote lease", "serializability"]) expect(hasWords(texts, search), search).toBe(false);
+});
+
+test.each(
+  (
+    "CAP, PACELC, Dynamo, DynamoDB, Cassandra, etcd, Consul, Kubernetes, CockroachDB, Redis, Postgres, MongoDB, ZooKeeper, Spanner, " +
+    "eventual, sequential, linearizable, strong consistency, split-brain, split brain, stale read, retry, outage, two-phase commit"
+  ).split(", "),
+)("“%s” finds something", (search) => {
+  const found = shownEntries.filter((entry) => matches(entry, search)).length + findPairs(search).length;
+  expect(found).toBeGreaterThan(0);
+});

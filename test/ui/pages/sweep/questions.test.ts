@@ -1,0 +1,92 @@
+import { describe, expect, it } from "vitest";
+import { formatCheapest } from "../../../../src/experiments/index.ts";
+import { setText } from "../../../../src/ui/pages/sweep/measure-words.ts";
+import {
+  findCheapest,
+  NOTHING_TRIED,
+  type Cheapest,
+} from "../../../../src/ui/pages/sweep/optimize/find-cheapest.ts";
+import {
+  findMatter,
+  NOTHING_YET,
+  type Matter,
+} from "../../../../src/ui/pages/sweep/sensitivity/find-matter.ts";
+import { crewOfOne } from "./crew-of-one.ts";
+
+const text = `lightcone: 1
+title: A small cluster
+cluster: { nodes: 3, program: raft, options: { electionTimeout: 150ms..300ms } }
+network: { latency: 1ms }
+run: { until: 500ms }
+metrics: [messages, time-to-leader]
+`;
+const source = { file: "small.yaml", text, set: [] };
+
+it("warns about faults without effect after each kind of search", async () => {
+  // No election ends before 150 ms.
+  const missed = { ...source, text: `${text}faults: [{ at: 1ms, crash: leader }]\n` };
+  const question = {
+    vary: [["cluster.nodes", ["3"]]],
+    keep: "metric(messages) < 0",
+    cost: "cluster.nodes",
+  } as const;
+  let [cheapest, matter] = [NOTHING_TRIED, NOTHING_YET];
+  await findCheapest(crewOfOne(), missed, question, (news) => (cheapest = { ...cheapest, ...news }));
+  await findMatter(
+    crewOfOne(),
+    missed,
+    [["cluster.nodes", "3,5"]],
+    [],
+    1,
+    (news) => (matter = { ...matter, ...news }),
+  );
+  for (const { warnings, runs } of [cheapest, matter])
+    expect(warnings).toEqual([expect.stringContaining(`no fault had an effect in ${runs} of ${runs} runs`)]);
+});
+
+describe("the cheapest combination", () => {
+  const vary = [["cluster.nodes", ["3", "5", "7"]]] as const;
+
+  async function ask(keep: string, cost: string): Promise<Cheapest | string> {
+    let found = NOTHING_TRIED;
+    const error = await findCheapest(crewOfOne(), source, { vary, keep, cost }, (news) => {
+      found = { ...found, ...news };
+    });
+    return error ?? found;
+  }
+
+  it("is the first that keeps the objective; none may do", async () => {
+    const kept = (await ask("metric(messages) > 0", "2*cluster.nodes")) as Cheapest;
+    expect(formatCheapest(kept.result!, setText)).toMatch(
+      /^The cheapest for runs of \w+: nodes 3, at a cost of 6\./,
+    );
+    expect(kept.failed.size).toBe(0);
+    const none = (await ask("metric(messages) > 1000000", "2*cluster.nodes")) as Cheapest;
+    expect(formatCheapest(none.result!, setText)).toMatch(
+      /^No combination meets the objective for runs of \w+\.$/,
+    );
+    expect(none.failed.size).toBe(3);
+  });
+
+  it("needs a condition and a cost", async () => {
+    expect(await ask("messages", "cluster.nodes")).toBe(
+      '"messages" is a metric, not a condition: compare it, as in "metric(messages) < 50".',
+    );
+    expect(await ask("metric(messages) > 1", "2*nodez")).toMatch(/^Cost: "nodez" does not vary/);
+  });
+});
+
+it("settings that do nothing have no effect, and those that do are found", async () => {
+  let found: Matter = NOTHING_YET;
+  const vary = [
+    ["cluster.nodes", "3, 9"],
+    ["network.loss", "linear(0..0.000001, 3)"],
+  ] as const;
+  const error = await findMatter(crewOfOne(), source, vary, ["messages"], 1, (news) => {
+    found = { ...found, ...news };
+  });
+  expect(error).toBeUndefined();
+  const [nodes, loss] = found.result!.metrics["messages"]!.effects;
+  expect(nodes!.size!.low).toBeGreaterThan(0);
+  expect(loss!.verdict).toBe("not-detected");
+});

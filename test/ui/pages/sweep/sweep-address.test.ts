@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import { parseRoute } from "../../../../src/ui/shared/navigation/route.ts";
+import { readSweepAddress, sweepHash } from "../../../../src/ui/views/experiments/sweep-address.ts";
+
+test.each([
+  { of: "consensus/split-vote", vary: [] },
+  {
+    of: "consensus/split-vote",
+    seed: "7",
+    set: [["loss", "0.1"]] as const,
+    vary: [["network.latency", "1ms, lognormal(5ms, 0.4)"]] as const,
+    metrics: ["latency p99 of c1", "elections"],
+    seeds: 200,
+    cell: 0,
+    show: "latency p99 of c1",
+    against: "elections",
+  },
+  { of: "x/pVJNb9s-_w", vary: [["loss", ""]] as const, matter: true as const },
+  { of: "a/b", vary: [["loss", "0, 1"]] as const, keep: "metric(latency p50) < 5ms", cost: "3*loss" },
+])("a sweep is a link: %j", (address) => {
+  const route = parseRoute(sweepHash(address), "");
+  const read = route.page === "sweep" && readSweepAddress(route.of, route.query);
+  expect(read).toEqual(address);
+});

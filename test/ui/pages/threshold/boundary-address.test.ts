@@ -1,0 +1,12 @@
+import { expect, test } from "vitest";
+import { boundaryHash, readBoundaryAddress } from "../../../../src/ui/views/experiments/boundary-address.ts";
+import { parseRoute } from "../../../../src/ui/shared/navigation/route.ts";
+
+test.each([
+  { of: "overload/a-store-loses-its-leader" },
+  { of: "overload/retry-storm", seed: "7", set: [["load", "90/s"]] as const, range: "10/s..300/s" },
+  { of: "x/pVJNb9s-_w", range: "10/s..300/s" },
+])("an address of the breaking point is read as it was written: %j", (address) => {
+  const route = parseRoute(boundaryHash(address), "");
+  expect(route.page === "boundary" && readBoundaryAddress(route.of, route.query)).toEqual(address);
+});

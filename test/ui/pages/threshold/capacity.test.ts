@@ -1,0 +1,39 @@
+import { expect, test } from "vitest";
+import { readLoadQuestion, runJobs } from "../../../../src/experiments/index.ts";
+import { findCapacity } from "../../../../src/ui/pages/threshold/capacity.ts";
+
+const RETRIES = "{ timeout: 1s, retry: { attempts: 3 } }";
+
+test.each([
+  { name: "retries", slots: 4, workMs: 20, more: "", policy: RETRIES, other: 0 },
+  { name: "a long timeout", slots: 2, workMs: 20, more: "", policy: "{ timeout: 5s }", other: 0 },
+  { name: "a bounded queue", slots: 8, workMs: 50, more: ", room: 40", policy: "{ timeout: 1s }", other: 0 },
+  { name: "other clients", slots: 3, workMs: 20, more: "", policy: RETRIES, other: 50 },
+])(
+  "the capacity bounds contain slots / service time with $name",
+  async ({ slots, workMs, more, policy, other }) => {
+    const expected = (slots * 1000) / workMs - other;
+    const text = `lightcone: 1
+title: Capacity
+services:
+  api: { slots: ${slots}, work: ${workMs}ms${more} }
+clients:
+  users: { calls: api, rate: ${0.75 * expected}/s, policy: ${policy} }
+${other > 0 ? `  batch: { calls: api, rate: ${other}/s, policy: ${policy} }` : ""}
+faults: [{ at: 10s, pause: api, for: 3s }]
+run: { until: 40s }
+`;
+    const source = { text, file: "capacity.yaml", set: [] };
+    const question = readLoadQuestion(source);
+    if (!question.ok) throw new Error(question.error);
+    const { low, high } = await findCapacity(source, question.value, 0.35 * expected, (faultFree, jobs) => {
+      const rows = runJobs(faultFree, jobs);
+      if (!rows.ok) throw new Error(JSON.stringify(rows.error));
+      return Promise.resolve(rows.value);
+    });
+    expect(low).toBeLessThanOrEqual(expected);
+    expect(low).toBeGreaterThan(0.8 * expected);
+    expect(high).toBeGreaterThanOrEqual(expected);
+    expect(high).toBeLessThan(1.25 * expected);
+  },
+);

@@ -1,0 +1,52 @@
+import { expect, test } from "vitest";
+import { paceAt } from "../../../../src/ui/run/state/pace.ts";
+
+const FRAME_S = 1 / 60;
+
+/** The speeds at which a run with moments at some times plays, frame by frame. */
+function speedsOf(moments: readonly number[], toUs: number, flightUs: number, seconds: number): number[] {
+  const way = { toUs, seconds, moments: moments.length };
+  const speeds: number[] = [];
+  for (let us = 0; us < toUs && speeds.length < 100_000; us += speeds.at(-1)! * FRAME_S * 1e6) {
+    const lastUs = Math.max(-Infinity, ...moments.filter((at) => at <= us));
+    const nextUs = Math.min(Infinity, ...moments.filter((at) => at > us));
+    speeds.push(paceAt({ lastUs, nextUs }, us, flightUs, way));
+  }
+  return speeds;
+}
+
+test("at a moment a message can be followed: its flight takes about a third of a second", () => {
+  const way = { toUs: 3_000_000, moments: 1, seconds: 60 };
+  const pace = paceAt({ lastUs: 1_000_000, nextUs: Infinity }, 1_000_000, 5_000, way);
+  expect(5_000 / 1e6 / pace).toBeCloseTo(0.33, 2);
+});
+
+test("quiet stretches pass at least sixteen times faster, and the change is gradual", () => {
+  const speeds = speedsOf([1_000_000, 3_000_000], 4_000_000, 5_000, 60);
+  expect(Math.max(...speeds) / Math.min(...speeds)).toBeGreaterThan(16);
+  const jumps = speeds
+    .slice(1)
+    .map((speed, frame) => Math.max(speed / speeds[frame]!, speeds[frame]! / speed));
+  expect(Math.max(...jumps)).toBeLessThan(1.2);
+});
+
+test.for([
+  ["short flights in a long run", [2e6, 2e6, 3.5e6], 5.9e6, 200, 15],
+  ["one late moment", [50e6], 60e6, 500, 60],
+  ["no moment", [], 600e6, 1_000, 60],
+  ["many moments", Array.from({ length: 200 }, (_, index) => index * 1e6 + 1), 200e6, 1_000, 60],
+] as const)(
+  "a run of any length takes about its time at most: %s",
+  ([, moments, toUs, flightUs, seconds]) => {
+    const speeds = speedsOf(moments, toUs, flightUs, seconds);
+    expect(speeds.length * FRAME_S).toBeGreaterThan(1);
+    expect(speeds.length * FRAME_S).toBeLessThan(seconds * 1.2);
+  },
+);
+
+test("any scale of time stays within the control", () => {
+  const none = { lastUs: -Infinity, nextUs: Infinity };
+  const way = { toUs: 1e6, moments: 0, seconds: 60 };
+  expect(paceAt(none, 0, 1, way)).toBeGreaterThanOrEqual(0.001);
+  expect(paceAt(none, 0, 1e12, way)).toBeLessThanOrEqual(1000);
+});

@@ -1,0 +1,118 @@
+import { describe, expect, it } from "vitest";
+import type { InputError, Result } from "../../../../src/base/index.ts";
+import { dataOf, editData, parseScenario } from "../../../../src/scenario/index.ts";
+import { addComponent } from "../../../../src/ui/views/build/add-component.ts";
+import { START } from "../../../../src/ui/views/build/start.ts";
+import { componentsOf, type Change, type Data, type Kind } from "../../../../src/ui/views/build/systems.ts";
+import {
+  connect,
+  disconnect,
+  removeComponent,
+  renameComponent,
+} from "../../../../src/ui/views/build/wiring.ts";
+
+/** The text after moves; it must be one that runs. */
+function after(text: string, ...moves: readonly Change[]): string {
+  return moves.reduce((now, move) => {
+    const data = move(dataOf(now));
+    if (typeof data === "string") throw new Error(data);
+    const next = valueOf(editData(now, "f.yaml", () => data));
+    valueOf(parseScenario(next, "f.yaml"));
+    return next;
+  }, text);
+}
+
+function valueOf<T>(result: Result<T, readonly InputError[]>): T {
+  if (!result.ok) throw new Error(result.error.map(({ problem }) => problem).join("; "));
+  return result.value;
+}
+
+const add =
+  (kind: Kind, selected?: string) =>
+  (data: Data): Data =>
+    addComponent(data, kind, selected).data;
+
+/** `people>orders orders>store` */
+const wires = (text: string): string =>
+  componentsOf(dataOf(text))
+    .flatMap(({ name, calls }) => calls.map((to) => `${name}>${to}`))
+    .join(" ");
+
+describe("a component more is at work at once", () => {
+  it.each<[Kind, string]>([
+    ["clients", "people>orders robots>orders"],
+    ["balancer", "people>gateway gateway>orders"],
+    ["service", "people>orders orders>stock"],
+    ["cache", "people>cache cache>orders"],
+    ["queue", "people>orders robots>jobs jobs>orders"],
+    ["store", "people>orders orders>store"],
+  ])("%s", (kind, expected) => expect(wires(after(START, add(kind)))).toBe(expected));
+
+  it("in any order", () => {
+    const kinds: readonly Kind[] = ["store", "queue", "balancer", "cache", "service", "clients"];
+    const text = after(START, ...kinds.map((kind) => add(kind)), ...kinds.map((kind) => add(kind)));
+    expect(componentsOf(dataOf(text))).toHaveLength(16);
+  });
+
+  it("before a store, where it is a cache", () => {
+    expect(wires(after(START, add("store"), add("cache")))).toBe("people>orders orders>cache cache>store");
+  });
+
+  it("beside the selected one", () => {
+    const text = after(START, add("service"), add("store", "orders"));
+    expect(wires(text)).toBe("people>orders orders>stock orders>store");
+  });
+
+  it("and changes only lines of its own and its caller's", () => {
+    const text = after(START, add("store"));
+    const old = START.split("\n");
+    expect(text.split("\n").filter((line) => !old.includes(line))).toEqual([
+      "    calls: store",
+      "  store: { program: raft, nodes: 5 }",
+    ]);
+  });
+});
+
+describe("wires", () => {
+  const text = after(START, add("service"), add("store", "orders"));
+  it("are drawn and taken away", () => {
+    const more = after(text, (data) => connect(data, "stock", "store"));
+    expect(wires(more)).toBe("people>orders orders>stock orders>store stock>store");
+    expect(wires(after(more, (data) => disconnect(data, "orders", "store")))).toBe(
+      "people>orders orders>stock stock>store",
+    );
+  });
+  it("of clients lead to one system", () => {
+    const around = after(START, add("balancer"), (data) => connect(data, "people", "orders"));
+    expect(wires(around)).toBe("people>orders gateway>orders");
+  });
+  it("keep every store at work", () => {
+    expect(() => after(text, (data) => disconnect(data, "orders", "store"))).toThrow("nobody calls");
+  });
+  it("in a circle are refused in words", () => {
+    expect(() => after(text, (data) => connect(data, "stock", "orders"))).toThrow(
+      "no request would ever be answered",
+    );
+  });
+});
+
+describe("a component", () => {
+  const faults = "faults:\n  - { at: 5s, pause: orders1, for: 1s }\n  - { at: 9s, heal: all }\n";
+  it("leaves its callers to those whom it called, and takes its faults along", () => {
+    const text = after(START + faults, add("service"), (data) => removeComponent(data, "orders"));
+    expect(wires(text)).toBe("people>stock");
+    expect(dataOf(text)["faults"]).toEqual([{ at: "9s", heal: "all" }]);
+  });
+  it("stays where its callers would have nobody, or its name is another's", () => {
+    expect(() => after(START, (data) => removeComponent(data, "orders"))).toThrow("people would have nobody");
+    expect(() => after(START, add("store"), (data) => renameComponent(data, "orders", "store"))).toThrow(
+      'there is another "store" already',
+    );
+  });
+  it("has another name everywhere", () => {
+    const text = after(START + faults, add("balancer"), (data) => renameComponent(data, "orders", "shop"));
+    expect(wires(text)).toBe("people>gateway gateway>shop");
+    expect(text).toContain("pause: shop1");
+    expect(text).not.toContain("orders");
+  });
+});

@@ -1,0 +1,21 @@
+import { expect, it } from "vitest";
+import { createRun, parseScenario } from "../../../../src/scenario/index.ts";
+import { START } from "../../../../src/ui/views/build/start.ts";
+
+/** The load is more than the service can do from 6 s to 18 s, and then what it was before. */
+const tooMuch = `faults: [{ at: 6s, load: people, to: 500/s }, { at: 18s, load: people, to: 200/s }]
+metrics: [comes-back]
+`;
+
+function comesBack(text: string): number | null | undefined {
+  const scenario = parseScenario(text + tooMuch, "start.yaml");
+  if (!scenario.ok) throw new Error(scenario.error.map(({ problem }) => problem).join("; "));
+  const run = createRun(scenario.value);
+  while (run.advance() === "running");
+  return run.result().metrics["comes-back"];
+}
+
+it("does not recover from a time with too much load, unless its clients ask again with care", () => {
+  expect(comesBack(START)).toBe(0);
+  expect(comesBack(START.replace(/policy: .*/, "policy: { like: aws-sdk }"))).toBe(1);
+});

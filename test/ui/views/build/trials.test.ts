@@ -1,0 +1,19 @@
+import { expect, it } from "vitest";
+import { trialOf, withoutTrial, withTrial } from "../../../../src/ui/views/build/trials.ts";
+
+const crash = { at: "1s", crash: "store1" };
+const SECOND = 1_000_000;
+
+it("a trial begins now, and replaces the last one", () => {
+  const first = withTrial({ faults: [crash] }, "orders", 10.02 * SECOND, 60 * SECOND);
+  expect(first["faults"]).toEqual([crash, { at: "10.1s", pause: "orders", for: "3s" }]);
+  const second = withTrial(first, "store", 20 * SECOND, 60 * SECOND);
+  expect(second["faults"]).toEqual([crash, { at: "20s", pause: "store", for: "3s" }]);
+  expect(withoutTrial(second)).toEqual({ faults: [crash] });
+  expect(trialOf(withoutTrial(second))).toBeUndefined();
+});
+
+it("a trial leaves time to see who comes back", () => {
+  expect(trialOf(withTrial({}, "orders", 55 * SECOND, 60 * SECOND))).toMatchObject({ at: "3s" });
+  expect(withoutTrial(withTrial({}, "orders", 0, 60 * SECOND))).toEqual({});
+});

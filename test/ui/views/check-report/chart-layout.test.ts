@@ -1,0 +1,85 @@
+import { expect, test } from "vitest";
+import { check } from "../../../../src/judge/index.ts";
+import { createAxis, usualAxis } from "../../../../src/ui/views/check-report/axis.ts";
+import { layoutChart } from "../../../../src/ui/views/check-report/chart-layout.ts";
+import { drawnOperations } from "../../../../src/ui/views/check-report/drawn-operations.ts";
+import { zoomed } from "../../../../src/ui/views/check-report/stretch.ts";
+import { judged, violated, withoutTimes } from "./recorded.ts";
+
+const room = { width: 800, textSize: 12, widthOf: (words: string) => words.length * 6, hasWords: false };
+const witness = violated.witness!;
+const drawn = drawnOperations(witness, witness.around);
+const axis = createAxis("time", drawn, judged.read.startUs);
+
+test("callers of the witness stand above those of neighbours, with their operations by time", () => {
+  const { lanes, bars } = layoutChart(drawn, [], axis, axis.whole, room);
+  expect(lanes.map(({ caller, isWitness }) => [caller, isWitness])).toEqual([
+    ["alice", true],
+    ["bob", true],
+    ["carol", false],
+  ]);
+  const [write, read] = ["write 2", "read = 1"].map((text) =>
+    bars.find((bar) => bar.drawn.operation.text === text),
+  );
+  expect(write!.words).toBe("write 2");
+  expect(write!.x + write!.width).toBeLessThan(read!.x);
+  // Both took 10 ms.
+  expect(write!.width).toBeCloseTo(read!.width);
+});
+
+test("a fault is a band from its beginning to its end, and out of sight it is not drawn", () => {
+  const fault = { name: "partition", fromLine: 3, fromUs: 30_000, toLine: 4, toUs: 40_000 };
+  const [band] = layoutChart(drawn, [fault], axis, axis.whole, room).faults;
+  const { bars } = layoutChart(drawn, [], axis, axis.whole, room);
+  const write = bars.find((bar) => bar.drawn.operation.text === "write 2")!;
+  expect([band!.words, band!.x, band!.width]).toEqual(["partition", write.x, write.width]);
+  const atEnd = { from: 41_000, to: 60_000 };
+  expect(layoutChart(drawn, [fault], axis, atEnd, room).faults).toEqual([]);
+});
+
+test("ticks tell a time in one unit, and stand apart", () => {
+  const inSight = [7, 7_000, 70_000, 7_000_000, 700_000_000].map((to) => {
+    const { ticks } = layoutChart(drawn, [], axis, { from: 0, to }, room);
+    ticks.slice(1).forEach(({ x, text }, index) => {
+      const before = ticks[index]!;
+      expect(x - before.x).toBeGreaterThan((room.widthOf(text) + room.widthOf(before.text)) / 2);
+    });
+    return ticks.at(-1)!.text;
+  });
+  expect(inSight).toEqual(["6 µs", "6000 µs", "60 ms", "6 s", "600 s"]);
+});
+
+test("without a clock operations stand in their order, and ticks tell lines", () => {
+  const { around, operations, relations } = withoutTimes.levels["linearizable"]!.witness!;
+  const all = drawnOperations({ operations, relations }, around);
+  expect(usualAxis(all)).toBe("order");
+  const order = createAxis("order", all);
+  const ends = all.flatMap(({ begin, end }) => [order.placeOf(begin), order.placeOf(end!)]);
+  expect(ends).toEqual(ends.toSorted((a, b) => a - b));
+  expect(order.ticks(order.whole, 3)[0]!.text).toBe(`line ${all[0]!.begin.line}`);
+});
+
+test("zooming keeps the place under the pointer, and never leaves the history", () => {
+  const whole = { from: 0, to: 100 };
+  expect(zoomed(whole, 4, 20, whole)).toEqual({ from: 15, to: 40 });
+  expect(zoomed({ from: 15, to: 40 }, 1 / 100, 20, whole)).toEqual(whole);
+});
+
+test("one operation at least stands out as wrong, also where no other answer would do", () => {
+  const wrong = drawn.filter(({ isWrong }) => isWrong).map(({ operation }) => operation.text);
+  expect(wrong).toEqual(["read = 1"]);
+  const acquire = ["a", "b"].flatMap((process) => [
+    { type: "invoke" as const, process, f: "acquire", value: null },
+    { type: "ok" as const, process, f: "acquire", value: null },
+  ]);
+  const held = check(acquire, "mutex").levels["linearizable"]!.witness!;
+  expect(drawnOperations(held).map(({ isWrong }) => isWrong)).toEqual([false, true]);
+});
+
+test("the words of a wrong answer are strong, and end within the chart", () => {
+  const long = drawn.map((one) => ({ ...one, operation: { ...one.operation, text: "read account-0 = 0" } }));
+  const { bars } = layoutChart(long, [], axis, axis.whole, { ...room, width: 300 });
+  const wrong = bars.find((bar) => bar.drawn.isWrong)!;
+  expect(wrong.words).not.toBe("");
+  expect(wrong.wordsX + room.widthOf(wrong.words) * 1.06).toBeLessThanOrEqual(300);
+});

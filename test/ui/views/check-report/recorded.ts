@@ -1,0 +1,28 @@
+import { check, type JudgedLevel, type Judgement, type RecordedEntry } from "../../../../src/judge/index.ts";
+
+const operation = (
+  process: string,
+  f: string,
+  value: number,
+  fromMs: number,
+  toMs: number,
+): RecordedEntry[] => [
+  { type: "invoke", process, f, value: f === "read" ? null : value, timeUs: fromMs * 1_000 },
+  { type: "ok", process, f, value, timeUs: toMs * 1_000 },
+];
+
+/** Bob reads 1 after 2 was written; Carol's read beside it is right. */
+const staleRead: readonly RecordedEntry[] = [
+  ...operation("alice", "write", 1, 10, 20),
+  ...operation("alice", "write", 2, 30, 40),
+  ...operation("carol", "read", 2, 45, 48),
+  ...operation("bob", "read", 1, 50, 60),
+];
+
+export const judged: Judgement = check(staleRead, "register");
+export const violated: JudgedLevel = judged.levels["linearizable"]!;
+
+export const withoutTimes: Judgement = check(
+  staleRead.map(({ type, process, f, value }) => ({ type, process, f, value })),
+  "register",
+);

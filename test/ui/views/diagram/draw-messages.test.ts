@@ -1,0 +1,47 @@
+import { expect, test } from "vitest";
+import { drawMessages } from "../../../../src/ui/views/diagram/drawing/draw-messages.ts";
+import { SvgPath } from "../../../../src/ui/views/image-export/svg-path.ts";
+import { EventKind } from "../../../../src/ui/run/data/kinds.ts";
+import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+import { infoOf } from "../../run/data/infos.ts";
+import { chunkOf } from "../../run/data/records.ts";
+import { sceneFor } from "./drawn.ts";
+
+const info = infoOf(["n1", "n2"], { tags: [{ name: "Write", family: "append", reply: false }] });
+const lanes = [100, 200].map((y, node) => ({
+  node,
+  name: `n${node + 1}`,
+  isClient: false,
+  y,
+  height: 80,
+  isUnder: false,
+}));
+
+test("messages on the same pixels are drawn once, and each can still be pointed at", () => {
+  const data = new RunData(info);
+  const sent = { timeUs: 100_000, node: 0, kind: EventKind.timer };
+  const arrivals = [300_000, 300_100, 300_200, 500_000].map((timeUs) => ({
+    timeUs,
+    node: 1,
+    peer: 0,
+    kind: EventKind.deliver,
+    cause: 0,
+  }));
+  data.append({ columns: chunkOf([sent, ...arrivals]), notes: [], history: [], violations: [] });
+  const { scene, svg } = sceneFor(
+    { fromUs: 0, toUs: 1_000_000 },
+    {
+      data,
+      info,
+      lanes,
+      laneOf: lanes,
+      seenEvent: 4,
+      event: 4,
+      newPath: () => new SvgPath() as unknown as Path2D,
+    },
+  );
+  drawMessages(scene);
+  expect(scene.hits.map(({ event }) => event).toSorted((a, b) => a - b)).toEqual([1, 2, 3, 4]);
+  const [lines] = Array.from(svg().matchAll(/ d="(M100 100L[^"]+)"/g), ([, path]) => path!);
+  expect(lines!.split("M100 100")).toHaveLength(3);
+});

@@ -1,0 +1,49 @@
+import { afterEach, expect, test } from "vitest";
+import {
+  heightOfLanes,
+  scrolled,
+  scrollLanes,
+  useLaneWindow,
+} from "../../../../src/ui/views/diagram/lane-window.ts";
+import { layoutLanes } from "../../../../src/ui/views/diagram/lanes.ts";
+import { infoOf } from "../../run/data/infos.ts";
+
+const ROOM = 150;
+const names = (letter: string, count: number): string[] =>
+  Array.from({ length: count }, (_, index) => `${letter}${index + 1}`);
+const { nodes } = infoOf([...names("n", 30), ...names("c", 40)]);
+
+const shown = (): ReturnType<typeof scrolled> => {
+  const height = heightOfLanes(nodes.length, ROOM, 12);
+  return scrolled(layoutLanes(nodes, undefined, 20, 20 + height), height, ROOM);
+};
+const inSight = (): string[] =>
+  shown()
+    .lanes.filter(({ y }) => y >= 20 && y <= 20 + ROOM)
+    .map(({ name }) => name);
+
+afterEach(() => useLaneWindow.setState({ isTall: false, fromPx: undefined }));
+
+test("all lanes are in sight until the reader wants every name, which begins at the replicas", () => {
+  expect(inSight()).toHaveLength(70);
+  expect(scrollLanes(shown().outOfSight, 50)).toBe(false);
+  useLaneWindow.setState({ isTall: true });
+  expect(inSight().slice(0, 3)).toEqual(["n1", "n2", "n3"]);
+  const ys = shown().lanes.map(({ y }) => y);
+  expect(Math.min(...ys.slice(1).map((y, index) => y - ys[index]!))).toBeGreaterThanOrEqual(14);
+});
+
+test("scrolling ends at the first and at the last lane", () => {
+  useLaneWindow.setState({ isTall: true });
+  scrollLanes(shown().outOfSight, -1e6);
+  expect(inSight()[0]).toBe("c1");
+  scrollLanes(shown().outOfSight, 45);
+  expect(inSight()[0]).toBe("c4");
+  scrollLanes(shown().outOfSight, 1e6);
+  expect(inSight().at(-1)).toBe("c40");
+});
+
+test("few lanes have room enough", () => {
+  useLaneWindow.setState({ isTall: true });
+  expect(heightOfLanes(5, ROOM, 12)).toBe(ROOM);
+});

@@ -1,0 +1,76 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { describe, expect, test } from "vitest";
+import { parse, stringify } from "yaml";
+import { createRun, parseScenario } from "../../../../src/scenario/index.ts";
+import { exerciseText } from "../../../../src/ui/views/exercises/exercise-text.ts";
+import { exerciseAfter, exercises, findExercise } from "../../../../src/ui/views/exercises/exercise.ts";
+import { TELLING_SETTINGS } from "../../../../src/ui/views/exercises/sealed.ts";
+
+const all = exercises.flatMap(([, group]) => group);
+const folder = "scenarios/known-bad";
+
+/** For scenarios whose slow links the exercise leaves out: faults that a reader can inject instead. */
+const instead: Readonly<Record<string, readonly object[]>> = {
+  "abd-no-write-back": [
+    { at: "112ms", cut: ["n1", ["n2", "n3"]], for: "15ms" },
+    { at: "151ms", isolate: "n1" },
+  ],
+  "causal-no-dependencies": [{ at: "90ms", slow: ["n1", "n3"], add: "300ms" }],
+  "multi-leader-no-causal-order": [{ at: "490ms", slow: ["n1", "n3"], add: "300ms" }],
+  "paxos-accept-anything": [
+    { at: "50ms", cut: ["n1", "n3"] },
+    { at: "50ms", cut: ["n3", "n1"] },
+    { at: "112ms", slow: ["n1", "n2"], add: "200ms" },
+  ],
+  "quorum-newest-by-arrival": [{ at: "90ms", slow: ["n1", "n3"], add: "100ms", for: "40ms" }],
+};
+
+test("every known mistake is an exercise", () => {
+  const files = readdirSync(folder).map((file) => file.replace(".yaml", ""));
+  expect(all.map(({ mistake }) => mistake.scenario).toSorted()).toEqual(files);
+  expect(findExercise("raft-2")?.mistake.scenario).toBe("forget-vote-on-restart");
+  expect(exerciseAfter("raft-7")?.name).toBe("paxos-1");
+  expect(exerciseAfter(all.at(-1)!.name)).toBeUndefined();
+});
+
+describe.each(all.map((exercise) => [exercise.name, exercise] as const))("%s", (_, exercise) => {
+  const { title, question, mistake } = exercise;
+  const data = parse(readFileSync(`${folder}/${mistake.scenario}.yaml`, "utf8")) as {
+    readonly faults?: readonly object[];
+    readonly params: Readonly<
+      Record<string, { readonly path: string; readonly choices: readonly unknown[] }>
+    >;
+  };
+  const sealed = parse(exerciseText(data, title)) as object;
+  const [switched] = Object.values(data.params);
+
+  test("has its sentence among four different ones", () => {
+    expect(new Set(question.choices).size).toBe(4);
+    expect(question.choices[question.answer - 1]).toBe(mistake.does);
+    expect(mistake.right).not.toBe(mistake.wrong);
+  });
+
+  test("does not tell the mistake outside of the setting that the page hides", () => {
+    expect(TELLING_SETTINGS).toContain(switched!.path);
+    expect(Object.keys(sealed)).not.toEqual(expect.arrayContaining(["summary"]));
+    expect(JSON.stringify(sealed)).not.toMatch(/known bad|invalid|"faults"|"claims"|"params"|"links"/i);
+  });
+
+  test("violates a check with its schedule, and none without the mistake", () => {
+    const faults = instead[mistake.scenario] ?? data.faults ?? [];
+    expect(violated({ ...sealed, faults })).not.toEqual([]);
+    const repaired = switched!.path.endsWith("bug") ? "none" : "true";
+    expect(violated({ ...sealed, faults }, [switched!.path, repaired])).toEqual([]);
+  });
+});
+
+function violated(document: object, setting?: readonly [path: string, value: string]): readonly string[] {
+  const parsed = parseScenario(stringify(document), "exercise.yaml", setting && { set: [setting] });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
+  const run = createRun(parsed.value);
+  run.advance();
+  return run
+    .result()
+    .checks.filter(({ verdict }) => verdict === "invalid")
+    .map(({ name }) => name);
+}

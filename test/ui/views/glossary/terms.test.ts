@@ -1,0 +1,49 @@
+import { existsSync } from "node:fs";
+import { expect, test } from "vitest";
+import { findTerms, termNamed } from "../../../../src/ui/views/glossary/find-terms.ts";
+import { terms } from "../../../../src/ui/views/glossary/terms.ts";
+
+test("each term is said in two sentences at most, once, and leads to a lesson that is there", () => {
+  const names = terms.flatMap((term) => term.names.map((name) => name.toLowerCase()));
+  expect(new Set(names).size).toBe(names.length);
+  for (const {
+    names: [name],
+    says,
+    lesson,
+  } of terms) {
+    expect(says.match(/[.](?= |$)/g)?.length ?? 0, name).toBeLessThanOrEqual(2);
+    expect(existsSync(`scenarios/${lesson}.md`), name).toBe(true);
+  }
+});
+
+test("names of invariants are real", () => {
+  const invariants = terms.flatMap(({ names }) => names.filter((name) => name.includes("/")));
+  expect(invariants.length).toBeGreaterThan(0);
+  for (const name of invariants)
+    expect(existsSync(`src/protocols/${name.replace("/", "/invariants/")}.ts`), name).toBe(true);
+});
+
+test("a term is marked where it comes first, and the longest name counts", () => {
+  const known = new Set<(typeof terms)[number]>();
+  const pieces = findTerms("A sloppy quorum is no quorum. Two quorums, or a Quorum.", known);
+  expect(pieces.map((piece) => (typeof piece === "string" ? piece : [piece.text]))).toEqual([
+    "A ",
+    ["sloppy quorum"],
+    " is no ",
+    ["quorum"],
+    ". Two quorums, or a Quorum.",
+  ]);
+  expect(findTerms("quorum", known)).toEqual(["quorum"]);
+  expect(termNamed("Raft/Log-Matching")?.names).toEqual(["raft/log-matching"]);
+});
+
+test.each([
+  ["A network partition separates the stream from its consumers.", ["partition"]],
+  ["There are six stream partitions. Each worker reads two partitions.", ["stream partition"]],
+  ["Network partitions stall a stream partition.", ["partition", "stream partition"]],
+  ["The stream is unreachable until the partition heals.", []],
+  ["Partitions make the upstream server unreachable.", ["partition"]],
+])("explains a partition only if its meaning is certain: %s", (lesson, names) => {
+  const pieces = findTerms(lesson, new Set());
+  expect(pieces.flatMap((piece) => (typeof piece === "string" ? [] : piece.term.names[0]))).toEqual(names);
+});

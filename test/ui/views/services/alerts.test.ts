@@ -1,0 +1,42 @@
+import { expect, test } from "vitest";
+import { firingsOf, priorRateOf } from "../../../../src/metrics/index.ts";
+import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+import { loadStory } from "../../../../src/ui/views/services/load-story.ts";
+import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
+import { CLOSED_LOOP, loadInfo, samplesOf } from "./load-infos.ts";
+
+const info = loadInfo([
+  { name: "shop", kind: "service" },
+  { name: "people", kind: "clients", nodes: 2, calls: ["shop"] },
+]);
+
+/** Every ten seconds a hundred answers for each client, and a hundred failures instead in two stretches. */
+const ROWS = 500;
+const failed = (row: number): number =>
+  100 * (Math.max(0, Math.min(row, 90) - 60) + Math.max(0, Math.min(row, 320) - 300));
+const valueOf = (_: number, name: string, row: number): number =>
+  name === "failed" ? failed(row) : name === "ok" ? row * 100 - failed(row) : 0;
+
+test("alerts from samples that come in portions are those of the whole run, and stand in the story", () => {
+  const { timesUs, values } = samplesOf(info, ROWS, valueOf);
+  const slow = timesUs.map((us) => us * 100);
+  const data = new RunData(info);
+  const load = new RunLoad(info, data);
+  for (let from = 0; from < ROWS; from += 7) {
+    const width = info.measures.length;
+    const rows = [from, from + 7] as const;
+    data.samples!.append({
+      timesUs: slow.slice(...rows),
+      values: values.slice(rows[0] * width, rows[1] * width),
+    });
+    load.extend();
+  }
+  const bad = Array.from(slow, (_, row) => 2 * failed(row));
+  const good = bad.map((count, row) => row * 200 - count);
+  const whole = firingsOf({ timesUs: Array.from(slow), good, bad }, 0.999, priorRateOf([CLOSED_LOOP], []));
+  expect(load.alerts.firings).toEqual(whole);
+  expect(whole.map(({ alert }) => alert.name)).toEqual(["1h", "6h", "3d", "1h", "6h"]);
+  expect(loadStory(load, data, "shop", load.timeAt(100)).map(({ text }) => text)).toContain(
+    "alert: 14.4× over 1 h",
+  );
+});

@@ -1,0 +1,22 @@
+import { expect, test } from "vitest";
+import {
+  heightInRows,
+  leastOf,
+  rowAt,
+  rowOf,
+} from "../../../../src/ui/views/services/charts/latency-grid.ts";
+
+test("a time belongs to the row that begins at or before it", () => {
+  for (const us of [1, 999, 1_000, 1_584, 1_585, 47_000, 1_000_000, 3_999_999]) {
+    expect(leastOf(rowOf(us))).toBeLessThanOrEqual(us * (1 + 1e-9));
+    expect(leastOf(rowOf(us) + 1)).toBeGreaterThan(us);
+  }
+});
+
+test("a height in the drawing leads to its row, and at the top to those without an answer", () => {
+  const [low, high] = [20, 30];
+  const all = heightInRows(low, high);
+  expect(rowAt(0, low, high)).toBe(20);
+  expect(rowAt(10.5 / all, low, high)).toBe(30);
+  expect(rowAt((all - 0.5) / all, low, high)).toBeGreaterThan(high);
+});

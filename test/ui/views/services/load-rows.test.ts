@@ -1,0 +1,54 @@
+import { expect, test } from "vitest";
+import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+import { chartOf } from "../../../../src/ui/views/services/charts/chart-of.ts";
+import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
+import { loadInfo, samplesOf } from "./load-infos.ts";
+
+const info = loadInfo([
+  { name: "shop", kind: "service" },
+  { name: "people", kind: "clients", calls: ["shop"] },
+]);
+
+/** 100 requests a second, each inside for 50 ms. */
+function value(_: number, name: string, row: number): number {
+  const seconds = (row + 1) / 10;
+  if (name === "time of departed") return 5e6 * seconds;
+  return ["offered", "arrived", "served", "departed"].includes(name) ? 100 * seconds : 0;
+}
+
+function chartFrom(valueOf: typeof value, isCounted: boolean): ReturnType<typeof chartOf> {
+  const data = new RunData(info);
+  data.samples!.append(samplesOf(info, 100, valueOf));
+  const load = new RunLoad(info, data);
+  load.extend();
+  const chart = chartOf(
+    load,
+    load.groups.find(({ name }) => name === "shop")!,
+    10_000_000,
+    isCounted,
+  );
+  chart.extend(10_000_000);
+  return chart;
+}
+
+test("without single answers the row of their times is the mean, and says so", () => {
+  const timesOf = (isCounted: boolean) =>
+    chartFrom(value, isCounted)
+      .rows()
+      .find(({ id }) => id === "latency")!;
+  const { detail, says } = timesOf(true);
+  expect([detail, ...says(99)]).toEqual(["mean", "50 ms", ""]);
+  expect(timesOf(false).detail).toBe("p50, p99");
+});
+
+test("the values at the playhead are means over 3 s, and attempts are those of completed requests", () => {
+  // 100 requests per second, each completing after 3 attempts, and a burst of 60 arrivals in the last sample.
+  const perSample: Record<string, number> = { offered: 30, begun: 10, unknown: 10, "completed attempts": 30 };
+  const chart = chartFrom(
+    (_, name, row) => (perSample[name] ?? 0) * (row + 1) + (name === "offered" && row === 99 ? 60 : 0),
+    false,
+  );
+  expect(chart.rows()[0]!.says(99)[0]).toBe("900");
+  expect(chart.valuesAt(99).get("asked")![0]).toBe("320");
+  expect(chart.valuesAt(99).get("attempts")![0]).toBe("3.0 if completed");
+});

@@ -1,0 +1,697 @@
+import { expect, test } from "vitest";
+import { EventKind } from "../../../../src/runtime/index.ts";
+import { createSession, type RunInfo, type SessionApi } from "../../../../src/session/index.ts";
+import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+import { CallLoop } from "../../../../src/ui/views/services/graph/call-loop.tsx";
+import { chartOf } from "../../../../src/ui/views/services/charts/chart-of.ts";
+import {
+  exchangeOf,
+  formatAnswered,
+  formatSent,
+  rejectionCause,
+  roundAttempts,
+  type Exchange,
+} from "../../../../src/ui/views/services/exchange.ts";
+import { groupFacts } from "../../../../src/ui/views/services/group-facts.ts";
+import { limitApplies, limitOf, type Limit } from "../../../../src/ui/views/services/data/bottleneck.ts";
+import { answerTimes, loadStory } from "../../../../src/ui/views/services/load-story.ts";
+import { loadOf, type RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
+import { scaleTop } from "../../../../src/ui/views/services/charts/scale-top.ts";
+import { placeLoop } from "../../../../src/ui/views/services/graph/graph-layout.ts";
+
+interface Run {
+  readonly session: SessionApi;
+  readonly info: RunInfo;
+  readonly data: RunData;
+  readonly load: RunLoad;
+}
+
+/** Clients start 100 requests per second, and make up to 3 attempts that time out after 1 s each. */
+const RETRYING =
+  "p: { calls: s, nodes: 1, rate: 100/s, arrivals: constant, policy: { timeout: 1s, retry: { attempts: 3, wait: 0s } } }";
+
+async function run(
+  fault: string,
+  services = "s: { slots: 4, work: 1ms }",
+  clients = RETRYING,
+  until = "10s",
+): Promise<Run> {
+  const text = `lightcone: 1
+title: Outage
+services: { ${services} }
+clients: { ${clients} }
+network: { latency: 1ms }
+faults: [${fault}]
+run: { until: ${until} }`;
+  const session = createSession(() => performance.now());
+  const opened = await session.open({ file: "outage.yaml", text });
+  if (!opened.ok) throw new Error(opened.error[0]!.problem);
+  const info = opened.value;
+  const data = new RunData(info);
+  for (let done = false; !done;) {
+    const progress = await session.advance(50);
+    data.append(progress);
+    done = progress.done;
+  }
+  data.samples?.append(await session.samples(0));
+  return { session, info, data, load: loadOf(info, data) };
+}
+
+function valuesAt({ load }: Run, timeUs: number): ReadonlyMap<string, readonly string[]> {
+  const service = load.groups.find(({ name }) => name === "s")!;
+  return chartOf(load, service, 10e6, false).valuesAt(load.rowAt(timeUs));
+}
+
+function limitAt(load: RunLoad, timeUs: number): Limit | undefined {
+  return limitOf(load, "s", load.rowAt(timeUs));
+}
+
+const PAUSE = "{ at: 4s, pause: s1, for: 4s }";
+
+test.each([PAUSE, "{ at: 4s, crash: s1, for: 4s }", "{ at: 4s, partition: [[s1], [p1]], for: 4s }"])(
+  "counts the offered load and dates the first retry during %s",
+  async (fault) => {
+    const outage = await run(fault);
+    const { load, data } = outage;
+    // From 4 s to 7 s: 300 first attempts, 200 second ones and 100 third ones.
+    const values = valuesAt(outage, 7e6);
+    expect(values.get("asked")).toEqual(["200", "100 of them new"]);
+    expect(values.get("attempts")![1]).toBe("2.0 sent per new");
+    const retry = loadStory(load, data, "s", 9e6).find(({ text }) => text === "callers ask again");
+    // The first retry follows the fault by one timeout, and is in the next sample.
+    expect([5e6, 5.1e6]).toContain(retry?.timeUs);
+  },
+);
+
+test("shows no spike when a node resumes, and the requests that wait for it", async () => {
+  const { load, data, session } = await run(PAUSE);
+  expect(load.service("s", load.rowAt(8.1e6), 100_000).offered).toBeLessThanOrEqual(300);
+  const { nodes } = await session.frame({ event: data.columns.lastAt(7.002e6) });
+  const waiting = nodes[0]!.rows.find(([label]) => label === "waiting")![1];
+  // Each of the three streams of attempts may have one more at the edge.
+  expect(Math.abs(Number.parseInt(waiting) - 600)).toBeLessThanOrEqual(3);
+});
+
+test("shows the fraction of completed requests that the percentiles cover", async () => {
+  const outage = await run("{ at: 1s, crash: s1, for: 4s }");
+  // Requests that start from 1 s to 3 s fail from 4 s to 6 s. Those from 3 s to 7 s succeed from 5 s to 7 s.
+  expect(valuesAt(outage, 7e6).get("latency")![1]).toMatch(/^6[67]% of completed$/);
+});
+
+test("applies consistency models only to a system that stores data", async () => {
+  expect((await run("")).info.historyModel).toBeUndefined();
+  const stored = await run("", "s: { work: 1ms, calls: db }, db: { program: single-node, nodes: 1 }");
+  expect(stored.info.historyModel).toBeDefined();
+});
+
+test("names the system between the clients and the store, so that the map can qualify its verdicts", async () => {
+  const store = "{ program: single-node, nodes: 1 }";
+  expect((await run("", `s: { program: queue, calls: db }, db: ${store}`)).info.historyFront).toBe("s");
+  expect((await run("", `s: ${store}`)).info.historyFront).toBeUndefined();
+});
+
+test("shows the configured load before the first sample", async () => {
+  const { load } = await run("");
+  expect(load.clients("p", load.rowAt(0)).load).toBe(100);
+});
+
+const CONSTANT_WORK = "s: { slots: 4, work: 25ms }";
+
+test.each(["pause", "crash"])("estimates capacity from running time only after a %s", async (fault) => {
+  const { load } = await run(`{ at: 4050ms, ${fault}: s1, for: 2s }`, CONSTANT_WORK);
+  // 4 slots / 25 ms = 160 per second. Requests in progress at the edges of the window shift the estimate by up to a tenth.
+  for (let timeUs = 6.2e6; timeUs < 10e6; timeUs += 100_000)
+    expect(Math.abs(load.service("s", load.rowAt(timeUs)).capacity! / 160 - 1)).toBeLessThan(0.1);
+});
+
+test("counts held requests as inside, and their wait as time inside", async () => {
+  const { data, session } = await run(PAUSE, "s: { slots: 4, work: 1ms }");
+  const valueAt = async (timeUs: number, name: string): Promise<number> => {
+    const { nodes } = await session.frame({ event: data.columns.lastAt(timeUs) });
+    return Number.parseFloat(nodes[0]!.rows.find(([label]) => label === name)![1]);
+  };
+  expect(await valueAt(7.002e6, "inside")).toBe(
+    (await valueAt(7.002e6, "waiting")) + (await valueAt(7.002e6, "slots in use")),
+  );
+  // Of about 1,700 requests, the slowest 17 arrived in the first 170 ms of the 4 s pause. Histogram buckets add an error.
+  expect(Math.abs((await valueAt(9.9e6, "p99 time inside")) - 3_830)).toBeLessThan(100);
+});
+
+const steady = (name: string, fields: string): string =>
+  `${name}: { calls: s, nodes: 1, arrivals: constant, ${fields} }`;
+
+function exchangeAt({ load }: Run, timeUs: number): Exchange {
+  return exchangeOf(
+    load,
+    load.groups.find(({ name }) => name === "p")!,
+    load.rowAt(timeUs),
+  );
+}
+
+test("does not apply Little's law while requests pile up at a paused node", async () => {
+  const { load } = await run(PAUSE);
+  expect(load.service("s", load.rowAt(4e6)).staysUs).toBeCloseTo(1_000, -1);
+  for (const timeUs of [5e6, 5.5e6, 6e6])
+    expect(JSON.stringify(groupFacts(load, load.groups[0]!, timeUs))).not.toContain("×");
+});
+
+test("draws the time inside of the requests that leave while a backlog drains", async () => {
+  const { load } = await run(
+    "{ at: 1s, pause: s1, for: 4s }",
+    "s: { slots: 1, work: constant(9ms) }",
+    steady("p", "rate: 100/s, policy: { timeout: 100ms }"),
+    "20s",
+  );
+  const chart = chartOf(load, load.groups[0]!, 20e6, false);
+  chart.extend(20e6);
+  const { shapes } = chart.rows().find(({ id }) => id === "latency")!;
+  const { values } = shapes.find(({ look }) => look === "unheard")!;
+  const { widthUs } = chart.bins;
+  for (let bin = Math.ceil(5e6 / widthUs); bin < chart.length; bin++) {
+    // The nth held request arrives at 1 s + n × 10 ms and leaves at 5 s + n × 9 ms.
+    const n = ((bin + 0.5) * widthUs - 5e6) / 9_000;
+    // The phase of the arrivals shifts the result by up to one interval between them.
+    expect(Math.abs(values[bin]! - (4e6 - n * 1_000))).toBeLessThan(10_000);
+  }
+});
+
+test("shows a mean occupancy below one request", async () => {
+  const { load } = await run("");
+  const facts = groupFacts(
+    load,
+    load.groups.find(({ name }) => name === "s")!,
+    9e6,
+  );
+  expect(facts.map(({ value }) => value)).toContain("0.1 = 100/s × 1 ms");
+});
+
+test("counts the retries of clients without a policy", async () => {
+  const { load } = await run(PAUSE, undefined, steady("p", "rate: 100/s, timeout: 1s, deadline: 10s"));
+  // From 4 s to 7 s: 300 first attempts, 200 second ones and 100 third ones.
+  const { repeated, sent } = load.clients("p", load.rowAt(7e6));
+  expect(repeated).toBeCloseTo(100, -1);
+  expect(sent - repeated).toBeCloseTo(100);
+});
+
+test("counts neither sent requests nor retries while a circuit breaker is open", async () => {
+  const policy = "policy: { timeout: 100ms, breaker: { opens: 50%, of: 1s, openFor: 1min } }";
+  const { load } = await run(PAUSE, undefined, steady("p", `rate: 100/s, ${policy}`));
+  expect(load.clients("p", load.rowAt(9e6))).toMatchObject({ begun: 100, repeated: 0, sent: 0 });
+});
+
+test.each([
+  ["slots: 100, work: constant(1ms), limit: 50/s", "throttled or shed"],
+  ["slots: 1, work: constant(20ms), room: 2", "no room left"],
+])("names the cause of rejections with %s", async (settings, cause) => {
+  const limited = await run("", `s: { ${settings} }`, steady("p", "rate: 100/s, policy: { timeout: 1s }"));
+  const exchange = exchangeAt(limited, 9e6);
+  expect(exchange.refused).toBeCloseTo(50, -1);
+  expect(rejectionCause(exchange)).toBe(cause);
+});
+
+test("computes percentiles over the requests of all client groups", async () => {
+  const clients = [steady("p", "rate: 10/s"), steady("q", "rate: 90/s")].join(", ");
+  const slow = await run(
+    "{ at: 1s, slow: [p1, s1], add: 100ms, for: 9s }",
+    "s: { slots: 100, work: constant(1ms) }",
+    clients,
+  );
+  // Nine of ten requests take 3 ms. The others are slow.
+  expect(valuesAt(slow, 9e6).get("latency")![0]).toMatch(/^3 ms, [12]03 ms$/);
+  expect(answerTimes(slow.load, slow.data, "s", slow.load.rowAt(9e6))?.now).toBe(
+    "3 ms from 6.0 s to 9.0 s (covers 100% of completed requests)",
+  );
+});
+
+test("keeps released requests in the queue at the event that ends a pause", async () => {
+  const { data, session } = await run(PAUSE);
+  // From 4 s to 8 s: 400 first attempts, 300 second ones and 200 third ones.
+  const first = data.columns.lastAt(8e6 - 1) + 1;
+  for (const event of [first, first + 5, first + 400]) {
+    const { nodes } = await session.frame({ event });
+    expect(Number.parseFloat(nodes[0]!.rows.find(([label]) => label === "inside")![1])).toBeCloseTo(900, -1);
+  }
+});
+
+test.each([
+  ["retry: { attempts: 3, wait: 0s }", "200 sent"],
+  // Requests time out from 5 s on, and their retries are not due before 15 s.
+  ["retry: { attempts: 3, wait: 10s, jitter: 100%..100% }", undefined],
+])("accounts for every new request and retry with %s", async (retry, expected) => {
+  const outage = await run(PAUSE, undefined, steady("p", `rate: 100/s, policy: { timeout: 1s, ${retry} }`));
+  expect(formatSent(exchangeAt(outage, 7e6), true)).toBe(expected);
+});
+
+test("shows the requests that the trace has in each window, whatever backoffs cross its edges", async () => {
+  const policy = "policy: { timeout: 1s, retry: { attempts: 3 } }";
+  const storm = await run(
+    "{ at: 1s, pause: s1, for: 4s }",
+    "s: { work: 10ms }",
+    `p: { calls: s, nodes: 4, rate: 80/s, ${policy} }, q: { calls: s, nodes: 1, rate: 10/s, policy: { timeout: 1s } }`,
+  );
+  const { kind, peer, cause, timeUs, length } = storm.data.columns;
+  const { nodes } = storm.load.groups.find(({ name }) => name === "p")!;
+  // A request is sent by the event that causes its delivery.
+  const sentUs = Array.from({ length }, (_, event) => event)
+    .filter((event) => kind[event] === EventKind.deliver && nodes.includes(peer[event]!))
+    .map((event) => timeUs[cause[event]!]!);
+  for (let toUs = 3e6; toUs < 10e6; toUs += 100_000) {
+    const sent = Math.round(sentUs.filter((atUs) => atUs > toUs - 3e6 && atUs <= toUs).length / 3);
+    const exchange = exchangeAt(storm, toUs);
+    expect(formatSent(exchange, true)).toBe(`${sent} sent`);
+    expect(Math.round(exchange.first) + roundAttempts(exchange).again).toBe(sent);
+  }
+});
+
+test("shows what an open circuit breaker holds back", async () => {
+  const policy = "policy: { timeout: 100ms, breaker: { opens: 50%, of: 1s, openFor: 1min } }";
+  const outage = await run(PAUSE, undefined, steady("p", `rate: 100/s, ${policy}`));
+  expect(formatSent(exchangeAt(outage, 9e6), true)).toBe("0 sent, 100 held back");
+});
+
+test("uses the singular for one other attempt", () => {
+  const rest = {
+    refused: 0,
+    overflowed: 0,
+    forwarded: undefined,
+    late: 0,
+    inTime: 0,
+    hasTimeout: true,
+    errors: 0,
+  };
+  expect(formatSent({ first: 10, again: 5, sent: 16, ...rest }, true)).toBe("16 sent (1 other attempt)");
+});
+
+test.each([
+  ["work: 0", ["waiting now", "waiting for CPU"]],
+  ["program: queue, calls: db", ["waiting for CPU"]],
+  ["program: balancer, calls: db", ["waiting for CPU"]],
+  ["program: cache, calls: db", ["waiting for CPU or resume"]],
+  ["program: single-node, nodes: 1", ["waiting for CPU or resume"]],
+])("shows the requests that wait for the CPU of a node with %s", async (settings, labels) => {
+  const script = Array.from({ length: 5 }, (_, index) => `{ at: 1s, client: p${index + 1}, write: [x, 1] }`);
+  const { load } = await run(
+    "",
+    `s: { ${settings}, cpu: 2s }, db: { work: 1ms }`,
+    `p: { calls: s, nodes: 5, policy: {}, script: [${script.join(", ")}] }, q: { calls: db, rate: 1/s }`,
+  );
+  // At 2 s, one of the five requests is using the CPU.
+  const facts = groupFacts(load, load.groups[0]!, 2e6);
+  for (const label of labels) expect(facts).toContainEqual(expect.objectContaining({ label, value: "4" }));
+});
+
+const factsAt = ({ load }: Run, timeUs: number): Record<string, unknown> =>
+  Object.fromEntries(groupFacts(load, load.groups[0]!, timeUs).map(({ label, value }) => [label, value]));
+
+test("reports the status at the playhead, and no counts from a sample with another status", async () => {
+  const crashing = await run(
+    "{ at: 2s, every: 100ms, until: 5s, crash: s1, for: 10ms }, { at: 7050ms, crash: s1 }",
+  );
+  const { load } = crashing;
+  const stateAt = (playheadUs: number): unknown[] => {
+    const timeUs = load.lastChangeUs(playheadUs);
+    return [load.describeStopped(load.groups[0]!.nodes, timeUs), factsAt(crashing, timeUs)["busy now"]];
+  };
+  expect(stateAt(3_405_000)).toEqual([["down"], "0 of 0 slots"]);
+  expect(stateAt(3_430_000)).toEqual([[], "–"]);
+  expect(stateAt(7_040_000)).toEqual([[], expect.stringMatching(/ of 4 slots$/)]);
+  expect(stateAt(7_060_000)).toEqual([["down"], "–"]);
+});
+
+test.each([
+  "s: { slots: 100, cores: 2, work: 10ms }",
+  "s: { slots: 100, cpu: 2ms, work: 1ms }",
+  "s: { slots: 100, room: 2, work: 10ms }",
+  "s: { slots: 100, limit: { rate: 200/s }, work: 10ms }",
+  "s: { slots: 100, work: 1ms, calls: db, policy: { limit: { rate: 200/s } } }, db: { slots: 100, work: 10ms }",
+  "s: { slots: 100, work: 1ms, calls: db, policy: { room: 2 } }, db: { slots: 100, work: 10ms }",
+])("does not extrapolate capacity from idle slots with %s", async (services) => {
+  const { load } = await run("", services);
+  expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
+  expect(limitAt(load, 9e6)).toBeUndefined();
+});
+
+test.each(["room: 2", "limit: { rate: 200/s }"])(
+  "does not extrapolate capacity after a change to %s",
+  async (to) => {
+    const { load } = await run(`{ at: 1s, change: s, to: { ${to} } }`, "s: { slots: 100, work: 10ms }");
+    expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
+    expect(limitAt(load, 9e6)).toBeUndefined();
+  },
+);
+
+test.each([
+  ["slow-node: s1, factor: 4, for: 3s", 50, 200],
+  ["change: s, to: { slots: 6 }", 600, 600],
+  ["change: s, to: { work: constant(40ms) }", 50, 50],
+  ["pause: s1, for: 3s", undefined, 200],
+  ["crash: s1, for: 3s", undefined, 200],
+])("shows the load limit that applies at the playhead with %s", async (fault, during, after) => {
+  const services = "s: { slots: 2, work: constant(10ms) }";
+  const { load } = await run(`{ at: 4s, ${fault} }`, services, steady("p", "rate: 30/s"));
+  for (const [timeUs, expected] of [
+    [3.9e6, 200],
+    [4.2e6, during],
+    [6.9e6, during],
+    [7.2e6, after],
+  ] as const)
+    for (const actual of [limitAt(load, timeUs)?.perSecond, load.service("s", load.rowAt(timeUs)).capacity])
+      if (expected === undefined) expect(actual).toBeUndefined();
+      else expect(actual! / expected).toBeCloseTo(1, 1);
+});
+
+test("shows one capacity for random service times, in the label and on the slider", async () => {
+  const { load } = await run("", "s: { work: exponential(10ms) }", steady("p", "rate: 50/s"), "60s");
+  const limit = limitAt(load, 0)!.perSecond;
+  // 3,000 requests give a standard error of 1.8%.
+  expect(limit).toBeCloseTo(100, -1);
+  for (let timeUs = 1e6; timeUs <= 60e6; timeUs += 1e6)
+    expect(load.service("s", load.rowAt(timeUs)).capacity).toBeCloseTo(limit, 9);
+});
+
+test("shows the same capacity in the label and on the slider after a change of load", async () => {
+  const { load } = await run(
+    "{ at: 4s, load: p, to: 80/s }",
+    "s: { work: exponential(10ms) }",
+    steady("p", "rate: 50/s"),
+  );
+  for (const timeUs of [2e6, 8e6])
+    expect(limitAt(load, timeUs)!.perSecond).toBeCloseTo(load.service("s", load.rowAt(timeUs)).capacity!, 9);
+});
+
+test.each([
+  // One round trip through the service takes 9 ms. An update is a read and a compare-and-set.
+  ["write: 50, cas: 50", "9 ms"],
+  ["update: 100", "18 ms"],
+])("computes percentiles over requests, as the metrics do, with %s", async (mix, median) => {
+  const services = "s: { work: constant(5ms), calls: db }, db: { program: single-node, nodes: 1 }";
+  const { load, data } = await run("", services, steady("p", `rate: 20/s, keys: 1, mix: { ${mix} }`));
+  expect(answerTimes(load, data, "s", load.rowAt(9e6))?.now).toBe(
+    `${median} from 6.0 s to 9.0 s (covers 100% of completed requests)`,
+  );
+  expect(load.latencies("p").between(60, 90)).toHaveLength(60);
+});
+
+const PAIR = "s: { replicas: 2, slots: 1, work: constant(10ms) }";
+
+// With an even split, the slow replica saturates at 2 × 50 per second, although the two can complete 150 together.
+test.each([40, 120, 300])("shows no capacity for replicas of unequal speed at %d/s", async (rate) => {
+  const { load } = await run(
+    "{ at: 4s, slow-node: s1, factor: 2 }",
+    PAIR,
+    steady("p", `rate: ${rate}/s`),
+    "20s",
+  );
+  expect(load.service("s", load.rowAt(3.5e6)).capacity).toBeCloseTo(200, -1);
+  expect(limitApplies(load, "s", load.rowAt(3.5e6))).toBe(true);
+  for (let timeUs = 4e6; timeUs < 20e6; timeUs += 500_000) {
+    expect(load.service("s", load.rowAt(timeUs)).capacity).toBeUndefined();
+    expect(limitApplies(load, "s", load.rowAt(timeUs))).toBe(false);
+  }
+});
+
+test.each([
+  ["weights", "", "weights: { w1: 3 }"],
+  ["a hot key", "", "rule: hash"],
+  ["a crashed replica that still gets requests", "{ at: 0s, crash: w1 }", "rule: round-robin"],
+])("shows no capacity with %s", async (_what, fault, routing) => {
+  const services = `s: { program: balancer, calls: w, ${routing} }, w: { replicas: 2, work: 10ms }`;
+  const { load } = await run(fault, services, steady("p", "rate: 80/s, keys: 1"));
+  expect(load.service("w", load.rowAt(9e6)).capacity).toBeUndefined();
+  expect(limitAt(load, 9e6)).toBeUndefined();
+});
+
+test("does not show a capacity that a dependency cannot sustain", async () => {
+  const { load } = await run("", "s: { slots: 100, work: 1ms, calls: db }, db: { work: 5ms }");
+  expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
+  expect(limitAt(load, 9e6)?.perSecond).toBeCloseTo(1 / 0.005, -1);
+});
+
+test("charts a final partial bin at its own rate", async () => {
+  const { load, info } = await run("", undefined, steady("p", "rate: 20/s"), "15150ms");
+  const chart = chartOf(load, load.groups[0]!, info.untilUs, false);
+  chart.extend(info.untilUs);
+  // 75 bins of 200 ms, and one that ends with the last sample, at 15.1 s.
+  expect(chart.length).toBe(76);
+  expect(chart.rows()[0]!.says(75)[0]).toBe("20");
+});
+
+test("shows the capacity of shared cores once the slots are saturated", async () => {
+  const { load } = await run("", "s: { slots: 4, cores: 2, work: 40ms }");
+  expect(load.service("s", load.rowAt(9e6)).capacity).toBeCloseTo(2 / 0.04, -1);
+});
+
+test.each([
+  "s: { program: stream, partitions: 1, groups: { g: { calls: w } } }",
+  "s: { program: queue, calls: w }",
+  "s: { program: queue, calls: b }, b: { program: balancer, calls: w }",
+  "s: { program: balancer, connections: 1, calls: w }",
+  "s: { slots: 100, work: 1ms, calls: w, policy: { room: 1 } }",
+  "s: { program: cache, calls: w, policy: { room: 1 } }",
+])("does not extrapolate capacity from idle slots behind %s", async (caller) => {
+  // One call at a time allows 1 / 22 ms = 45 per second at most, whereas the slots allow 400.
+  const services = `${caller}, w: { slots: 8, work: 20ms }`;
+  const { load } = await run("", services, steady("p", "rate: 20/s, mix: { write: 100 }"));
+  expect(load.service("w", load.rowAt(9e6)).capacity).toBeUndefined();
+  expect(limitAt(load, 9e6)).toBeUndefined();
+});
+
+test("does not extrapolate capacity from idle slots behind the bulkhead of a client", async () => {
+  const clients = "p: { calls: s, nodes: 1, rate: 20/s, policy: { room: 1 } }";
+  const { load } = await run("", "s: { slots: 8, work: 20ms }", clients);
+  expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
+  expect(limitAt(load, 9e6)).toBeUndefined();
+});
+
+test.each([
+  ["slots: 8, work: 20ms", 400],
+  ["slots: 1, work: 20ms", 50],
+  ["slots: 8, work: 20ms, cores: 2", undefined],
+])("estimates the capacity of { %s } independently of two closed-loop clients", async (service, capacity) => {
+  const { load } = await run("", `s: { ${service} }`, "p: { calls: s, nodes: 2, think: 1ms }");
+  const expected: unknown = capacity && expect.closeTo(capacity, -1);
+  expect(load.service("s", load.rowAt(9e6)).capacity).toEqual(expected);
+});
+
+test.each([
+  ["s: { program: queue, prefetch: 4, calls: w }", 80],
+  ["s: { program: balancer, calls: w }", 20],
+])("shows the capacity of slots that are the bottleneck behind %s", async (caller, rate) => {
+  const services = `${caller}, w: { work: 20ms }`;
+  const { load } = await run("", services, steady("p", `rate: ${rate}/s, mix: { write: 100 }`));
+  expect(load.service("w", load.rowAt(9e6)).capacity).toBeCloseTo(50, -1);
+});
+
+test("does not attribute another service's calls to the clients", async () => {
+  const shared = await run(
+    "",
+    "s: { slots: 8, work: 10ms }, a: { slots: 50, work: 1ms, calls: s, policy: { timeout: 5ms, retry: { attempts: 3, wait: 0s } } }",
+    `${steady("p", "rate: 20/s")}, q: { calls: a, nodes: 1, rate: 50/s, arrivals: constant, policy: {} }`,
+  );
+  expect(exchangeAt(shared, 9e6)).toMatchObject({ again: 0, sent: 20, late: 0 });
+  expect(valuesAt(shared, 9e6).get("answered")).toEqual(["170", ""]);
+  expect(limitAt(shared.load, 9e6)).toBeUndefined();
+});
+
+test("does not call responses late that are still in the network", async () => {
+  const slow = await run(
+    "{ at: 0s, slow: [p1, s1], add: 200ms, for: 10s }",
+    undefined,
+    "p: { calls: s, nodes: 1, rate: 30/s, policy: { timeout: 1s } }",
+  );
+  for (let timeUs = 100_000; timeUs < 10e6; timeUs += 100_000) expect(exchangeAt(slow, timeUs).late).toBe(0);
+  const late = await run(
+    "",
+    "s: { slots: 100, work: 200ms }",
+    steady("p", "rate: 30/s, policy: { timeout: 100ms }"),
+  );
+  expect(exchangeAt(late, 9e6).late).toBeCloseTo(30);
+});
+
+test("shows rates below one per second", async () => {
+  const slow = await run("", "s: { work: 1500ms }", steady("p", "rate: 20/min, policy: {}"));
+  expect(factsAt(slow, 8e6)).toMatchObject({ offered: "0.33/s", "estimated capacity": "0.67/s" });
+});
+
+test("counts each server once behind a replicated load balancer", async () => {
+  const balanced = await run(
+    "",
+    "s: { program: balancer, replicas: 2, calls: w }, w: { replicas: 3, work: 1ms }",
+  );
+  expect(factsAt(balanced, 9e6)).toMatchObject({ "spread over": "3" });
+});
+
+test("shows that a circuit breaker is no longer open after its open duration", async () => {
+  const policy = "policy: { timeout: 100ms, breaker: { opens: 50%, of: 1s, openFor: 3s } }";
+  const clients = `${steady("p", `rate: [[0s, 100/s], [6s, 100/s], [6s, 0/s]], ${policy}`)}, ${steady("q", "rate: 10/s")}`;
+  const { session, data, info } = await run(PAUSE, undefined, clients);
+  const stateAt = async (timeUs: number): Promise<string> => {
+    const { nodes } = await session.frame({ event: data.columns.lastAt(timeUs) });
+    return nodes[info.nodes.findIndex(({ name }) => name === "p1")]!.rows.find(
+      ([label]) => label === "breaker",
+    )![1];
+  };
+  expect(await stateAt(7e6)).toBe("open");
+  expect(await stateAt(9e6)).toMatch(/^half-open/);
+});
+
+test.each([
+  ["policy: {}", "100 answered", "100 answered"],
+  ["policy: { timeout: 1s }", "100 answered in time", "100 in time"],
+  ["policy: { deadline: 1s }", "100 answered in time", "100 in time"],
+  ["", "100 answered in time", "100 in time"],
+])("calls responses timely only if the clients have a timeout (%s)", async (policy, stage, chart) => {
+  const healthy = await run("", undefined, `p: { calls: s, rate: 100/s, arrivals: constant, ${policy} }`);
+  const { load } = healthy;
+  expect(formatAnswered(exchangeOf(load, load.groups.at(-1)!, load.rowAt(9e6)))).toBe(stage);
+  expect(valuesAt(healthy, 9e6).get("answered")![0]).toBe(chart);
+});
+
+test.each([
+  ["{}", false],
+  ["{ timeout: 2s }", true],
+])("considers the timeout of a changed policy (%s)", async (policy, hasTimeout) => {
+  const { load } = await run(`{ at: 1s, change: p, to: { policy: ${policy} } }`, undefined, undefined, "2s");
+  expect(load.hasTimeout(load.groups.at(-1)!)).toBe(hasTimeout);
+});
+
+test("takes the baseline latency from before the first of two outages", async () => {
+  const { load, data } = await run(
+    "{ at: 3s, crash: s1, for: 1s }, { at: 11s, crash: s1, for: 1s }",
+    undefined,
+    undefined,
+    "20s",
+  );
+  expect(answerTimes(load, data, "s", load.rowAt(19e6))?.before).toContain("from 0.0 s to 3.0 s");
+});
+
+test("takes the baseline latency from after a warm-up of the load, as the verdict does", async () => {
+  const faults = "{ at: 3s, load: p, to: 200/s }, { at: 11s, crash: s1, for: 1s }";
+  const { load, data, session } = await run(faults, undefined, undefined, "20s");
+  const times = answerTimes(load, data, "s", load.rowAt(19e6), await session.judge());
+  expect(times?.before).toContain("from 8.0 s to 11.0 s");
+});
+
+test("does not count a surge as traffic before the run", async () => {
+  const clients = "p: { calls: s, rate: 10/s, arrivals: constant, policy: { timeout: 50ms } }";
+  const { load } = await run("{ at: 2s, pause: s1 }, { at: 2s, load: p, to: 100/s }", undefined, clients);
+  // 1.44% of an hour at 10/s, plus the surge itself, is 525 requests, which fail within 5.3 s.
+  expect(Math.abs(load.alerts.firings[0]!.fromUs - 7.3e6)).toBeLessThan(150_000);
+});
+
+test.each(["slots: 4, work: 1ms", "program: single-node, nodes: 1"])(
+  "ends requests at a load balancer that does not forward them to { %s }",
+  async (backend) => {
+    const behind = (options: string, fault: string): Promise<Run> =>
+      run(
+        fault,
+        `s: { program: balancer, calls: w, ${options} }, w: { ${backend} }`,
+        steady("p", "rate: 100/s, policy: { timeout: 1s }"),
+      );
+    const forwardedAt = (one: Run, timeUs: number): number => exchangeAt(one, timeUs).forwarded!.sent;
+    const down = await behind("checks: { every: 100ms, timeout: 50ms }", "{ at: 4s, crash: w, for: 6s }");
+    expect(forwardedAt(down, 3.9e6)).toBeCloseTo(100, -1);
+    expect(formatSent(exchangeAt(down, 3.9e6), true)).toBeUndefined();
+    expect(exchangeAt(down, 9e6).sent).toBeCloseTo(100);
+    expect(formatSent(exchangeAt(down, 9e6), true)).toBe("0 forwarded");
+    expect(forwardedAt(await behind("limit: { rate: 40/s }", ""), 9e6)).toBeCloseTo(40, -1);
+    expect(forwardedAt(await behind("", "{ at: 4s, crash: s, for: 6s }"), 9e6)).toBe(0);
+  },
+);
+
+test("draws no time inside while a service completes nothing", async () => {
+  const { load } = await run("{ at: 5s, crash: s, for: 5s }");
+  const chart = chartOf(load, load.groups[0]!, 10e6, false);
+  chart.extend(10e6);
+  const { shapes } = chart.rows().find(({ id }) => id === "latency")!;
+  const afterCrash = shapes.flatMap(({ values }) => values.slice(Math.ceil(chart.length * 0.52)));
+  expect(new Set(afterCrash)).toEqual(new Set([undefined]));
+});
+
+test.each([
+  ["calls: [{ to: db, share: 25% }]", ""],
+  ["calls: [db, db, db]", ""],
+  ["calls: db", "{ at: 2s, pause: db, for: 8s }"],
+  [
+    "calls: db, policy: { timeout: 50ms, retry: { attempts: 3, wait: 0s } }",
+    "{ at: 2s, pause: db, for: 8s }",
+  ],
+  [
+    "calls: db, policy: { timeout: 50ms, breaker: { opens: 50%, of: 1s, openFor: 1min } }",
+    "{ at: 2s, pause: db, for: 8s }",
+  ],
+])("draws the calls that the trace has on the edge to a store with %s %s", async (calls, fault) => {
+  const { load, data } = await run(
+    fault,
+    `s: { slots: 500, work: 1ms, ${calls} }, db: { program: single-node, nodes: 1 }`,
+    steady("p", "rate: 20/s, policy: {}"),
+    "11s",
+  );
+  const { kind, node, peer, cause, timeUs, length } = data.columns;
+  const [service, store] = load.groups.map(({ nodes }) => nodes[0]);
+  const sent = Array.from({ length }, (_, event) => event)
+    .filter((event) => kind[event] === EventKind.deliver && peer[event] === service && node[event] === store)
+    .map((event) => timeUs[cause[event]!]!)
+    .filter((atUs) => atUs > 6e6 && atUs <= 9e6).length;
+  const room = { width: 1200, height: 400, textSize: 12 };
+  const places = placeLoop(load.groups, room)!;
+  const drawing = CallLoop({ load, row: load.rowAt(9e6), timeUs: 9e6, places, ...room });
+  const width = (sent / 3) * (places.band / scaleTop(load.peak));
+  expect(drawing).toHaveProperty("props.children.0.1.props.width", expect.closeTo(width));
+  expect(width).toBeLessThanOrEqual(places.band);
+});
+
+/** Returns the values that a row of the chart of `s` draws. */
+function drawn({ load }: Run, id: string): readonly (number | undefined)[] {
+  const chart = chartOf(
+    load,
+    load.groups.find(({ name }) => name === "s")!,
+    10e6,
+    false,
+  );
+  chart.extend(10e6);
+  return chart.rows().find((row) => row.id === id)!.shapes[0]!.values;
+}
+
+/** Ten writes, 1 ms apart, between the samples at 1 s and 1.1 s. */
+const BURST =
+  "p: { calls: s, nodes: 1, rate: 1000/s, arrivals: constant, from: 1010ms, operations: 10, mix: { write: 100 } }";
+const BURST_PAUSE = "{ at: 1s, pause: s, for: 50ms }";
+
+test.each([
+  ["slots: 1, work: 1ms, calls: w", "waiting"],
+  ["program: queue, calls: w", "waiting"],
+  ["program: stream, groups: { g: { calls: w } }", "behind"],
+])("charts the peak of a burst that ends between two samples: %s", async (options, row) => {
+  // The node is paused while all ten arrive, and has finished them by the next sample.
+  const burst = await run(BURST_PAUSE, `s: { ${options} }, w: { work: 1ms }`, BURST);
+  expect(burst.load.series("s").at("queued", burst.load.rowAt(1.1e6))).toBe(0);
+  expect(drawn(burst, row)).toEqual(Array.from({ length: 100 }, (_, bin) => (bin === 10 ? 10 : 0)));
+  expect(valuesAt(burst, 2e6).get(row)).toEqual([`0 ${row}`, expect.stringMatching(/^peak 10\b/)]);
+  expect(valuesAt(burst, 5e6).get(row)![1]).toMatch(/^peak 0\b/);
+});
+
+test("charts the peak age of a message that is acknowledged between two samples", async () => {
+  const clients = BURST.replace("operations: 10", "operations: 1");
+  const burst = await run("", "s: { program: queue, calls: w }, w: { work: 30ms }", clients);
+  // The service time, and 1 ms on the network in each direction.
+  expect(drawn(burst, "age")[10]).toBe(32_000);
+});
+
+test("labels the peak of a replicated service as that of one replica", async () => {
+  const clients = BURST.replace("calls: s", "calls: b");
+  const services = "b: { program: balancer, calls: s, rule: round-robin }, s: { replicas: 2, work: 1ms }";
+  const burst = await run("{ at: 1s, pause: [s1, s2], for: 50ms }", services, clients);
+  expect(valuesAt(burst, 2e6).get("waiting")).toEqual(["0 waiting", "replica peak 5"]);
+});
+
+test("an alert late in a run fires between two samples, at the time that the metric gives", async () => {
+  const { load } = await run(
+    "{ at: 6060s, crash: s1, for: 120s }",
+    undefined,
+    "p: { calls: s, nodes: 1, rate: 1/s, arrivals: constant, from: 2000s, policy: { timeout: 100ms } }",
+    "6300s",
+  );
+  // The alert needs 14.4 × 0.1% × 3600 = 51.84 failures. The samples are 10 s apart.
+  expect(load.alerts.firings[0]!.fromUs).toBeCloseTo(6111.6e6, -6.1);
+});

@@ -1,0 +1,84 @@
+import { expect, test } from "vitest";
+import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
+import { answerShares, insideShares, PARTS } from "../../../../src/ui/views/services/data/time-shares.ts";
+import { TIME_PART } from "../../../../src/rpc/index.ts";
+import { loadInfo, samplesOf } from "./load-infos.ts";
+
+const info = loadInfo([
+  { name: "shop", kind: "service" },
+  { name: "people", kind: "clients", calls: ["shop"] },
+]);
+
+test("the time inside a service has parts that add up: 100 leave a second, 30 wait, 5 are worked on", () => {
+  const data = new RunData(info);
+  const totals: Readonly<Record<string, number>> = {
+    arrived: 100,
+    offered: 100,
+    served: 100,
+    "time in slots": 5e6,
+    "time inside": 35e6,
+    departed: 100,
+    "time of departed": 35e6,
+  };
+  data.samples!.append(
+    samplesOf(info, 50, (_, name, row) => (name === "waiting" ? 30 : ((totals[name] ?? 0) * (row + 1)) / 10)),
+  );
+  const load = new RunLoad(info, data);
+  load.extend();
+  const shares = insideShares(load, load.groups[0]!, 49);
+  expect(shares.map(({ name, us }) => [name, Math.round(us / 1000)])).toEqual([
+    ["queue", 300],
+    ["in a slot", 50],
+  ]);
+});
+
+test.each([
+  [0, ["queue or calls", "in a slot"]],
+  [4, ["in a slot", "calls without a slot"]],
+  [20, ["queue or calls", "in a slot"]],
+])(
+  "divides the time outside a slot only if the samples (%i) match the exact mean of 4",
+  (inFlight, names) => {
+    const caller = loadInfo([
+      { name: "shop", kind: "service", calls: ["stock"] },
+      { name: "stock", kind: "service" },
+    ]);
+    const data = new RunData(caller);
+    const totals: Readonly<Record<string, number>> = {
+      arrived: 100,
+      served: 100,
+      "time in slots": 1e6,
+      "time inside": 4e6,
+      departed: 100,
+      "time of departed": 4e6,
+    };
+    data.samples!.append(
+      samplesOf(caller, 50, (_, name, row) =>
+        name === "in flight" ? inFlight : ((totals[name] ?? 0) * (row + 1)) / 10,
+      ),
+    );
+    const load = new RunLoad(caller, data);
+    load.extend();
+    expect(insideShares(load, load.groups[0]!, 49).map(({ name }) => name)).toEqual(names);
+  },
+);
+
+test("the time to an answer has the parts that clients measure, for them and for the service that they call", () => {
+  const data = new RunData(info);
+  const totals: Readonly<Record<string, number>> = { ok: 10, "latency queue": 2e6, "latency network": 1e5 };
+  data.samples!.append(samplesOf(info, 50, (_, name, row) => ((totals[name] ?? 0) * (row + 1)) / 10));
+  const load = new RunLoad(info, data);
+  load.extend();
+  for (const group of load.groups) {
+    const shares = answerShares(load, group, 49);
+    expect(shares.map(({ name, us }) => [name, Math.round(us / 1000)])).toEqual([
+      ["queue", 200],
+      ["network", 10],
+    ]);
+  }
+});
+
+test("the page knows every part that the engine measures", () => {
+  expect(PARTS.toSorted()).toEqual(Object.keys(TIME_PART).toSorted());
+});

@@ -1,0 +1,75 @@
+import { assert, describe, expect, test } from "vitest";
+import { createSession, type Change } from "../../../../src/session/index.ts";
+import { onlyShownBranch } from "../../../../src/ui/views/share/shown-branch.ts";
+import { edited, finish, openSmall, smallText } from "../../../session/small-run.ts";
+
+const QUESTION = "predict: { ask: Why?, choices: [A, B], answer: 2 }\n";
+const OTHER = `lightcone: 1
+title: Other
+cluster: { nodes: 3, program: abd }
+faults: [{ at: 100ms, pause: n1, for: 100ms }]
+run: { until: 1s }
+`;
+const typed = (text: string): Change => ({ do: "text", text, usesFileSeed: true });
+const pause: Change = { do: "inject", atUs: 500_000, yaml: "{ pause: n2, for: 100ms }" };
+
+test.each([
+  ["a pasted scenario", OTHER, 2],
+  ["an edited lesson", smallText, 3],
+])("shares only the shown run of %s and the run of its question", async (_, text, branches) => {
+  const { session } = await openSmall();
+  await edited(session, { do: "seed", seed: "3" });
+  await edited(session, typed(text + QUESTION));
+  const info = await edited(session, pause);
+  expect(info.hasOwnQuestion).toBe(true);
+  expect(info.faults.filter(({ byHand }) => byHand).map(({ atUs }) => atUs)).toEqual([500_000]);
+  const { last } = await finish(session);
+
+  const restored = await session.restore(onlyShownBranch(await session.save(), info, true));
+  expect(restored).toMatchObject({ value: { predict: { ask: "Why?" }, branches: { length: branches } } });
+  expect((await finish(session)).last.fingerprint).toBe(last.fingerprint);
+});
+
+const OWN = `lightcone: 1
+title: Backlog
+services: { db: { work: 10ms } }
+clients: { users: { calls: db, rate: 80/s } }
+run: { until: 1s }
+${QUESTION}`;
+const set = (path: string, value: string): Change => ({ do: "set", path, value });
+const load = set("clients.users.rate", "150/s");
+const answer = set("predict.answer", "1");
+const seed: Change = { do: "seed", seed: "3" };
+const crash: Change = { do: "inject", atUs: 500_000, yaml: "{ crash: db1 }" };
+const pasted = typed(OWN.replace("Backlog", "Pasted").replace("10ms", "5ms"));
+
+describe.each([
+  ["a gallery lesson", true],
+  ["a teacher's scenario", false],
+])("the shared run of %s", (_, hasGalleryLesson) => {
+  test.each<[string, Change[], boolean]>([
+    ["a setting", [load], false],
+    ["a fault", [crash], false],
+    ["another seed", [seed], false],
+    ["an edit of the model", [typed(OWN.replace("10ms", "5ms"))], false],
+    ["a new title and then a setting", [set("title", "New"), set("services.db.work", "5ms")], false],
+    ["a new answer and then changes", [seed, answer, load, crash], false],
+    ["a pasted scenario and then a setting", [seed, pasted, load], false],
+    ["a new title", [set("title", "New")], true],
+    ["changes and then a new answer", [seed, load, answer], true],
+    ["a pasted scenario", [load, pasted], true],
+  ])("is graded as the teacher's is after %s", async (_what, changes, isGraded) => {
+    const session = createSession(() => performance.now());
+    await session.open({ file: "backlog.yaml", text: OWN });
+    for (const change of changes.slice(0, -1)) await edited(session, change);
+    const teacher = await edited(session, changes.at(-1)!);
+    expect(teacher.questionWrittenFor === undefined).toBe(isGraded);
+
+    const shared = onlyShownBranch(await session.save(), teacher, hasGalleryLesson);
+    const student = await session.restore(shared);
+    assert(student.ok);
+    expect(student.value.questionWrittenFor === undefined).toBe(isGraded);
+    expect(student.value).toMatchObject({ text: teacher.text, seed: teacher.seed });
+    if (changes.includes(pasted)) expect(JSON.stringify(shared)).not.toContain("Backlog");
+  });
+});

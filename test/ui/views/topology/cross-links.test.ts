@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import type { LinkFrame } from "../../../../src/session/index.ts";
+import { groupsOf } from "../../../../src/ui/run/data/groups.ts";
+import { crossings, freeShare } from "../../../../src/ui/views/topology/cross-links.tsx";
+import { groupInfos } from "../../run/data/group-infos.ts";
+
+const groups = groupsOf(
+  groupInfos([
+    ["store", 2, "people", 1],
+    ["backup", 2, "robots", 1],
+  ]),
+);
+const cut = (from: number, to: number): LinkFrame => ({ from, to, kind: "cut" });
+
+test("a fault on all links from one system to another is one line, otherwise each link has its own", () => {
+  const all = [cut(0, 2), cut(0, 3), cut(1, 2), cut(1, 3)];
+  expect(crossings(groups, all)).toEqual([{ from: [0, 1], to: [2, 3], kind: "cut" }]);
+  expect(crossings(groups, all.slice(1))).toHaveLength(3);
+  expect(crossings(groups, [cut(0, 1)])).toEqual([]);
+});
+
+test("the word of a fault stands over no client between the two systems", () => {
+  const [from, to] = [
+    { x: 0, y: 100 },
+    { x: 600, y: 100 },
+  ];
+  expect(freeShare(from, to, [])).toBe(0.62);
+  expect(freeShare(from, to, [{ x: 370, y: 100 }])).toBe(0.5);
+  expect(freeShare(from, to, [{ x: 370, y: 300 }])).toBe(0.62);
+});
