@@ -44,7 +44,7 @@ test("the store is linearizable", async () => {
 
 test("the example in docs/checking-histories.md is the one above", () => {
   const own = readFileSync("test/judge/example.test.ts", "utf8");
-  const [, example] = /judging\.md\.\n([^]*?)\/\/ Here the example ends/.exec(own)!;
+  const [, example] = /checking-histories\.md\.\n([^]*?)\/\/ Here the example ends/.exec(own)!;
   expect(history).toHaveLength(12);
   expect(readFileSync("docs/checking-histories.md", "utf8")).toContain(example);
 });
