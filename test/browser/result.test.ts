@@ -51,7 +51,7 @@ browserTest("a projector shows the whole result", async ({ openPage }) => {
   await opened(page);
   await pageTool(page, "Projector");
   const words = page.locator(".head span.run-result .verdict > span");
-  await words.getByText(/in flight$/).waitFor();
+  await words.getByText(/still in flight; .* completed requests succeeded$/).waitFor();
   expect(await words.evaluate((element) => element.scrollWidth <= element.clientWidth)).toBe(true);
   await screenshot(page, "result-projector");
 });
