@@ -2,7 +2,7 @@ import { RareRunner, type RareAnswer, type RareJob } from "../src/experiments/in
 
 const runner = new RareRunner();
 
-/** A worker thread of `lightcone rare`: the direct run, or one estimate. */
+/** A worker thread of `lightcone rare-event`: the direct run, or one estimate. */
 export default function run(job: RareJob & { readonly stopFlag: Int32Array }): RareAnswer {
   return runner.run(job, () => Atomics.load(job.stopFlag, 0) !== 0);
 }

@@ -5,7 +5,7 @@ summary: A server stands still for a second. Each client repeats a request once.
 also: [metastable failure, retry storm, breaking point]
 # A server of rate μ = 300/s, r = 1 retry after a time-out, λ requests a second. While the queue is longer than the time-out, each
 # request comes 1 + r times. So the queue never ends if (1 + r)λ > μ, that is from 150/s on (Bronson et al., HotOS 2021):
-#   lightcone boundary validation/metastability --vary rate=50/s..290/s --until comes-back
+#   lightcone threshold validation/metastability --vary rate=50/s..290/s --condition comes-back
 cluster: { nodes: 1, program: service, options: { work: exponential(3333us) } }
 network: { latency: 0 }
 workload:

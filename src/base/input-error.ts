@@ -44,6 +44,6 @@ export function formatInputError(error: InputError): string {
     lines.push(`  found: ${error.found}`);
   if (error.nearest !== undefined) lines.push(`  did you mean "${error.nearest}"?`);
   if (error.accepted !== undefined && error.accepted.length > 0)
-    lines.push(`  accepted: ${error.accepted.join(", ")}`);
+    lines.push(`  expected: ${error.accepted.join(", ")}`);
   return lines.join("\n");
 }

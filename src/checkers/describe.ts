@@ -42,6 +42,5 @@ export function tellSome(parts: readonly string[], separator: string): string {
 
 /** JSON text as people read it. Long text keeps both ends: what was appended last is often what matters. */
 export function describeText(json: string): string {
-  if (json === "null") return "nothing";
   return json.length <= 80 ? json : `${json.slice(0, 38)} … ${json.slice(-38)}`;
 }

@@ -25,7 +25,7 @@ export function levelsOf(family: Family): readonly ConsistencyLevel[] {
 export function findLevels(
   list: string | undefined,
   family: Family | undefined,
-  place = { file: "--level", line: 0, column: 0 },
+  place = { file: "--consistency", line: 0, column: 0 },
 ): Result<readonly string[], InputError[]> {
   const levels = family === undefined ? ALL_LEVELS : levelsOf(family);
   const accepted = Array.from(new Set(levels.map(({ name }) => name)));

@@ -10,7 +10,7 @@ let signalName = "Ctrl+C";
 
 /** Why, for people. */
 export const ENDED_TEXT: Readonly<Record<Ended, string>> = {
-  time: "the time of --time is up",
+  time: "the time of --time-limit is up",
   get interrupted() {
     return `by ${signalName}`;
   },

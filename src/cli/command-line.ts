@@ -1,5 +1,6 @@
 import { Command, CommanderError } from "commander";
 import manifest from "../../package.json" with { type: "json" };
+import { resolveAliases } from "./aliases.ts";
 import { addBoundary } from "./commands/threshold/threshold.ts";
 import { addCheapest } from "./commands/optimize.ts";
 import { addCache } from "./commands/cache-replay/cache-replay.ts";
@@ -33,7 +34,7 @@ export async function execute(words: readonly string[]): Promise<ExitCode> {
     code = ended;
   });
   try {
-    await program.parseAsync(words, { from: "user" });
+    await program.parseAsync(resolveAliases(words), { from: "user" });
     return code;
   } catch (error) {
     if (error instanceof CommanderError) return endOfParsing(error, words.includes("--json"));
@@ -50,7 +51,7 @@ function createProgram(exit: (code: ExitCode) => void): Command {
     .version(manifest.version)
     .showSuggestionAfterError()
     .exitOverride()
-    .addHelpText("after", "\nExit codes: 0 valid, 1 invalid, 2 unknown, 3 input error, 4 bug of ours.");
+    .addHelpText("after", "\nExit codes: 0 valid, 1 invalid, 2 unknown, 3 input error, 4 internal error.");
   addRun(program, exit);
   addVerify(program, exit);
   addClaims(program, exit);

@@ -22,5 +22,5 @@ function describeBug(error: unknown, words: readonly string[]): string {
   const replay = text.includes("\n  replay: ")
     ? ""
     : `  replay: npx lightcone ${words.map(shellWord).join(" ")}\n`;
-  return `This is a bug of Lightcone, not of your scenario.\n${text}\n${replay}`;
+  return `Internal error: this is a bug in Lightcone, not in your scenario.\n${text}\n${replay}`;
 }

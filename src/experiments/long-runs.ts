@@ -10,7 +10,7 @@ import type { LongRun, SweepRow } from "./sweep/sweep.ts";
 export interface LongRunResult {
   readonly untilUs: number;
   /** The runs in which the condition held over the whole run, and did not fail in its last span. */
-  readonly held: number;
+  readonly passed: number;
   /** All runs, including the `undecided` ones. */
   readonly runs: number;
   readonly undecided: number;
@@ -37,7 +37,7 @@ const BATCH = 4;
 /** Checks sequentially whether long runs at one setting meet an expectation. */
 export class LongRunCheck {
   readonly #expectation: Expectation;
-  readonly #runs: { readonly held: boolean | undefined; readonly evidence: string | undefined }[] = [];
+  readonly #runs: { readonly passed: boolean | undefined; readonly evidence: string | undefined }[] = [];
   #untilUs = 0;
   #isApplicable = true;
   #skipped: string | undefined;
@@ -65,7 +65,7 @@ export class LongRunCheck {
     const evidence = this.#contrary()[0]?.evidence;
     return {
       untilUs: this.#untilUs,
-      held: this.#count(true),
+      passed: this.#count(true),
       runs: this.#runs.length,
       undecided: this.#count(undefined),
       ...(this.#contradicts() && {
@@ -84,7 +84,7 @@ export class LongRunCheck {
   take({ longRun, longRunSkipped, evidence }: SweepRow): void {
     // If other long runs fit the budget, this one may have collapsed.
     if (longRunSkipped !== undefined && this.#runs.length > 0) {
-      this.#runs.push({ held: undefined, evidence: longRunSkipped });
+      this.#runs.push({ passed: undefined, evidence: longRunSkipped });
       return;
     }
     if (longRun === undefined) {
@@ -93,11 +93,11 @@ export class LongRunCheck {
       return;
     }
     this.#untilUs = longRun.untilUs;
-    this.#runs.push({ held: outcomeOf(longRun, this.#expectation), evidence });
+    this.#runs.push({ passed: outcomeOf(longRun, this.#expectation), evidence });
   }
 
   #contrary(): readonly { readonly evidence: string | undefined }[] {
-    return this.#runs.filter(({ held }) => held !== (this.#expectation.kind !== "fails"));
+    return this.#runs.filter(({ passed }) => passed !== (this.#expectation.kind !== "fails"));
   }
 
   #contradicts(): boolean {
@@ -111,7 +111,7 @@ export class LongRunCheck {
   }
 
   #count(outcome: boolean | undefined): number {
-    return this.#runs.filter(({ held }) => held === outcome).length;
+    return this.#runs.filter(({ passed }) => passed === outcome).length;
   }
 }
 
@@ -156,18 +156,18 @@ export const COUNTING_NOTE =
   "Unlike in a sweep, failed requests count as infinitely slow unless the condition allows them (a mean allows 1%), requests in flight at the end count with their eventual outcome, and a run that ends in a transient is extended or undecided.";
 
 /** Formats the outcomes of long runs, such as "6 of 8 runs of 100s, with 1 undecided". */
-export function formatLongRuns({ held, runs, undecided, untilUs }: LongRunResult): string {
+export function formatLongRuns({ passed, runs, undecided, untilUs }: LongRunResult): string {
   const open = undecided === 0 ? "" : `, with ${undecided} undecided`;
-  return `${held} of ${counted(runs, "run")} of ${formatDuration(untilUs)}${open}`;
+  return `${passed} of ${counted(runs, "run")} of ${formatDuration(untilUs)}${open}`;
 }
 
 /** Returns a sentence on the long runs that checked a recommended setting. */
 export function formatConfirmation(longRuns: LongRunResult | undefined, skipped?: string): string {
   if (longRuns === undefined)
     return `Longer runs were not checked${skipped === undefined ? "" : `: ${skipped}`}.`;
-  return longRuns.held === longRuns.runs
-    ? `It also held in ${formatLongRuns(longRuns)}.`
-    : `Longer runs do not confirm it: it held in ${formatLongRuns(longRuns)} (${longRuns.evidence}).`;
+  return longRuns.passed === longRuns.runs
+    ? `It also passed in ${formatLongRuns(longRuns)}.`
+    : `Longer runs do not confirm it: it passed in ${formatLongRuns(longRuns)} (${longRuns.evidence}).`;
 }
 
 /** Returns a warning about a growing backlog at a setting that meets the condition. */
@@ -180,6 +180,6 @@ export function formatContradiction(setting: string, longRuns: LongRunResult): s
   const { undecided, contradiction, evidence } = longRuns;
   const counts = formatLongRuns(longRuns);
   return contradiction === "fails-early"
-    ? `With ${setting}, the condition does better in longer runs: it held in ${counts} (${evidence}). A fault, a warm-up or the sampling error of a short run can cause that. To leave out a warm-up, use from=.`
-    : `With ${setting}, the condition ${undecided === 0 ? "does" : "may"} not last: it held in ${counts} (${evidence}). To ask only about the start, give the metric an end with to=.`;
+    ? `With ${setting}, the condition does better in longer runs: it passed in ${counts} (${evidence}). A fault, a warm-up or the sampling error of a short run can cause that. To leave out a warm-up, use from=.`
+    : `With ${setting}, the condition ${undecided === 0 ? "does" : "may"} not last: it passed in ${counts} (${evidence}). To ask only about the start, give the metric an end with to=.`;
 }

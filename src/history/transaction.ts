@@ -53,9 +53,9 @@ function stepText([f, key, value]: MicroOperation, isAnswered: boolean): string 
 }
 
 function readText(value: Value): string {
-  if (value === null) return "nothing";
+  if (value === null) return "null";
   if (!Array.isArray(value)) return keyText(value);
-  if (value.length === 0) return "nothing";
+  if (value.length === 0) return "[]";
   const shown = (value as readonly Value[]).slice(-MOST_SHOWN).map(keyText).join(" ");
   return value.length > MOST_SHOWN ? `… ${shown}` : shown;
 }

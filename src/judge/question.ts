@@ -95,7 +95,7 @@ export function levelsFor(
 }
 
 const BOUND_OF_NOTHING: InputError = {
-  file: "--stale-by",
+  file: "--max-staleness",
   line: 0,
   column: 0,
   problem: "the staleness of reads is measured for single operations only, and these are transactions",

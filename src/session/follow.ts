@@ -79,5 +79,5 @@ function answer(hops: readonly Hop[], trace: Trace, at: number, message: NonNull
   if (hop === undefined) return;
   hop.answeredUs = trace.timeUs(at);
   hop.answer =
-    outcome === "ok" && hop.asks === "read" ? `= ${shortText(value) || "nothing"}` : (error ?? outcome!);
+    outcome === "ok" && hop.asks === "read" ? `= ${shortText(value) || "null"}` : (error ?? outcome!);
 }

@@ -177,5 +177,5 @@ function answerText({ f }: RecordedEntry, { type, value, error = "" }: RecordedE
   if (type === "fail" && f === "cas" && error === "") return "found another value";
   if (type === "fail") return error === "" ? "refused" : `refused, ${error}`;
   if (f === TRANSACTION) return transactionText(value, true);
-  return f === "read" ? shortText(value) || "nothing" : "done";
+  return f === "read" ? shortText(value) || "null" : "done";
 }

@@ -38,7 +38,7 @@ describe("the scenario as text", () => {
 
     const first = page.getByRole("status", { name: "First problem" });
     expect(await first.textContent()).toContain('9:45 unknown key "heartbeats"');
-    expect(await first.textContent()).toContain("accepted: electionTimeout");
+    expect(await first.textContent()).toContain("expected: electionTimeout");
     await first.getByRole("button", { name: "Change to heartbeat" }).click();
     await until("the first is mended", async () => (await first.count()) === 0);
     await goBehind(page, "heartbeat");

@@ -77,7 +77,7 @@ describe("a wrong scenario", () => {
     write("bad.yaml", small.replace("program: raft", "program: rafd"));
     write("good.yaml", small);
     expect((await run("validate", "good.yaml", "bad.yaml")).code).toBe(3);
-    expect((await run("verify", "bad.yaml")).code).toBe(3);
+    expect((await run("check-determinism", "bad.yaml")).code).toBe(3);
     expect((await run("sweep", "bad.yaml", "--out", "rows.csv")).code).toBe(3);
     expect(files()).not.toContain("rows.csv");
     expect((await run("validate", "good.yaml")).code).toBe(0);
@@ -147,7 +147,7 @@ describe("a wrong command line", () => {
       ["--until", "must be greater than 0"],
     ],
     [
-      ["verify", "good.yaml", "--until", "0s"],
+      ["check-determinism", "good.yaml", "--until", "0s"],
       ["--until", "must be greater than 0"],
     ],
     [
@@ -159,16 +159,16 @@ describe("a wrong command line", () => {
       ["--seed", "one character"],
     ],
     [
-      ["export", "good.yaml", "--to", "jepsen", "--seed", "7\n8"],
+      ["export", "good.yaml", "--format", "jepsen", "--seed", "7\n8"],
       ["--seed", "one line"],
     ],
     [
-      ["verify", "good.yaml", "--seed", "7".repeat(201)],
+      ["check-determinism", "good.yaml", "--seed", "7".repeat(201)],
       ["--seed", "at most 200 characters"],
     ],
     [
-      ["run", "good.yaml", "--time", "0s"],
-      ["--time", "must be greater than 0"],
+      ["run", "good.yaml", "--time-limit", "0s"],
+      ["--time-limit", "must be greater than 0"],
     ],
     [
       ["run", "good.yaml", "--trace", "nowhere/a.ndjson"],
@@ -215,8 +215,8 @@ describe("a wrong command line", () => {
       ["--seeds", "cannot be used with"],
     ],
     [
-      ["sweep", "good.yaml", "--vary", "loss=0,0.1", "--against", "loss=0.2"],
-      ["--against", "accepted: loss=0, loss=0.1"],
+      ["sweep", "good.yaml", "--vary", "loss=0,0.1", "--baseline", "loss=0.2"],
+      ["--baseline", "expected: loss=0, loss=0.1"],
     ],
     [["sweep", "good.yaml", "--workers", "-1"], ["whole number"]],
     [
@@ -246,11 +246,11 @@ describe("a wrong command line", () => {
       ["sweep", "good.yaml", "--vary", "cluster.nodes=1,2,3,5", "--set", "cluster.options.initialLeader=n3"],
       [
         "--vary: 2 of 4 combinations that were read cannot be run",
-        "accepted: cluster.nodes=3, cluster.nodes=5",
+        "expected: cluster.nodes=3, cluster.nodes=5",
       ],
     ],
     [["check", "nothing.jsonl", "--model", "registre"], ['did you mean "register"']],
-    [["check", "nothing.jsonl", "--model", "register", "--level", "linear"], ["linearizable"]],
+    [["check", "nothing.jsonl", "--model", "register", "--consistency", "linear"], ["linearizable"]],
   ])("%j: says what is accepted and answers 3", async (args, says) => {
     write("good.yaml", small);
     const { code, err } = await run(...args);

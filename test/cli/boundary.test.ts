@@ -8,15 +8,15 @@ const { run, write, files, path, interrupt } = workplace();
 const rate = "workload.rate=10/s..200/s";
 const condition = "metric(operations) < 200";
 
-describe("lightcone boundary", () => {
+describe("lightcone threshold", () => {
   it("finds the value up to which a condition holds, the same for any number of workers", async () => {
     write("small.yaml", small);
     const args = [
-      "boundary",
+      "threshold",
       "small.yaml",
       "--vary",
       rate,
-      "--until",
+      "--condition",
       condition,
       "--precision",
       "5%",
@@ -33,7 +33,7 @@ describe("lightcone boundary", () => {
       range: { low: 10, high: 200, unit: "/s" },
       engine: expect.stringMatching(/^lightcone\//) as string,
       scenario: expect.stringMatching(/^[0-9a-f]{16}$/) as string,
-      command: `npx lightcone boundary small.yaml --vary ${rate} --until '${condition}' --precision 5%`,
+      command: `npx lightcone threshold small.yaml --vary ${rate} --condition '${condition}' --precision 5%`,
     });
     // Two seconds of 100 operations a second.
     expect(found["low"]).toBeGreaterThan(85);
@@ -49,28 +49,28 @@ describe("lightcone boundary", () => {
     const args = [
       "--vary",
       rate,
-      "--until",
+      "--condition",
       condition,
       "--precision",
       "0.01%",
-      "--runs",
+      "--max-runs",
       "50",
-      "--share",
+      "--probability",
       "90%",
     ];
-    const { code, out } = await run("boundary", "small.yaml", ...args);
+    const { code, out } = await run("threshold", "small.yaml", ...args);
     expect(code).toBe(2);
     expect(out).toContain("No safe value yet");
     expect(out).toMatch(
       /Threshold for runs of 2s: as workload.rate rises, it starts to fail in more than 10% of runs at about \S+/,
     );
     expect(out).toContain("That is wider than the ±0.01% asked for");
-    expect(out).toContain("--share 90%");
+    expect(out).toContain("--probability 90%");
   });
 
   it("replaces only a partial table with a partial table", async () => {
     const args = [
-      "boundary",
+      "threshold",
       write("small.yaml", small),
       "--vary",
       rate,
@@ -79,11 +79,11 @@ describe("lightcone boundary", () => {
       "--out",
       "kept.csv",
     ];
-    const endless = [...args, "--until", condition, "--precision", "0.1%", "--runs", "100000"];
+    const endless = [...args, "--condition", condition, "--precision", "0.1%", "--max-runs", "100000"];
     const table = (): string => readFileSync(join(path(), "kept.csv"), "utf8");
     expect(interrupt(2_500, ...endless).err).toContain("kept.csv has only the runs that finished");
     expect(files()).toContain("kept.csv.incomplete");
-    await run(...args, "--until", "metric(operations) < 9999");
+    await run(...args, "--condition", "metric(operations) < 9999");
     expect(files()).not.toContain("kept.csv.incomplete");
     const complete = table();
     expect(interrupt(2_500, ...endless).err).toContain("kept.csv is unchanged");
@@ -92,11 +92,11 @@ describe("lightcone boundary", () => {
 
   it("says that a range has no boundary, and ends with 2", async () => {
     const { code, out } = await run(
-      "boundary",
+      "threshold",
       "small.yaml",
       "--vary",
       rate,
-      "--until",
+      "--condition",
       "metric(operations) < 9999",
     );
     expect(code).toBe(2);
@@ -106,15 +106,21 @@ describe("lightcone boundary", () => {
   });
 
   it.each([
-    [["--vary", "workload.rate=fast..slow", "--until", condition], '"fast..slow" is not a range'],
-    [["--vary", "workload.rate=9/s", "--until", condition], '"9/s" is not a range'],
-    [["--vary", rate, "--until", "metric(latency p98) < 5ms"], '--until: unknown metric "latency p98"'],
-    [["--vary", rate, "--until", "operationz"], '--until: unknown metric "operationz"'],
-    [["--vary", rate, "--until", "latency p99"], '--until: "latency p99" is a metric, not a condition'],
-    [["--vary", "workload.rat=1/s..9/s", "--until", condition], "--vary: "],
-    [["--vary", rate, "--until", condition, "--out", "r.txt"], "a name that ends in .csv"],
+    [["--vary", "workload.rate=fast..slow", "--condition", condition], '"fast..slow" is not a range'],
+    [["--vary", "workload.rate=9/s", "--condition", condition], '"9/s" is not a range'],
+    [
+      ["--vary", rate, "--condition", "metric(latency p98) < 5ms"],
+      '--condition: unknown metric "latency p98"',
+    ],
+    [["--vary", rate, "--condition", "operationz"], '--condition: unknown metric "operationz"'],
+    [
+      ["--vary", rate, "--condition", "latency p99"],
+      '--condition: "latency p99" is a metric, not a condition',
+    ],
+    [["--vary", "workload.rat=1/s..9/s", "--condition", condition], "--vary: "],
+    [["--vary", rate, "--condition", condition, "--out", "r.txt"], "a name that ends in .csv"],
   ])("refuses %j", async (flags, problem) => {
-    const { code, err } = await run("boundary", "small.yaml", ...flags);
+    const { code, err } = await run("threshold", "small.yaml", ...flags);
     expect(code).toBe(3);
     expect(err).toContain(problem);
   });

@@ -5,13 +5,13 @@ import { workplace } from "./command.ts";
 
 const { run, write, path } = workplace();
 
-describe("lightcone cache", () => {
+describe("lightcone cache-replay", () => {
   it("counts the hits of each policy and size", async () => {
     write("trace.txt", "a\nb\r\n*\na\n\nc\na\n");
     const { code, out } = await run(
-      "cache",
+      "cache-replay",
       "trace.txt",
-      "--entries",
+      "--capacity",
       "1,2",
       "--policy",
       "lru,fifo",
@@ -26,14 +26,27 @@ describe("lightcone cache", () => {
         { policy: "fifo", hits: [0, 1] },
       ],
     });
-    expect((await run("cache", "trace.txt", "--entries", "2")).out).toMatch(/^sieve +\d+\.\d\d% \(\d\)/m);
+    expect((await run("cache-replay", "trace.txt", "--capacity", "2")).out).toMatch(
+      /^sieve +\d+\.\d\d% \(\d\)/m,
+    );
   });
 
   it("takes sizes up to the number of keys unless some are given, and draws them", async () => {
     write("trace.txt", Array.from({ length: 400 }, (_, index) => `key ${(index * index) % 101}`).join("\n"));
-    const { code, out } = await run("cache", "trace.txt", "--column", "0", "--svg", "hits.svg", "--json");
+    const { code, out } = await run(
+      "cache-replay",
+      "trace.txt",
+      "--column",
+      "0",
+      "--svg",
+      "hits.svg",
+      "--json",
+    );
     expect(code).toBe(0);
-    const { entries, policies } = JSON.parse(out) as { entries: number[]; policies: { hits: number[] }[] };
+    const { capacity: entries, policies } = JSON.parse(out) as {
+      capacity: number[];
+      policies: { hits: number[] }[];
+    };
     expect(entries).toEqual([1, 2, 4, 7, 13, 26, 51]);
     expect(new Set(policies.map(({ hits }) => hits.at(-1)))).toEqual(new Set([400 - 51]));
     const svg = readFileSync(join(path(), "hits.svg"), "utf8");
@@ -46,17 +59,17 @@ describe("lightcone cache", () => {
 
   it("finds the keys in a column of a table", async () => {
     write("table.csv", "time,key\n1,a\n2,b\n3,a\n");
-    const byNumber = await run("cache", "table.csv", "--column", "2", "--entries", "9", "--json");
+    const byNumber = await run("cache-replay", "table.csv", "--column", "2", "--capacity", "9", "--json");
     expect(JSON.parse(byNumber.out)).toMatchObject({ requests: 4, keys: 3 });
     expect(byNumber.err).toContain('The first request is for "key"');
-    const byName = await run("cache", "table.csv", "--column", "key", "--entries", "9", "--json");
+    const byName = await run("cache-replay", "table.csv", "--column", "key", "--capacity", "9", "--json");
     expect(JSON.parse(byName.out)).toMatchObject({ requests: 3, keys: 2 });
     expect(byName.err).toBe("");
   });
 
   it.each<[string, readonly string[], string[]]>([
-    ["an unknown policy", ["trace.txt", "--entries", "2", "--policy", "lur"], ["lur", "did you mean lru"]],
-    ["no room at all", ["trace.txt", "--entries", "0"], ["whole number"]],
+    ["an unknown policy", ["trace.txt", "--capacity", "2", "--policy", "lur"], ["lur", "did you mean lru"]],
+    ["no room at all", ["trace.txt", "--capacity", "0"], ["whole number"]],
     ["a file that is no text", ["image"], ["image:1:1", "UTF-8"]],
     ["a program or a database", ["binary"], ["binary:2:1", "binary"]],
     ["a packed file", ["trace.gz"], ["packed", "gunzip trace.gz"]],
@@ -74,7 +87,7 @@ describe("lightcone cache", () => {
     write("image", new Uint8Array([0xff, 0xd8, 0xff, 0xe0, 0, 16]));
     write("empty.txt", "\n\n");
     write("long.txt", `a\n${"x".repeat(1_000_000)}`);
-    const { code, err } = await run("cache", ...words);
+    const { code, err } = await run("cache-replay", ...words);
     expect(code).toBe(3);
     for (const part of parts) expect(err).toContain(part);
   });

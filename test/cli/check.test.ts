@@ -104,7 +104,7 @@ describe("lightcone check", () => {
     const one = await run("check", file, "--model", "register");
     expect(one.code).toBe(2);
     expect(one.out).toContain("There is nothing to judge");
-    const all = await run("check", file, "--model", "register", "--level", "all", "--json");
+    const all = await run("check", file, "--model", "register", "--consistency", "all", "--json");
     expect(all.code).toBe(2);
     expect(JSON.parse(all.out)).toMatchObject({ verdict: "unknown", verdicts: { causal: "unknown" } });
   });
@@ -116,7 +116,7 @@ describe("lightcone check", () => {
     expect(out).toContain("read: 2 operations of 2 processes (2 ok, 0 failed, 0 unknown) from JSON lines");
     expect(out).toContain("Skipped 1 entry of nemesis, which is no client (from line 1).");
     expect(out).toContain("No order of the operations explains this read. Leave the read out, and one does.");
-    expect(out).toContain("bob: read = nothing  (lines 4 and 5)");
+    expect(out).toContain("bob: read = null  (lines 4 and 5)");
   });
 
   it("takes an initial value, and suggests it", async () => {
@@ -161,9 +161,9 @@ describe("lightcone check", () => {
 
   it("names a level that does not exist once", async () => {
     write("h.jsonl", "");
-    const { code, err } = await run("check", "h.jsonl", "--model", "register", "--level", ",");
+    const { code, err } = await run("check", "h.jsonl", "--model", "register", "--consistency", ",");
     expect(code).toBe(3);
-    expect(err.match(/--level/g)).toHaveLength(1);
+    expect(err.match(/--consistency/g)).toHaveLength(1);
   });
 
   it("holds a history against several levels, or all", async () => {
@@ -175,7 +175,7 @@ describe("lightcone check", () => {
       "good.jsonl",
       "--model",
       "register",
-      "--level",
+      "--consistency",
       "all",
       "--json",
     );
@@ -197,7 +197,7 @@ describe("lightcone check", () => {
     });
     expect(Object.keys(first!.verdicts)).toHaveLength(10);
     expect(second).toMatchObject({ file: "good.jsonl", verdict: "valid", verdicts: { pram: "valid" } });
-    const few = await run("check", "stale.jsonl", "--model", "register", "--level", "causal,pram");
+    const few = await run("check", "stale.jsonl", "--model", "register", "--consistency", "causal,pram");
     expect(few.code).toBe(0);
     expect(few.out).toMatch(/✓ valid {4}causal\n[^]*✓ valid {4}pram/);
   });
@@ -210,22 +210,22 @@ describe("lightcone check", () => {
       "own.jsonl",
       "--model",
       "register",
-      "--level",
+      "--consistency",
       "read-your-writes,causal",
     );
     expect(code).toBe(1);
     expect(out).toContain(
-      "read-your-writes: After its own write 1 by process 0 the same process has read = nothing",
+      "read-your-writes: After its own write 1 by process 0 the same process has read = null",
     );
     expect(out).toContain("pattern: WriteCOInitRead");
   });
 
   it("answers a misspelt level with the nearest, and with those of the history's family", async () => {
     write("good.jsonl", lines(good));
-    const misspelt = await run("check", "good.jsonl", "--model", "register", "--level", "casual");
+    const misspelt = await run("check", "good.jsonl", "--model", "register", "--consistency", "casual");
     expect(misspelt.code).toBe(3);
     expect(misspelt.err).toContain('did you mean "causal"?');
-    const other = await run("check", "good.jsonl", "--model", "register", "--level", "serializable");
+    const other = await run("check", "good.jsonl", "--model", "register", "--consistency", "serializable");
     expect(other.code).toBe(3);
     expect(other.err).toContain("monotonic-reads");
     expect(other.err).not.toContain("snapshot-isolation");
@@ -242,7 +242,7 @@ describe("lightcone check", () => {
     ]);
     write("old.jsonl", lines([...writes, ...reads]));
     const check = (...more: string[]): ReturnType<typeof run> =>
-      run("check", "old.jsonl", "--model", "kv", "--level", "pram,causal", ...more);
+      run("check", "old.jsonl", "--model", "kv", "--consistency", "pram,causal", ...more);
     expect((await check()).out).toContain(
       "staleness: 1 of 2 reads certainly stale, by up to 2 versions and 6ms",
     );
@@ -255,17 +255,17 @@ describe("lightcone check", () => {
       },
     });
     for (const bound of ["1", "5ms"]) {
-      const { code, out } = await check("--json", "--stale-by", bound);
+      const { code, out } = await check("--json", "--max-staleness", bound);
       expect(code).toBe(1);
       const { levels } = JSON.parse(out) as { levels: Record<string, { witness: { operations: object[] } }> };
       expect(levels["bounded-staleness"]).toMatchObject({ verdict: "invalid" });
       expect(levels["bounded-staleness"]!.witness.operations).toHaveLength(4);
     }
     for (const bound of ["2", "6ms"])
-      expect(JSON.parse((await check("--json", "--stale-by", bound)).out)).toMatchObject({
+      expect(JSON.parse((await check("--json", "--max-staleness", bound)).out)).toMatchObject({
         verdicts: { "bounded-staleness": "valid" },
       });
-    expect((await check("--stale-by", "soon")).code).toBe(3);
+    expect((await check("--max-staleness", "soon")).code).toBe(3);
   });
 
   it("shows a dozen operations of a witness and counts the others", async () => {
@@ -293,9 +293,9 @@ describe("lightcone check", () => {
       { type: "ok", process: 99, f: "read", value: 9 },
     );
     write("hard.jsonl", lines(entries));
-    const { code, out } = await run("check", "hard.jsonl", "--model", "cas-register", "--time", "1ms");
+    const { code, out } = await run("check", "hard.jsonl", "--model", "cas-register", "--time-limit", "1ms");
     expect([1, 2]).toContain(code);
-    if (code === 2) expect(out).toContain("--time");
+    if (code === 2) expect(out).toContain("--time-limit");
   });
 
   it("answers the example in docs/checking-histories.md as it says there", async () => {
@@ -322,7 +322,7 @@ describe("lightcone check", () => {
     const { out } = await run(
       "check",
       "skew.jsonl",
-      "--level",
+      "--consistency",
       "serializable,repeatable-read,snapshot-isolation",
     );
     expect(out).toContain("\n  serializable, repeatable-read: T1 comes before T2: ");

@@ -4,12 +4,12 @@ import { small } from "./documents.ts";
 
 const { run, write } = workplace();
 
-it("lightcone claims runs each setting that a claim names, and judges it there", async () => {
+it("lightcone compare runs each setting that a claim names, and judges it there", async () => {
   const claims = `  - { say: "A message in three is lost", with: { loss: 30% }, expect: "metric(dropped lost) > 100" }
   - { say: "None is lost", with: { loss: 1% }, expect: "metric(dropped lost) == 0" }
 `;
   write("claims.yaml", small + claims);
-  const { code, out } = await run("claims", "claims.yaml");
+  const { code, out } = await run("compare", "claims.yaml");
   expect(code).toBe(1);
   expect(out).toMatch(/as it is +\d/);
   expect(out).toMatch(/✓ valid +Nothing is lost/);
@@ -28,7 +28,7 @@ cluster: { nodes: 3, program: raft }
 run: { until: 10ms }
 claims: [{ say: General, expect: 1 == 2 }, { say: Specific, with: { cluster.nodes: 3 }, expect: 1 == 1 }]`,
   );
-  const { code, out } = await run("claims", "shadowed.yaml");
+  const { code, out } = await run("compare", "shadowed.yaml");
   expect(out).toMatch(/Not checked.*\n {2}\? unknown +General/);
   expect(code).toBe(2);
 });
@@ -47,7 +47,7 @@ it("an expected violation is not required of a variant, and results lead the out
     `${OUTAGE}checks: [linearizable: invalid]
 claims: [{ say: Cured, with: { cluster.options.failover: manual }, expect: "metric(discarded) == 0" }]`,
   );
-  const { code, out } = await run("claims", "cure.yaml");
+  const { code, out } = await run("compare", "cure.yaml");
   expect(out).toMatch(/^Split brain\n\nResults\n {2}as it is\n {4}✗ Not linearizable \(expected\)\n/);
   expect(out).toMatch(/manual\n {4}✓ Linearizable\n/);
   expect(code).toBe(0);
@@ -81,7 +81,7 @@ it("a check that fails in a variant is named, although every claim holds", async
     `${OUTAGE.replace("fencing: false", "fencing: false, failover: manual")}claims:
   - { say: Writes are lost, with: { cluster.options: { mode: async, fencing: false } }, expect: "metric(discarded) > 0" }`,
   );
-  const { code, out } = await run("claims", "broken.yaml");
+  const { code, out } = await run("compare", "broken.yaml");
   expect(out).toContain("✗ Not linearizable");
   expect(out).not.toContain("Claim is false");
   expect(code).toBe(1);
@@ -98,7 +98,7 @@ run: { until: 2s }
 metrics: [latency p99]
 claims: [{ say: Two requests, with: { seed: 7 }, expect: "metric(operations) == 2" }]`,
   );
-  expect((await run("claims", "seeded.yaml")).out).toContain("ms (covers 50%)");
-  const { out } = await run("claims", "seeded.yaml", "--seed", "3", "--json");
+  expect((await run("compare", "seeded.yaml")).out).toContain("ms (covers 50%)");
+  const { out } = await run("compare", "seeded.yaml", "--seed", "3", "--json");
   expect(JSON.parse(out)).toMatchObject({ runs: [{ result: { seed: "3" } }, { result: { seed: "7" } }] });
 });

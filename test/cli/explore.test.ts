@@ -17,10 +17,10 @@ run: { until: 1s }
 explore: { ${bounds} }
 `;
 
-describe("lightcone explore", () => {
+describe("lightcone model-check", () => {
   it("prints how many states there are and that every property holds, and ends with 0", async () => {
     write("two-phase.yaml", twoPhase);
-    const { code, out } = await run("explore", "two-phase.yaml", "--json");
+    const { code, out } = await run("model-check", "two-phase.yaml", "--json");
     expect(code).toBe(0);
     expect(JSON.parse(out)).toMatchObject({
       states: 288,
@@ -38,14 +38,14 @@ describe("lightcone explore", () => {
   it("writes a valid scenario if the initial state is the counter-example", async () => {
     write("two-phase.yaml", twoPhase);
     const always = ["--set", "explore.always=[working == 0]"];
-    expect((await run("explore", "two-phase.yaml", ...always, "--out", "initial.yaml")).code).toBe(1);
+    expect((await run("model-check", "two-phase.yaml", ...always, "--out", "initial.yaml")).code).toBe(1);
     expect((await run("run", "initial.yaml")).code).toBe(0);
   });
 
   it("writes the shortest counter-example as a scenario that breaks the same invariant, and ends with 1", async () => {
     write("two-phase.yaml", twoPhase);
     const bug = ["--set", "cluster.options.bug=abort-alone"];
-    const { code, out } = await run("explore", "two-phase.yaml", ...bug, "--out", "found.yaml");
+    const { code, out } = await run("model-check", "two-phase.yaml", ...bug, "--out", "found.yaml");
     expect(code).toBe(1);
     expect(out).toContain("✗ violated  two-phase/consistency");
     expect(files()).toContain("found.yaml");
@@ -56,47 +56,50 @@ describe("lightcone explore", () => {
 
   it("tells what ran out, and ends with 2", async () => {
     write("two-phase.yaml", twoPhase);
-    const { code, out } = await run("explore", "two-phase.yaml", "--states", "100");
+    const { code, out } = await run("model-check", "two-phase.yaml", "--max-states", "100");
     expect(code).toBe(2);
     expect(out).toContain("the number of states ran out");
     expect(out).toContain("? unknown   two-phase/consistency");
   });
 
-  it("applies --time to --orders, and rejects the flags that do not apply", async () => {
-    const orders = ["explore", "consensus/first-election", "--orders"];
-    const { code, out } = await run(...orders, "--time", "1ms");
-    expect([code, out]).toEqual([2, expect.stringContaining("--time")]);
+  it("applies --time-limit to --count-interleavings, and rejects the flags that do not apply", async () => {
+    const orders = ["model-check", "consensus/first-election", "--count-interleavings"];
+    const { code, out } = await run(...orders, "--time-limit", "1ms");
+    expect([code, out]).toEqual([2, expect.stringContaining("--time-limit")]);
     expect(await run(...orders, "--out", "orders.yaml")).toMatchObject({ code: 3 });
   });
 
   it("counts the orders that differ: one resource manager gives up, is told to abort first or last, or commits", async () => {
     write("small.yaml", twoPhase.replace("nodes: 4", "nodes: 2").replace("messages: set", "messages: once"));
-    const { code, out } = await run("explore", "small.yaml", "--orders", "--json");
+    const { code, out } = await run("model-check", "small.yaml", "--count-interleavings", "--json");
     expect({ code, ...(JSON.parse(out) as object) }).toEqual({
       code: 0,
       title: "Two-phase commit",
-      orders: 5,
+      interleavings: 5,
     });
   });
 
   it("gives no count of orders for a program that makes random choices", async () => {
     write("random.yaml", cluster("clocks", "timeouts: 1"));
-    const { code, out } = await run("explore", "random.yaml", "--orders", "--json");
+    const { code, out } = await run("model-check", "random.yaml", "--count-interleavings", "--json");
     expect(code).toBe(2);
-    expect(JSON.parse(out)).toMatchObject({ orders: null, why: expect.stringContaining("random") as string });
+    expect(JSON.parse(out)).toMatchObject({
+      interleavings: null,
+      why: expect.stringContaining("random") as string,
+    });
   });
 
   it("gives no verdict on invariants that only client operations exercise", async () => {
-    const idle = await run("explore", write("abd.yaml", cluster("abd", "timeouts: 0")));
+    const idle = await run("model-check", write("abd.yaml", cluster("abd", "timeouts: 0")));
     expect(idle.code).toBe(2);
     expect(idle.out).toMatch(/unknown +abd\/tags-rise: .*explore\.operations/);
     expect(idle.out).not.toContain("holds");
-    const used = await run("explore", "abd.yaml", "--set", "explore.operations=[{ write: [x, 1] }]");
+    const used = await run("model-check", "abd.yaml", "--set", "explore.operations=[{ write: [x, 1] }]");
     expect([used.code, used.out]).toEqual([0, expect.stringContaining("holds     abd/tags-rise\n")]);
   });
 
   it("says that an invariant was checked without client operations", async () => {
-    const { code, out } = await run("explore", write("raft.yaml", cluster("raft", "timeouts: 1")));
+    const { code, out } = await run("model-check", write("raft.yaml", cluster("raft", "timeouts: 1")));
     expect(code).toBe(0);
     expect(out).toContain("holds     raft/election-safety: checked without client operations");
   });
@@ -106,7 +109,7 @@ describe("lightcone explore", () => {
     const leaderless = cluster("raft", "timeouts: 0, operations: [{ write: [x, 1] }]");
     const readOnly = cluster("abd", "timeouts: 0, operations: [{ read: x }]");
     for (const text of [leaderless, readOnly]) {
-      const { code, out } = await run("explore", write("idle.yaml", text));
+      const { code, out } = await run("model-check", write("idle.yaml", text));
       expect([code, out.includes("holds")]).toEqual([2, false]);
       expect(out.includes("never succeeded")).toBe(text === leaderless);
     }
@@ -115,31 +118,31 @@ describe("lightcone explore", () => {
   it("names an operation that the bounds keep from succeeding", async () => {
     // The leader's empty entry fills a log of one entry.
     write("full.yaml", cluster("raft", "timeouts: 1, entries: 1, operations: [{ write: [x, 1] }]"));
-    expect((await run("explore", "full.yaml")).out).toContain(
+    expect((await run("model-check", "full.yaml")).out).toContain(
       "holds     raft/log-matching: explore.operations[0] never succeeded",
     );
-    expect((await run("explore", "full.yaml", "--set", "explore.entries=2")).out).toContain(
+    expect((await run("model-check", "full.yaml", "--set", "explore.entries=2")).out).toContain(
       "holds     raft/log-matching\n",
     );
   });
 
   it("lists the settings that apply only to runs", async () => {
     write("plain.yaml", cluster("raft", "timeouts: 1"));
-    expect((await run("explore", "plain.yaml")).out).not.toContain("ignored");
+    expect((await run("model-check", "plain.yaml")).out).not.toContain("ignored");
     const settings = ["--set", "cluster.down=[n2]", "--set", "faults=[{ at: 1ms, crash: n1 }]"];
-    expect((await run("explore", "plain.yaml", ...settings)).out).toContain(
+    expect((await run("model-check", "plain.yaml", ...settings)).out).toContain(
       "ignored      cluster.down, faults (for runs only)",
     );
   });
 
   it("exits with 2 if there is no property", async () => {
-    const { code, out } = await run("explore", write("none.yaml", cluster("ping", "timeouts: 1")));
+    const { code, out } = await run("model-check", write("none.yaml", cluster("ping", "timeouts: 1")));
     expect([code, out]).toEqual([2, expect.stringContaining("no property to check")]);
   });
 
   it("names the roles there are when a condition has another, and ends with 3", async () => {
     write("two-phase.yaml", twoPhase.replace("committed == 3]", "comitted == 3]"));
-    const { code, err } = await run("explore", "two-phase.yaml");
+    const { code, err } = await run("model-check", "two-phase.yaml");
     expect(code).toBe(3);
     expect(err).toContain('unknown role "comitted"');
     expect(err).toContain("committed");

@@ -10,18 +10,18 @@ const read = (name: string): string => readFileSync(join(path(), name), "utf8");
 describe("lightcone export", () => {
   it("writes to stdout, or the same to a file", async () => {
     write("small.yaml", small);
-    const { code, out, err } = await run("export", "small.yaml", "--to", "csv");
+    const { code, out, err } = await run("export", "small.yaml", "--format", "csv");
     expect([code, err]).toEqual([0, ""]);
     expect(out).toMatch(/^event,time_us,kind,/);
-    expect((await run("export", "small.yaml", "--to", "csv", "--out", "events.csv")).out).toBe("");
+    expect((await run("export", "small.yaml", "--format", "csv", "--out", "events.csv")).out).toBe("");
     expect(read("events.csv")).toBe(out);
     expect(files().some((file) => file.endsWith(".partial"))).toBe(false);
   });
 
   it("writes the same bytes whatever path the file is given by, and no folder's name", async () => {
     for (const format of ["perfetto", "run", "otlp"]) {
-      const relative = (await run("export", "small.yaml", "--to", format)).out;
-      expect((await run("export", join(path(), "small.yaml"), "--to", format)).out).toBe(relative);
+      const relative = (await run("export", "small.yaml", "--format", format)).out;
+      expect((await run("export", join(path(), "small.yaml"), "--format", format)).out).toBe(relative);
       expect(relative).toContain("small.yaml");
       expect(relative).not.toContain(path());
     }
@@ -29,7 +29,7 @@ describe("lightcone export", () => {
 
   it("writes the run that seed, settings and --until give", async () => {
     const csv = async (...args: string[]): Promise<string> =>
-      (await run("export", "small.yaml", "--to", "csv", ...args)).out;
+      (await run("export", "small.yaml", "--format", "csv", ...args)).out;
     const one = await csv();
     expect(await csv("--seed", "another")).not.toBe(one);
     expect(await csv("--set", "loss=0.2")).toContain(" is lost");
@@ -40,7 +40,7 @@ describe("lightcone export", () => {
   });
 
   it("writes for Perfetto what `run --trace` writes", async () => {
-    await run("export", "small.yaml", "--to", "perfetto", "--out", "a.json");
+    await run("export", "small.yaml", "--format", "perfetto", "--out", "a.json");
     await run("run", "small.yaml", "--trace", "b.json");
     expect(read("b.json")).toBe(read("a.json"));
     expect(JSON.parse(read("a.json"))).toHaveProperty("traceEvents");
@@ -57,7 +57,7 @@ describe("lightcone export", () => {
     ],
   ])("writes a Jepsen history that `check` judges as `run` did: %s", async (verdict, document) => {
     write("run.yaml", document);
-    await run("export", "run.yaml", "--to", "jepsen", "--out", "history.edn");
+    await run("export", "run.yaml", "--format", "jepsen", "--out", "history.edn");
     const checked = await run("check", "history.edn", "--model", "cas-register", "--json");
     expect(JSON.parse(checked.out)).toMatchObject({ verdict });
     expect(checked.code).toBe((await run("run", "run.yaml")).code);
@@ -69,7 +69,7 @@ describe("lightcone export", () => {
       const args = ["--seed", "another", "--set", "loss=0.1"];
       const fingerprint = async (...words: string[]): Promise<string> =>
         (JSON.parse((await run("run", ...words, "--json")).out) as { fingerprint: string }).fingerprint;
-      await run("export", "small.yaml", "--to", format, "--out", "again", ...args);
+      await run("export", "small.yaml", "--format", format, "--out", "again", ...args);
       expect(await fingerprint("again")).toBe(await fingerprint("small.yaml", ...args));
       expect(await fingerprint("again", "--seed", "3")).toBe(
         await fingerprint("small.yaml", "--seed", "3", "--set", "loss=0.1"),
@@ -83,10 +83,10 @@ describe("lightcone export", () => {
       "service.yaml",
       `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, script: ${script} } }\nrun: { until: 1s }`,
     );
-    const { code, out, err } = await run("export", "service.yaml", "--to", "jepsen");
+    const { code, out, err } = await run("export", "service.yaml", "--format", "jepsen");
     expect(code).toBe(0);
     for (const text of [out, err]) expect(text).toContain("has 0 operations and omits 2 calls");
-    expect((await run("export", write("store.yaml", small), "--to", "jepsen")).err).toBe("");
+    expect((await run("export", write("store.yaml", small), "--format", "jepsen")).err).toBe("");
   });
 
   it("says of a trace that it did not write what it is", async () => {
@@ -99,7 +99,7 @@ describe("lightcone export", () => {
   });
 
   it("names the nearest format, and runs and writes nothing", async () => {
-    const { code, err } = await run("export", "small.yaml", "--to", "perfeto", "--out", "never.json");
+    const { code, err } = await run("export", "small.yaml", "--format", "perfeto", "--out", "never.json");
     expect(code).toBe(3);
     expect(err).toContain('did you mean "perfetto"');
     expect(err).toContain("shiviz");
@@ -107,14 +107,14 @@ describe("lightcone export", () => {
   });
 
   it("says before the run that there is no folder to write to", async () => {
-    const { code, err } = await run("export", "small.yaml", "--to", "csv", "--out", "nowhere/a.csv");
+    const { code, err } = await run("export", "small.yaml", "--format", "csv", "--out", "nowhere/a.csv");
     expect(code).toBe(3);
     expect(err).toContain("no such folder");
   });
 
   it("writes what a budget allowed, says so and answers 2", async () => {
     write("budget.yaml", small.replace("until: 2s", "until: 2s, budget: { events: 300 }"));
-    const { code, out, err } = await run("export", "budget.yaml", "--to", "csv");
+    const { code, out, err } = await run("export", "budget.yaml", "--format", "csv");
     expect(code).toBe(2);
     expect(err).toContain("the budget of 300 events ran out (run.budget)");
     expect(out.match(/^\d+,/gm)).toHaveLength(300);

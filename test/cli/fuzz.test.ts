@@ -14,7 +14,7 @@ checks: [read-committed]
 
 it("finds a failure and saves it as a regression test", async () => {
   write("dirty.yaml", store(", bug: dirty-read"));
-  const found = await run("fuzz", "dirty.yaml", "--runs", "50", "--out", "found.yaml", "--json");
+  const found = await run("fuzz", "dirty.yaml", "--max-runs", "50", "--out", "found.yaml", "--json");
   expect(found.code).toBe(1);
   const { failures, runs } = JSON.parse(found.out) as { failures: { properties: string[] }[]; runs: number };
   expect(failures.map(({ properties }) => properties)).toEqual([["read-committed"]]);
@@ -27,13 +27,13 @@ it("is inconclusive if a check gave no verdict in any run", async () => {
     "idle.yaml",
     "lightcone: 1\ntitle: No clients\ncluster: { nodes: 3, program: raft }\nrun: { until: 1s }\nchecks: [linearizable]\n",
   );
-  const { code, out } = await run("fuzz", "idle.yaml", "--runs", "3");
+  const { code, out } = await run("fuzz", "idle.yaml", "--max-runs", "3");
   expect([code, out]).toEqual([2, expect.stringContaining("no run gave a verdict on linearizable")]);
 });
 
 it("says what was tried when it finds nothing, and writes no file", async () => {
   write("good.yaml", store(""));
-  const { code, out } = await run("fuzz", "good.yaml", "--runs", "20", "--out", "nothing.yaml");
+  const { code, out } = await run("fuzz", "good.yaml", "--max-runs", "20", "--out", "nothing.yaml");
   expect(code).toBe(0);
   expect(out).toMatch(/20 runs, .* with the seed 1\n {2}faults .*\n {2}operations .*\n/);
   // The campaigns have 16 and 4 runs.
@@ -44,7 +44,7 @@ it("says what was tried when it finds nothing, and writes no file", async () => 
 
 it("says that an interrupted search is incomplete", async () => {
   write("good.yaml", store(""));
-  const { out } = await run("fuzz", "good.yaml", "--runs", "3", "--json");
+  const { out } = await run("fuzz", "good.yaml", "--max-runs", "3", "--json");
   const result = JSON.parse(out) as Parameters<typeof describeFuzz>[0] & Parameters<typeof describeFuzz>[1];
   expect(describeFuzz(result, { ...result, ended: "interrupted" })).toMatch(
     /\nInterrupted: no failure in the 3 runs that finished, but the search is incomplete\.$/,
@@ -53,7 +53,7 @@ it("says that an interrupted search is incomplete", async () => {
 
 it("refuses flags that make no sense, and a file without a failure to make small", async () => {
   write("good.yaml", store(""));
-  expect(await run("fuzz", "good.yaml", "--time", "soon")).toMatchObject({ code: 3 });
+  expect(await run("fuzz", "good.yaml", "--time-limit", "soon")).toMatchObject({ code: 3 });
   expect(await run("fuzz", "missing.yaml")).toMatchObject({ code: 3 });
   const { code, err } = await run("shrink", "good.yaml");
   expect(code).toBe(3);
@@ -63,18 +63,18 @@ it("refuses flags that make no sense, and a file without a failure to make small
 it("rejects settings that trials replace, and a scenario with nothing to judge", async () => {
   write("good.yaml", store(""));
   for (const setting of ["workload.rate=5/s", "faults=[]", "run.budget.events=5"])
-    expect(await run("fuzz", "good.yaml", "--runs", "1", "--set", setting)).toMatchObject({
+    expect(await run("fuzz", "good.yaml", "--max-runs", "1", "--set", setting)).toMatchObject({
       code: 3,
       err: expect.stringContaining("this would have no effect") as string,
     });
   const workload = "workload={ kind: transactions, style: list-append, rate: 5/s }";
-  expect(await run("fuzz", "good.yaml", "--runs", "1", "--set", workload)).toMatchObject({ code: 0 });
-  const { code, err } = await run("fuzz", "validation/service", "--runs", "1", "--set", "checks=[]");
+  expect(await run("fuzz", "good.yaml", "--max-runs", "1", "--set", workload)).toMatchObject({ code: 0 });
+  const { code, err } = await run("fuzz", "validation/service", "--max-runs", "1", "--set", "checks=[]");
   expect([code, err]).toEqual([3, expect.stringContaining("there is no property")]);
 });
 
 it("says when shrinking runs out of candidates", async () => {
-  const { code, out } = await run("shrink", "known-bad/abd-no-write-back", "--runs", "2");
+  const { code, out } = await run("shrink", "known-bad/abd-no-write-back", "--max-runs", "2");
   expect([code, out]).toEqual([2, expect.stringContaining("Shrinking did not finish")]);
 });
 
@@ -87,11 +87,18 @@ it.each([
     `lightcone: 1\ntitle: T\ncluster: { nodes: 4, program: quorum }\n${sections}\nrun: { until: 1s }`,
   );
   for (const seed of ["1", "2"])
-    expect(await run("fuzz", "named.yaml", "--runs", "1", "--seed", seed)).toMatchObject({ code: 0 });
+    expect(await run("fuzz", "named.yaml", "--max-runs", "1", "--seed", seed)).toMatchObject({ code: 0 });
 });
 
 it("is inconclusive if no run finishes", () => {
   // The time is up before a real worker thread has started.
-  const { code, out } = runAlone("fuzz", write("good.yaml", store("")), "--time", "1us", "--workers", "1");
+  const { code, out } = runAlone(
+    "fuzz",
+    write("good.yaml", store("")),
+    "--time-limit",
+    "1us",
+    "--workers",
+    "1",
+  );
   expect([code, out]).toEqual([2, expect.stringContaining("Inconclusive: no run finished.")]);
 });

@@ -126,7 +126,7 @@ it.each([
 
 it.each([
   ["a signal", signalDuringRun("SIGINT", 1), [], "interrupted"],
-  ["the end of --time", "", ["--time", "1us"], "wall time"],
+  ["the end of --time-limit", "", ["--time-limit", "1us"], "wall time"],
 ])("run notices %s within two samples, however few events they span", (_name, script, flags, budget) => {
   const settings = ["--set", "clients.users.rate=50/s", ...flags];
   const result = JSON.parse(runAfter(script, "run", "endless.yaml", ...settings, "--json").out) as RunResult;
@@ -143,13 +143,25 @@ it("run notices a signal within a few events if each takes long", () => {
 });
 
 it.each(["SIGINT", "SIGTERM"])("verify reports the events that it has compared at %s", (signal) => {
-  const { code, out } = runAfter(signalAfterUpdates(2, signal), "verify", "endless.yaml", "--json");
+  const { code, out } = runAfter(
+    signalAfterUpdates(2, signal),
+    "check-determinism",
+    "endless.yaml",
+    "--json",
+  );
   expect([code, JSON.parse(out)]).toMatchObject([2, { same: null, budget: "interrupted" }]);
   expect((JSON.parse(out) as { events: number }).events).toBeGreaterThan(0);
 });
 
 it("cache keeps the finished replays at SIGTERM", () => {
-  const args = ["cache", write("keys.txt", "a\nb\n".repeat(5)), "--policy", "lru,fifo", "--entries", "1,2"];
+  const args = [
+    "cache-replay",
+    write("keys.txt", "a\nb\n".repeat(5)),
+    "--policy",
+    "lru,fifo",
+    "--capacity",
+    "1,2",
+  ];
   const { code, out } = runAfter(signalAfterUpdates(3, "SIGTERM"), ...args, "--json");
   // Two alternating keys never hit in one entry, and miss only once each in two.
   expect([code, JSON.parse(out)]).toMatchObject([2, { policies: [{ hits: [0, 8] }, { hits: [0] }] }]);
@@ -160,7 +172,7 @@ it("export leaves a valid file and says which events it covers", () => {
     signalDuringRun(),
     "export",
     "endless.yaml",
-    "--to",
+    "--format",
     "otlp",
     "--out",
     "spans.json",
@@ -174,14 +186,14 @@ it("export leaves a valid file and says which events it covers", () => {
 });
 
 it("export says how to reproduce a run that stops after few events", () => {
-  const args = ["export", "endless.yaml", "--to", "otlp", "--out", "few.json"];
+  const args = ["export", "endless.yaml", "--format", "otlp", "--out", "few.json"];
   const { code, err } = runAfter(signalDuringRun("SIGINT", 1), ...args);
   expect(code).toBe(2);
   expect(err).toMatch(/The run stopped after [\d,]+ events; --until \S+ reproduces all of them/);
 });
 
 it("an interrupted export keeps a complete earlier file", () => {
-  const args = ["export", "endless.yaml", "--to", "otlp", "--out", "kept.json"];
+  const args = ["export", "endless.yaml", "--format", "otlp", "--out", "kept.json"];
   expect(runAfter("", ...args, "--until", "100ms").code).toBe(0);
   const before = readFileSync(join(path(), "kept.json"), "utf8");
   const { code, err } = runAfter(signalDuringRun(), ...args);
@@ -256,7 +268,7 @@ it("fuzz prints its summary although a file is open for --out", () => {
     1000,
     "fuzz",
     "consensus/first-election",
-    "--time",
+    "--time-limit",
     "1h",
     "--workers",
     "1",
@@ -297,17 +309,17 @@ it("sweep stops while it validates its combinations", () => {
   expect(files().filter((file) => file.startsWith("wide"))).toEqual([]);
 });
 
-it("sweep counts validation toward --time", () => {
-  const { code, out } = runAlone("sweep", "endless.yaml", ...WIDE, "--time", "20ms", "--json");
+it("sweep counts validation toward --time-limit", () => {
+  const { code, out } = runAlone("sweep", "endless.yaml", ...WIDE, "--time-limit", "20ms", "--json");
   expect([code, JSON.parse(out)]).toEqual([2, { verdict: "unknown", ended: "time" }]);
 });
 
 it.each([
   ["sweep", "--seeds", "2"],
-  ["boundary", "--vary", "services.s.work=1ms..2ms", "--until", "metric(latency p99) > 1s"],
+  ["threshold", "--vary", "services.s.work=1ms..2ms", "--condition", "metric(latency p99) > 1s"],
 ])("%s keeps an existing file if no run finishes in time", (command, ...flags) => {
   write("keep.csv", "earlier results");
-  const limits = ["--time", "500ms", "--workers", "1", "--out", "keep.csv"];
+  const limits = ["--time-limit", "500ms", "--workers", "1", "--out", "keep.csv"];
   expect(runAlone(command, "endless.yaml", ...flags, ...limits).code).toBe(2);
   expect(readFileSync(join(path(), "keep.csv"), "utf8")).toBe("earlier results");
 });
@@ -331,12 +343,12 @@ it("cheapest reports that too few runs finished in time", () => {
   const ask = [
     "--vary",
     "services.s.slots=1,2",
-    "--cost",
+    "--minimize",
     "services.s.slots",
-    "--keep",
+    "--constraint",
     "metric(latency p99) < 1s",
   ];
-  const { code, out } = runAlone("cheapest", "endless.yaml", ...ask, "--workers", "1", "--time", "2s");
+  const { code, out } = runAlone("optimize", "endless.yaml", ...ask, "--workers", "1", "--time-limit", "2s");
   expect([code, out]).toEqual([2, expect.stringContaining("too few runs")]);
 });
 
@@ -449,7 +461,7 @@ it.each([
   ["check", "SIGINT", "no"],
   ["check", "SIGTERM", "a silent"],
   ["validate", "SIGTERM", "no"],
-  ["cache", "SIGINT", "a silent"],
+  ["cache-replay", "SIGINT", "a silent"],
 ])("%s stops at %s on a pipe with %s writer", (command, signal, writer) => {
   const pipe = makePipe(`${command}-${signal}.pipe`);
   const fd = writer === "no" ? undefined : openSync(pipe, "r+");
@@ -532,7 +544,7 @@ it.each([
   ],
   ["between validation and search", signalAt("openSync", "early.yaml.partial", "SIGINT")],
 ])("fuzz reports a signal that arrives %s", (_, script) => {
-  const flags = ["--time", "1h", "--workers", "1", "--out", "early.yaml", "--json"];
+  const flags = ["--time-limit", "1h", "--workers", "1", "--out", "early.yaml", "--json"];
   const { code, out } = runAfter(script, "fuzz", "consensus/first-election", ...flags);
   expect([code, JSON.parse(out)]).toMatchObject([2, { ended: "interrupted" }]);
   expect(files().filter((file) => file.startsWith("early"))).toEqual([]);

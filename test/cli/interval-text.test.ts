@@ -17,8 +17,8 @@ it.each([
   [1, "<0.1%"],
   [9_999, ">99.9%"],
   [10_000, "100%"],
-])("formats %d of 10,000 runs as %s", (held, text) => {
-  expect(shareText({ held, runs: 10_000, value: held / 10_000, low: 0, high: 1 }, 10_000)[0]).toBe(text);
+])("formats %d of 10,000 runs as %s", (passed, text) => {
+  expect(shareText({ passed, runs: 10_000, value: passed / 10_000, low: 0, high: 1 }, 10_000)[0]).toBe(text);
 });
 
 it("rounds the ends of an interval outward", () => {

@@ -11,7 +11,7 @@ import { workplace, type Answer } from "./command.ts";
 const { run, runAfter, write, files, path } = workplace();
 const read = (name: string): string => readFileSync(join(path(), name), "utf8");
 
-const question = ["--vary", "loss=0,0.1,0.2", "--seeds", "7", "--against", "loss=0"];
+const question = ["--vary", "loss=0,0.1,0.2", "--seeds", "7", "--baseline", "loss=0"];
 const parts = ["part-1.json", "part-2.json", "part-3.json"];
 let whole: Answer;
 
@@ -193,7 +193,7 @@ describe("a sweep with --resume", () => {
       "full.csv",
     );
     expect(code).toBe(3);
-    expect(err).toMatch(/^--out: the disk is full\n {2}found: full\.csv\.resume\n {2}accepted: .*--resume/);
+    expect(err).toMatch(/^--out: the disk is full\n {2}found: full\.csv\.resume\n {2}expected: .*--resume/);
     expect(RowsReader.open(join(path(), "full.csv.resume"))).toMatchObject({ ok: true });
     expect(files()).not.toContain("full.csv");
   });
@@ -204,11 +204,11 @@ describe("a sweep with --resume", () => {
     expect((await run(...other, "--resume")).err).toContain(
       "is of another sweep: --vary loss=0,0.1,0.2 instead of none",
     );
-    expect((await run(...other)).err).toContain("accepted: --resume");
+    expect((await run(...other)).err).toContain("expected: --resume");
     expect(files()).toContain("left.csv.resume");
   });
 
-  it("is not asked for where the time of --time has ended the earlier one", async () => {
+  it("is not asked for where the time of --time-limit has ended the earlier one", async () => {
     leave("timely.csv.resume", 1);
     expect((await run("sweep", "small.yaml", "--seeds", "2", "--out", "timely.csv")).code).toBe(0);
     expect(read("timely.csv").trimEnd().split("\n")).toHaveLength(1 + 2);

@@ -20,7 +20,7 @@ function stringsIn(source: string): string {
 
 it("names only commands and flags that exist", async () => {
   const flags = new Map<string, readonly string[]>();
-  for (const [, command] of (await run("--help")).out.split("Commands:")[1]!.matchAll(/^ {2}([a-z]+)/gm)) {
+  for (const [, command] of (await run("--help")).out.split("Commands:")[1]!.matchAll(/^ {2}([a-z-]+)/gm)) {
     const { out } = await run("help", command!);
     flags.set(command!, out.match(/(?<=^ {2}(-\w, )?)--[a-z-]+/gm) ?? []);
   }
@@ -30,9 +30,12 @@ it("names only commands and flags that exist", async () => {
   const files = ["src", "docs"].flatMap((folder) =>
     readdirSync(root + folder, { recursive: true, encoding: "utf8" }).map((file) => `${folder}/${file}`),
   );
-  for (const file of ["README.md", ...files.filter((one) => /\.(tsx?|md)$/.test(one))]) {
+  for (const file of [
+    "README.md",
+    ...files.filter((one) => /\.(tsx?|md)$/.test(one) && one !== "src/cli/aliases.ts"),
+  ]) {
     const text = readFileSync(root + file, "utf8");
-    for (const [, command, rest] of text.matchAll(/(?:`|npx |: )lightcone ([a-z]+)([^`|#\n]*)/g)) {
+    for (const [, command, rest] of text.matchAll(/(?:`|npx |: )lightcone ([a-z][a-z-]*)([^`|#\n]*)/g)) {
       const wrong = flags.has(command!)
         ? rest!.match(FLAG)?.filter((flag) => !flags.get(command!)!.includes(flag))
         : [""];
@@ -46,13 +49,13 @@ it("names only commands and flags that exist", async () => {
           .map((flag) => `${file}: ${flag}`),
       );
   }
-  expect(flags.get("run")).toContain("--repeat");
+  expect(flags.get("run")).toContain("--seeds");
   expect(unknown).toEqual([]);
 });
 
 const rare = (clients: string) =>
   run(
-    "rare",
+    "rare-event",
     write(
       "queue.yaml",
       `lightcone: 1
@@ -61,7 +64,7 @@ services: { s: { work: exponential(10ms) } }
 clients: { p: { calls: s, rate: 5/s, mix: { read: 1 }, policy: {} }, batch: { calls: s, ${clients} } }
 run: { until: 10s }`,
     ),
-    ..."--reach 7 --effort 10 --workers 1 --watch".split(" "),
+    ..."--threshold 7 --splits 10 --workers 1 --gauge".split(" "),
     "waiting of s",
   );
 

@@ -28,13 +28,13 @@ it("merge keeps its input under any name", async () => {
 it.each([
   "run --trace",
   "sweep --seeds 1 --out",
-  "export --to perfetto --out",
-  "explore --states 1 --out",
-  "fuzz --runs 1 --out",
+  "export --format perfetto --out",
+  "model-check --max-states 1 --out",
+  "fuzz --max-runs 1 --out",
   "shrink --out",
-  "rare --watch waiting --reach 2 --out",
-  "boundary --vary loss=0..1 --until elected --out",
-  "cache --svg",
+  "rare-event --gauge waiting --threshold 2 --out",
+  "threshold --vary loss=0..1 --condition elected --out",
+  "cache-replay --svg",
   "check --report",
 ])("%s keeps its input", async (words) => {
   const [command, ...flags] = words.split(" ");
@@ -45,7 +45,7 @@ it("keeps the lesson that a scenario names", async () => {
   mkdir("course");
   const lesson = write("course/lesson.md", "# A lesson\n");
   const scenario = write("course/small.yaml", `${small}\nlesson: ./lesson.md\n`);
-  await expectRefusal(lesson, "export", scenario, "--to", "perfetto", "--out", lesson);
+  await expectRefusal(lesson, "export", scenario, "--format", "perfetto", "--out", lesson);
 });
 
 it("check keeps the history in a folder", async () => {

@@ -46,7 +46,7 @@ run: { until: 20s }`,
 
 it.each([
   ["run", "1000s", 2],
-  ["claims", "1000s", 2],
+  ["compare", "1000s", 2],
   ["run", "1s", 0],
 ])("%s of %s with a small heap exits with code %d", (command, until, expected) => {
   write(

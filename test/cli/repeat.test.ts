@@ -9,7 +9,7 @@ interface Repeated {
   readonly wallMs: number;
   readonly isPrecise: boolean;
   readonly metrics: Record<string, { value: number; low: number; high: number; tooFew?: object }>;
-  readonly claims: Record<string, { held: number; runs: number }>;
+  readonly claims: Record<string, { passed: number; runs: number }>;
 }
 
 async function repeat(
@@ -19,36 +19,36 @@ async function repeat(
   return { code, found: JSON.parse(out) as Repeated };
 }
 
-describe("lightcone run --repeat", () => {
+describe("lightcone run with several seeds", () => {
   it("does not judge the sentence of a claim that was written for other settings", async () => {
-    const args = ["--set", "load=90/s", "--repeat", "2", "--workers", "1"];
+    const args = ["--set", "load=90/s", "--seeds", "2", "--workers", "1"];
     const { out } = await run("run", "overload/the-hockey-stick", ...args);
     expect(out).toMatch(/^ {2}metric\(latency mean\) > 18ms .* written for other settings\) +0%/m);
   });
 
   it("runs until the metric is as precise as asked, the same for any number of workers", async () => {
     write("small.yaml", small);
-    const args = ["--repeat", "5%", "--metric", "time-to-leader"];
+    const args = ["--precision", "5%", "--metric", "time-to-leader"];
     const { code, found } = await repeat(...args, "--workers", "1");
     const { value, low, high } = found.metrics["time-to-leader"]!;
     expect(code).toBe(0);
     expect((high - low) / 2 / value).toBeLessThanOrEqual(0.05);
-    expect(found).toMatchObject({ isPrecise: true, claims: { "Nothing is lost": { held: found.runs } } });
+    expect(found).toMatchObject({ isPrecise: true, claims: { "Nothing is lost": { passed: found.runs } } });
     const again = (await repeat(...args, "--workers", "2")).found;
     expect({ ...again, wallMs: 0 }).toEqual({ ...found, wallMs: 0 });
   });
 
   it("claims no precision if there is no metric", async () => {
-    const args = ["--repeat", "2%", "--set", "metrics=[]"];
+    const args = ["--precision", "2%", "--set", "metrics=[]"];
     expect((await repeat(...args)).found).not.toHaveProperty("isPrecise");
     expect((await run("run", "small.yaml", ...args)).out).toContain("precision    not applicable");
   });
 
   it("refuses a p99 of too few operations, in words with what would suffice", async () => {
-    expect((await repeat("--repeat", "10")).found.metrics["latency p99"]).toMatchObject({
+    expect((await repeat("--seeds", "10")).found.metrics["latency p99"]).toMatchObject({
       tooFew: { atLeast: 299 },
     });
-    const { out } = await run("run", "small.yaml", "--repeat", "10");
+    const { out } = await run("run", "small.yaml", "--seeds", "10");
     expect(out).toMatch(
       /latency p99 +– +too few successful requests: \d+ per run, but at least 299 are required; send \d+ times as many/,
     );
@@ -61,38 +61,41 @@ describe("lightcone run --repeat", () => {
 
   it("names failures, not the length of the run, as the reason for a small sample", async () => {
     const faults = "faults=[{ at: 1s, crash: all }]";
-    const { out } = await run("run", "small.yaml", "--repeat", "3", "--set", faults);
+    const { out } = await run("run", "small.yaml", "--seeds", "3", "--set", faults);
     expect(out).toMatch(/too few successful requests: .*; covers [\d.]+% of \d+ requests.*the others failed/);
     expect(out).not.toContain("times as many");
   });
 
   it("ends with 2 when a budget ends it before, and says which", async () => {
-    const byRuns = await run("run", "small.yaml", "--repeat", "0.1%", "--runs", "40");
+    const byRuns = await run("run", "small.yaml", "--precision", "0.1%", "--max-runs", "40");
     expect(byRuns.code).toBe(2);
-    expect(byRuns.out).toContain("±0.1% not reached, all runs of --runs are used up");
+    expect(byRuns.out).toContain("±0.1% not reached, all runs of --max-runs are used up");
     const byTime = await run(
       "run",
       "small.yaml",
-      "--repeat",
+      "--precision",
       "0.01%",
-      "--runs",
+      "--max-runs",
       "10000000",
-      "--time",
+      "--time-limit",
       "100ms",
     );
     expect(byTime.code).toBe(2);
-    expect(byTime.out).toContain("the time of --time is up");
+    expect(byTime.out).toContain("the time of --time-limit is up");
   });
 
   it.each([
-    [["--repeat", "5%", "--seed", "3"], "--seed: the seeds are 1, 2, 3, … with --repeat"],
-    [["--repeat", "5%", "--trace", "t.json"], "--trace: a trace file holds a single run"],
-    [["--repeat", "90%"], "expected a precision from 0.01% to 50%"],
+    [["--precision", "5%", "--seed", "3"], "--seed: the seeds are 1, 2, 3, … with --precision"],
+    [["--precision", "5%", "--trace", "t.json"], "--trace: requires a single run"],
+    [["--precision", "90%"], "expected a precision from 0.01% to 50%"],
     [["--confidence", "99%"], "--confidence: a single run has no confidence interval"],
+    [["--seeds", "1"], "expected a whole number from 2 to"],
+    [["--seeds", "3", "--precision", "5%"], "cannot be used with option"],
+    [["--seeds", "3", "--steady-state"], "--steady-state: requires a single run"],
     [["--workers", "2"], "--workers: a single run uses one thread"],
-    [["--runs", "5"], "--runs: only limits the runs of a precision target"],
-    [["--repeat", "3", "--runs", "2"], "--runs: only limits the runs of a precision target"],
-    [["--repeat", "5%", "--confidence", "99"], "such as 99%"],
+    [["--max-runs", "5"], "--max-runs: only limits the runs of --precision"],
+    [["--seeds", "3", "--max-runs", "2"], "--max-runs: only limits the runs of --precision"],
+    [["--precision", "5%", "--confidence", "99"], "such as 99%"],
   ])("refuses %j", async (flags, problem) => {
     const { code, err } = await run("run", "small.yaml", ...flags);
     expect(code).toBe(3);

@@ -66,7 +66,7 @@ claims: [{ say: "It is no longer linearizable", expect: "violated(linearizable)"
       (JSON.parse((await run(...args, "--json")).out) as { fingerprint: string }).fingerprint;
     const one = await fingerprint("run", "small.yaml");
     expect(await fingerprint("run", "small.yaml")).toBe(one);
-    expect(await fingerprint("verify", "small.yaml")).toBe(one);
+    expect(await fingerprint("check-determinism", "small.yaml")).toBe(one);
     expect(await fingerprint("run", "small.yaml", "--seed", "another")).not.toBe(one);
     expect(await fingerprint("run", "small.yaml", "--set", "loss=0.2")).not.toBe(one);
     expect(await fingerprint("run", "small.yaml", "--set", "loss=0.2")).toBe(
@@ -116,7 +116,7 @@ claims: [{ say: "It is no longer linearizable", expect: "violated(linearizable)"
     expect(linearizable.verdict).toBe("invalid");
     expect(linearizable.event).toBeGreaterThan(0);
     expect(linearizable.why).not.toBe("");
-    const told = (await run("run", "bad.yaml", "--why")).out;
+    const told = (await run("run", "bad.yaml", "--explain")).out;
     expect(told).toMatch(/linearizable: .*\n( {6}[\d.]+ s {2}.*\n)* {6}[\d.]+ s {2}isolate follower/);
     expect(told).toMatch(/x = \d+ at n\d/);
   });
@@ -128,19 +128,19 @@ claims: [{ say: "It is no longer linearizable", expect: "violated(linearizable)"
     expect(out).toMatch(/300 events/);
   });
 
-  it("answers 2 and names wall time when --time is up", async () => {
+  it("answers 2 and names wall time when --time-limit is up", async () => {
     const endless =
       "lightcone: 1\ntitle: T\ncluster: { program: ping, options: { wait: 0 } }\nnetwork: { latency: 0 }\nrun: { until: 1s }\n";
     write("endless.yaml", endless);
-    const ran = await run("run", "endless.yaml", "--time", "100ms");
+    const ran = await run("run", "endless.yaml", "--time-limit", "100ms");
     expect(ran.code).toBe(2);
-    expect(ran.out).toMatch(/wall time ran out \(--time\)/);
-    const verified = await run("verify", "endless.yaml", "--time", "100ms", "--json");
+    expect(ran.out).toMatch(/wall time ran out \(--time-limit\)/);
+    const verified = await run("check-determinism", "endless.yaml", "--time-limit", "100ms", "--json");
     expect(verified.code).toBe(2);
     expect(JSON.parse(verified.out)).toMatchObject({ same: null, budget: "wall time" });
   });
 
-  it("exits with code 2 if --time stops only the recovery analysis", async () => {
+  it("exits with code 2 if --time-limit stops only the recovery analysis", async () => {
     // The run has a few events. Its lookahead has many millions.
     write(
       "late-load.yaml",
@@ -152,7 +152,7 @@ faults: [{ at: 10s, change: s, to: { slots: 999 } }]
 run: { until: 30s }
 `,
     );
-    const { code, out } = await run("run", "late-load.yaml", "--time", "1s");
+    const { code, out } = await run("run", "late-load.yaml", "--time-limit", "1s");
     expect(out).toMatch(/the lookahead was interrupted/);
     expect(code).toBe(2);
   });
@@ -171,10 +171,10 @@ run: { until: 30s }
   });
 });
 
-describe("lightcone verify", () => {
+describe("lightcone check-determinism", () => {
   it("answers 2 and names the budget when that runs out", async () => {
     write("budget.yaml", small.replace("until: 2s", "until: 2s, budget: { events: 300 }"));
-    const { code, out } = await run("verify", "budget.yaml");
+    const { code, out } = await run("check-determinism", "budget.yaml");
     expect(code).toBe(2);
     expect(out).toMatch(/unknown.*300 events/);
   });
@@ -184,7 +184,7 @@ describe("lightcone verify", () => {
     const json = async (command: string): Promise<object> =>
       JSON.parse((await run(command, "small.yaml", "--until", "1s", "--json")).out) as object;
     const ran = await json("run");
-    const verified = await json("verify");
+    const verified = await json("check-determinism");
     const { fingerprint, events } = ran as { fingerprint: string; events: number };
     expect(verified).toMatchObject({ same: true, fingerprint, events });
   });
@@ -198,7 +198,7 @@ it("omits the found values of a false claim that has none", async () => {
   expect((await run("run", "claim.yaml")).out).toContain("Never (1 > 2)\n");
 });
 
-it("run --steady tells the mean of a settled run with its interval, or that it is too short", async () => {
+it("run --steady-state tells the mean of a settled run with its interval, or that it is too short", async () => {
   const queue = (until: string): string => `lightcone: 1
 title: A queue
 services: { s: { work: exponential(10ms) } }
@@ -207,11 +207,12 @@ network: { latency: 0 }
 run: { until: ${until}, record: metrics }
 `;
   write("queue.yaml", queue("400s"));
-  const { out } = await run("run", "queue.yaml", "--steady", "--json");
-  const { people } = (JSON.parse(out) as { steady: Record<string, { low: number; high: number }> }).steady;
+  const { out } = await run("run", "queue.yaml", "--steady-state", "--json");
+  const { people } = (JSON.parse(out) as { steadyState: Record<string, { low: number; high: number }> })
+    .steadyState;
   expect([people!.low < 20, people!.high > 20]).toEqual([true, true]);
   write("short.yaml", queue("1s"));
-  const short = await run("run", "short.yaml", "--steady");
+  const short = await run("run", "short.yaml", "--steady-state");
   expect(short.out).toMatch(
     /people +inconclusive: the run is too short: it has \d+ requests and needs about 10000/,
   );

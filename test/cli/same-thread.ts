@@ -24,7 +24,7 @@ export class Tinypool {
 
   async run(job: unknown, { transferList = [] }: { transferList?: Transferable[] } = {}): Promise<unknown> {
     const { default: work } = await workers[this.#name]!();
-    // Answers come in another order than their jobs, as from threads, and the time of `--time` may be up between two.
+    // Answers come in another order than their jobs, as from threads, and the time of `--time-limit` may be up between two.
     for (let turns = this.#jobs++ % 3; turns >= 0; turns--) await new Promise(setImmediate);
     // What a thread is sent, and what it answers, is copied: a function would be refused.
     if (this.#isOver) return new Promise(() => undefined);

@@ -23,23 +23,23 @@ const ANOTHER = "another run than the one that was saved";
 
 beforeAll(async () => {
   write("small.yaml", small);
-  await run("export", "small.yaml", "--to", "run", "--out", "small.run.json");
+  await run("export", "small.yaml", "--format", "run", "--out", "small.run.json");
 });
 
 describe("a saved run on the command line", () => {
   it("is the run that was saved: nothing is said", async () => {
     const ran = await run("run", "small.run.json");
     expect([ran.code, ran.err]).toEqual([0, ""]);
-    const verified = await run("verify", "small.run.json");
+    const verified = await run("check-determinism", "small.run.json");
     expect([verified.code, verified.err]).toEqual([0, ""]);
     expect(verified.out).toContain("✓ valid    it is the run that was saved");
   });
 
   it("warns once that an export is truncated", async () => {
-    const { out } = await run("export", "small.yaml", "--to", "perfetto");
+    const { out } = await run("export", "small.yaml", "--format", "perfetto");
     write("whole.json", out);
     write("cut.json", out.slice(0, (out.length * 2) / 3));
-    for (const command of ["run", "verify"]) {
+    for (const command of ["run", "check-determinism"]) {
       expect((await run(command, "whole.json")).err).toBe("");
       expect((await run(command, "cut.json")).err.match(/cut\.json is truncated/g)).toHaveLength(1);
     }
@@ -51,11 +51,11 @@ describe("a saved run on the command line", () => {
     expect([ran.code, ran.out.trim().split("\n").length]).toEqual([0, 1]);
     expect(ran.err).toContain(ANOTHER);
     expect(ran.err).toContain(NONE);
-    expect((await run("export", file, "--to", "jepsen")).err).toContain(ANOTHER);
-    const verified = await run("verify", file);
+    expect((await run("export", file, "--format", "jepsen")).err).toContain(ANOTHER);
+    const verified = await run("check-determinism", file);
     expect(verified.code).toBe(1);
     expect(verified.out).toMatch(/✓ same .*\n✗ invalid .*another run/);
-    const told = await run("verify", file, "--json");
+    const told = await run("check-determinism", file, "--json");
     expect([told.code, JSON.parse(told.out)]).toMatchObject([
       1,
       { same: true, saved: { fingerprint: NONE, verdict: "invalid" } },
@@ -64,7 +64,7 @@ describe("a saved run on the command line", () => {
 
   it("by another engine may differ, which is said", async () => {
     const file = spoil({ fingerprint: NONE, engine: "lightcone/0.0.1" });
-    const verified = await run("verify", file);
+    const verified = await run("check-determinism", file);
     expect(verified.code).toBe(2);
     expect(verified.out).toMatch(/\? unknown .*saved by engine lightcone\/0\.0\.1/);
     expect((await run("run", file)).err).toContain("saved by engine lightcone/0.0.1");
@@ -76,7 +76,7 @@ describe("a saved run on the command line", () => {
     ["--until", "1s"],
   ])("is another run when it is asked for: %s %s", async (...flags) => {
     const file = spoil({ fingerprint: NONE });
-    for (const command of ["run", "verify"]) {
+    for (const command of ["run", "check-determinism"]) {
       const { code, out, err } = await run(command, file, ...flags);
       expect([code, err]).toEqual([0, ""]);
       expect(out).not.toContain(ANOTHER);
@@ -85,11 +85,11 @@ describe("a saved run on the command line", () => {
 
   it("that was stopped early has no fingerprint, for what reopens goes on to the end", async () => {
     expect(readJson("small.run.json").fingerprint).toMatch(/^[0-9a-f]{16}$/);
-    await run("export", "small.yaml", "--to", "run", "--until", "1s", "--out", "short.run.json");
+    await run("export", "small.yaml", "--format", "run", "--until", "1s", "--out", "short.run.json");
     expect(readJson("short.run.json").fingerprint).toBeUndefined();
-    await run("export", "small.yaml", "--to", "perfetto", "--until", "1s", "--out", "short.json");
+    await run("export", "small.yaml", "--format", "perfetto", "--until", "1s", "--out", "short.json");
     expect(readFileSync(join(path(), "short.json"), "utf8").slice(0, 5_000)).not.toContain("fingerprint");
-    const whole = await run("export", "small.yaml", "--to", "run", "--until", "2s");
+    const whole = await run("export", "small.yaml", "--format", "run", "--until", "2s");
     expect((JSON.parse(whole.out) as RunFile).fingerprint).toBe(readJson("small.run.json").fingerprint);
   });
 
@@ -97,7 +97,7 @@ describe("a saved run on the command line", () => {
     const json = readJson("small.run.json");
     const sorted = Object.fromEntries(Object.entries(json).toSorted(([a], [b]) => (a < b ? -1 : 1)));
     write("sorted.run.json", JSON.stringify(sorted, undefined, 2));
-    expect((await run("verify", "sorted.run.json")).out).toContain("it is the run that was saved");
+    expect((await run("check-determinism", "sorted.run.json")).out).toContain("it is the run that was saved");
   });
 });
 
@@ -105,7 +105,16 @@ describe("an exported scenario", () => {
   it("runs from an empty folder, to the same fingerprint without a seed", async () => {
     const fingerprintOf = async (...args: string[]): Promise<unknown> =>
       (JSON.parse((await run("run", ...args, "--json")).out) as { fingerprint: string }).fingerprint;
-    await run("export", "consensus/first-election", "--to", "scenario", "--seed", "9", "--out", "alone.yaml");
+    await run(
+      "export",
+      "consensus/first-election",
+      "--format",
+      "scenario",
+      "--seed",
+      "9",
+      "--out",
+      "alone.yaml",
+    );
     expect((await run("validate", "alone.yaml")).err).toBe("");
     expect(await fingerprintOf("alone.yaml")).toBe(
       await fingerprintOf("consensus/first-election", "--seed", "9"),

@@ -17,15 +17,23 @@ metrics: [latency mean]
 const condition = "metric(latency mean) < 1s";
 const COMMANDS: Record<string, readonly string[]> = {
   run: ["run"],
-  repeat: ["run", "--repeat", "2"],
-  claims: ["claims"],
-  verify: ["verify"],
-  fuzz: ["fuzz", "--runs", "1"],
+  repeat: ["run", "--seeds", "2"],
+  compare: ["compare"],
+  "check-determinism": ["check-determinism"],
+  fuzz: ["fuzz", "--max-runs", "1"],
   sweep: ["sweep"],
   sensitivity: ["sensitivity", "--vary", "network.loss=0..0.1"],
-  cheapest: ["cheapest", "--vary", "network.loss=0,0.1", "--cost", "network.loss", "--keep", condition],
-  boundary: ["boundary", "--vary", "network.loss=0..0.1", "--until", condition],
-  rare: ["rare", "--watch", "waiting", "--reach", "3"],
+  optimize: [
+    "optimize",
+    "--vary",
+    "network.loss=0,0.1",
+    "--minimize",
+    "network.loss",
+    "--constraint",
+    condition,
+  ],
+  threshold: ["threshold", "--vary", "network.loss=0..0.1", "--condition", condition],
+  "rare-event": ["rare-event", "--gauge", "waiting", "--threshold", "3"],
 };
 
 async function expectInputError(command: string, flags: readonly string[], problem: string): Promise<void> {
@@ -42,12 +50,12 @@ it.each(Object.keys(COMMANDS))("%s rejects a setting that a later one overrides"
   await expectInputError(command, ["--set", "work=1ms", "--set", "services.s={ slots: 2 }"], "given twice");
 });
 
-it.each(["repeat", "fuzz", "sweep", "sensitivity", "cheapest", "boundary", "rare"])(
+it.each(["repeat", "fuzz", "sweep", "sensitivity", "optimize", "threshold", "rare-event"])(
   "%s rejects a seed that it would ignore",
   (command) => expectInputError(command, ["--set", "seed=42"], "--set seed: this would have no effect"),
 );
 
-it.each(["sweep", "sensitivity", "cheapest"])("%s rejects overlapping varied settings", async (command) => {
+it.each(["sweep", "sensitivity", "optimize"])("%s rejects overlapping varied settings", async (command) => {
   const [part, whole] = ["work=1ms,20ms", "services.s={ work: 3ms },{ work: 4ms }"];
   await expectInputError(command, ["--vary", part, "--vary", "services.s.work=2ms,3ms"], "varied twice");
   await expectInputError(command, ["--vary", part, "--vary", whole], "varied twice");
@@ -62,9 +70,9 @@ it.each(["sweep", "sensitivity", "cheapest"])("%s rejects overlapping varied set
 
 it("rejects settings that a flag or the search replaces", async () => {
   await expectInputError("run", ["--seed", "1", "--set", "seed=2"], "--seed overrides it");
-  await expectInputError("boundary", ["--set", "network.loss=0.05"], "--vary network.loss overrides it");
-  await expectInputError("boundary", ["--set", "checks=[linearizable]"], "only the condition");
-  await expectInputError("rare", ["--set", "run.until=5s"], "no effect");
+  await expectInputError("threshold", ["--set", "network.loss=0.05"], "--vary network.loss overrides it");
+  await expectInputError("threshold", ["--set", "checks=[linearizable]"], "only the condition");
+  await expectInputError("rare-event", ["--set", "run.until=5s"], "no effect");
 });
 
 it("lets a later setting refine a map only if part of the map survives", async () => {
@@ -94,10 +102,10 @@ it("leaves overridden settings out of a replay command", () => {
 
 it("warns about the parts of a map that the command replaces", async () => {
   const set = ["--set", "run={ until: 1s, budget: { events: 100000 } }"];
-  const fuzz = await run("fuzz", "consensus/first-election", "--runs", "1", ...set);
+  const fuzz = await run("fuzz", "consensus/first-election", "--max-runs", "1", ...set);
   expect(fuzz.err).toContain("Warning: run.budget in --set run has no effect: trials do not use it");
   expect(fuzz.err).not.toMatch(/run\.(until|record) in/);
-  const rare = await run(...COMMANDS["rare"]!, write("a.yaml", text), ...set, "--time", "1ms");
+  const rare = await run(...COMMANDS["rare-event"]!, write("a.yaml", text), ...set, "--time-limit", "1ms");
   expect(rare.err).toContain("Warning: run.until in --set run has no effect");
   expect((await run("run", "a.yaml", ...set)).err).toBe("");
 });

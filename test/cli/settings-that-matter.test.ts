@@ -15,9 +15,9 @@ it("tells which settings matter, and which do nothing", async () => {
     ...vary,
     "--metric",
     "operations",
-    "--walks",
+    "--trajectories",
     "8",
-    "--points",
+    "--samples",
     "0",
     "--json",
   );
@@ -35,9 +35,9 @@ it("tells which settings matter, and which do nothing", async () => {
 
 it("finds the cheapest setting that keeps an objective", async () => {
   write("small.yaml", small);
-  const vary = ["--vary", "workload.rate=linear(10/s..100/s, 10)", "--cost", "workload.rate"];
-  const keep = ["--keep", "metric(operations) > 100", "--share", "80%"];
-  const { code, out } = await run("cheapest", "small.yaml", ...vary, ...keep);
+  const vary = ["--vary", "workload.rate=linear(10/s..100/s, 10)", "--minimize", "workload.rate"];
+  const keep = ["--constraint", "metric(operations) > 100", "--probability", "80%"];
+  const { code, out } = await run("optimize", "small.yaml", ...vary, ...keep);
   expect(code).toBe(0);
   expect(out).toMatch(/The cheapest for runs of \w+: workload\.rate=[67]0\/s/);
 });
@@ -49,14 +49,14 @@ it.each([
   write("small.yaml", small);
   // Only the most expensive combination meets the objective, so all of them are tried.
   const rates = [...Array.from({ length: count - 1 }, (_, index) => `${index + 1}/s`), "100/s"];
-  const vary = ["--vary", `workload.rate=${rates.join(",")}`, "--cost", "workload.rate"];
+  const vary = ["--vary", `workload.rate=${rates.join(",")}`, "--minimize", "workload.rate"];
   const { out } = await run(
-    "cheapest",
+    "optimize",
     "small.yaml",
     ...vary,
-    "--keep",
+    "--constraint",
     "metric(operations) > 100",
-    "--share",
+    "--probability",
     "80%",
   );
   expect(out.match(/^\W+workload\.rate=/gm)).toHaveLength(12);
@@ -65,35 +65,62 @@ it.each([
 
 it("tells whether no setting keeps an objective, or whether there was no time to know", async () => {
   write("small.yaml", small);
-  const ask = ["--vary", "loss=0,0.1", "--cost", "loss", "--keep", "metric(operations) > 1000"];
-  const none = await run("cheapest", "small.yaml", ...ask);
+  const ask = ["--vary", "loss=0,0.1", "--minimize", "loss", "--constraint", "metric(operations) > 1000"];
+  const none = await run("optimize", "small.yaml", ...ask);
   expect([none.code, none.out]).toEqual([1, expect.stringContaining("No combination meets the objective")]);
   const many = ["--vary", "workload.rate=linear(10/s..100/s, 200)", ...ask];
-  const cut = await run("cheapest", "small.yaml", ...many, "--time", "1ms");
+  const cut = await run("optimize", "small.yaml", ...many, "--time-limit", "1ms");
   expect([cut.code, cut.err]).toEqual([2, expect.stringContaining("Stopped during startup")]);
 });
 
 it.each([
   [["sensitivity", "small.yaml", "--vary", "los=0..1"], 'no parameter and no path "los"'],
   [
-    ["cheapest", "small.yaml", "--vary", "n=2,3", "--cost", "n", "--keep", "metric(operations) > 1"],
+    [
+      "optimize",
+      "small.yaml",
+      "--vary",
+      "n=2,3",
+      "--minimize",
+      "n",
+      "--constraint",
+      "metric(operations) > 1",
+    ],
     "--vary n=2: ",
   ],
   [
-    ["cheapest", "small.yaml", "--vary", "loss=0,7", "--cost", "loss", "--keep", "metric(operations) > 1"],
+    [
+      "optimize",
+      "small.yaml",
+      "--vary",
+      "loss=0,7",
+      "--minimize",
+      "loss",
+      "--constraint",
+      "metric(operations) > 1",
+    ],
     "--vary network.loss=7: ",
   ],
   [["sensitivity", "small.yaml", "--vary", "loss=0"], "name=log(1ms..1s)"],
   [
-    ["cheapest", "small.yaml", "--vary", "loss=0,1", "--cost", "los", "--keep", "metric(operations) > 1"],
+    [
+      "optimize",
+      "small.yaml",
+      "--vary",
+      "loss=0,1",
+      "--minimize",
+      "los",
+      "--constraint",
+      "metric(operations) > 1",
+    ],
     '"los"',
   ],
   [
-    ["cheapest", "small.yaml", "--vary", "loss=0,1", "--cost", "loss", "--keep", "operations"],
+    ["optimize", "small.yaml", "--vary", "loss=0,1", "--minimize", "loss", "--constraint", "operations"],
     "is a metric, not a condition",
   ],
   [
-    ["cheapest", "small.yaml", "--vary", "loss=0,1", "--cost", "loss + los", "--keep", "elected"],
+    ["optimize", "small.yaml", "--vary", "loss=0,1", "--minimize", "loss + los", "--constraint", "elected"],
     "did you mean loss?",
   ],
 ])("refuses %j", async (args, problem) => {
@@ -117,7 +144,7 @@ it.each([
   for (const [command, ...flags] of [
     ["run", "--set", "n=2"],
     ["sweep", "--vary", "n=2,3"],
-    ["cheapest", "--vary", "n=2,3", "--cost", "n", "--keep", "metric(operations) > 0"],
+    ["optimize", "--vary", "n=2,3", "--minimize", "n", "--constraint", "metric(operations) > 0"],
   ])
     expect(await run(command!, "broken.yaml", ...flags)).toMatchObject({ code: 3, err });
 });
@@ -132,9 +159,9 @@ metrics: [latency mean from 99s]
 claims: [{ say: Only the original run is this long., expect: "metric(operations, from=99s) >= 0" }]
 `;
   write("queue.yaml", queue);
-  const level = ["--watch", "waiting + busy", "--reach", "6", "--effort", "30", "--precision", "50%"];
+  const level = ["--gauge", "waiting + busy", "--threshold", "6", "--splits", "30", "--precision", "50%"];
   const { code, out, err } = await run(
-    "rare",
+    "rare-event",
     "queue.yaml",
     ...level,
     "--set",

@@ -23,7 +23,7 @@ describe("runs that stopped early", () => {
   const rates = ["--vary", "clients.p.rate=10/s,400/s", "--seeds", "2"];
 
   it("are counted and left out of a sweep's means and differences", async () => {
-    const flags = [...rates, "--against", "clients.p.rate=10/s"];
+    const flags = [...rates, "--baseline", "clients.p.rate=10/s"];
     const { code, out } = await lightcone("sweep", ...flags, "--json");
     const { stoppedEarly, cells } = JSON.parse(out) as { stoppedEarly: number; cells: { metrics: object }[] };
     expect([code, stoppedEarly]).toEqual([2, 2]);
@@ -35,14 +35,14 @@ describe("runs that stopped early", () => {
     expect((await lightcone("sweep", ...flags)).out).toContain("2 of 4 runs stopped early");
   });
 
-  it("are reported by merge, --repeat and sensitivity", async () => {
+  it("are reported by merge, run and sensitivity", async () => {
     for (const part of [1, 2])
       await lightcone("sweep", ...rates, "--shard", `${part}/2`, "--out", `${part}.json`);
     expect((await run("merge", "1.json", "2.json")).out).toContain("2 of 4 runs stopped early");
-    const repeated = await lightcone("run", "--set", "clients.p.rate=400/s", "--repeat", "5%");
+    const repeated = await lightcone("run", "--set", "clients.p.rate=400/s", "--precision", "5%");
     expect(repeated.out).toContain("30 of 30 runs stopped early");
     expect(repeated.out).toContain("±5% not reached: latency mean has no value");
-    const screened = await lightcone("sensitivity", ...rates, "--walks", "5");
+    const screened = await lightcone("sensitivity", ...rates, "--trajectories", "5");
     expect([screened.code, screened.out]).toEqual([
       2,
       expect.stringContaining("10 of 20 runs stopped early"),
@@ -70,7 +70,7 @@ it("shows a percentile with the fraction of requests that it covers", async () =
     "--metric",
     "latency p50",
   ];
-  expect((await lightcone("run", ...flags, "--repeat", "3")).out).toMatch(
+  expect((await lightcone("run", ...flags, "--seeds", "3")).out).toMatch(
     /latency p50 .*covers 80% of 30 requests; 6 in flight/,
   );
   expect((await lightcone("sweep", ...flags, "--seeds", "3")).out).toMatch(

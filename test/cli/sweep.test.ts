@@ -29,7 +29,7 @@ describe("means of a sweep", () => {
       "small.yaml",
       "--vary",
       latency,
-      "--against",
+      "--baseline",
       "network.latency=1ms",
       "--seeds",
       "10",
@@ -85,7 +85,7 @@ describe("means of a sweep", () => {
       expect((high - low) / 2 / value).toBeLessThanOrEqual(0.1);
     }
     expect(cells[0]!.runs).not.toBe(cells[1]!.runs);
-    const cut = await run(...args.slice(0, -1), "--precision", "0.1%", "--runs", "40");
+    const cut = await run(...args.slice(0, -1), "--precision", "0.1%", "--max-runs", "40");
     expect(cut.code).toBe(2);
     expect(cut.out).toContain("±0.1% not reached by loss=0 (time-to-leader), loss=0.2 (time-to-leader)");
   });

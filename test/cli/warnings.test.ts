@@ -19,7 +19,7 @@ it.each(["run", "validate"])("%s --json lists warnings", async (command) => {
 
 it.each([
   ["run", 1],
-  ["run --repeat 2 --workers 1", 1],
+  ["run --seeds 2 --workers 1", 1],
   ["sweep --seeds 1 --workers 1 --vary services.s.work=1ms,2ms", 1],
   ["sweep --seeds 1 --workers 1 --sample 2 --vary services.s.work=1ms..2ms", 1],
   ["sweep --seeds 1 --workers 1 --vary clients.p.policy.cancels=false,true", 0],
@@ -59,7 +59,7 @@ it("abridges a long list of untriggered settings, except in JSON", async () => {
 
 it.each([
   "sweep --seeds 2 --vary services.s.work=1ms,2ms",
-  "cheapest --runs 100 --keep metric(answered)>1 --cost services.s.room",
+  "optimize --max-runs 100 --constraint metric(answered)>1 --minimize services.s.room",
 ])("%s names only the varied setting that changed no run", async (line) => {
   const [command, ...flags] = `${line} --workers 1 --vary services.s.room=50,60,70`.split(" ");
   const { err } = await run(command!, write("a.yaml", SOURCE), ...flags);
@@ -82,15 +82,15 @@ it.each([
 it("cheapest warns that utilization ignores cores if it is the cost", async () => {
   const file = write("cores.yaml", SOURCE.replace("cancels: true", "cores: 2"));
   const flags =
-    "--runs 100 --workers 1 --keep metric(answered)>1 --cost utilization --vary services.s.slots=2,3";
-  const { err } = await run("cheapest", file, ...flags.split(" "));
+    "--max-runs 100 --workers 1 --constraint metric(answered)>1 --minimize utilization --vary services.s.slots=2,3";
+  const { err } = await run("optimize", file, ...flags.split(" "));
   expect(err).toContain('"utilization" counts slots');
 });
 
 it.each([
-  ["--seeds 3 --runs 2", "--runs: only limits the runs of --precision"],
+  ["--seeds 3 --max-runs 2", "--max-runs: only limits the runs of --precision"],
   ["--redis redis://localhost:1 --workers 2", "--workers: with --redis"],
-  ["--rows --against services.s.slots=1", "--against: --rows prints runs"],
+  ["--rows --baseline services.s.slots=1", "--baseline: --rows prints runs"],
   ["--rows --confidence 99%", "--confidence: --rows prints runs"],
 ])("sweep %s rejects the flag that has no effect", async (line, problem) => {
   const flags = `${line} --vary services.s.slots=1,2`.split(" ");
@@ -119,11 +119,11 @@ metrics: [messages]
 `;
 
 it.each([
-  "run --repeat 3",
+  "run --seeds 3",
   "sweep --seeds 2 --vary clients.p.rate=50/s,90/s",
-  "boundary --runs 30 --vary clients.p.rate=50/s..90/s --until metric(messages)>25",
-  "cheapest --runs 100 --vary services.s.slots=1,2 --keep metric(messages)<0 --cost services.s.slots",
-  "sensitivity --walks 2 --points 0 --vary clients.p.rate=50/s..90/s",
+  "threshold --max-runs 30 --vary clients.p.rate=50/s..90/s --condition metric(messages)>25",
+  "optimize --max-runs 100 --vary services.s.slots=1,2 --constraint metric(messages)<0 --minimize services.s.slots",
+  "sensitivity --trajectories 2 --samples 0 --vary clients.p.rate=50/s..90/s",
 ])("%s counts the runs in which no fault had an effect", async (line) => {
   const [command, ...flags] = `${line} --workers 1 --json`.split(" ");
   const { out, err } = await run(command!, write("idle.yaml", IDLE), ...flags);

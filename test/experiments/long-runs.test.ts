@@ -91,7 +91,7 @@ describe("boundary", () => {
     );
     expect(safe!.value).toBeLessThanOrEqual(50.2);
     expect(safe!.value).toBeGreaterThan(45);
-    expect(safe!.longRuns).toMatchObject({ held: 8, runs: 8, untilUs: 20e6 });
+    expect(safe!.longRuns).toMatchObject({ passed: 8, runs: 8, untilUs: 20e6 });
     expect([untilUs, contradictions[0]!.contradiction]).toEqual([2e6, "fails-later"]);
   });
 
@@ -171,7 +171,7 @@ describe("cheapest", () => {
 
   it.each([
     ["1s", "Longer runs were not checked: the load ends before the run does."],
-    ["1h", "It also held in 8 of 8 runs of 20s."],
+    ["1h", "It also passed in 8 of 8 runs of 20s."],
   ])("claims long runs only if the load continues: until %s", (until, sentence) => {
     const text = scenario("s: { work: 20ms }").replace("rate: 50/s", `rate: 50/s, until: ${until}`);
     const result = cheapest(text, "metric(latency max) < 100ms", "services.s.work", ["10ms", "5ms"]);
@@ -238,8 +238,8 @@ describe("cheapest", () => {
   });
 
   it("does not present mixed long runs as a confirmation", () => {
-    expect(formatConfirmation({ untilUs: 20e6, held: 29, runs: 32, undecided: 1, evidence: "why" })).toBe(
-      "Longer runs do not confirm it: it held in 29 of 32 runs of 20s, with 1 undecided (why).",
+    expect(formatConfirmation({ untilUs: 20e6, passed: 29, runs: 32, undecided: 1, evidence: "why" })).toBe(
+      "Longer runs do not confirm it: it passed in 29 of 32 runs of 20s, with 1 undecided (why).",
     );
   });
 
@@ -249,7 +249,7 @@ describe("cheapest", () => {
     const result = cheapest(cached, "metric(latency p90) < 20ms", "services.d.work", ["50ms", "10ms"]);
     expect(result.tried[0]).toMatchObject({ verdict: "fails", longRuns: { contradiction: "fails-early" } });
     expect(formatCheapest(result, (set) => set[0]![1])).toContain(
-      "With 50ms, the condition does better in longer runs: it held in 8 of 8 runs of 20s",
+      "With 50ms, the condition does better in longer runs: it passed in 8 of 8 runs of 20s",
     );
   });
 

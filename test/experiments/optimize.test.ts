@@ -118,7 +118,7 @@ describe("the search for the cheapest setting", () => {
 
   it("finds none where none keeps it, and is not sure where runs are too few", () => {
     expect(search({}, () => 0.2).best).toBeUndefined();
-    expect(search({ mostRuns: 8 }, () => 1).best).toMatchObject({ verdict: "open", held: 8, cost: 4 });
+    expect(search({ mostRuns: 8 }, () => 1).best).toMatchObject({ verdict: "open", passed: 8, cost: 4 });
   });
 
   it("confirms a more expensive combination if the runs do not decide a cheaper one", () => {
@@ -128,8 +128,8 @@ describe("the search for the cheapest setting", () => {
     for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
       cheapest.take(
         jobs.map(({ seed, set }) => {
-          const held = set[0]![1] === "1" ? Number(seed) % 10 !== 0 : set[0]![1] !== "2";
-          return { metrics: { "comes-back": Number(held) } } as unknown as SweepRow;
+          const passed = set[0]![1] === "1" ? Number(seed) % 10 !== 0 : set[0]![1] !== "2";
+          return { metrics: { "comes-back": Number(passed) } } as unknown as SweepRow;
         }),
       );
     expect(formatCheapest(cheapest.result(), String)).toBe(

@@ -72,7 +72,7 @@ it("limits the interval to the observed time if contention can make the system c
     run: "until: 250s",
   });
   expect(mean.kind === "found" && mean.caveat).toMatch(
-    /first 250s.*contention in "s".*collapse.*lightcone rare/,
+    /first 250s.*contention in "s".*collapse.*lightcone rare-event/,
   );
 });
 

@@ -44,7 +44,7 @@ describe("a transaction", () => {
         ],
         true,
       ),
-    ).toBe("r x = nothing, r y = nothing");
+    ).toBe("r x = null, r y = []");
   });
 
   it("is told with the end of a long list, where the news is", () => {

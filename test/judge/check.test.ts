@@ -15,7 +15,7 @@ describe("check, for tests of others", () => {
     expect(check([...write, ...read(1)], "register", "linearizable").verdict).toBe("valid");
     const { verdict, why } = check([...write, ...read(undefined)], "register", "linearizable");
     expect(verdict).toBe("invalid");
-    expect(why).toContain("read = nothing by bob cannot be placed");
+    expect(why).toContain("read = null by bob cannot be placed");
   });
 
   it("takes a file's text and bytes, too, and all options of a question", () => {

@@ -23,7 +23,7 @@ describe("a judgement", () => {
     const { operations } = judge(stale, { operations: 2 });
     expect(operations).toMatchObject([
       { text: "write 1", invokeLine: 2 },
-      { text: "read = nothing", invokeLine: 4 },
+      { text: "read = null", invokeLine: 4 },
     ]);
   });
 
@@ -41,7 +41,7 @@ describe("a judgement", () => {
       },
       {
         caller: "process 1",
-        text: "read = nothing",
+        text: "read = null",
         invokeLine: 4,
         invokeUs: 4,
         completeUs: 5,
@@ -97,7 +97,7 @@ describe("a question", () => {
     const judged = judgeFile("", "h", { model: "registre", level: "casual" }, () => 0);
     expect(!judged.ok && judged.error).toMatchObject([
       { file: "--model", nearest: "register" },
-      { file: "--level", nearest: "causal" },
+      { file: "--consistency", nearest: "causal" },
     ]);
   });
 

@@ -476,7 +476,7 @@ describe("a malformed document", () => {
   it("lists what is accepted", () => {
     const [error] = errorsOf(`${HEAD}faults: [{ at: 1ms, crash: n9 }]\n`);
     expect(formatInputError(error!)).toBe(
-      'f.yaml:5:28: unknown node "n9"\n  did you mean "n1"?\n  accepted: n1, n2, n3, leader, follower, followers, random, all',
+      'f.yaml:5:28: unknown node "n9"\n  did you mean "n1"?\n  expected: n1, n2, n3, leader, follower, followers, random, all',
     );
   });
 });

@@ -55,12 +55,12 @@ describe("a policy in a document", () => {
     ["{ retry: {}, budget: { tokens: 5, retry: 14 } }", /the retry budget never allows a retry/],
     ["{ order: [breaker, retri] }", /unknown order "retri"\n {2}did you mean "retry"/],
     ["{ retry: { atempts: 3 } }", /unknown key "atempts"\n {2}did you mean "attempts"/],
-    ["{ retry: { jitter: ful } }", /"ful" is neither a range of shares nor a kind[^]*accepted: 0%..100%/],
+    ["{ retry: { jitter: ful } }", /"ful" is neither a range of shares nor a kind[^]*expected: 0%..100%/],
     [
       "{ retry: { jitter: decorrelated, factor: linear } }",
       /7:52: decorrelated jitter multiplies the last wait/,
     ],
-    ["{ breaker: { opens: 0.5 } }", /neither a number of failures nor a share[^]*accepted: 5, 50%/],
+    ["{ breaker: { opens: 0.5 } }", /neither a number of failures nor a share[^]*expected: 5, 50%/],
   ])("is refused with its place: %s", (policy, message) => {
     expect(errorsOf(scenario(policy))).toMatch(message);
   });
@@ -68,7 +68,7 @@ describe("a policy in a document", () => {
   it("takes the place of the settings that it has in its own words", () => {
     const beside = "  backoff: 10ms\n  overrides: { c1: { timeout: 1s } }";
     const errors = errorsOf(scenario("{ like: aws-sdk }", beside));
-    expect(errors).toMatch(/8:3: "backoff" has no effect beside "policy"\n {2}accepted: policy.retry.wait/);
+    expect(errors).toMatch(/8:3: "backoff" has no effect beside "policy"\n {2}expected: policy.retry.wait/);
     expect(errors).toMatch(/9:22: "timeout" has no effect beside "policy"/);
   });
 });

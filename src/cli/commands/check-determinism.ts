@@ -15,7 +15,7 @@ interface VerifyOptions extends RunFlags {
 
 export function addVerify(program: Command, exit: (code: ExitCode) => void): void {
   const command = program
-    .command("verify")
+    .command("check-determinism")
     .description("run a scenario twice, compare event by event, and print the fingerprint");
   addRunFlags(command, "wall time it may take before the answer is unknown; without end unless given")
     .option("--json", "print one JSON object")

@@ -29,7 +29,7 @@ interface Variant {
 
 export function addClaims(program: Command, exit: (code: ExitCode) => void): void {
   const command = program
-    .command("claims")
+    .command("compare")
     .description(
       "run a scenario as it is and with the settings that its claims speak of, all with the same seed; compare the metrics, judge every claim",
     );

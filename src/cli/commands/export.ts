@@ -13,7 +13,7 @@ import { Target } from "../output/atomic-file.ts";
 import { factsOf, writeExport } from "../output/write-export.ts";
 
 interface ExportOptions extends RunFlags {
-  readonly to: string;
+  readonly format: string;
   readonly out?: string;
 }
 
@@ -22,7 +22,7 @@ export function addExport(program: Command, exit: (code: ExitCode) => void): voi
     .command("export")
     .description("run a scenario and write what happened in the format of another tool");
   addRunFlags(command, "wall time the run may take; what was computed until then is written")
-    .requiredOption("--to <format>", EXPORT_FORMATS.join(", "))
+    .requiredOption("--format <format>", EXPORT_FORMATS.join(", "))
     .option("--out <file>", "write to this file instead of stdout")
     .action(async (file: string, options: ExportOptions) =>
       exit(await withEnding((ending) => exportFile(file, options, ending))),
@@ -30,8 +30,8 @@ export function addExport(program: Command, exit: (code: ExitCode) => void): voi
 }
 
 async function exportFile(name: string, options: ExportOptions, ending: Ending): Promise<ExitCode> {
-  const format = EXPORT_FORMATS.find((known) => known === options.to);
-  if (format === undefined) return printInputErrors([unknownFormat(options.to)], false);
+  const format = EXPORT_FORMATS.find((known) => known === options.format);
+  if (format === undefined) return printInputErrors([unknownFormat(options.format)], false);
   const opened = await ending.startUp(() => openRun(name, options));
   if (!opened.ok) return printInputErrors(opened.error, false);
   const { scenario, limits, saved } = opened.value;
@@ -65,5 +65,5 @@ async function exportFile(name: string, options: ExportOptions, ending: Ending):
 }
 
 function unknownFormat(found: string): InputError {
-  return unknownName({ file: "--to", line: 0, column: 0 }, "format", found, EXPORT_FORMATS);
+  return unknownName({ file: "--format", line: 0, column: 0 }, "format", found, EXPORT_FORMATS);
 }

@@ -43,13 +43,13 @@ import { readSource } from "../input/sweep-source.ts";
 
 interface CheapestOptions {
   readonly vary: Variations;
-  readonly keep: string;
-  readonly cost: string;
-  readonly share: number;
+  readonly constraint: string;
+  readonly minimize: string;
+  readonly probability: number;
   readonly set: Settings;
-  readonly runs: number;
+  readonly maxRuns: number;
   readonly confidence?: number;
-  readonly time?: string;
+  readonly timeLimit?: string;
   readonly workers: number;
   readonly json?: boolean;
 }
@@ -59,7 +59,7 @@ const MOST_SETTINGS = 100_000;
 
 export function addCheapest(program: Command, exit: (code: ExitCode) => void): void {
   program
-    .command("cheapest")
+    .command("optimize")
     .description(
       "find the cheapest combination of values that meets an objective in a given fraction of runs",
     )
@@ -73,22 +73,22 @@ export function addCheapest(program: Command, exit: (code: ExitCode) => void): v
         .makeOptionMandatory(),
     )
     .requiredOption(
-      "--keep <condition>",
+      "--constraint <condition>",
       'the objective: a claim expression, such as "metric(latency p99) < 50ms", or a boolean metric',
     )
     .requiredOption(
-      "--cost <formula>",
+      "--minimize <formula>",
       "the cost to minimize: a formula, such as `3*replicas + slots`, or a metric",
     )
     .addOption(settingsOption())
     .addOption(
-      new Option("--share <percent>", "fraction of runs that must meet the objective")
+      new Option("--probability <percent>", "fraction of runs that must meet the objective")
         .argParser(parseShare)
         .default(0.95, "95%"),
     )
     .addOption(confidenceOption())
-    .option("--runs <n>", "maximum number of runs per combination", wholeNumber(MOST_RUNS), 1_000)
-    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
+    .option("--max-runs <n>", "maximum number of runs per combination", wholeNumber(MOST_RUNS), 1_000)
+    .option("--time-limit <duration>", "wall time limit; prints the partial result when it is reached")
     .addOption(workersOption())
     .option("--json", "print one JSON object")
     .action(async (file: string, options: CheapestOptions) => exit(await cheapest(file, options)));
@@ -103,7 +103,7 @@ async function cheapest(name: string, options: CheapestOptions): Promise<ExitCod
     }),
   );
   if (!asked.ok) return printInputErrors(asked.error, json);
-  const forMs = readWallTime(options.time);
+  const forMs = readWallTime(options.timeLimit);
   if (!forMs.ok) return printInputErrors([forMs.error], json);
   const deadlineMs = forMs.value && performance.now() + forMs.value;
   const planned = await startUp(() => planOf(asked.value, options), deadlineMs);
@@ -147,25 +147,28 @@ interface Planned {
 }
 
 function planOf(asked: SweepSource, options: CheapestOptions): Result<Planned, readonly InputError[]> {
-  const { vary, keep, share, confidence = CONFIDENCE, runs: mostRuns } = options;
+  const { vary, constraint, probability, confidence = CONFIDENCE, maxRuns: mostRuns } = options;
   if (countCombinations(vary) > MOST_SETTINGS)
     return err([
       problemOf("--vary", `that would be ${countCombinations(vary)} combinations; at most ${MOST_SETTINGS}`),
     ]);
   const cost = readCost(
-    options.cost,
+    options.minimize,
     vary.map(([path]) => path),
   );
-  if (!cost.ok) return err([problemOf("--cost", cost.error)]);
+  if (!cost.ok) return err([problemOf("--minimize", cost.error)]);
   const points = combinationsOf(vary);
   const { value: price } = cost;
   const odd = price.kind === "known" ? points.find((point) => Number.isNaN(price.of(point))) : undefined;
   if (odd !== undefined)
-    return err([problemOf("--cost", `the cost is not a number for ${settingText(odd)}`)]);
-  const condition = readCondition(keep);
+    return err([problemOf("--minimize", `the cost is not a number for ${settingText(odd)}`)]);
+  const condition = readCondition(constraint);
   if (condition.kind === "metric" && !isYesOrNo(condition.text))
     return err([
-      problemOf("--keep", `"${keep}" is a metric, not a condition; compare it, as in "metric(${keep}) < 50"`),
+      problemOf(
+        "--constraint",
+        `"${constraint}" is a metric, not a condition; compare it, as in "metric(${constraint}) < 50"`,
+      ),
     ]);
   const settings = conditionSettings(condition);
   const source = { ...asked, set: [...asked.set, ...settings] };
@@ -174,7 +177,7 @@ function planOf(asked: SweepSource, options: CheapestOptions): Result<Planned, r
     return err(
       first.error.map((error) => ({
         ...error,
-        file: placeOf(error.file.replace(/^--set (claims|metrics)=.*/, "--keep"), options),
+        file: placeOf(error.file.replace(/^--set (claims|metrics)=.*/, "--constraint"), options),
       })),
     );
   const measured =
@@ -186,10 +189,10 @@ function planOf(asked: SweepSource, options: CheapestOptions): Result<Planned, r
     return err(
       last.error.map((error) => ({
         ...error,
-        file: placeOf(error.file.replace(/^--set metrics=.*/, "--cost"), options),
+        file: placeOf(error.file.replace(/^--set metrics=.*/, "--minimize"), options),
       })),
     );
-  const plan = { points, cost: price, condition, share, confidence, mostRuns };
+  const plan = { points, cost: price, condition, share: probability, confidence, mostRuns };
   return ok({ plan, source: measured, title: first.value.title });
 }
 
@@ -198,7 +201,7 @@ function problemOf(file: string, problem: string): InputError {
 }
 
 function toJson(
-  { keep, cost, share }: CheapestOptions,
+  { constraint, minimize, probability }: CheapestOptions,
   { kind, best, tried, runs, rivals, untilUs, extendedToUs }: CheapestResult,
 ): object {
   const plain = ({ set, ...rest }: TriedSetting): object => ({
@@ -209,9 +212,9 @@ function toJson(
   });
   return {
     kind,
-    keep,
-    cost,
-    share,
+    constraint,
+    minimize,
+    probability,
     runs,
     ...(untilUs === undefined ? {} : { untilUs }),
     ...(extendedToUs === undefined ? {} : { extendedToUs }),
@@ -225,7 +228,7 @@ const MOST_ROWS = 12;
 
 function describe(
   title: string,
-  { keep, cost, share }: CheapestOptions,
+  { constraint, minimize, probability }: CheapestOptions,
   result: CheapestResult,
   { ended, wallMs }: Conducted,
   costUnit: string,
@@ -248,12 +251,12 @@ function describe(
     "",
     `  ${formatCheapest(result, settingText)}`,
     "",
-    `  objective  ${keep}, in ${formatPercent(share)} of the runs`,
-    `  cost       ${cost}${costUnit === "" ? "" : ` (${costUnit})`}`,
+    `  objective  ${constraint}, in ${formatPercent(probability)} of the runs`,
+    `  cost       ${minimize}${costUnit === "" ? "" : ` (${costUnit})`}`,
     `  runs       ${thousands(runs)} in ${Math.round(wallMs / 100) / 10} s`,
-    ...(readCondition(keep).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
-    ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}`]),
-    ...(rows.length === 0 ? [] : ["", ...table([["", "setting", "cost", "held", "example run"], ...rows])]),
+    ...(readCondition(constraint).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
+    ...(ended === undefined ? [] : [`  status     stopped early: ${ENDED_TEXT[ended]}`]),
+    ...(rows.length === 0 ? [] : ["", ...table([["", "setting", "cost", "passed", "example run"], ...rows])]),
     ...(rows.length < measured.length
       ? [
           `  The table shows ${rows.length} of the ${thousands(measured.length)} combinations tried; --json lists all of them.`,

@@ -29,9 +29,9 @@ import { Target } from "../output/atomic-file.ts";
 interface RareOptions extends RareQuestion {
   readonly set: Settings;
   readonly precision: number;
-  readonly runs: number;
+  readonly maxRuns: number;
   readonly confidence?: number;
-  readonly time?: string;
+  readonly timeLimit?: string;
   readonly workers: number;
   readonly out?: string;
   readonly json?: boolean;
@@ -39,27 +39,27 @@ interface RareOptions extends RareQuestion {
 
 export function addRare(program: Command, exit: (code: ExitCode) => void): void {
   program
-    .command("rare")
+    .command("rare-event")
     .description("estimate how long it takes until a queue reaches a length that it hardly ever reaches")
     .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
-    .requiredOption("--watch <level>", 'a number of services over time, such as "waiting + busy of orders"')
-    .requiredOption("--reach <n>", "the rare value", wholeNumber(1_000_000_000))
+    .requiredOption("--gauge <level>", 'a number of services over time, such as "waiting + busy of orders"')
+    .requiredOption("--threshold <n>", "the rare value", wholeNumber(1_000_000_000))
     .addOption(
-      new Option("--calm <n>", "at or below this value the system has recovered")
-        .argParser((text) => (text === "0" ? 0 : wholeNumber(1_000_000_000)(text)))
+      new Option("--baseline <n>", "at or below this value the system has recovered")
+        .argParser(wholeNumber(1_000_000_000, 0))
         .default(0),
     )
     .addOption(settingsOption())
     .option("--seed <seed>", "seed from which all others are derived; default: the scenario's")
-    .option("--effort <n>", "branches tried from each level on", wholeNumber(1_000_000), 200)
+    .option("--splits <n>", "branches tried from each level on", wholeNumber(1_000_000), 200)
     .addOption(
       new Option("--precision <percent>", "half of the interval's width, relative to the result")
         .argParser(parsePrecision)
         .default(0.25, "25%"),
     )
     .addOption(confidenceOption())
-    .option("--runs <n>", "independent estimates at most", wholeNumber(1_000_000), 1_000)
-    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
+    .option("--max-runs <n>", "independent estimates at most", wholeNumber(1_000_000), 1_000)
+    .option("--time-limit <duration>", "wall time limit; prints the partial result when it is reached")
     .addOption(workersOption())
     .option("--out <file>", "write a scenario in which it happens to a .yaml file")
     .option("--json", "print one JSON object")
@@ -69,12 +69,12 @@ export function addRare(program: Command, exit: (code: ExitCode) => void): void 
 async function rare(name: string, options: RareOptions): Promise<ExitCode> {
   const {
     json = false,
-    watch,
-    calm,
-    reach,
-    effort,
+    gauge,
+    baseline,
+    threshold,
+    splits,
     precision,
-    runs,
+    maxRuns,
     confidence = CONFIDENCE,
     workers,
     out,
@@ -85,17 +85,20 @@ async function rare(name: string, options: RareOptions): Promise<ExitCode> {
   const reserved = { ...RESERVED_BY_RARE, seed: "use --seed" };
   const source = await startUp(() => readSource(name, options.set, { reserved }));
   if (!source.ok) return printInputErrors(source.error, json);
-  const question = { watch, calm, reach, effort, ...(seed === undefined ? {} : { seed }) };
+  const question = { gauge, baseline, threshold, splits, ...(seed === undefined ? {} : { seed }) };
   const prepared = await startUp(() => prepareRare(source.value, question));
   if (!prepared.ok) return printInputErrors(prepared.error, json);
-  if (reach <= calm)
-    return printInputErrors([flagError("--reach", `${reach} is not above --calm ${calm}`)], json);
-  const forMs = readWallTime(options.time);
+  if (threshold <= baseline)
+    return printInputErrors(
+      [flagError("--threshold", `${threshold} is not above --baseline ${baseline}`)],
+      json,
+    );
+  const forMs = readWallTime(options.timeLimit);
   if (!forMs.ok) return printInputErrors([forMs.error], json);
   const unwritable = out === undefined ? undefined : Target.check("--out", out);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
 
-  const search = new RareSearch(prepared.value, { confidence, precision, most: runs });
+  const search = new RareSearch(prepared.value, { confidence, precision, most: maxRuns });
   const startMs = performance.now();
   const ended = await carryOut(search, workers, forMs.value);
   const wallMs = Math.round(performance.now() - startMs);
@@ -146,7 +149,7 @@ async function carryOut(
 
 function describe(
   title: string,
-  { watch, reach, calm, confidence = CONFIDENCE, precision, out }: RareOptions,
+  { gauge, threshold, baseline, confidence = CONFIDENCE, precision, out }: RareOptions,
   result: RareResult,
   { ended, wallMs }: { readonly ended: Ended | undefined; readonly wallMs: number },
 ): string {
@@ -156,7 +159,8 @@ function describe(
       everyS &&
       `${spanText(everyS.low, Math.floor)} and ${spanText(everyS.high, Math.ceil)}, with ${formatPercent(confidence)} confidence`,
     precision: everyS === undefined || isPrecise ? undefined : `worse than ±${formatPercent(precision)}`,
-    probability: probability && `${probability.value.toPrecision(3)} each time that it rises above ${calm}`,
+    probability:
+      probability && `${probability.value.toPrecision(3)} each time that it rises above ${baseline}`,
     "direct run": observed && formatObserved(observed),
     splitting:
       inapplicable === undefined
@@ -165,7 +169,7 @@ function describe(
           : counted(estimates, "independent estimate")
         : `not applicable: ${inapplicable}`,
     "wall time": `${Math.round(wallMs / 100) / 10} s`,
-    "cut short": ended && ENDED_TEXT[ended],
+    status: ended && `stopped early: ${ENDED_TEXT[ended]}`,
     scenario: out && (path ? `${out}: it happens at ${formatInstant(path.reachedUs)}` : "none was written"),
   };
   return [
@@ -173,7 +177,7 @@ function describe(
     "",
     everyS === undefined
       ? `  Inconclusive: ${result.inconclusive!}.`
-      : `  ${watch} first reaches ${reach} after about ${spanText(everyS.value)} on average${method === "direct" ? ", as observed in direct runs" : ""}.`,
+      : `  ${gauge} first reaches ${threshold} after about ${spanText(everyS.value)} on average${method === "direct" ? ", as observed in direct runs" : ""}.`,
     "",
     ...Object.entries(details).flatMap(([name, text]) =>
       text === undefined ? [] : `  ${name.padEnd(13)}${text}`,

@@ -18,7 +18,7 @@ export interface OpenedRun {
   readonly saved?: SavedFingerprint;
 }
 
-/** `time`: the help text of `--time`, whose meaning depends on the command. */
+/** `time`: the help text of `--time-limit`, whose meaning depends on the command. */
 export function addRunFlags(command: Command, time: string): Command {
   return command
     .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
@@ -28,7 +28,7 @@ export function addRunFlags(command: Command, time: string): Command {
       "--until <time>",
       "end the run early, at this virtual time; claims about later times are unknown. To extend it, use --set run.until=TIME",
     )
-    .option("--time <duration>", time);
+    .option("--time-limit <duration>", time);
 }
 
 /** `overrides`: the command's own settings, which are applied last and may replace those of `--set`. */

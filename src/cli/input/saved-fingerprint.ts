@@ -29,7 +29,7 @@ export function compareWithSaved(saved: SavedFingerprint, computed: string): Com
   return {
     saved,
     verdict: "invalid",
-    text: `${differs}; either the file was changed, or this is a bug of Lightcone`,
+    text: `${differs}; either the file was changed, or this is an internal error`,
   };
 }
 

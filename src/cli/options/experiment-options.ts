@@ -38,9 +38,9 @@ export function factorsFor(
   return err(settled.error.map((error) => ({ ...error, file: error.file.replace(/^--set /, "--vary ") })));
 }
 
-/** `--time` in ms; undefined where it was not given. */
-export function readWallTime(time: string | undefined): Result<number | undefined, InputError> {
-  if (time === undefined) return ok(undefined);
-  const us = readPositive("--time", time);
+/** `--time-limit` in ms; undefined where it was not given. */
+export function readWallTime(timeLimit: string | undefined): Result<number | undefined, InputError> {
+  if (timeLimit === undefined) return ok(undefined);
+  const us = readPositive("--time-limit", timeLimit);
   return us.ok ? ok(us.value / 1000) : us;
 }

@@ -11,26 +11,26 @@ import type { Scenario } from "../../scenario/index.ts";
 export interface LimitOptions {
   readonly seed?: string;
   readonly until?: string;
-  readonly time?: string;
+  readonly timeLimit?: string;
 }
 
 export interface Limits {
   readonly seed?: string;
   readonly untilUs?: number;
-  /** True once the wall time is up, counted from the reading of the flags; never without `--time`. */
+  /** True once the wall time is up, counted from the reading of the flags; never without `--time-limit`. */
   readonly shouldStop: () => boolean;
 }
 
 /** Reads the flags that bound a run of this scenario. */
 export function readLimits(
-  { seed, until, time }: LimitOptions,
+  { seed, until, timeLimit }: LimitOptions,
   scenario: Scenario,
 ): Result<Limits, InputError[]> {
   const errors: InputError[] = [];
   const wrongSeed = seed === undefined ? undefined : seedProblem(seed);
   if (wrongSeed !== undefined) errors.push({ ...placeOf("--seed"), problem: wrongSeed });
   const untilUs = until === undefined ? undefined : readPositive("--until", until);
-  const timeUs = time === undefined ? undefined : readPositive("--time", time);
+  const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);
   for (const read of [untilUs, timeUs]) if (read?.ok === false) errors.push(read.error);
   if (untilUs?.ok === true && untilUs.value > scenario.untilUs) {
     const end = formatDuration(scenario.untilUs);

@@ -8,22 +8,10 @@ function percent(text: string, least: number, most: number): number | undefined 
   return value >= least && value <= most ? value / 100 : undefined;
 }
 
-/** How often to repeat: until intervals are as narrow as `precision`, or `runs` times. */
-export type Repeat = { readonly precision: number } | { readonly runs: number };
-
 /** More runs than this are refused: a mistyped number should not take a week. */
 export const MOST_RUNS = 10_000_000;
 /** More threads than this are refused: each takes memory, and more than there are cores gain nothing. */
 const MOST_WORKERS = 256;
-
-export function parseRepeat(text: string): Repeat {
-  const precision = percent(text, 0.01, 50);
-  if (precision !== undefined) return { precision };
-  if (/^\d+$/.test(text) && Number(text) >= 2 && Number(text) <= MOST_RUNS) return { runs: Number(text) };
-  throw new InvalidArgumentError(
-    `expected a precision from 0.01% to 50%, such as 2%, or a number of runs from 2 to ${MOST_RUNS}`,
-  );
-}
 
 export function parsePrecision(text: string): number {
   const precision = percent(text, 0.01, 50);
@@ -34,7 +22,7 @@ export function parsePrecision(text: string): number {
 export function parseShare(text: string): number {
   const share = percent(text, 1, 99);
   if (share !== undefined) return share;
-  throw new InvalidArgumentError("expected a share from 1% to 99%, such as 95%");
+  throw new InvalidArgumentError("expected a probability from 1% to 99%, such as 95%");
 }
 
 export const CONFIDENCE = 0.95;
@@ -58,10 +46,10 @@ export function workersOption(): Option {
     .default(availableParallelism());
 }
 
-export function wholeNumber(most: number): (text: string) => number {
+export function wholeNumber(most: number, min = 1): (text: string) => number {
   return (text) => {
-    const count = /^\d+$/.test(text) ? Number(text) : 0;
-    if (count >= 1 && count <= most) return count;
-    throw new InvalidArgumentError(`expected a whole number from 1 to ${most}`);
+    const count = /^\d+$/.test(text) ? Number(text) : -1;
+    if (count >= min && count <= most) return count;
+    throw new InvalidArgumentError(`expected a whole number from ${min} to ${most}`);
   };
 }

@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import { Option, type Command } from "commander";
 import type { InputError } from "../../base/index.ts";
 
 /**
@@ -11,7 +11,7 @@ export function unusedFlags(
   reasons: Readonly<Record<string, string | false>>,
 ): InputError[] {
   return Object.entries(reasons).flatMap(([flag, problem]) =>
-    problem !== false && command.getOptionValueSource(flag) === "cli"
+    problem !== false && command.getOptionValueSource(new Option(`--${flag}`).attributeName()) === "cli"
       ? [{ file: `--${flag}`, line: 0, column: 0, problem }]
       : [],
   );

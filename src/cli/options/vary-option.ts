@@ -28,7 +28,7 @@ export function varyOption(): Option {
     "values of a parameter or a document path, also linear(0..0.3, 7) or log(1ms..1s, 4); may be repeated",
   )
     .argParser<VariedText["vary"]>((text, before) => [...(before ?? []), parseVaried(text)])
-    .default([], "nothing");
+    .default([], "none");
 }
 
 /** More points than this are refused, as more combinations are. */
@@ -40,7 +40,7 @@ export function sampleOption(): Option {
     "not every combination but n points spread over all parameters; --vary takes ranges, such as loss=0..0.3. By the Sobol sequence, or latin:n, random:n",
   )
     .argParser(parseSample)
-    .conflicts("against");
+    .conflicts("baseline");
 }
 
 function parseSample(text: string): SamplePlan {

@@ -69,8 +69,8 @@ function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[
 /** Returns the table cells for a metric over `all` runs: a fraction of the runs if it is boolean, and a mean otherwise. */
 export function metricText(name: string, mean: MeanOfRuns, all: number): readonly string[] {
   if (!isYesOrNo(name) || mean.value === undefined) return meanText(mean, unitOfMetric(name), all);
-  const held = Math.round(mean.value * mean.runs);
-  return [...shareText({ ...mean, held }, mean.runs), excludedText(mean, all).join("; ")];
+  const passed = Math.round(mean.value * mean.runs);
+  return [...shareText({ ...mean, passed }, mean.runs), excludedText(mean, all).join("; ")];
 }
 
 /** Formats a requested precision. It is relative to the mean, except for a boolean metric. */
@@ -107,15 +107,15 @@ export function unattainableText({ unattainable = [], metrics }: ReplicationResu
 }
 
 /** `98.5%  94.2 to 99.8%  197 of 200`: the share of runs in which a check or claim held. */
-export function shareText({ value, low, high, held, runs }: ShareOfRuns, all: number): readonly string[] {
+export function shareText({ value, low, high, passed, runs }: ShareOfRuns, all: number): readonly string[] {
   if (value === undefined) return ["–", "", "no run could decide it"];
   const points = (share: number): string => String(toPercent(share, 1));
   // 0% and 100% mean no run and every run.
-  const isRoundedAway = held > 0 && held < runs && ["0", "100"].includes(points(value));
+  const isRoundedAway = passed > 0 && passed < runs && ["0", "100"].includes(points(value));
   return [
     `${isRoundedAway ? (value < 0.5 ? "<0.1" : ">99.9") : points(value)}%`,
     `${roundOutward(Math.min(low!, 0.999), Math.max(high!, 0.001), 0.001).map(points).join(" to ")}%`,
-    `${thousands(held)} of ${thousands(runs)} runs${runs < all ? `; ${thousands(all - runs)} more could not decide it` : ""}`,
+    `${thousands(passed)} of ${thousands(runs)} runs${runs < all ? `; ${thousands(all - runs)} more could not decide it` : ""}`,
   ];
 }
 

@@ -41,9 +41,9 @@ export function formatClaim({ verdict, say, expect, found, isForOtherSettings }:
 
 /** The mark of a check; one that expects a violation is as it should be when it finds one. */
 export function checkMark({ verdict, expected }: Pick<CheckResult, "verdict" | "expected">): string {
-  if (verdict === "inapplicable" && expected === undefined) return "– does not apply";
+  if (verdict === "inapplicable" && expected === undefined) return "– not applicable";
   if (verdict === "unknown" || expected === undefined) return verdictMark(verdict as Verdict);
-  const found = verdict === "inapplicable" ? "does not apply" : verdict;
+  const found = verdict === "inapplicable" ? "not applicable" : verdict;
   return verdict === expected ? `✓ ${found}, as expected` : `✗ ${found}, expected ${expected}`;
 }
 

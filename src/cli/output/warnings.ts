@@ -18,18 +18,18 @@ import { tell } from "./print.ts";
 import { parseVaried, type Settings } from "../options/settings.ts";
 
 /** Commands that inject faults of their own. */
-const FAULT_SEARCHES = ["fuzz", "explore"];
+const FAULT_SEARCHES = ["fuzz", "model-check"];
 const COMMANDS = [
   ...FAULT_SEARCHES,
   "run",
-  "claims",
+  "compare",
   "sweep",
-  "boundary",
+  "threshold",
   "sensitivity",
-  "cheapest",
-  "rare",
+  "optimize",
+  "rare-event",
   "export",
-  "verify",
+  "check-determinism",
 ];
 const MAX_VARIANTS = 64;
 
@@ -45,33 +45,34 @@ export function addWarnings(program: Command): void {
     command.hook("preAction", async () => {
       const {
         set = [],
-        repeat,
+        seeds,
+        precision,
         metric = [],
-        keep,
-        cost,
-        until,
+        constraint,
+        minimize,
+        condition = constraint,
       } = command.opts<{
         set?: Settings;
-        repeat?: unknown;
+        seeds?: number;
+        precision?: number;
         metric?: string[];
-        keep?: string;
-        cost?: string;
-        until?: string;
+        constraint?: string;
+        minimize?: string;
+        condition?: string;
       }>();
       // The metrics in the condition of a search can give a setting its effect.
-      const condition = command.name() === "boundary" ? until : keep;
       const measured = condition === undefined ? [] : conditionSettings(readCondition(condition));
       const file = command.args[0]!;
       // A single run prints its own warnings.
-      if (command.name() === "run" && repeat === undefined) return;
+      if (command.name() === "run" && (seeds ?? precision) === undefined) return;
       const warnings = await startUp(() => {
         const variants = variantsOf(varied).map((variant) => [...set, ...variant, ...measured]);
         const paths = varied.map((text) => parseVaried(text)[0]);
-        const price = cost === undefined ? undefined : readCost(cost, paths);
+        const price = minimize === undefined ? undefined : readCost(minimize, paths);
         const metrics = price?.ok && price.value.kind === "metric" ? [price.value.metric] : metric;
         return warningsOfVariants(file, variants, metrics, {
           addsFaults: FAULT_SEARCHES.includes(command.name()),
-          isEndless: command.name() === "rare",
+          isEndless: command.name() === "rare-event",
         });
       });
       for (const line of formatWarnings(warnings)) tell(line, true);

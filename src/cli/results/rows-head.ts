@@ -15,12 +15,12 @@ export interface RowsHead {
 const WHOLE: Shard = { number: 1, of: 1 };
 
 export function headOf(source: SweepSource, question: SweepQuestion, shard = WHOLE): RowsHead {
-  const { vary, set, metric, seeds, precision, runs, confidence, against } = question;
-  const own = { vary, set, metric, seeds, precision, runs, confidence, against };
+  const { vary, set, metric, seeds, precision, maxRuns, confidence, baseline } = question;
+  const own = { vary, set, metric, seeds, precision, maxRuns, confidence, baseline };
   return { engine: ENGINE, shard, source, question: own };
 }
 
-const OTHERS = ["seeds", "precision", "runs", "confidence", "against"] as const;
+const OTHERS = ["seeds", "precision", "confidence", "baseline"] as const;
 
 /** What makes the rows of one file no part of another one's sweep, each in a few words; the file's own name may be another. */
 export function differencesOf(one: RowsHead, other: RowsHead): string[] {
@@ -33,6 +33,7 @@ export function differencesOf(one: RowsHead, other: RowsHead): string[] {
     ...told("--vary", one.question.vary, other.question.vary),
     ...told("--metric", one.question.metric, other.question.metric),
     ...OTHERS.flatMap((name) => told(`--${name}`, one.question[name], other.question[name])),
+    ...told("--max-runs", one.question.maxRuns, other.question.maxRuns),
     ...told("shards", one.shard.of, other.shard.of),
   ];
 }

@@ -10,7 +10,7 @@ export interface Shrunk {
 
 /** Opens a scenario, reproduces its violation and shrinks it. Publishes each smaller failing scenario. */
 export default function shrinkFile(
-  { file, set, runs }: { readonly file: string; readonly set: Settings; readonly runs: number },
+  { file, set, maxRuns }: { readonly file: string; readonly set: Settings; readonly maxRuns: number },
   publish: (smallest: Shrunk) => void,
 ): Result<Shrunk, readonly InputError[]> {
   const opened = openScenario(file, set);
@@ -26,5 +26,5 @@ export default function shrinkFile(
     return err([{ file: scenario.file, line: 0, column: 0, problem }]);
   }
   onFind(find);
-  return ok({ title, failure: reduce({ find, demanded: scenario.checks, tries: runs }, runner, onFind) });
+  return ok({ title, failure: reduce({ find, demanded: scenario.checks, tries: maxRuns }, runner, onFind) });
 }

@@ -52,7 +52,7 @@ export interface TriedSetting {
   readonly coverage?: Coverage;
   /** Absent before the first run. */
   readonly requests?: RequestCounts;
-  readonly held: number;
+  readonly passed: number;
   /** All runs, including the `undecided` ones, which could not tell whether the objective held. */
   readonly runs: number;
   readonly undecided: number;
@@ -96,7 +96,7 @@ interface Candidate {
   whyUnbounded?: string | undefined;
   coverage?: Coverage;
   requests?: RequestCounts;
-  held: number;
+  passed: number;
   /** Runs, and those of them that could tell. */
   runs: number;
   decided: number;
@@ -143,7 +143,7 @@ export class CheapestSearch implements Experiment {
       costs: [],
       totals: { low: 0, high: 0 },
       isUnbounded: false,
-      held: 0,
+      passed: 0,
       runs: 0,
       decided: 0,
       evidence: new Map(),
@@ -192,11 +192,11 @@ export class CheapestSearch implements Experiment {
       this.#scope = widenScope(this.#scope, row);
       one.runs++;
       one.requests = addRequests(one.requests, row);
-      const held = hasHeld(condition, row);
-      if (held !== undefined) one.decided++;
-      if (held === true) one.held++;
+      const passed = hasHeld(condition, row);
+      if (passed !== undefined) one.decided++;
+      if (passed === true) one.passed++;
       one.growingBacklog ??= row.growingBacklog;
-      if (!one.evidence.has(held)) one.evidence.set(held, row.evidence);
+      if (!one.evidence.has(passed)) one.evidence.set(passed, row.evidence);
       if (cost.kind === "metric") addCost(one, row, cost.metric);
     }
     this.#runs += rows.length;
@@ -208,7 +208,7 @@ export class CheapestSearch implements Experiment {
     const tried = candidates.map((one) => this.#describe(one));
     const best =
       tried.find(({ verdict }) => verdict === "holds") ??
-      tried.find(({ verdict, held }) => verdict === "open" && held > 0);
+      tried.find(({ verdict, passed }) => verdict === "open" && passed > 0);
     const rivals = best === undefined ? 0 : this.#rivalsOf(candidates[tried.indexOf(best)]!).length;
     const isFound = best?.verdict === "holds" && Number.isFinite(best.cost) && rivals === 0;
     const kind = isFound
@@ -269,7 +269,7 @@ export class CheapestSearch implements Experiment {
     const failing = this.#inOrder().filter(
       (one) =>
         this.#verdictOf(one) === "fails" &&
-        one.held <= one.runs / 2 &&
+        one.passed <= one.runs / 2 &&
         (best === undefined || priceOf(one) < priceOf(best)),
     );
     this.#placed = (isCheckingBest ? [best!] : failing.slice(-MAX_PROBES)).flatMap((one) => {
@@ -285,7 +285,7 @@ export class CheapestSearch implements Experiment {
   /** The cheapest first; of equally dear ones, those that hold more often. */
   #inOrder(): Candidate[] {
     return this.#candidates.toSorted(
-      (one, other) => priceOf(one) - priceOf(other) || other.held * one.runs - one.held * other.runs,
+      (one, other) => priceOf(one) - priceOf(other) || other.passed * one.runs - one.passed * other.runs,
     );
   }
 
@@ -295,7 +295,7 @@ export class CheapestSearch implements Experiment {
    */
   #isContender(one: Candidate): boolean {
     const verdict = this.#verdictOf(one);
-    return verdict === "holds" || (verdict === "open" && (!this.#isOver(one) || one.held === one.runs));
+    return verdict === "holds" || (verdict === "open" && (!this.#isOver(one) || one.passed === one.runs));
   }
 
   /** True when more runs are not needed, or not allowed. */
@@ -312,20 +312,20 @@ export class CheapestSearch implements Experiment {
       return long?.contradiction === undefined ? "holds" : long.undecided > 0 ? "undecided" : "fails";
     }
     if (interval.high < share) return "fails";
-    const cannotHold = shareInterval(one.held, one.runs, confidence)!.high < share;
+    const cannotHold = shareInterval(one.passed, one.runs, confidence)!.high < share;
     return cannotHold && one.runs >= Math.min(mostRuns, MIN_RUNS_UNDECIDED) ? "undecided" : "open";
   }
 
-  #shareOf({ held, runs, decided }: Candidate): Estimate | undefined {
-    const atLeast = shareInterval(held, runs, this.#plan.confidence);
+  #shareOf({ passed, runs, decided }: Candidate): Estimate | undefined {
+    const atLeast = shareInterval(passed, runs, this.#plan.confidence);
     if (atLeast === undefined || decided === runs) return atLeast;
-    return { ...atLeast, high: shareInterval(held + runs - decided, runs, this.#plan.confidence)!.high };
+    return { ...atLeast, high: shareInterval(passed + runs - decided, runs, this.#plan.confidence)!.high };
   }
 
   #describe(one: Candidate): TriedSetting {
-    const { set, held, runs, decided, coverage, requests } = one;
+    const { set, passed, runs, decided, coverage, requests } = one;
     const [share, verdict] = [this.#shareOf(one), this.#verdictOf(one)];
-    const mayHold = verdict === "holds" || (verdict === "open" && held > 0);
+    const mayHold = verdict === "holds" || (verdict === "open" && passed > 0);
     const outcomes = verdict === "fails" ? [false] : mayHold ? [true] : [undefined, false, true];
     const longRuns = one.longRuns?.result;
     const isMeasured = Number.isFinite(costOf(one));
@@ -343,7 +343,7 @@ export class CheapestSearch implements Experiment {
       ...(one.whyUnbounded === undefined ? {} : { whyUnbounded: one.whyUnbounded }),
       ...(coverage === undefined ? {} : { coverage }),
       ...(requests === undefined ? {} : { requests }),
-      held,
+      passed,
       runs,
       undecided: runs - decided,
       ...(share === undefined ? {} : { share }),
@@ -381,7 +381,7 @@ function formatAnswer(result: CheapestResult, formatSetting: (set: SweepSet) => 
     );
     return `Inconclusive: ${undecided?.evidence ?? "too few runs to name a combination"}.`;
   }
-  const { set, cost, held, runs, verdict } = best;
+  const { set, cost, passed, runs, verdict } = best;
   const note = formatCostNote(best);
   if (Number.isNaN(cost))
     return "Inconclusive: the runs give no value for the cost, or they end in a transient that can still change it (a growing backlog, a draining reserve or a filling cache). Use a longer run.until, or limit the time span of the cost.";
@@ -389,7 +389,7 @@ function formatAnswer(result: CheapestResult, formatSetting: (set: SweepSet) => 
     return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${best.whyUnbounded === undefined ? note : ` (${best.whyUnbounded})`}, and no combination with a finite cost was shown to meet the objective. Add capacity, or use a lower percentile as the cost.`;
   const found = `${formatSetting(set)}, at a cost of ${Number(cost.toPrecision(6))}${note}`;
   if (verdict !== "holds")
-    return `Perhaps ${found}${scope === "" ? "" : `,${scope}`}: it held in ${held} of ${runs} runs, too few to be sure.`;
+    return `Perhaps ${found}${scope === "" ? "" : `,${scope}`}: it passed in ${passed} of ${runs} runs, too few to be sure.`;
   const confirmation = scope === "" ? "" : ` ${formatConfirmation(best.longRuns, best.longRunsSkipped)}`;
   return kind === "found"
     ? `The cheapest${scope}: ${found}.${confirmation}`
@@ -405,9 +405,9 @@ export function formatCostNote({ costBounds, coverage, missingCosts, runs }: Tri
 }
 
 /** Formats the number of runs in which a setting met the objective, for the CLI and the web app. */
-export function formatHeld({ held, runs, undecided, longRuns }: TriedSetting): string {
+export function formatHeld({ passed, runs, undecided, longRuns }: TriedSetting): string {
   const long = longRuns && `; ${formatLongRuns(longRuns)}`;
-  return `${held} of ${runs}${undecided === 0 ? "" : `, ${undecided} undecided`}${long ?? ""}`;
+  return `${passed} of ${runs}${undecided === 0 ? "" : `, ${undecided} undecided`}${long ?? ""}`;
 }
 
 function addCost(candidate: Candidate, row: SweepRow, metric: string): void {

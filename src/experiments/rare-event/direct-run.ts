@@ -40,8 +40,8 @@ export function observeDirectly(
   seed: string,
   shouldStop: () => boolean,
 ): DirectRun {
-  const { calm, reach, effort } = plan;
-  const maxEvents = effort * EVENTS_PER_EFFORT;
+  const { baseline, threshold, splits } = plan;
+  const maxEvents = splits * EVENTS_PER_EFFORT;
   const heights: number[] = [];
   const hitsUs: number[] = [];
   let [events, durationUs, calmUs, maxLevel] = [0, 0, 0, 0];
@@ -50,25 +50,25 @@ export function observeDirectly(
   for (let isRunning = true; isRunning;) {
     const runSeed = hitsUs.length === 0 ? seed : `${seed}.0.${hitsUs.length}`;
     const { cluster, levelOf } = startRun(spec, plan, runSeed);
-    let height = calm;
-    for (let beforeUs = 0; height < reach && hasBudget() && cluster.step(); events++) {
-      const level = Math.min(levelOf(), reach);
-      if (height === calm) calmUs += cluster.nowUs - beforeUs;
-      else if (level <= calm) heights.push(height);
-      height = level <= calm ? calm : Math.max(height, level);
+    let height = baseline;
+    for (let beforeUs = 0; height < threshold && hasBudget() && cluster.step(); events++) {
+      const level = Math.min(levelOf(), threshold);
+      if (height === baseline) calmUs += cluster.nowUs - beforeUs;
+      else if (level <= baseline) heights.push(height);
+      height = level <= baseline ? baseline : Math.max(height, level);
       maxLevel = Math.max(maxLevel, level);
       beforeUs = cluster.nowUs;
     }
     durationUs += cluster.nowUs;
-    if (height > calm) heights.push(height);
-    if (height === reach) hitsUs.push(cluster.nowUs);
-    isRunning = height === reach && change === undefined && hitsUs.length < MAX_HITS;
+    if (height > baseline) heights.push(height);
+    if (height === threshold) hitsUs.push(cluster.nowUs);
+    isRunning = height === threshold && change === undefined && hitsUs.length < MAX_HITS;
   }
 
   heights.sort((one, other) => other - one);
   // That the next level was never reached is evidence too.
   const levels = new Set([
-    Math.min(reach, maxLevel + 1),
+    Math.min(threshold, maxLevel + 1),
     ...PEAK_RANKS.flatMap((rank) => heights[rank - 1] ?? []),
   ]);
   const peaks = Array.from(levels, (level) => ({ level, count: heights.lastIndexOf(level) + 1 }));

@@ -12,11 +12,11 @@ import { levelReader, type WatchedLevel } from "./watched-level.ts";
 export interface RarePlan {
   readonly watched: WatchedLevel;
   /** At or below it the system is well. */
-  readonly calm: number;
+  readonly baseline: number;
   /** The rare level. */
-  readonly reach: number;
+  readonly threshold: number;
   /** Branches that are tried from each level on. */
-  readonly effort: number;
+  readonly splits: number;
 }
 
 /** One estimate. */
@@ -112,21 +112,21 @@ class Sampler {
   }
 
   estimate(probeLevels: readonly number[]): RareEstimate {
-    const { reach, effort, calm } = this.#plan;
+    const { threshold, splits, baseline } = this.#plan;
     let { arrivals, calmUs: cycleUs } = this.#leaveCalm();
     let probability = 1;
-    const probes = probeLevels.map((probe): number => (probe <= calm + 1 ? 1 : 0));
-    for (let level = calm + 1; level < reach && arrivals.length > 0;) {
+    const probes = probeLevels.map((probe): number => (probe <= baseline + 1 ? 1 : 0));
+    for (let level = baseline + 1; level < threshold && arrivals.length > 0;) {
       const next = this.#nextLevel(arrivals, level);
       const passed: Arrival[] = [];
-      for (let branch = 0; branch < effort; branch++) {
+      for (let branch = 0; branch < splits; branch++) {
         const { arrival, highest, durationUs } = this.#branch(this.#draw(arrivals), next);
-        cycleUs += (probability * durationUs) / effort;
+        cycleUs += (probability * durationUs) / splits;
         for (const [index, probe] of probeLevels.entries())
-          if (level < probe && probe <= Math.min(next, highest)) probes[index]! += probability / effort;
+          if (level < probe && probe <= Math.min(next, highest)) probes[index]! += probability / splits;
         if (arrival !== undefined) passed.push(arrival);
       }
-      probability *= passed.length / effort;
+      probability *= passed.length / splits;
       arrivals = passed;
       level = next;
     }
@@ -139,35 +139,35 @@ class Sampler {
 
   /** Returns runs that have just left the calm level, and the mean time that they had spent there. */
   #leaveCalm(): { readonly arrivals: readonly Arrival[]; readonly calmUs: number } {
-    const { calm, reach, effort } = this.#plan;
+    const { baseline, threshold, splits } = this.#plan;
     const arrivals: Arrival[] = [];
     let calmUs = 0;
     // A system may never recover from the target level, so a new run starts there.
-    for (let run = 0; arrivals.length < effort && !this.#isStuck; run++) {
+    for (let run = 0; arrivals.length < splits && !this.#isStuck; run++) {
       const seed = `${this.#seed}.0.${run}`;
       const { cluster, levelOf } = startRun(this.#spec, this.#plan, seed);
       let [level, beforeUs, leftAt] = [0, 0, 0];
-      while (arrivals.length < effort && level < reach && this.#step(cluster, leftAt)) {
-        const wasCalm = level <= calm;
+      while (arrivals.length < splits && level < threshold && this.#step(cluster, leftAt)) {
+        const wasCalm = level <= baseline;
         level = levelOf();
         if (wasCalm) calmUs += cluster.nowUs - beforeUs;
         beforeUs = cluster.nowUs;
-        if (!wasCalm || level <= calm) continue;
+        if (!wasCalm || level <= baseline) continue;
         arrivals.push({ seed, checkpoint: cluster.checkpoint(), reseeds: [] });
         leftAt = cluster.events;
       }
     }
-    return { arrivals, calmUs: calmUs / effort };
+    return { arrivals, calmUs: calmUs / splits };
   }
 
   /** The level that about one of seven branches reach. */
   #nextLevel(arrivals: readonly Arrival[], level: number): number {
-    const { effort, reach } = this.#plan;
+    const { splits, threshold } = this.#plan;
     const highest = Array.from(
-      { length: Math.max(10, Math.round(effort * SCOUTS)) },
-      () => this.#branch(this.#draw(arrivals), reach).highest,
+      { length: Math.max(10, Math.round(splits * SCOUTS)) },
+      () => this.#branch(this.#draw(arrivals), threshold).highest,
     ).sort((one, other) => other - one);
-    return Math.min(reach, Math.max(level + 1, highest[Math.floor(highest.length * PASSING)]!));
+    return Math.min(threshold, Math.max(level + 1, highest[Math.floor(highest.length * PASSING)]!));
   }
 
   #draw(arrivals: readonly Arrival[]): Arrival {
@@ -189,7 +189,7 @@ class Sampler {
     // One event can raise the level by more than one.
     if (level >= until) return { highest: level, durationUs: 0, arrival: from };
     let highest = level;
-    while (this.#plan.calm < level && level < until && this.#step(cluster, checkpoint.events)) {
+    while (this.#plan.baseline < level && level < until && this.#step(cluster, checkpoint.events)) {
       level = levelOf();
       highest = Math.max(highest, level);
     }

@@ -11,10 +11,10 @@ import { readWatchedLevel } from "./watched-level.ts";
 
 /** What is asked: the level as text, and where it begins and ends. Plain data. */
 export interface RareQuestion {
-  readonly watch: string;
-  readonly calm: number;
-  readonly reach: number;
-  readonly effort: number;
+  readonly gauge: string;
+  readonly baseline: number;
+  readonly threshold: number;
+  readonly splits: number;
   /** The seed from which all others are derived. Default: the scenario's. */
   readonly seed?: string;
 }
@@ -75,9 +75,9 @@ export function prepareRare(
   if (!endless.ok) return endless;
   const scenario = endless.value;
   const spec = compile(scenario);
-  const { watch, calm, reach, effort } = question;
-  const watched = readWatchedLevel(watch, spec.nodes);
-  if (!watched.ok) return err([{ file: "--watch", line: 0, column: 0, problem: watched.error }]);
+  const { gauge, baseline, threshold, splits } = question;
+  const watched = readWatchedLevel(gauge, spec.nodes);
+  if (!watched.ok) return err([{ file: "--gauge", line: 0, column: 0, problem: watched.error }]);
   return ok({
     source,
     question,
@@ -86,7 +86,7 @@ export function prepareRare(
     scenario,
     spec,
     change,
-    plan: { watched: watched.value, calm, reach, effort },
+    plan: { watched: watched.value, baseline, threshold, splits },
   });
 }
 

@@ -150,18 +150,18 @@ export class RareSearch {
   #whyInconclusive({ hitsUs, maxLevel, isPartial }: DirectRun, inapplicable: string | undefined): string {
     const estimates = this.#estimates;
     if (this.#prepared.change !== undefined) return `the scenario is not stationary; ${this.#alternative()}`;
-    if (hitsUs[0] === 0) return "the level is reached at the start; try a higher --reach";
+    if (hitsUs[0] === 0) return "the level is reached at the start; try a higher --threshold";
     if (isPartial) return UNFINISHED;
     if (inapplicable !== undefined && maxLevel === 0)
       return "the level stayed at 0 in the direct run; check that the scenario has a load that can raise it";
     if (inapplicable !== undefined)
-      return `splitting does not apply, and the direct run has too few hits; ${hitsUs.length === 0 ? "try a lower --reach or" : "try"} a larger --effort`;
+      return `splitting does not apply, and the direct run has too few hits; ${hitsUs.length === 0 ? "try a lower --threshold or" : "try"} a larger --splits`;
     if (estimates.length < MIN_EFFECTIVE_SAMPLES)
-      return `an interval needs at least ${MIN_EFFECTIVE_SAMPLES} estimates; allow more time or more --runs`;
+      return `an interval needs at least ${MIN_EFFECTIVE_SAMPLES} estimates; allow more time or more --max-runs`;
     const highest = estimates.reduce((max, one) => Math.max(max, one.maxLevel), maxLevel);
-    return highest < this.#prepared.plan.reach
-      ? `no branch exceeded ${highest}; unless the scenario limits the level, try a larger --effort`
-      : "a few estimates dominate the mean; try a larger --effort, or allow more time or more --runs";
+    return highest < this.#prepared.plan.threshold
+      ? `no branch exceeded ${highest}; unless the scenario limits the level, try a larger --splits`
+      : "a few estimates dominate the mean; try a larger --splits, or allow more time or more --max-runs";
   }
 
   /** The `time until` metrics read one measure at one node, so they cannot replace a sum. */
@@ -169,28 +169,28 @@ export class RareSearch {
     const { measures, nodes } = this.#prepared.plan.watched;
     const metric = `time until ${measures.join(" + ")}`;
     return nodes.length === 1 && findMetric(metric) !== undefined
-      ? `measure the time until a periodic sample shows the level instead, as in \`lightcone run FILE --repeat 10% --metric "${metric} >= ${this.#prepared.plan.reach} of ${nodes[0]!}"\``
+      ? `measure the time until a periodic sample shows the level instead, as in \`lightcone run FILE --precision 10% --metric "${metric} >= ${this.#prepared.plan.threshold} of ${nodes[0]!}"\``
       : "remove its scheduled changes";
   }
 
   #findViolatedAssumption({ durationUs, calmUs, excursions, rareBranch }: DirectRun): string | undefined {
     const { change, scenario, plan } = this.#prepared;
-    const { calm, effort } = plan;
+    const { baseline, splits } = plan;
     if (change !== undefined) return change;
-    if (durationUs === 0 && excursions > 0) return `the level is above ${calm} from the start`;
-    if (excursions === 0) return `the level never rises above ${calm} in the direct run`;
-    if (excursions < effort)
+    if (durationUs === 0 && excursions > 0) return `the level is above ${baseline} from the start`;
+    if (excursions === 0) return `the level never rises above ${baseline} in the direct run`;
+    if (excursions < splits)
       return 2 * calmUs > durationUs
-        ? `the level seldom rises above ${calm}: --calm is above its usual level, or the load is very low`
-        : `the level seldom returns to ${calm}: the system is overloaded, or --calm is below its usual level`;
+        ? `the level seldom rises above ${baseline}: --baseline is above its usual level, or the load is very low`
+        : `the level seldom returns to ${baseline}: the system is overloaded, or --baseline is below its usual level`;
     // Each estimate starts its branches from the first `effort` excursions of a run.
-    const cycle = findSlowCycle(scenario, (durationUs * effort) / excursions);
+    const cycle = findSlowCycle(scenario, (durationUs * splits) / excursions);
     if (cycle !== undefined) return `${cycle.description}, so the risk depends on the time`;
     // Splitting follows a gradual rise, and misses a level that results from one extreme draw.
     const jump = findHeavyTail(scenario) ?? rareBranch;
     if (jump !== undefined) return `a single rare event may cause the level: ${jump}`;
     return this.#estimates.some(({ isStuck }) => isStuck)
-      ? `some runs neither reach the level nor return to ${calm}: the system can stay in between, so try a lower --reach`
+      ? `some runs neither reach the level nor return to ${baseline}: the system can stay in between, so try a lower --threshold`
       : undefined;
   }
 

@@ -154,7 +154,7 @@ export async function steadyLatencies(
 
 function describeMetastability({ cluster }: Run, feedback: readonly string[]): string | undefined {
   if (feedback.length === 0) return undefined;
-  return `The interval describes only the regime observed during the first ${formatDuration(cluster.spec.untilUs)}. A burst of load can sustain itself through ${formatList(feedback)}, so the system may collapse later; \`lightcone rare\` estimates how soon.`;
+  return `The interval describes only the regime observed during the first ${formatDuration(cluster.spec.untilUs)}. A burst of load can sustain itself through ${formatList(feedback)}, so the system may collapse later; \`lightcone rare-event\` estimates how soon.`;
 }
 
 /** Describes how a group fails to return to its estimated state in a stress run; undefined if it returns. */
@@ -169,7 +169,7 @@ function findCollapse(
   const change = findLaterChange(mean, group, laterRequests(cluster, settledUs));
   return (
     change &&
-    `the current state may be only metastable: in ${stalls}, ${change}, long after the last stall. \`lightcone rare\` estimates the time until a collapse`
+    `the current state may be only metastable: in ${stalls}, ${change}, long after the last stall. \`lightcone rare-event\` estimates the time until a collapse`
   );
 }
 
@@ -231,7 +231,7 @@ function estimate(
     ) as [Estimate, Estimate];
     if (own.low > other.high || other.low > own.high)
       return inconclusive(
-        `a pilot run with another seed differs by more than the batch means explain: its mean latency is ${Number(other.value.toPrecision(4))} ms, and that of this run ${Number(own.value.toPrecision(4))} ms. Use --repeat instead of --steady`,
+        `a pilot run with another seed differs by more than the batch means explain: its mean latency is ${Number(other.value.toPrecision(4))} ms, and that of this run ${Number(own.value.toPrecision(4))} ms. Use --seeds instead of --steady-state`,
       );
   }
   return mean.kind === "found"

@@ -34,7 +34,7 @@ export interface Cell {
 
 /** Runs in which a check or a claim was `valid`, of those that could decide it. */
 interface Held {
-  held: number;
+  passed: number;
   runs: number;
 }
 
@@ -56,7 +56,7 @@ export interface MeanOfRuns extends Partial<SampleMean> {
 
 /** The share of runs in which a check or a claim was valid. */
 export interface ShareOfRuns extends Partial<Estimate> {
-  readonly held: number;
+  readonly passed: number;
   /** Runs that could decide it: neither `unknown` nor `inapplicable`. */
   readonly runs: number;
 }
@@ -76,8 +76,8 @@ export interface CellSummary {
 export function createCell(results: SweepColumns["results"]): Cell {
   const namesOf = (kind: string): string[] =>
     results.filter((column) => column.kind === kind).map(({ name }) => name);
-  const held = (kind: string): ReadonlyMap<string, Held> =>
-    new Map(namesOf(kind).map((name) => [name, { held: 0, runs: 0 }]));
+  const passed = (kind: string): ReadonlyMap<string, Held> =>
+    new Map(namesOf(kind).map((name) => [name, { passed: 0, runs: 0 }]));
   const metrics = namesOf("metric");
   return {
     runs: 0,
@@ -86,8 +86,8 @@ export function createCell(results: SweepColumns["results"]): Cell {
     metrics: new Map(metrics.map((name) => [name, createTally()])),
     coverage: new Map(),
     bounded: new Map(),
-    checks: held("check"),
-    claims: held("claim"),
+    checks: passed("check"),
+    claims: passed("claim"),
   };
 }
 
@@ -110,8 +110,8 @@ export function addRow(cell: Cell, row: SweepRow): void {
     const coverage = row.budget === undefined ? row.coverage?.[name] : undefined;
     if (coverage !== undefined) cell.coverage.set(name, sumCoverage(coverage, cell.coverage.get(name)));
   }
-  for (const [name, held] of cell.checks) addVerdict(held, observedValue(row, { kind: "check", name }));
-  for (const [name, held] of cell.claims) addVerdict(held, observedValue(row, { kind: "claim", name }));
+  for (const [name, passed] of cell.checks) addVerdict(passed, observedValue(row, { kind: "check", name }));
+  for (const [name, passed] of cell.claims) addVerdict(passed, observedValue(row, { kind: "claim", name }));
 }
 
 /**
@@ -140,7 +140,7 @@ export function observedBounds(
 
 /** A self-check of the simulator is reported only if it fails. */
 export function isPassingSelfCheck(name: string, shares: readonly ShareOfRuns[]): boolean {
-  return isSelfCheck(name) && shares.every(({ held, runs }) => held === runs);
+  return isSelfCheck(name) && shares.every(({ passed, runs }) => passed === runs);
 }
 
 /** Adds the coverage of a run to that of earlier runs, if there are any. */
@@ -155,10 +155,10 @@ export function sumCoverage(a: Coverage, b: Coverage | undefined): Coverage {
       };
 }
 
-function addVerdict(held: Held, value: number | null): void {
+function addVerdict(passed: Held, value: number | null): void {
   if (value === null) return;
-  held.held += value;
-  held.runs++;
+  passed.passed += value;
+  passed.runs++;
 }
 
 /** Why a quantile of the runs says too little; undefined where it does not, and for every other metric. */
@@ -177,9 +177,9 @@ export function summarizeCell(cell: Cell, confidence: number): CellSummary {
   const { runs, stoppedEarly, vacuous, metrics, checks, claims } = cell;
   const shares = (all: ReadonlyMap<string, Held>): Record<string, ShareOfRuns> =>
     Object.fromEntries(
-      Array.from(all, ([name, { held, runs: of }]) => [
+      Array.from(all, ([name, { passed, runs: of }]) => [
         name,
-        { held, runs: of, ...shareInterval(held, of, confidence) },
+        { passed, runs: of, ...shareInterval(passed, of, confidence) },
       ]),
     );
   return {

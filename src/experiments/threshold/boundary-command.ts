@@ -1,18 +1,18 @@
 import { shellWord, toPercent } from "../../base/index.ts";
 import { rangeValue, type ValueRange } from "./range.ts";
 
-/** What `lightcone boundary` is asked for, apart from the document. */
+/** What `lightcone threshold` is asked for, apart from the document. */
 export interface BoundaryQuestion {
   readonly vary: readonly [parameter: string, range: ValueRange];
-  readonly until: string;
+  readonly condition: string;
   readonly set: readonly (readonly [path: string, value: string])[];
   /** Of runs in which it has to hold; half unless given. */
-  readonly share?: number;
+  readonly probability?: number;
   readonly precision: number;
   /** Default: 95%. */
   readonly confidence?: number;
   /** At most. */
-  readonly runs: number;
+  readonly maxRuns: number;
 }
 
 export const USUAL_SHARE = 0.5;
@@ -24,24 +24,24 @@ export function boundaryCommand(
   file: string,
   {
     vary: [parameter, range],
-    until,
+    condition,
     set,
-    share = USUAL_SHARE,
+    probability = USUAL_SHARE,
     precision,
     confidence,
-    runs,
+    maxRuns,
   }: BoundaryQuestion,
 ): string {
   const ends = `${rangeValue(range, range.low)}..${rangeValue(range, range.high)}`;
   return [
-    "npx lightcone boundary",
+    "npx lightcone threshold",
     shellWord(file),
     `--vary ${shellWord(`${parameter}=${ends}`)}`,
-    `--until ${shellWord(until)}`,
+    `--condition ${shellWord(condition)}`,
     ...set.map(([path, value]) => `--set ${shellWord(`${path}=${value}`)}`),
-    ...(share === USUAL_SHARE ? [] : [`--share ${toPercent(share)}%`]),
+    ...(probability === USUAL_SHARE ? [] : [`--probability ${toPercent(probability)}%`]),
     ...(precision === USUAL_PRECISION ? [] : [`--precision ${toPercent(precision)}%`]),
     ...(confidence === undefined ? [] : [`--confidence ${toPercent(confidence)}%`]),
-    ...(runs === USUAL_RUNS ? [] : [`--runs ${runs}`]),
+    ...(maxRuns === USUAL_RUNS ? [] : [`--max-runs ${maxRuns}`]),
   ].join(" ");
 }

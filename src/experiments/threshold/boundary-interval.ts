@@ -27,9 +27,9 @@ export function boundaryInterval(
 ): BoundaryInterval {
   if (trials.every(({ undecided }) => undecided === 0)) return decidedInterval(trials, confidence, share);
   const asIfHeld = (all: 0 | 1): readonly Trials[] =>
-    trials.map(({ at, held, runs, undecided }) => ({
+    trials.map(({ at, passed, runs, undecided }) => ({
       at,
-      held: held + all * undecided,
+      passed: passed + all * undecided,
       runs: runs + undecided,
       undecided: 0,
     }));

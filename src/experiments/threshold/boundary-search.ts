@@ -185,7 +185,7 @@ export class BoundarySearch implements Experiment {
     const located = this.#safe === undefined ? this.#locate(trials) : this.#known;
     const known = located && reconcile(located, trials, this.#plan);
     // If other values pass, the varied parameter is what makes the baseline unhealthy, and the scenario needs no repair.
-    const undecidedReason = trials.some(({ held }) => held > 0)
+    const undecidedReason = trials.some(({ passed }) => passed > 0)
       ? this.#undecidedReason?.replace(BASELINE_ADVICE, "")
       : this.#undecidedReason;
     const common = {
@@ -240,8 +240,8 @@ export class BoundarySearch implements Experiment {
     const { trials, isFalling, low = -Infinity, high = Infinity } = known;
     const probe = (side: readonly Trials[], kind: "holds" | "fails"): Probe[] => {
       const clear = side.find(
-        ({ held, runs, undecided }) =>
-          (kind === "holds" ? held : runs - held) >= CLEAR_MAJORITY * (runs + undecided),
+        ({ passed, runs, undecided }) =>
+          (kind === "holds" ? passed : runs - passed) >= CLEAR_MAJORITY * (runs + undecided),
       );
       return clear === undefined ? [] : [{ at: clear.at, check: new LongRunCheck({ kind }) }];
     };
@@ -260,17 +260,17 @@ export class BoundarySearch implements Experiment {
 
   #kindOf({ trials, isFalling, low, high }: Known): Exclude<BoundaryResult["kind"], "not-monotone"> {
     const { range } = this.#plan;
-    const { held, runs } = pool(trials);
+    const { passed, runs } = pool(trials);
     const undecided = trials.reduce((sum, one) => sum + one.undecided, 0);
     if (undecided > runs) return "undecided";
     if (low === range.high) return isFalling ? "everywhere" : "nowhere";
     if (high === range.low) return isFalling ? "nowhere" : "everywhere";
     // A boundary needs runs with both outcomes.
-    return held === 0 || held === runs ? "undecided" : "found";
+    return passed === 0 || passed === runs ? "undecided" : "found";
   }
 
   #hasSafeSide(known: Known): boolean {
-    return pool(known.trials).held > 0 && this.#kindOf(known) !== "nowhere";
+    return pool(known.trials).passed > 0 && this.#kindOf(known) !== "nowhere";
   }
 
   #safeResult(): Pick<BoundaryResult, "safe" | "requestsAtSafe" | "noSafeValue"> {
@@ -307,7 +307,7 @@ export class BoundarySearch implements Experiment {
     const safe = this.#safe.result;
     if (safe === undefined) return this.#safe.next();
     const doubtful = this.#sorted().filter(
-      ({ at, held, runs }) => held < runs && (known.isFalling ? at < safe.value : at > safe.value),
+      ({ at, passed, runs }) => passed < runs && (known.isFalling ? at < safe.value : at > safe.value),
     );
     return doubtful.flatMap(({ at, runs, undecided }) =>
       repeated(at, Math.max(0, RECHECK_RUNS - runs - undecided)),
@@ -332,12 +332,12 @@ export class BoundarySearch implements Experiment {
    * end that the other stages leave out: as many as at the opposite end, and if the condition holds, enough to show that it is safe.
    */
   #balanceEnds({ trials }: Known): readonly number[] {
-    const { held, runs } = pool(trials);
-    if (held > 0 && held < runs) return [];
+    const { passed, runs } = pool(trials);
+    if (passed > 0 && passed < runs) return [];
     const { share, confidence } = this.#plan;
     const [first, last] = [trials[0]!, trials.at(-1)!];
-    const [end, opposite] = held === 0 ? [last, first] : [first, last];
-    const safeRuns = held === 0 ? 0 : Math.ceil(ln(1 - confidence) / ln(safeProbability(share)));
+    const [end, opposite] = passed === 0 ? [last, first] : [first, last];
+    const safeRuns = passed === 0 ? 0 : Math.ceil(ln(1 - confidence) / ln(safeProbability(share)));
     return repeated(end.at, Math.max(0, Math.max(opposite.runs, safeRuns) - end.runs - end.undecided));
   }
 
@@ -407,7 +407,7 @@ function firstValues({ range, isWhole }: BoundaryPlan): readonly number[] {
 }
 
 function record(trials: Map<number, Trials>, { at, didHold }: Outcome): void {
-  trials.set(at, addTrial(trials.get(at) ?? { at, held: 0, runs: 0, undecided: 0 }, didHold));
+  trials.set(at, addTrial(trials.get(at) ?? { at, passed: 0, runs: 0, undecided: 0 }, didHold));
 }
 
 function repeated(value: number, times: number): number[] {

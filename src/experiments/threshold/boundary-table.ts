@@ -7,11 +7,11 @@ export function boundaryTable(
   [parameter, range]: readonly [parameter: string, range: ValueRange],
   { trials }: Pick<BoundaryResult, "trials">,
 ): string {
-  const rows = trials.map(({ at, held, runs, undecided }) => [
+  const rows = trials.map(({ at, passed, runs, undecided }) => [
     rangeValue(range, at),
     String(runs),
-    String(held),
+    String(passed),
     String(undecided),
   ]);
-  return [[parameter, "runs", "held", "undecided"], ...rows].map((row) => `${csvLine(row)}\n`).join("");
+  return [[parameter, "runs", "passed", "undecided"], ...rows].map((row) => `${csvLine(row)}\n`).join("");
 }

@@ -47,19 +47,19 @@ export function curveInterval(
 
 /** The log-likelihood of the best falling curve that has a share, given as its logit, at `at`. Its slope is where the derivative is zero. */
 function bestThrough(trials: readonly Trials[], at: number, width: number, logit: number): number {
-  const points = trials.map((one) => ({ x: (at - one.at) / width, held: one.held, runs: one.runs }));
+  const points = trials.map((one) => ({ x: (at - one.at) / width, passed: one.passed, runs: one.runs }));
   let [flat, steep] = [0, STEEPEST];
   for (let step = 0; step < HALVINGS; step++) {
     const slope = (flat + steep) / 2;
     const gain = points.reduce(
-      (sum, { x, held, runs }) => sum + (held - runs / (1 + exp(-logit - slope * x))) * x,
+      (sum, { x, passed, runs }) => sum + (passed - runs / (1 + exp(-logit - slope * x))) * x,
       0,
     );
     if (gain > 0) flat = slope;
     else steep = slope;
   }
   return points.reduce(
-    (sum, { x, held, runs }) => sum + held * (logit + flat * x) - runs * softPlus(logit + flat * x),
+    (sum, { x, passed, runs }) => sum + passed * (logit + flat * x) - runs * softPlus(logit + flat * x),
     0,
   );
 }

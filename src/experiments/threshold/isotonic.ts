@@ -2,7 +2,7 @@ import { ln } from "../../base/index.ts";
 import type { Trials } from "./trials.ts";
 
 /** Neighbouring values with one share for all of them. */
-type Block = Pick<Trials, "held" | "runs">;
+type Block = Pick<Trials, "passed" | "runs">;
 
 /**
  * The most likely shares that never rise from one value to the next: neighbours that rise are pooled (Ayer, Brunk, Ewing, Reid &
@@ -10,16 +10,16 @@ type Block = Pick<Trials, "held" | "runs">;
  */
 export function fallingBlocks(trials: readonly Trials[]): readonly Block[] {
   const blocks: Block[] = [];
-  for (const { held, runs } of trials) {
+  for (const { passed, runs } of trials) {
     if (runs === 0) continue;
-    let last: Block = { held, runs };
+    let last: Block = { passed, runs };
     for (
       let before = blocks.at(-1);
-      before !== undefined && before.held * last.runs <= last.held * before.runs;
+      before !== undefined && before.passed * last.runs <= last.passed * before.runs;
       before = blocks.at(-1)
     ) {
       blocks.pop();
-      last = { held: before.held + last.held, runs: before.runs + last.runs };
+      last = { passed: before.passed + last.passed, runs: before.runs + last.runs };
     }
     blocks.push(last);
   }
@@ -32,10 +32,10 @@ export function fallingBlocks(trials: readonly Trials[]): readonly Block[] {
  */
 export function logLikelihood(blocks: readonly Block[], least = 0, most = 1): number {
   let sum = 0;
-  for (const { held, runs } of blocks) {
-    const share = Math.min(most, Math.max(least, held / runs));
-    if (held > 0) sum += held * ln(share);
-    if (held < runs) sum += (runs - held) * ln(1 - share);
+  for (const { passed, runs } of blocks) {
+    const share = Math.min(most, Math.max(least, passed / runs));
+    if (passed > 0) sum += passed * ln(share);
+    if (passed < runs) sum += (runs - passed) * ln(1 - share);
   }
   return sum;
 }

@@ -77,7 +77,7 @@ export function reconcile(known: Known, trials: readonly Trials[], plan: Boundar
 
 /** Returns trials whose share falls: for a rising response, those of the condition's negation. */
 export function oriented(trials: readonly Trials[], isFalling: boolean): readonly Trials[] {
-  return isFalling ? trials : trials.map((one) => ({ ...one, held: one.runs - one.held }));
+  return isFalling ? trials : trials.map((one) => ({ ...one, passed: one.runs - one.passed }));
 }
 
 /** Returns the largest half-width. A relative one cannot be reached at 0, so a range that includes 0 has a minimum. */
@@ -95,7 +95,7 @@ function isNarrow({ low, high }: BoundaryInterval, plan: BoundaryPlan): boolean 
 /** True unless the condition holds more often at higher values. */
 function doesFall(trials: readonly Trials[]): boolean {
   const all = pool(trials);
-  if (all.held === 0 || all.held === all.runs) return true;
+  if (all.passed === 0 || all.passed === all.runs) return true;
   const centre = trials.reduce((sum, { at, runs }) => sum + at * runs, 0) / all.runs;
-  return trials.reduce((sum, { at, held, runs }) => sum + (at - centre) * (held - runs / 2), 0) <= 0;
+  return trials.reduce((sum, { at, passed, runs }) => sum + (at - centre) * (passed - runs / 2), 0) <= 0;
 }

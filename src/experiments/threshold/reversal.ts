@@ -23,7 +23,7 @@ export function findReversal(trials: readonly Trials[], atLeast = CLEARLY): Reve
         const lower = trials.slice(from, middle);
         const higher = trials.slice(middle, to);
         const [a, b] = [pool(lower), pool(higher)];
-        if (a.held * b.runs >= b.held * a.runs) continue;
+        if (a.passed * b.runs >= b.passed * a.runs) continue;
         const ratio = 2 * (ofShare(a) + ofShare(b) - ofShare(pool(trials.slice(from, to))));
         if (ratio <= clearest) continue;
         clearest = ratio;
@@ -33,7 +33,7 @@ export function findReversal(trials: readonly Trials[], atLeast = CLEARLY): Reve
 }
 
 /** The log-likelihood of trials under their own share. */
-function ofShare({ held, runs }: Pick<Trials, "held" | "runs">): number {
-  const lost = runs - held;
-  return (held === 0 ? 0 : held * ln(held / runs)) + (lost === 0 ? 0 : lost * ln(lost / runs));
+function ofShare({ passed, runs }: Pick<Trials, "passed" | "runs">): number {
+  const lost = runs - passed;
+  return (passed === 0 ? 0 : passed * ln(passed / runs)) + (lost === 0 ? 0 : lost * ln(lost / runs));
 }

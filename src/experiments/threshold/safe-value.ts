@@ -10,7 +10,7 @@ export interface SafeValue {
   readonly value: number;
   readonly probability: number;
   /** The runs that confirmed it. A run that could not tell counts as not held. */
-  readonly held: number;
+  readonly passed: number;
   readonly runs: number;
   /** Absent if the condition cannot be evaluated in long runs, or the search ended before them. */
   readonly longRuns?: LongRunResult;
@@ -41,7 +41,7 @@ export class SafeValueSearch {
   #stride: number;
   #error: number;
   #candidate: number | undefined;
-  #held = 0;
+  #passed = 0;
   #runs = 0;
   #longRuns: LongRunCheck | undefined;
 
@@ -66,7 +66,7 @@ export class SafeValueSearch {
   get result(): SafeValue | undefined {
     if (this.#candidate === undefined || this.#missingEvidence() > 0) return undefined;
     const longRuns = this.#longRuns?.result;
-    const counts = { held: this.#held, runs: this.#runs, ...(longRuns && { longRuns }) };
+    const counts = { passed: this.#passed, runs: this.#runs, ...(longRuns && { longRuns }) };
     return { value: this.#candidate, probability: this.#probability, ...counts };
   }
 
@@ -90,11 +90,11 @@ export class SafeValueSearch {
     return Array.from({ length: Math.min(BATCH, this.remainingRuns) }, () => this.#candidate!);
   }
 
-  take(held: number, runs: number): void {
-    this.#held += held;
+  take(passed: number, runs: number): void {
+    this.#passed += passed;
     this.#runs += runs;
     const { confidence } = this.#plan;
-    if (this.#evidence(this.#held, this.#runs - this.#held) <= REJECT_BELOW) this.reject();
+    if (this.#evidence(this.#passed, this.#runs - this.#passed) <= REJECT_BELOW) this.reject();
     else if (this.#missingEvidence() <= 0)
       this.#longRuns = new LongRunCheck({ kind: "reliable", probability: this.#probability, confidence });
   }
@@ -110,16 +110,16 @@ export class SafeValueSearch {
     this.#candidate = next === this.#candidate ? undefined : next;
     this.#stride *= 2;
     this.#error /= 2;
-    [this.#held, this.#runs] = [0, 0];
+    [this.#passed, this.#runs] = [0, 0];
   }
 
   #missingEvidence(): number {
-    return -ln(this.#error) - this.#evidence(this.#held, this.#runs - this.#held);
+    return -ln(this.#error) - this.#evidence(this.#passed, this.#runs - this.#passed);
   }
 
   /** The log-likelihood ratio. */
-  #evidence(held: number, failed: number): number {
-    return held * ln((1 - (1 - this.#probability) / 10) / this.#probability) + failed * ln(1 / 10);
+  #evidence(passed: number, failed: number): number {
+    return passed * ln((1 - (1 - this.#probability) / 10) / this.#probability) + failed * ln(1 / 10);
   }
 
   /** Rounds toward the safe side, within the range. */

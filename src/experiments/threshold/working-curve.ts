@@ -14,13 +14,13 @@ const STEPS = 40;
  * The logistic curve that fits trials best. It tells where the next runs are worth most and which point to name. One imagined run that held at the lower end and one that did not at the upper keep it finite. `low` < `high`.
  */
 export function fitCurve(trials: readonly Trials[], low: number, high: number): WorkingCurve {
-  const points = [{ at: low, held: 1, runs: 1 }, ...trials, { at: high, held: 0, runs: 1 }].map(
-    ({ at, held, runs }) => ({ x: (at - low) / (high - low), held, runs }),
+  const points = [{ at: low, passed: 1, runs: 1 }, ...trials, { at: high, passed: 0, runs: 1 }].map(
+    ({ at, passed, runs }) => ({ x: (at - low) / (high - low), passed, runs }),
   );
   const likelihoodOf = (a: number, b: number): number =>
-    points.reduce((sum, { x, held, runs }) => {
+    points.reduce((sum, { x, passed, runs }) => {
       const logit = a + b * x;
-      return sum + held * logit - runs * softPlus(logit);
+      return sum + passed * logit - runs * softPlus(logit);
     }, 0);
   let [a, b] = [2, -4];
   let best = likelihoodOf(a, b);
@@ -42,15 +42,15 @@ export function fitCurve(trials: readonly Trials[], low: number, high: number): 
 
 interface Point {
   readonly x: number;
-  readonly held: number;
+  readonly passed: number;
   readonly runs: number;
 }
 
 function newtonStep(points: readonly Point[], a: number, b: number): readonly [number, number] {
   let [byA, byB, aa, ab, bb] = [0, 0, 1e-9, 0, 1e-9];
-  for (const { x, held, runs } of points) {
+  for (const { x, passed, runs } of points) {
     const share = 1 / (1 + exp(-(a + b * x)));
-    const error = held - runs * share;
+    const error = passed - runs * share;
     const weight = runs * share * (1 - share);
     byA += error;
     byB += error * x;

@@ -54,7 +54,7 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     const check = checkOf(call, run);
     if (check === undefined || check.verdict === "unknown")
       return { unknown: check?.why ?? "the check did not run" };
-    if (check.verdict === "inapplicable") return { unknown: `it does not apply: ${check.why}` };
+    if (check.verdict === "inapplicable") return { unknown: `not applicable: ${check.why}` };
     return { value: check.verdict === "invalid" };
   },
   metric({ metric }, { view, bounded, shortRun, rejectsTransients, assumesBestCase }) {

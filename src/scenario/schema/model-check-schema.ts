@@ -50,7 +50,7 @@ const conditions = z.array(condition).default([]);
 /** Seven bits count each of these in a state. */
 const few = wholeNumber(0, 100);
 
-/** Bounds and properties of `lightcone explore`. */
+/** Bounds and properties of `lightcone model-check`. */
 export const exploreFor = (known: typeof workloads) =>
   z.strictObject({
     messages: z

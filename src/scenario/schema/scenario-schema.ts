@@ -260,7 +260,7 @@ const run = z.strictObject({
     .enum(["timed", "planned"])
     .default("timed")
     .describe(
-      "planned: a message arrives, a timer fires and a sync that takes time completes only when a fault says so (`deliver`, `fire`, `sync`), and clocks stand still; the counter-examples of `lightcone explore` are written like this",
+      "planned: a message arrives, a timer fires and a sync that takes time completes only when a fault says so (`deliver`, `fire`, `sync`), and clocks stand still; the counter-examples of `lightcone model-check` are written like this",
     ),
   record: z
     .enum(["full", "metrics"])
@@ -404,7 +404,7 @@ const sectionsFor = (known: Known) => ({
   nemesis: nemesisSchema.optional().describe("further faults, drawn from the seed"),
   explore: exploreFor(known.workloads)
     .optional()
-    .describe("bounds and properties of `lightcone explore`; no run depends on them"),
+    .describe("bounds and properties of `lightcone model-check`; no run depends on them"),
   run: run.describe("length and limits of the run"),
   seed: z
     .union([seedText, z.number()])

@@ -147,7 +147,7 @@ describe("a Redis that accepts connections but never responds", () => {
   };
 
   it.each([
-    ["sweep small.yaml --time 30s", "time", "--time"],
+    ["sweep small.yaml --time-limit 30s", "time", "--time-limit"],
     ["sweep small.yaml", "interrupted", "Ctrl+C"],
     ["sweep small.yaml", "disconnected", "for 60 s"],
     ["worker", "interrupted", "Ctrl+C"],

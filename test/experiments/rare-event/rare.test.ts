@@ -20,8 +20,8 @@ const source: SweepSource = {
   text: readFileSync(file, "utf8"),
   set: [["clients.people.rate", "0.5/s"]],
 };
-const effort = isThorough ? 100 : 25;
-const question: RareQuestion = { watch: "waiting + busy of s", calm: 0, reach: 12, effort };
+const splits = isThorough ? 100 : 25;
+const question: RareQuestion = { gauge: "waiting + busy of s", baseline: 0, threshold: 12, splits };
 
 const NO_HITS = {
   durationUs: 4e10,
@@ -50,9 +50,9 @@ function search(from: SweepSource, asked: RareQuestion, most = 200, precision = 
 }
 
 /** The mean time for a birth-death chain to get from 0 to `reach`, s. */
-function passageTimeS(birthRate: number, deathRate: (level: number) => number, reach: number): number {
+function passageTimeS(birthRate: number, deathRate: (level: number) => number, threshold: number): number {
   let [stepS, totalS] = [0, 0];
-  for (let level = 0; level < reach; level++) {
+  for (let level = 0; level < threshold; level++) {
     stepS = (1 + deathRate(level) * stepS) / birthRate;
     totalS += stepS;
   }
@@ -98,8 +98,8 @@ describe("when the assumptions of splitting fail", () => {
   ])("gives no estimate: %s", (reason, scenario, hits) => {
     const { everyS, inapplicable, observed, isPrecise } = search(scenario, {
       ...question,
-      reach: 20,
-      effort: 10,
+      threshold: 20,
+      splits: 10,
     });
     expect(inapplicable).toContain(reason);
     expect([everyS, isPrecise, observed!.hits]).toEqual([undefined, false, hits]);
@@ -127,7 +127,7 @@ describe("when the assumptions of splitting fail", () => {
   });
 
   it("gives up on a level beyond the queue's limit", () => {
-    const result = search(lightQueue("room: 3"), { ...question, effort: 5 });
+    const result = search(lightQueue("room: 3"), { ...question, splits: 5 });
     expect([result.everyS, result.estimates]).toEqual([undefined, 50]);
     expect(result.inconclusive).toContain("no branch exceeded 3");
   });
@@ -141,9 +141,9 @@ describe("the mean time to a level", () => {
     ["an overloaded queue", "direct", "", 200, () => 100, 20],
     ["a collapse that is permanent", "direct", contention, 220, contended, 40],
     ["a rare collapse", "splitting", contention, 165, contended, 25],
-  ])("agrees with the birth-death chain for %s", (_, method, service, rate, deathRate, reach) => {
-    const result = search(lightQueue(service, "", `${rate}/s`), { ...question, reach });
-    expect([result.method, covers(result, passageTimeS(rate, deathRate, reach))]).toEqual([method, true]);
+  ])("agrees with the birth-death chain for %s", (_, method, service, rate, deathRate, threshold) => {
+    const result = search(lightQueue(service, "", `${rate}/s`), { ...question, threshold });
+    expect([result.method, covers(result, passageTimeS(rate, deathRate, threshold))]).toEqual([method, true]);
   });
 
   // A naive splitting estimator for an M/M/1 queue at half load stands in for the simulator, which is too slow for so many searches.
@@ -162,7 +162,7 @@ describe("the mean time to a level", () => {
       const path = { seed: "", reseeds: [], reachedUs: 0 };
       return { probability, cycleUs: 4e6, probes: [], maxLevel: 13, isStuck: false, path };
     };
-    const prepared = prepare(source, { ...question, reach: 13 });
+    const prepared = prepare(source, { ...question, threshold: 13 });
     const searches = tries(2_000);
     const covered = Array.from({ length: searches }).filter(() => {
       const rare = new RareSearch(prepared, { confidence: 0.95, precision: 0.9, most: 1_000 });
@@ -179,7 +179,7 @@ describe("the mean time to a level", () => {
 
 describe("rare events", () => {
   it("gives no interval from a few splitting estimates", () => {
-    const { estimates, everyS, inconclusive } = search(source, { ...question, reach: 20, effort: 10 }, 4);
+    const { estimates, everyS, inconclusive } = search(source, { ...question, threshold: 20, splits: 10 }, 4);
     expect([estimates, everyS]).toEqual([4, undefined]);
     expect(inconclusive).toContain("at least 20 estimates");
   });
@@ -188,7 +188,7 @@ describe("rare events", () => {
     [{}, ["3", "3.1"]],
     [{ seed: "x" }, ["x", "x.1"]],
   ])("derives its seeds from the scenario's or the given one: %o", (given, seeds) => {
-    const prepared = prepare(lightQueue("", "seed: 3"), { ...question, effort: 2, ...given });
+    const prepared = prepare(lightQueue("", "seed: 3"), { ...question, splits: 2, ...given });
     const rare = new RareSearch(prepared, { confidence: 0.95, precision: 0.1, most: 10 });
     const direct = rare.next()!;
     rare.take(new RareRunner().run(direct));
@@ -198,8 +198,8 @@ describe("rare events", () => {
   it.each([
     [3, { method: "direct", everyS: expect.anything() as unknown }],
     [40, { inconclusive: "the direct run did not finish; allow more time" }],
-  ])("keeps what a stopped direct run has observed, for level %i", (reach, expected) => {
-    const prepared = prepare(lightQueue(""), { ...question, reach, effort: 100_000 });
+  ])("keeps what a stopped direct run has observed, for level %i", (threshold, expected) => {
+    const prepared = prepare(lightQueue(""), { ...question, threshold, splits: 100_000 });
     const rare = new RareSearch(prepared, { confidence: 0.999, precision: 0.01, most: 10 });
     let polls = 0;
     rare.take(new RareRunner().run(rare.next()!, () => ++polls > 20_000));
@@ -208,7 +208,7 @@ describe("rare events", () => {
     expect(observed!.maxLevel).toBeGreaterThanOrEqual(3);
     expect([inapplicable, rare.next(), rare.isOver]).toEqual([undefined, undefined, false]);
     if (result.everyS === undefined) return;
-    const exactS = passageTimeS(30, () => 100, reach);
+    const exactS = passageTimeS(30, () => 100, threshold);
     expect(result.everyS.low).toBeLessThan(exactS);
     expect(result.everyS.high).toBeGreaterThan(exactS);
   });
@@ -218,33 +218,36 @@ describe("rare events", () => {
     const behind = text
       .replace("calls: s", "calls: b")
       .replace("services: {", "services: { b: { program: balancer, calls: s },");
-    const { probability } = search({ file, text: behind, set: [] }, { ...question, reach: 3, effort: 10 });
+    const { probability } = search(
+      { file, text: behind, set: [] },
+      { ...question, threshold: 3, splits: 10 },
+    );
     // Gambler's ruin from 1 to 3 at a load of 0.3.
     expect(probability!.value).toBeCloseTo((1 / 0.3 - 1) / (1 / 0.3 ** 3 - 1), 1);
   });
 
   it.each([
-    { reach: 4, method: "direct" },
-    { reach: 12, method: "splitting" },
+    { threshold: 4, method: "direct" },
+    { threshold: 12, method: "splitting" },
     // One in a million.
-    ...(isThorough ? [{ reach: 20, method: "splitting" }] : []),
-  ])("agrees with the gambler's ruin, and finds a run that reaches $reach", ({ reach, method }) => {
-    const result = search(source, { ...question, reach });
+    ...(isThorough ? [{ threshold: 20, method: "splitting" }] : []),
+  ])("agrees with the gambler's ruin, and finds a run that reaches $threshold", ({ threshold, method }) => {
+    const result = search(source, { ...question, threshold });
     const { probability, path } = result;
-    const exactS = passageTimeS(0.5, () => 1, reach);
+    const exactS = passageTimeS(0.5, () => 1, threshold);
     expect([result.method, covers(result, exactS)]).toEqual([method, true]);
     // From 1, with a load of one half: 1 / (2ⁿ − 1).
-    expect(probability!.low).toBeLessThan(1 / (2 ** reach - 1));
-    expect(probability!.high).toBeGreaterThan(1 / (2 ** reach - 1));
-    expect(reachedIn(path!)).toBe(reach);
+    expect(probability!.low).toBeLessThan(1 / (2 ** threshold - 1));
+    expect(probability!.high).toBeGreaterThan(1 / (2 ** threshold - 1));
+    expect(reachedIn(path!)).toBe(threshold);
   });
 
   it.each([
     ["waitin of s", 'no level "waitin"; did you mean waiting?'],
     ["arrived of s", 'no level "arrived"'],
     ["busy of t", 'no system or node "t"'],
-  ])("refuses %s", (watch, problem) => {
-    const prepared = prepareRare(source, { ...question, watch });
+  ])("refuses %s", (gauge, problem) => {
+    const prepared = prepareRare(source, { ...question, gauge });
     expect(prepared.ok ? "" : prepared.error[0]!.problem).toContain(problem);
   });
 });
@@ -278,7 +281,7 @@ function reachedIn({
 
 it("sums each watched measure over all nodes that have it", () => {
   const text = readFileSync("scenarios/messages/backpressure.yaml", "utf8");
-  const nodesOf = (watch: string): readonly string[] =>
-    prepare({ file: "backpressure.yaml", text, set: [] }, { ...question, watch }).plan.watched.nodes;
+  const nodesOf = (gauge: string): readonly string[] =>
+    prepare({ file: "backpressure.yaml", text, set: [] }, { ...question, gauge }).plan.watched.nodes;
   expect(new Set(nodesOf("age + busy"))).toEqual(new Set([...nodesOf("age"), ...nodesOf("busy")]));
 });

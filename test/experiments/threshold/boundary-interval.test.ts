@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { boundaryInterval, findReversal } from "../../../src/experiments/index.ts";
 
 const trials = (
-  ...counts: readonly (readonly [at: number, held: number, runs: number, undecided?: number])[]
-) => counts.map(([at, held, runs, undecided = 0]) => ({ at, held, runs, undecided }));
+  ...counts: readonly (readonly [at: number, passed: number, runs: number, undecided?: number])[]
+) => counts.map(([at, passed, runs, undecided = 0]) => ({ at, passed, runs, undecided }));
 
 it("lies between values that one half is unlikely at: 2 · 4 · ln 2 = 5.5 is more than 5.02, 2 · 2 · ln 2 is not", () => {
   expect(boundaryInterval(trials([1, 4, 4], [2, 0, 4]), 0.95)).toEqual({ low: 1, high: 2 });

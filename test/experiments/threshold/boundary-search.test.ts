@@ -30,8 +30,8 @@ function search(share: Share, seed = "1", changes: Partial<BoundaryPlan> = {}): 
   for (let jobs = experiment.next(); jobs.length > 0; jobs = experiment.next())
     experiment.take(
       jobs.map(({ set }) => {
-        const held = share(Number.parseFloat(set[0]![1]));
-        const value = held === undefined ? null : random() < held ? 1 : 0;
+        const passed = share(Number.parseFloat(set[0]![1]));
+        const value = passed === undefined ? null : random() < passed ? 1 : 0;
         return { metrics: { "comes-back": value } } as unknown as SweepRow;
       }),
     );
@@ -207,8 +207,8 @@ describe("a response without one boundary", () => {
   it("is noticed where it holds again at higher values", () => {
     const { kind, reversal } = search((at) => (at > 250 && at < 450 ? 0 : at < 750 ? 1 : 0));
     expect(kind).toBe("not-monotone");
-    expect(reversal!.lower.every(({ held }) => held === 0)).toBe(true);
-    expect(reversal!.higher.every(({ held, runs }) => held === runs)).toBe(true);
+    expect(reversal!.lower.every(({ passed }) => passed === 0)).toBe(true);
+    expect(reversal!.higher.every(({ passed, runs }) => passed === runs)).toBe(true);
   });
 
   it("is not suspected of a falling one", () => {

@@ -4,7 +4,7 @@ import { curveInterval } from "../../../src/experiments/index.ts";
 const curve = { point: 100, width: 10 };
 
 function trials(...shares: readonly (readonly [at: number, share: number])[]) {
-  return shares.map(([at, share]) => ({ at, held: Math.round(share * 1000), runs: 1000, undecided: 0 }));
+  return shares.map(([at, share]) => ({ at, passed: Math.round(share * 1000), runs: 1000, undecided: 0 }));
 }
 
 it("is as wide as the information of a logistic curve says where there are many runs", () => {

@@ -80,7 +80,7 @@ test.each([30, 66.7, 80, 150])(
 );
 
 test("runs that finish after the threshold is located correct its point and interval", () => {
-  const trials = (at: number, held: number, runs: number): Trials => ({ at, held, runs, undecided: 0 });
+  const trials = (at: number, passed: number, runs: number): Trials => ({ at, passed, runs, undecided: 0 });
   const first = [trials(20, 4, 4), trials(60, 4, 4), trials(100, 4, 4), trials(140, 0, 4)];
   const known = locateBoundary(first, plan);
   expect([known.low, known.high]).toEqual([100, 140]);
@@ -100,7 +100,7 @@ test("the median of a gradual response is never past a value where 8 or more run
       runs,
     );
     if (kind !== "found" || holds !== "up-to") continue;
-    expect(trials.filter((one) => one.runs >= 8 && one.held === (one.at <= point! ? 0 : one.runs))).toEqual(
+    expect(trials.filter((one) => one.runs >= 8 && one.passed === (one.at <= point! ? 0 : one.runs))).toEqual(
       [],
     );
   }

@@ -40,7 +40,7 @@ w(9,104,0,-1)
 
   it("starts empty if a key is read as empty and 0 is written to it", () => {
     const recording = recordingOf("w(1,0,1,1)\nr(1,nil,2,2)\nr(2,0,2,2)\n");
-    expect(tellTransactions(recording)).toEqual(["1 ok: w 1 0", "2 ok: r 1 = nothing, r 2 = nothing"]);
+    expect(tellTransactions(recording)).toEqual(["1 ok: w 1 0", "2 ok: r 1 = null, r 2 = null"]);
     expect(recording.initial).toBe(null);
   });
 
@@ -162,7 +162,7 @@ describe("Cobra's log", () => {
 
   it("has one session, whose last transaction may be cut off", () => {
     const recording = recordingOf(log, "logs/T3.log");
-    expect(tellTransactions(recording)).toEqual(["T3 ok: w 500 1, r 501 = nothing", "T3 info: r 500 = 1"]);
+    expect(tellTransactions(recording)).toEqual(["T3 ok: w 500 1, r 501 = null", "T3 info: r 500 = 1"]);
     expect(recording).toMatchObject({ format: "cobra", initial: null, hasClock: false });
   });
 

@@ -13,7 +13,7 @@ import { Target } from "../../output/atomic-file.ts";
 import { withTaskThread } from "../../tasks/thread.ts";
 
 interface CacheOptions {
-  readonly entries?: readonly number[];
+  readonly capacity?: readonly number[];
   readonly policy: readonly PolicyName[];
   readonly column?: number | string;
   readonly rate: number;
@@ -38,13 +38,13 @@ const SIZES_WITH_HITS = 3;
 
 export function addCache(program: Command, exit: (code: ExitCode) => void): void {
   program
-    .command("cache")
+    .command("cache-replay")
     .description(
       "replay a trace of keys, one a line, through a cache of each size and policy; count the hits",
     )
     .argument("<trace>", "a text file")
     .option(
-      "--entries <list>",
+      "--capacity <list>",
       "entries that the cache has room for, such as 100,1000: up to all keys unless given",
       parseEntries,
     )
@@ -74,15 +74,15 @@ async function replay(file: string, options: CacheOptions): Promise<ExitCode> {
   if (!trace.ok) return printInputErrors(trace.error, json);
   const unwritable = svg === undefined ? undefined : Target.check("--svg", svg);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
-  const entries = options.entries ?? sizesUpTo(trace.value.distinct);
-  const rows = await replayAll(trace.value, entries, options);
-  const finished = rows.filter(({ hits }) => hits.length === entries.length);
+  const capacity = options.capacity ?? sizesUpTo(trace.value.distinct);
+  const rows = await replayAll(trace.value, capacity, options);
+  const finished = rows.filter(({ hits }) => hits.length === capacity.length);
   if (svg !== undefined && finished.length > 0)
-    Target.save("--svg", svg, chartOf(file, trace.value, entries, finished));
+    Target.save("--svg", svg, chartOf(file, trace.value, capacity, finished));
   for (const remark of remarksOn(trace.value, column)) tell(remark, json);
   const requests = trace.value.keys.length;
-  if (json) printJson({ file, requests, keys: trace.value.distinct, entries, policies: rows });
-  else tell(report(file, trace.value, entries, rows), false);
+  if (json) printJson({ file, requests, keys: trace.value.distinct, capacity, policies: rows });
+  else tell(report(file, trace.value, capacity, rows), false);
   if (finished.length === rows.length) return EXIT.valid;
   tell(`Stopped ${ENDED_TEXT.interrupted}: only the finished replays are shown.`, true);
   return EXIT.unknown;
@@ -109,27 +109,32 @@ function sizesUpTo(distinct: number): readonly number[] {
 /** After Ctrl+C, a row has the hits of only the first sizes, or none. */
 async function replayAll(
   trace: KeyTrace,
-  entries: readonly number[],
+  capacity: readonly number[],
   { policy: policies, rate, seed }: CacheOptions,
 ): Promise<readonly Row[]> {
   const progress = new Progress();
   const rows = policies.map((policy) => ({ policy, hits: [] as number[] }));
   let done = 0;
   await withTaskThread((runTask) =>
-    runTask("cache", { trace, policies, entries, rate, seed }, (hits) => {
-      rows[Math.floor(done / entries.length)]!.hits.push(hits);
-      progress.update(++done, policies.length * entries.length, "replays", done);
+    runTask("cache", { trace, policies, entries: capacity, rate, seed }, (hits) => {
+      rows[Math.floor(done / capacity.length)]!.hits.push(hits);
+      progress.update(++done, policies.length * capacity.length, "replays", done);
     }),
   );
   progress.end();
   return rows;
 }
 
-function chartOf(file: string, { keys }: KeyTrace, entries: readonly number[], rows: readonly Row[]): string {
-  const order = entries.map((_, at) => at).sort((one, other) => entries[one]! - entries[other]!);
+function chartOf(
+  file: string,
+  { keys }: KeyTrace,
+  capacity: readonly number[],
+  rows: readonly Row[],
+): string {
+  const order = capacity.map((_, at) => at).sort((one, other) => capacity[one]! - capacity[other]!);
   return hitRatioChart(
     file,
-    order.map((at) => entries[at]!),
+    order.map((at) => capacity[at]!),
     rows.map(({ policy, hits }) => ({ name: policy, ratios: order.map((at) => hits[at]! / keys.length) })),
   );
 }
@@ -137,21 +142,21 @@ function chartOf(file: string, { keys }: KeyTrace, entries: readonly number[], r
 function report(
   file: string,
   { keys, distinct }: KeyTrace,
-  entries: readonly number[],
+  capacity: readonly number[],
   rows: readonly Row[],
 ): string {
   const cell = (hits: number): string => {
     const ratio = `${toPercent(hits / keys.length).toFixed(2)}%`;
-    return entries.length > SIZES_WITH_HITS ? ratio : `${ratio} (${thousands(hits)})`;
+    return capacity.length > SIZES_WITH_HITS ? ratio : `${ratio} (${thousands(hits)})`;
   };
   return [
     `${file}: ${counted(keys.length, "request")} for ${counted(distinct, "key")}`,
     "",
     ...table([
-      ["entries", ...entries.map(thousands)],
+      ["capacity", ...capacity.map(thousands)],
       ...rows.map(({ policy, hits }) => [
         policy,
-        ...entries.map((_, at) => (at < hits.length ? cell(hits[at]!) : "–")),
+        ...capacity.map((_, at) => (at < hits.length ? cell(hits[at]!) : "–")),
       ]),
     ]),
   ].join("\n");

@@ -19,7 +19,7 @@ export function readBound(text: string): Result<StalenessBound, InputError> {
   return {
     ok: false,
     error: {
-      file: "--stale-by",
+      file: "--max-staleness",
       line: 0,
       column: 0,
       problem: "a bound is a number of versions or a duration",

@@ -19,11 +19,11 @@ import { wrap } from "../../output/wrap.ts";
 
 interface CheckOptions {
   readonly model?: string;
-  readonly level?: string;
-  readonly staleBy?: string;
+  readonly consistency?: string;
+  readonly maxStaleness?: string;
   readonly initial?: string;
   readonly independent?: boolean;
-  readonly time: string;
+  readonly timeLimit: string;
   readonly compare?: boolean;
   readonly json?: boolean;
   readonly report?: string;
@@ -45,14 +45,14 @@ export function addCheck(program: Command, exit: (code: ExitCode) => void): void
       "history files, or the result folders of test tools such as Jepsen; - is standard input",
     )
     .option("--model <name>", `what the store promises to be, guessed if left out: ${modelNames.join(", ")}`)
-    .option("--level <names>", `how consistent: ${LEVELS_HELP}`)
-    .option("--stale-by <bound>", "how old reads may be at most: a number of versions, or a duration")
+    .option("--consistency <names>", `how consistent: ${LEVELS_HELP}`)
+    .option("--max-staleness <bound>", "how old reads may be at most: a number of versions, or a duration")
     .option(
       "--initial <value>",
       "what every object holds at first, as JSON or text; x=1,y=2 for each key its own, * for the others",
     )
     .option("--independent", "values are pairs [key value], as jepsen.independent writes them")
-    .option("--time <duration>", "wall time a file may take before its verdict is unknown", "60s")
+    .option("--time-limit <duration>", "wall time a file may take before its verdict is unknown", "60s")
     .option("--compare", "tell whether two histories violate the same: 0 the same, 1 not, 2 unknown")
     .option(
       "--report <file.html>",
@@ -157,18 +157,18 @@ function drawn(question: Question, files: number): Question {
 
 function readQuestion({
   model,
-  level,
-  staleBy,
+  consistency,
+  maxStaleness,
   initial,
   independent,
-  time,
+  timeLimit,
 }: CheckOptions): Result<Question, InputError[]> {
-  const timeUs = readPositive("--time", time);
-  const bound = staleBy === undefined ? undefined : readBound(staleBy);
+  const timeUs = readPositive("--time-limit", timeLimit);
+  const bound = maxStaleness === undefined ? undefined : readBound(maxStaleness);
   const held = initial === undefined ? undefined : parseInitial(initial);
   const question: Question = {
     ...(model === undefined ? {} : { model }),
-    ...(level === undefined ? {} : { level }),
+    ...(consistency === undefined ? {} : { level: consistency }),
     ...(held?.ok === true ? { initial: held.value } : {}),
     ...(independent === undefined ? {} : { independent }),
     ...(bound?.ok === true ? { staleBy: bound.value } : {}),

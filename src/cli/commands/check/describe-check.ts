@@ -56,7 +56,7 @@ function explainLevels(
   { why, witness, budget }: JudgedLevel,
   startUs: StartUs,
 ): string[] {
-  const more = budget?.kind === "stopped" ? " --time gives more." : "";
+  const more = budget?.kind === "stopped" ? " --time-limit gives more." : "";
   return [
     `  ${names.join(", ")}: ${why}${more}`,
     ...(witness === undefined ? [] : describeWitness(witness, startUs)),

@@ -21,8 +21,8 @@ import { settingsOption, type Settings } from "../../options/settings.ts";
 import { Target } from "../../output/atomic-file.ts";
 
 interface FuzzOptions {
-  readonly time?: string;
-  readonly runs?: number;
+  readonly timeLimit?: string;
+  readonly maxRuns?: number;
   readonly seed: string;
   readonly workers: number;
   readonly set: Settings;
@@ -41,8 +41,12 @@ export function addFuzz(program: Command, exit: (code: ExitCode) => void): void 
       "search faults, operations and settings for a run that violates what the scenario demands; write it as a scenario",
     )
     .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
-    .option("--time <duration>", "wall time at most: 60s unless --runs is given")
-    .option("--runs <n>", "runs at most; the same result with any number of workers", wholeNumber(MOST_RUNS))
+    .option("--time-limit <duration>", "wall time at most: 60s unless --max-runs is given")
+    .option(
+      "--max-runs <n>",
+      "runs at most; the same result with any number of workers",
+      wholeNumber(MOST_RUNS),
+    )
     .option("--seed <seed>", "seed of the search", "1")
     .addOption(settingsOption())
     .addOption(workersOption())
@@ -57,15 +61,15 @@ export function addFuzz(program: Command, exit: (code: ExitCode) => void): void 
 }
 
 async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
-  const { json = false, seed, runs, keepGoing = false, workers, out } = options;
+  const { json = false, seed, maxRuns: runs, keepGoing = false, workers, out } = options;
   const opened = await startUp(() =>
     openScenario(name, options.set, {
       reserved: RESERVED_BY_FUZZ,
     }),
   );
   if (!opened.ok) return printInputErrors(opened.error, json);
-  const time = options.time ?? (runs === undefined ? USUAL_TIME : undefined);
-  const timeUs = time === undefined ? undefined : readPositive("--time", time);
+  const timeLimit = options.timeLimit ?? (runs === undefined ? USUAL_TIME : undefined);
+  const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const wrongSeed = seedProblem(seed);
   if (wrongSeed !== undefined) return printInputErrors([flagError("--seed", wrongSeed)], json);

@@ -11,7 +11,7 @@ import type { Shrunk } from "../../tasks/shrink.ts";
 import { withTaskThread } from "../../tasks/thread.ts";
 
 interface ShrinkOptions {
-  readonly runs: number;
+  readonly maxRuns: number;
   readonly set: Settings;
   readonly out?: string;
   readonly json?: boolean;
@@ -23,18 +23,21 @@ export function addShrink(program: Command, exit: (code: ExitCode) => void): voi
     .description("reduce a scenario that violates a check to a smaller one that still violates it")
     .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
     .addOption(settingsOption())
-    .option("--runs <n>", "maximum number of candidates", wholeNumber(MOST_RUNS), 20_000)
+    .option("--max-runs <n>", "maximum number of candidates", wholeNumber(MOST_RUNS), 20_000)
     .option("--out <file>", "write the small scenario to a .yaml file; it is a regression test")
     .option("--json", "print one JSON object")
     .action(async (file: string, options: ShrinkOptions) => exit(await shrinkFile(file, options)));
 }
 
-async function shrinkFile(file: string, { set, runs, out, json = false }: ShrinkOptions): Promise<ExitCode> {
+async function shrinkFile(
+  file: string,
+  { set, maxRuns, out, json = false }: ShrinkOptions,
+): Promise<ExitCode> {
   const unwritable = out === undefined ? undefined : Target.check("--out", out);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
   let smallest: Shrunk | undefined;
   const finished = await withTaskThread((runTask) =>
-    runTask("shrink", { file, set, runs }, (smaller) => (smallest = smaller)),
+    runTask("shrink", { file, set, maxRuns }, (smaller) => (smallest = smaller)),
   );
   if (finished?.ok === false) return printInputErrors(finished.error, json);
   const ended = finished === undefined ? "interrupted" : undefined;

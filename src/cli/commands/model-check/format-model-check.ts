@@ -12,9 +12,9 @@ interface Surroundings {
 const ENDS: Readonly<Record<ExplorationEnd, string>> = {
   complete: "every state within the bounds was seen",
   violation: "the search ends at the first violation",
-  states: "the number of states ran out (--states)",
+  states: "the number of states ran out (--max-states)",
   memory: "the memory ran out (run.budget.memory)",
-  time: "the time ran out (--time)",
+  time: "the time ran out (--time-limit)",
   interrupted: "the search was interrupted",
 };
 

@@ -19,10 +19,10 @@ import { Target } from "../../output/atomic-file.ts";
 
 interface ExploreOptions {
   readonly set: Settings;
-  readonly time?: string;
-  readonly states: number;
+  readonly timeLimit?: string;
+  readonly maxStates: number;
   readonly out?: string;
-  readonly orders?: boolean;
+  readonly countInterleavings?: boolean;
   readonly json?: boolean;
 }
 
@@ -31,24 +31,24 @@ const SLICE = 500;
 
 export function addExplore(program: Command, exit: (code: ExitCode) => void): void {
   program
-    .command("explore")
+    .command("model-check")
     .description(
       "take every order of messages, time-outs and crashes within the bounds of the scenario's section `explore`, and find the shortest way to a violation",
     )
     .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
     .addOption(settingsOption())
-    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
+    .option("--time-limit <duration>", "wall time limit; prints the partial result when it is reached")
     .option(
-      "--states <n>",
+      "--max-states <n>",
       "states at most; memory is limited by `run.budget.memory`",
       wholeNumber(2 ** 30),
       2 ** 30,
     )
     .addOption(
       new Option(
-        "--orders",
+        "--count-interleavings",
         "only count the orders that differ in what some node sees; for small clusters",
-      ).conflicts(["states", "out"]),
+      ).conflicts(["maxStates", "out"]),
     )
     .option("--out <file>", "write the counter-example as a scenario")
     .option("--json", "print one JSON object")
@@ -56,19 +56,19 @@ export function addExplore(program: Command, exit: (code: ExitCode) => void): vo
 }
 
 async function explore(name: string, options: ExploreOptions): Promise<ExitCode> {
-  const { json = false, out, set, time } = options;
+  const { json = false, out, set, timeLimit } = options;
   const opened = await startUp(() => openScenario(name, set));
   if (!opened.ok) return printInputErrors(opened.error, json);
-  const timeUs = time === undefined ? undefined : readPositive("--time", time);
+  const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
-  if (options.orders === true) return printOrders(opened.value.scenario, forMs ?? Infinity, json);
+  if (options.countInterleavings === true) return printOrders(opened.value.scenario, forMs ?? Infinity, json);
   const unwritable = out === undefined ? undefined : Target.check("--out", out);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
   const { scenario } = opened.value;
   const startMs = performance.now();
   const exploration = new Exploration(scenario);
-  const most = { states: options.states, bytes: scenario.budget.memoryBytes };
+  const most = { states: options.maxStates, bytes: scenario.budget.memoryBytes };
   const ended = await goOn(exploration, most, forMs);
   const result =
     (await withEnding((ending) => ending.attempt(() => exploration.finish(ended)))) ??
@@ -91,36 +91,39 @@ async function explore(name: string, options: ExploreOptions): Promise<ExitCode>
 const MOST_STEPS = 2_000_000;
 
 async function printOrders(scenario: Scenario, forMs: number, json: boolean): Promise<ExitCode> {
-  const { orders, why } = await withEnding(async (ending) => {
+  const { interleavings, why } = await withEnding(async (ending) => {
     const found = await ending.attempt(() => countAllOrders(scenario), performance.now() + forMs);
     return (
       found ?? {
-        orders: null,
+        interleavings: null,
         why: ending.why === "time" ? ENDED_TEXT.time : `stopped ${ENDED_TEXT.interrupted}`,
       }
     );
   });
-  if (json) printJson({ title: scenario.title, orders, why });
-  else if (orders === null) tell(`The number of orders is unknown: ${why!}`, false);
+  if (json) printJson({ title: scenario.title, interleavings, why });
+  else if (interleavings === null) tell(`The number of interleavings is unknown: ${why!}`, false);
   else
     tell(
-      `${thousands(orders)} ${orders === 1 ? "order" : "orders"} of the events at each node, within the bounds of \`explore\`. Operations and timers that change nothing, such as local reads, are not counted.`,
+      `${thousands(interleavings)} ${interleavings === 1 ? "interleaving" : "interleavings"} of the events at each node, within the bounds of \`explore\`. Operations and timers that change nothing, such as local reads, are not counted.`,
       false,
     );
-  return orders === null ? EXIT.unknown : EXIT.valid;
+  return interleavings === null ? EXIT.unknown : EXIT.valid;
 }
 
-function countAllOrders(scenario: Scenario): { readonly orders: number | null; readonly why?: string } {
+function countAllOrders(scenario: Scenario): {
+  readonly interleavings: number | null;
+  readonly why?: string;
+} {
   const { search } = new Exploration(scenario);
-  const orders = countOrders(search, MOST_STEPS);
-  if (orders < 0)
+  const interleavings = countOrders(search, MOST_STEPS);
+  if (interleavings < 0)
     return {
-      orders: null,
-      why: `too many orders to count: more than ${thousands(MOST_STEPS)} steps, or a run that need not end`,
+      interleavings: null,
+      why: `too many interleavings to count: more than ${thousands(MOST_STEPS)} steps, or a run that need not end`,
     };
   return search.locals.lucky.size > 0
-    ? { orders: null, why: "a program makes random choices, and only one of them is explored" }
-    : { orders };
+    ? { interleavings: null, why: "a program makes random choices, and only one of them is explored" }
+    : { interleavings };
 }
 
 /** Explores until there is nothing left or something runs out. */

@@ -24,26 +24,36 @@ import {
 } from "../../output/format-interval.ts";
 import { readPositive } from "../../options/limits.ts";
 import { asMetricErrors } from "../../options/metric-option.ts";
-import { CONFIDENCE, type Repeat } from "../../options/precision-options.ts";
+import { CONFIDENCE } from "../../options/precision-options.ts";
 import { formatCondition, printInputErrors, printJson, tell, thousands } from "../../output/print.ts";
 import type { Settings } from "../../options/settings.ts";
 import { readSource } from "../../input/sweep-source.ts";
 import { explainExitCode } from "../sweep/format-sweep.ts";
 
 export interface RepeatOptions {
-  readonly repeat: Repeat;
+  readonly seeds?: number;
+  readonly precision?: number;
   readonly confidence?: number;
-  readonly runs: number;
+  readonly maxRuns: number;
   readonly workers: number;
   readonly set: Settings;
   readonly metric: readonly string[];
-  readonly time?: string;
+  readonly timeLimit?: string;
   readonly json?: boolean;
 }
 
 /** Runs a scenario with one seed after another, and tells the mean of each metric with its interval. */
 export async function repeatRun(name: string, options: RepeatOptions): Promise<ExitCode> {
-  const { repeat, confidence = CONFIDENCE, metric, time, workers, json = false } = options;
+  const {
+    seeds,
+    precision,
+    maxRuns,
+    confidence = CONFIDENCE,
+    metric,
+    timeLimit,
+    workers,
+    json = false,
+  } = options;
   const asked = await startUp(() => withMetrics(readSource(name, options.set), metric));
   if (!asked.ok) return printInputErrors(asMetricErrors(asked.error, metric), json);
   const { file } = asked.value;
@@ -51,14 +61,13 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
     readCombination(asked.value, [], { readLesson: readLessonBeside(file) }),
   );
   if (!scenario.ok) return printInputErrors(asMetricErrors(scenario.error, metric), json);
-  const timeUs = time === undefined ? undefined : readPositive("--time", time);
+  const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const columns = sweepColumns([], [scenario.value]);
   const replication = new Replication(columns.results, {
     confidence,
-    ...("runs" in repeat
-      ? { mostRuns: repeat.runs }
-      : { precision: repeat.precision, mostRuns: options.runs }),
+    mostRuns: seeds ?? maxRuns,
+    ...(precision === undefined ? {} : { precision }),
     ...(metric.length === 0 ? {} : { metrics: metric }),
   });
   const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
@@ -77,7 +86,7 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
       ...(ended === undefined ? {} : { ended }),
       wallMs,
     });
-  } else tell(describe(scenario.value, result, conducted, options.runs), false);
+  } else tell(describe(scenario.value, result, conducted, maxRuns), false);
   const isComplete = conducted.ended === undefined && result.isPrecise !== false;
   return worse(conducted.code, isComplete ? EXIT.valid : EXIT.unknown);
 }
@@ -129,7 +138,7 @@ function describe(
 
 function precisionText(result: ReplicationResult, ended: Conducted["ended"], maxRuns: number): string {
   const { precision, isPrecise, slowest } = result;
-  const cut = ended === undefined ? "" : `cut short: ${ENDED_TEXT[ended]}`;
+  const cut = ended === undefined ? "" : `stopped early: ${ENDED_TEXT[ended]}`;
   if (precision === undefined) return cut === "" ? "as many runs as asked" : cut;
   if (Object.keys(result.metrics).length === 0)
     return `not applicable: the scenario names no metrics (see --metric)${cut === "" ? "" : `; ${cut}`}`;
@@ -137,7 +146,11 @@ function precisionText(result: ReplicationResult, ended: Conducted["ended"], max
   const most = slowest === undefined ? "" : `; ${slowest} needs the most runs`;
   if (isPrecise === true) return `${wanted} reached${most}`;
   const stopped =
-    cut !== "" ? `, ${cut}${most}` : result.runs >= maxRuns ? `, all runs of --runs are used up${most}` : "";
+    cut !== ""
+      ? `, ${cut}${most}`
+      : result.runs >= maxRuns
+        ? `, all runs of --max-runs are used up${most}`
+        : "";
   const reasons = unattainableText(result);
   const unattainable =
     reasons.length === 0

@@ -48,10 +48,9 @@ import {
   CONFIDENCE,
   confidenceOption,
   MOST_RUNS,
-  parseRepeat,
+  parsePrecision,
   wholeNumber,
   workersOption,
-  type Repeat,
 } from "../../options/precision-options.ts";
 import { repeatRun } from "./repeat.ts";
 import { warnOfOther } from "../../input/saved-fingerprint.ts";
@@ -63,11 +62,12 @@ interface RunOptions extends RunFlags {
   readonly record?: string;
   readonly json?: boolean;
   readonly trace?: string;
-  readonly why?: boolean;
-  readonly steady?: boolean;
-  readonly repeat?: Repeat;
+  readonly explain?: boolean;
+  readonly steadyState?: boolean;
+  readonly seeds?: number;
+  readonly precision?: number;
   readonly confidence?: number;
-  readonly runs: number;
+  readonly maxRuns: number;
   readonly workers: number;
 }
 
@@ -83,7 +83,7 @@ export function addRun(program: Command, exit: (code: ExitCode) => void): void {
   const command = program
     .command("run")
     .description(
-      "run a scenario once; print its fingerprint, verdicts, claims and metrics. With --repeat: many times, and print means with their intervals",
+      "run a scenario once; print its fingerprint, verdicts, claims and metrics. With --seeds or --precision: many times, and print means with their intervals",
     );
   addRunFlags(command, "wall time it may take before the verdict is unknown; without end unless given")
     .addOption(metricOption())
@@ -94,45 +94,51 @@ export function addRun(program: Command, exit: (code: ExitCode) => void): void {
       ).choices(["full", "metrics"]),
     )
     .option("--json", "print one JSON object")
-    .option("--why", "print the causes of each violated check, in order of time")
+    .option("--explain", "print the causes of each violated check, in order of time")
     .option(
-      "--steady",
+      "--steady-state",
       "estimate the steady-state mean latency with a confidence interval (batch means); adds a pilot run",
     )
     .option("--trace <file>", "write every event to a .ndjson file, or a .json file for Perfetto")
-    .option(
-      "--repeat <precision|runs>",
-      "run with the seeds 1, 2, 3, … until the mean of every metric (with --metric: of those) is known to ±2%; or 200 times",
-      parseRepeat,
+    .option("--seeds <n>", "run with the seeds 1 to n", wholeNumber(MOST_RUNS, 2))
+    .addOption(
+      new Option(
+        "--precision <percent>",
+        "add seeds until every mean has this relative precision, such as 2%",
+      )
+        .argParser(parsePrecision)
+        .conflicts("seeds"),
     )
     .addOption(confidenceOption())
-    .option("--runs <n>", "with --repeat 2%: runs at most", wholeNumber(MOST_RUNS), 10_000)
+    .option("--max-runs <n>", "with --precision 2%: runs at most", wholeNumber(MOST_RUNS), 10_000)
     .addOption(workersOption())
     .action(async (file: string, options: RunOptions) => exit(await runOrRepeat(file, options, command)));
 }
 
 async function runOrRepeat(name: string, options: RunOptions, command: Command): Promise<ExitCode> {
-  const { repeat, record, set, steady } = options;
-  const isRepeated = repeat !== undefined;
+  const { seeds, precision, record, set, steadyState } = options;
+  const isRepeated = (seeds ?? precision) !== undefined;
+  const repeatFlag = seeds === undefined ? "--precision" : "--seeds";
+  const needsSingleRun = isRepeated && `requires a single run, so it cannot be used with ${repeatFlag}`;
   const unused = unusedFlags(command, {
     confidence:
       !isRepeated &&
-      steady !== true &&
-      "a single run has no confidence interval; use --repeat, or --steady for the mean latency",
-    workers: !isRepeated && "a single run uses one thread; --repeat runs many in parallel",
-    runs:
-      (!isRepeated || "runs" in repeat) &&
-      "only limits the runs of a precision target, such as --repeat 2%; for a fixed number of runs, use --repeat N",
-    seed: isRepeated && "the seeds are 1, 2, 3, … with --repeat",
-    until: isRepeated && "with --repeat the end is set in the scenario: --set run.until=DURATION",
-    trace: isRepeated && "a trace file holds a single run, and --repeat has many",
-    steady: isRepeated && "a steady mean is that of a single long run; --repeat has its own intervals",
-    why: isRepeated && "causes are those of a single run, and --repeat has many",
+      steadyState !== true &&
+      "a single run has no confidence interval; use --seeds or --precision, or --steady-state for the mean latency",
+    workers: !isRepeated && "a single run uses one thread; use --seeds or --precision for parallel runs",
+    "max-runs":
+      precision === undefined &&
+      "only limits the runs of --precision; for a fixed number of runs, use --seeds",
+    seed: isRepeated && `the seeds are 1, 2, 3, … with ${repeatFlag}`,
+    until: isRepeated && `with ${repeatFlag}, set the duration in the scenario: --set run.until=DURATION`,
+    trace: needsSingleRun,
+    "steady-state": needsSingleRun,
+    explain: needsSingleRun,
   });
   if (unused.length > 0) return printInputErrors(unused, options.json === true);
   if (!isRepeated) return withEnding((ending) => run(name, options, ending));
   const recorded = record === undefined ? set : [...set, ["run.record", record] as const];
-  return repeatRun(name, { ...options, repeat, set: recorded });
+  return repeatRun(name, { ...options, set: recorded });
 }
 
 async function run(name: string, options: RunOptions, ending: Ending): Promise<ExitCode> {
@@ -148,11 +154,11 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
     simulation: createRun(scenario, {
       ...limits,
       ...recordingFor(scenario, options),
-      trace: options.trace === undefined && options.why !== true ? "off" : "full",
+      trace: options.trace === undefined && options.explain !== true ? "off" : "full",
     }),
   }));
   const { wallMs, outcome } = await complete(simulation, limits.shouldStop, ending);
-  // An analysis that `--time` cuts short need not affect any check or claim.
+  // An analysis that `--time-limit` cuts short need not affect any check or claim.
   let isCutShort = false;
   const shouldStop = (): boolean => (isCutShort ||= limits.shouldStop());
   const evaluationStartMs = performance.now();
@@ -167,14 +173,20 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
   const untriggered = coversWholeRun ? untriggeredSettings(scenario, simulation.cluster, warnings) : [];
   const confidence = options.confidence ?? CONFIDENCE;
   const steady =
-    options.steady === true
+    options.steadyState === true
       ? await steadyLatencies(simulation, confidence, (pilot) => complete(pilot, limits.shouldStop, ending))
       : undefined;
   if (json)
-    printJson({ ...result, warnings, untriggered, ...(steady === undefined ? {} : { steady }), wallMs });
+    printJson({
+      ...result,
+      warnings,
+      untriggered,
+      ...(steady === undefined ? {} : { steadyState: steady }),
+      wallMs,
+    });
   else {
     const causes = (check: CheckResult): string[] =>
-      options.why === true && check.verdict === "invalid" ? causesOf(simulation, check) : [];
+      options.explain === true && check.verdict === "invalid" ? causesOf(simulation, check) : [];
     const settled = steady === undefined ? [] : describeSteady(steady, confidence);
     tell(
       [
@@ -242,10 +254,10 @@ function totalsOf({ scenario, seed, cluster }: Run, isSimulated: boolean): RunRe
 /** What is printed, and nothing else, decides how much the run has to keep. */
 function recordingFor(
   { document }: Scenario,
-  { trace, steady }: RunOptions,
+  { trace, steadyState }: RunOptions,
 ): Pick<RunSettings, "record" | "analyzesRecovery"> {
   // A trace file and a steady mean are made of single operations.
-  if (trace !== undefined || steady === true) return { record: "full" };
+  if (trace !== undefined || steadyState === true) return { record: "full" };
   // Numbers over time are for the page.
   return document.run.record === "metrics" ? { record: "least", analyzesRecovery: true } : {};
 }
@@ -391,7 +403,7 @@ function describeResult(
     ...hintAtExpectation(result),
     ...(claimsElsewhere.length === 0
       ? []
-      : [`  ${claimsElsewhere.length} more, with other settings: lightcone claims ${file}`]),
+      : [`  ${claimsElsewhere.length} more, with other settings: lightcone compare ${file}`]),
     ...section(
       "Metrics",
       Object.entries(result.metrics).map(([name, value]) => {
@@ -412,7 +424,7 @@ export function stoppedText(budget: string): string {
   if (budget === INTERRUPTED) return ENDED_TEXT.interrupted;
   if (budget === STANDSTILL)
     return `virtual time stands still: ${budget}. Something that repeats itself needs a delay above 0`;
-  return `the budget of ${budget} ran out (${budget === WALL_TIME ? "--time" : "run.budget"})`;
+  return `the budget of ${budget} ran out (${budget === WALL_TIME ? "--time-limit" : "run.budget"})`;
 }
 
 /** A replayed outage whose claims hold is a regression test as soon as its document expects the violation. */

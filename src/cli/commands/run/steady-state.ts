@@ -3,7 +3,7 @@ import type { SteadyLatency } from "../../../experiments/index.ts";
 import { digits, endsText, table } from "../../output/format-interval.ts";
 import { thousands } from "../../output/print.ts";
 
-/** Formats the result of `run --steady`, one line per client group. */
+/** Formats the result of `run --steady-state`, one line per client group. */
 export function describeSteady(
   latencies: Readonly<Record<string, SteadyLatency>>,
   confidence: number,

@@ -24,14 +24,16 @@ export function describeSensitivity(
   return [
     scenario.title,
     "",
-    `  runs       ${thousands(result.runs)} in ${Math.round(wallMs / 100) / 10} s; each walk and base point has its own seeds`,
+    `  runs       ${thousands(result.runs)} in ${Math.round(wallMs / 100) / 10} s; each trajectory and sample has its own seeds`,
     ...durationLines(
       fixedDurationUs(
         scenario,
         plan.factors.map(({ path }) => path),
       ),
     ),
-    ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}; this is what is known so far`]),
+    ...(ended === undefined
+      ? []
+      : [`  status     stopped early: ${ENDED_TEXT[ended]}; this is what is known so far`]),
     ...Object.keys(result.metrics).flatMap((metric) => describeMetric(metric, plan, result)),
   ].join("\n");
 }

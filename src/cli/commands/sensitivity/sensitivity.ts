@@ -25,11 +25,11 @@ interface SensitivityOptions {
   readonly vary: readonly Factor[];
   readonly set: Settings;
   readonly metric: readonly string[];
-  readonly walks: number;
-  readonly points: number;
+  readonly trajectories: number;
+  readonly samples: number;
   readonly seeds: number;
   readonly confidence?: number;
-  readonly time?: string;
+  readonly timeLimit?: string;
   readonly workers: number;
   readonly json?: boolean;
 }
@@ -43,26 +43,36 @@ export function addSensitivity(program: Command, exit: (code: ExitCode) => void)
     .addOption(settingsOption())
     .addOption(metricOption())
     .option(
-      "--walks <n>",
+      "--trajectories <n>",
       "Morris screening: base points from which each setting takes each of its levels",
       wholeNumber(10_000),
       50,
     )
     .addOption(
-      new Option("--points <n>", "Sobol indices: base points for the shares of the variance; 0 for none")
-        .argParser((text) => (text === "0" ? 0 : wholeNumber(1_000_000)(text)))
+      new Option("--samples <n>", "Sobol indices: base points for the shares of the variance; 0 for none")
+        .argParser(wholeNumber(1_000_000, 0))
         .default(128),
     )
     .option("--seeds <n>", "runs to average at each point", wholeNumber(100_000), 1)
     .addOption(confidenceOption())
-    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
+    .option("--time-limit <duration>", "wall time limit; prints the partial result when it is reached")
     .addOption(workersOption())
     .option("--json", "print one JSON object")
     .action(async (file: string, options: SensitivityOptions) => exit(await sensitivity(file, options)));
 }
 
 async function sensitivity(name: string, options: SensitivityOptions): Promise<ExitCode> {
-  const { json = false, metric, set, workers, vary, walks, points, seeds, confidence = CONFIDENCE } = options;
+  const {
+    json = false,
+    metric,
+    set,
+    workers,
+    vary,
+    trajectories,
+    samples,
+    seeds,
+    confidence = CONFIDENCE,
+  } = options;
   const source = await startUp(() =>
     withMetrics(readSource(name, set, { varied: vary.map(({ path }) => path) }), metric),
   );
@@ -71,15 +81,15 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
   if (!factors.ok) return printInputErrors(asMetricErrors(factors.error, metric), json);
   const scenario = await startUp(() => readCombination(source.value, []));
   if (!scenario.ok) return printInputErrors(asMetricErrors(scenario.error, metric), json);
-  const forMs = readWallTime(options.time);
+  const forMs = readWallTime(options.timeLimit);
   if (!forMs.ok) return printInputErrors([forMs.error], json);
   const metrics = metric.length > 0 ? metric : scenario.value.metrics.map(({ text }) => text);
   if (metrics.length === 0) return printInputErrors([noMetric], json);
   const plan: SensitivityPlan = {
     factors: factors.value,
     metrics,
-    trajectories: walks,
-    points,
+    trajectories,
+    points: samples,
     seeds,
     confidence,
   };

@@ -11,14 +11,14 @@ export interface SweepQuestion {
   readonly metric: readonly string[];
   readonly seeds: number;
   readonly precision?: number | undefined;
-  readonly runs: number;
+  readonly maxRuns: number;
   readonly confidence?: number | undefined;
-  readonly against?: readonly [path: string, value: string] | undefined;
+  readonly baseline?: readonly [path: string, value: string] | undefined;
 }
 
 export interface SweepOptions extends SweepQuestion {
   readonly shard?: Shard;
-  readonly time?: string;
+  readonly timeLimit?: string;
   readonly workers: number;
   readonly redis?: string;
   readonly rows?: boolean;
@@ -31,7 +31,7 @@ export interface SweepOptions extends SweepQuestion {
 const MOST_COMBINATIONS = 100_000;
 
 /** What is wrong with a question whatever the scenario is. */
-export function checkQuestion({ vary, seeds, against, metric }: SweepQuestion): InputError[] {
+export function checkQuestion({ vary, seeds, baseline, metric }: SweepQuestion): InputError[] {
   const errors: InputError[] = [];
   const count = countCombinations(vary);
   const tooMany = (number: number, what: string, most: number): void => {
@@ -53,13 +53,13 @@ export function checkQuestion({ vary, seeds, against, metric }: SweepQuestion): 
       errors.push({ ...placeOf("--vary"), problem: `a value of ${path} is given twice`, found: again });
   }
   if (
-    against !== undefined &&
-    !vary.some(([path, values]) => path === against[0] && values.includes(against[1]))
+    baseline !== undefined &&
+    !vary.some(([path, values]) => path === baseline[0] && values.includes(baseline[1]))
   )
     errors.push({
-      ...placeOf("--against"),
+      ...placeOf("--baseline"),
       problem: "combinations are compared with a value that varies",
-      found: against.join("="),
+      found: baseline.join("="),
       accepted: vary.flatMap(([path, values]) => values.map((value) => `${path}=${value}`)),
     });
   return errors;

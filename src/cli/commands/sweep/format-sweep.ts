@@ -41,10 +41,11 @@ export function describeSweep(
   const interval = `${formatPercent(options.confidence ?? CONFIDENCE)} interval`;
   const timeText = wallMs === undefined ? "" : `, in ${Math.round(wallMs / 100) / 10} s`;
   const cut = ended === undefined ? "" : ENDED_TEXT[ended];
-  if (runs === 0) return [title, "", `  cut short  ${cut}, before the first run ended`].join("\n");
+  if (runs === 0)
+    return [title, "", `  status     stopped early: ${cut}, before the first run ended`].join("\n");
   const { steady, undecided, varied } = divideShares(cells);
   const hasMetrics = Object.keys(cells[0]!.metrics).length > 0;
-  const against = options.against === undefined ? "" : `; difference from ${options.against.join("=")}`;
+  const baseline = options.baseline === undefined ? "" : `; difference from ${options.baseline.join("=")}`;
   return [
     title,
     "",
@@ -58,10 +59,12 @@ export function describeSweep(
     ...(options.precision === undefined || !hasMetrics
       ? []
       : [`  precision  ${precisionText(options.precision, all)}`]),
-    ...(ended === undefined ? [] : [`  cut short  ${cut}`]),
+    ...(ended === undefined ? [] : [`  status     stopped early: ${cut}`]),
     ...(steady.length === 0
       ? []
-      : [`  always     ${counted(steady.length, "check or claim", "checks and claims")} held in every run`]),
+      : [
+          `  always     ${counted(steady.length, "check or claim", "checks and claims")} passed in every run`,
+        ]),
     ...(hasMetrics ? [] : ['  metrics    the scenario names none; --metric "latency mean" adds one']),
     ...(undecided.length === 0 ? [] : [`  undecided  no run could tell about ${undecided.join("; ")}`]),
     ...Object.keys(cells[0]!.metrics).flatMap((name) => {
@@ -73,7 +76,7 @@ export function describeSweep(
             ` in every run; ${differingText(name, cells)}`,
         ];
       const what = isYesOrNo(name) ? "share of runs" : "mean over the runs";
-      return section(`${name}: ${what}, ${interval}${against}`, cells, (cell) => cellText(name, cell));
+      return section(`${name}: ${what}, ${interval}${baseline}`, cells, (cell) => cellText(name, cell));
     }),
     ...varied.flatMap((name) =>
       section(`${name.replace(/\.$/, "")}: share of runs in which it holds, ${interval}`, cells, (cell) =>
@@ -184,8 +187,8 @@ export function explainExitCode(
   cells: readonly Pick<CellResult, "checks" | "runs" | "vacuous">[],
 ): string[] {
   const missing = expected.flatMap((name) => {
-    const held = cells.reduce((sum, { checks }) => sum + (checks[name]?.held ?? 0), 0);
-    return held === 0 ? [] : [`✗ Expected violation did not occur in ${counted(held, "run")}: ${name}`];
+    const passed = cells.reduce((sum, { checks }) => sum + (checks[name]?.passed ?? 0), 0);
+    return passed === 0 ? [] : [`✗ Expected violation did not occur in ${counted(passed, "run")}: ${name}`];
   });
   const runs = cells.reduce((sum, cell) => sum + cell.runs, 0);
   const vacuous = cells.reduce((sum, cell) => sum + (cell.vacuous ?? 0), 0);
@@ -212,7 +215,9 @@ function divideShares(
   };
   for (const name of Object.keys(sharesOf(cells[0]!))) {
     const shares = cells.map((cell) => sharesOf(cell)[name]!);
-    const isSteady = shares.every(({ held, runs }, index) => held === runs && runs === cells[index]!.runs);
+    const isSteady = shares.every(
+      ({ passed, runs }, index) => passed === runs && runs === cells[index]!.runs,
+    );
     const kind = isSteady ? "steady" : shares.every(({ runs }) => runs === 0) ? "undecided" : "varied";
     if (!isPassingSelfCheck(name, shares)) groups[kind].push(name);
   }

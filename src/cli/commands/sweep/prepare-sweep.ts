@@ -87,12 +87,16 @@ function planOf({
   vary,
   seeds,
   precision,
-  runs,
+  maxRuns,
   confidence = CONFIDENCE,
   metric,
-  against,
+  baseline,
 }: SweepQuestion): CellSweepPlan {
-  const often = precision === undefined ? { mostRuns: seeds } : { precision, mostRuns: runs };
+  const often = precision === undefined ? { mostRuns: seeds } : { precision, mostRuns: maxRuns };
   const replication = { confidence, ...often, ...(metric.length === 0 ? {} : { metrics: metric }) };
-  return { points: combinationsOf(vary), replication, ...(against === undefined ? {} : { against }) };
+  return {
+    points: combinationsOf(vary),
+    replication,
+    ...(baseline === undefined ? {} : { against: baseline }),
+  };
 }

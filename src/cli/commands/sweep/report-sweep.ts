@@ -32,14 +32,14 @@ export function reportSweep(
 }
 
 function toJson(
-  { vary, against }: SweepQuestion,
+  { vary, baseline }: SweepQuestion,
   columns: SweepColumns,
   cells: readonly CellResult[],
   { ended, wallMs, missedFaultRuns }: SweepCourse,
 ): object {
   return {
     vary: Object.fromEntries(vary),
-    ...(against === undefined ? {} : { against: Object.fromEntries([against]) }),
+    ...(baseline === undefined ? {} : { baseline: Object.fromEntries([baseline]) }),
     units: unitsOf(columns),
     stoppedEarly: cells.reduce((sum, cell) => sum + cell.stoppedEarly, 0),
     missedFaultRuns,

@@ -51,15 +51,20 @@ export function addSweep(program: Command, exit: (code: ExitCode) => void): void
         .argParser(parsePrecision)
         .conflicts("seeds"),
     )
-    .option("--runs <n>", "with --precision: runs of a combination at most", wholeNumber(MOST_RUNS), 10_000)
+    .option(
+      "--max-runs <n>",
+      "with --precision: runs of a combination at most",
+      wholeNumber(MOST_RUNS),
+      10_000,
+    )
     .addOption(confidenceOption())
     .addOption(
       new Option(
-        "--against <name=value>",
+        "--baseline <name=value>",
         "a value that varies: tell by how much the others differ from it, with the same seeds",
       ).argParser(parseSetting),
     )
-    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
+    .option("--time-limit <duration>", "wall time limit; prints the partial result when it is reached")
     .addOption(workersOption())
     .addOption(
       redisOption("have `lightcone worker` processes compute, on any machines that this Redis joins"),
@@ -78,17 +83,17 @@ export function addSweep(program: Command, exit: (code: ExitCode) => void): void
 type SweepFlags = Omit<SweepOptions, "vary"> & VariedText;
 
 async function sweep(name: string, flags: SweepFlags, command: Command): Promise<ExitCode> {
-  const { json = false, set, time, shard, out, resume = false, redis } = flags;
+  const { json = false, set, timeLimit, shard, out, resume = false, redis } = flags;
   const unused = unusedFlags(command, {
-    runs:
+    "max-runs":
       flags.precision === undefined &&
       "only limits the runs of --precision; for a fixed number of runs, use --seeds",
     workers: redis !== undefined && "with --redis, each `lightcone worker` sets its own number of threads",
-    against: flags.rows === true && "--rows prints runs, not comparisons",
+    baseline: flags.rows === true && "--rows prints runs, not comparisons",
     confidence: flags.rows === true && flags.precision === undefined && "--rows prints runs, not intervals",
   });
   if (unused.length > 0) return printInputErrors(unused, json);
-  const timeUs = time === undefined ? undefined : readPositive("--time", time);
+  const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const deadlineMs = timeUs && performance.now() + timeUs.value / 1000;
   const source = await startUp(

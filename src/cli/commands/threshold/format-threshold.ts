@@ -48,9 +48,9 @@ export function describeBoundary(
         : [`Some long runs were skipped: ${result.longRunsSkipped}.`]),
     ].map((line) => `  ${line}`),
     "",
-    `  condition  ${options.until}`,
+    `  condition  ${options.condition}`,
     `  runs       ${thousands(runs)}, each with a seed of its own, in ${Math.round(wallMs / 100) / 10} s`,
-    ...(readCondition(options.until).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
+    ...(readCondition(options.condition).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
     ...(undecided === 0
       ? []
       : [
@@ -61,9 +61,11 @@ export function describeBoundary(
       : [
           `  extended   ${counted(extended, "run")} repeated with a later end, because recovery was still in progress or the run ended in a transient`,
         ]),
-    ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}; this is what is known so far`]),
+    ...(ended === undefined
+      ? []
+      : [`  status     stopped early: ${ENDED_TEXT[ended]}; this is what is known so far`]),
     "",
-    `${options.vary[0]}: runs in which it held`,
+    `${options.vary[0]}: runs in which it passed`,
     ...trialLines(options, trials).map((line) => `  ${line}`),
     "",
     command,
@@ -71,22 +73,22 @@ export function describeBoundary(
 }
 
 function safeFinding(
-  { vary: [parameter, range], share = USUAL_SHARE }: BoundaryOptions,
+  { vary: [parameter, range], probability = USUAL_SHARE }: BoundaryOptions,
   result: BoundaryResult,
 ): string[] {
   const { safe, noSafeValue, holds, confidence, untilUs } = result;
-  const often = `at least ${formatPercent(safeProbability(share))} of runs`;
+  const often = `at least ${formatPercent(safeProbability(probability))} of runs`;
   if (noSafeValue === "unreliable")
     return [`No safe value: no value in the range could be shown to hold in ${often}.`];
   if (noSafeValue === "too-few-runs") return ["No safe value yet: confirming one needs more runs."];
   if (safe === undefined) return [];
   const setting = `${parameter} = ${rangeValue(range, safe.value)}`;
   // If no run failed, the direction in which the condition gets worse is unknown.
-  const hasDirection = result.trials.some(({ held, runs }) => held < runs);
+  const hasDirection = result.trials.some(({ passed, runs }) => passed < runs);
   const side = !hasDirection ? "at" : holds === "up-to" ? "up to" : "from";
   const failures = formatFailedRequests(setting, result.requestsAtSafe);
   return [
-    `Safe ${side} ${setting}${formatScope(result)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${safe.held} of ${safe.runs}).`,
+    `Safe ${side} ${setting}${formatScope(result)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${safe.passed} of ${safe.runs}).`,
     ...(untilUs === undefined ? [] : [formatConfirmation(safe.longRuns)]),
     ...(failures === undefined ? [] : [failures]),
   ];
@@ -112,7 +114,7 @@ function contradictions({ vary: [parameter, range] }: BoundaryOptions, result: B
 
 /** The answer, in a sentence or two. */
 function findings(
-  { vary, share = USUAL_SHARE, precision }: BoundaryOptions,
+  { vary, probability = USUAL_SHARE, precision }: BoundaryOptions,
   result: BoundaryResult,
   isWhole: boolean,
 ): string[] {
@@ -131,31 +133,31 @@ function findings(
     case "everywhere":
     case "nowhere":
       return [
-        `There is no boundary ${whole}${scope}: it holds in ${kind === "everywhere" ? "at least" : "less than"} ${formatPercent(share)} of runs throughout (${formatPassed(result.trials)}).`,
+        `There is no boundary ${whole}${scope}: it holds in ${kind === "everywhere" ? "at least" : "less than"} ${formatPercent(probability)} of runs throughout (${formatPassed(result.trials)}).`,
         "Look in another range, or ask for another condition.",
       ];
     case "undecided":
       return [
         undecided === 0
           ? "The threshold is inconclusive: there are too few runs."
-          : "The threshold is inconclusive: too many runs could not tell whether the condition held.",
+          : "The threshold is inconclusive: too many runs could not tell whether the condition passed.",
       ];
     case "not-monotone":
       return [
-        `The condition is not monotonic: ${placeOf(reversal!.lower, show)} it held in ${formatPassed(reversal!.lower)} runs,`,
+        `The condition is not monotonic: ${placeOf(reversal!.lower, show)} it passed in ${formatPassed(reversal!.lower)} runs,`,
         `${placeOf(reversal!.higher, show)} in ${formatPassed(reversal!.higher)}. Look for each in a part of the range.`,
       ];
     case "found": {
       const from = low === undefined ? undefined : rounded(low, Math.floor);
       const to = high === undefined ? undefined : rounded(high, Math.ceil);
-      const fraction = `${formatPercent(1 - share)} of runs`;
+      const fraction = `${formatPercent(1 - probability)} of runs`;
       const interval = `${formatBounds(from, to)} with ${formatPercent(confidence)} confidence`;
       // No run has a value between two whole numbers.
       const place = isWhole ? interval : `at about ${rounded(point!)} (${interval})`;
       const isOpen = low === undefined || high === undefined;
       const threshold = `as ${parameter} ${result.holds === "up-to" ? "rises" : "falls"}, it starts to fail in more than ${fraction} ${place}`;
       return [
-        `${share === USUAL_SHARE ? "Median threshold" : "Threshold"}${scope}: ${threshold}.`,
+        `${probability === USUAL_SHARE ? "Median threshold" : "Threshold"}${scope}: ${threshold}.`,
         ...(isOpen ? ["The runs do not rule out that there is no threshold in the range."] : []),
         ...(result.assumes === "logistic"
           ? ["The interval assumes a logistic response near it, which the runs do not contradict."]
@@ -177,15 +179,15 @@ function placeOf(trials: readonly Trials[], show: (value: number) => string): st
 
 function trialLines({ vary: [, range] }: BoundaryOptions, trials: readonly Trials[]): string[] {
   return table(
-    trials.map(({ at, held, runs, undecided }) => {
-      const [full, open] = [held, held + undecided].map((count) =>
+    trials.map(({ at, passed, runs, undecided }) => {
+      const [full, open] = [passed, passed + undecided].map((count) =>
         Math.round((20 * count) / (runs + undecided)),
       );
       const bar = "█".repeat(full!).padEnd(open!, "?").padEnd(20, "·");
       return [
         rangeValue(range, at),
         bar,
-        `${held} of ${runs}${undecided === 0 ? "" : `, and ${undecided} undecided`}`,
+        `${passed} of ${runs}${undecided === 0 ? "" : `, and ${undecided} undecided`}`,
       ];
     }),
   );

@@ -43,7 +43,7 @@ import { readSource } from "../../input/sweep-source.ts";
 import { Target } from "../../output/atomic-file.ts";
 
 export interface BoundaryOptions extends BoundaryQuestion {
-  readonly time?: string;
+  readonly timeLimit?: string;
   readonly workers: number;
   readonly json?: boolean;
   readonly out?: string;
@@ -51,7 +51,7 @@ export interface BoundaryOptions extends BoundaryQuestion {
 
 export function addBoundary(program: Command, exit: (code: ExitCode) => void): void {
   program
-    .command("boundary")
+    .command("threshold")
     .description(
       "find a safe value of a parameter, at which a condition holds in 95% of runs, and the threshold at which it holds in half of them",
     )
@@ -62,12 +62,12 @@ export function addBoundary(program: Command, exit: (code: ExitCode) => void): v
         .makeOptionMandatory(),
     )
     .requiredOption(
-      "--until <condition>",
+      "--condition <condition>",
       'what has to hold: an expression as in claims, "metric(operations ok, from=8s) > 100", or a metric that is 1 or 0',
     )
     .addOption(settingsOption())
     .addOption(
-      new Option("--share <percent>", "fraction of runs in which it holds at the threshold")
+      new Option("--probability <percent>", "fraction of runs in which it holds at the threshold")
         .argParser(parseShare)
         .default(USUAL_SHARE, "50%"),
     )
@@ -77,8 +77,8 @@ export function addBoundary(program: Command, exit: (code: ExitCode) => void): v
         .default(USUAL_PRECISION, "2%"),
     )
     .addOption(confidenceOption())
-    .option("--runs <n>", "runs at most", wholeNumber(MOST_RUNS), USUAL_RUNS)
-    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
+    .option("--max-runs <n>", "runs at most", wholeNumber(MOST_RUNS), USUAL_RUNS)
+    .option("--time-limit <duration>", "wall time limit; prints the partial result when it is reached")
     .addOption(workersOption())
     .option("--out <file>", "write the runs at each value to a .csv file")
     .option("--json", "print one JSON object")
@@ -86,16 +86,16 @@ export function addBoundary(program: Command, exit: (code: ExitCode) => void): v
 }
 
 async function boundary(name: string, options: BoundaryOptions): Promise<ExitCode> {
-  const { json = false, out, time, workers } = options;
+  const { json = false, out, timeLimit, workers } = options;
   const asked = await startUp(() =>
     readSource(name, options.set, { varied: [options.vary[0]], reserved: RESERVED_BY_CONDITION }),
   );
   if (!asked.ok) return printInputErrors(asked.error, json);
-  const condition = readCondition(options.until);
+  const condition = readCondition(options.condition);
   const source = { ...asked.value, set: [...options.set, ...conditionSettings(condition)] };
   const plan = await startUp(() => planOf(source, condition, options));
   if (!plan.ok) return printInputErrors(asOptionErrors(plan.error, options, condition), json);
-  const timeUs = time === undefined ? undefined : readPositive("--time", time);
+  const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const unwritable = out === undefined ? undefined : checkTable(out);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
@@ -115,7 +115,7 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
       parameter: options.vary[0],
       range: options.vary[1],
       condition: condition.text,
-      share: plan.value.plan.share,
+      probability: plan.value.plan.share,
       ...result,
       missedFaultRuns,
       seeds: `1 to ${result.runs}, each used once`,
@@ -156,9 +156,9 @@ function planOf(
   {
     vary: [parameter, range],
     confidence = CONFIDENCE,
-    share = USUAL_SHARE,
+    probability = USUAL_SHARE,
     precision,
-    runs,
+    maxRuns,
   }: BoundaryOptions,
 ): Result<{ readonly plan: BoundaryPlan; readonly scenario: Scenario }, readonly InputError[]> {
   const at = (value: number): Result<Scenario, readonly InputError[]> =>
@@ -169,14 +169,23 @@ function planOf(
   if (!last.ok) return last;
   if (condition.kind === "metric" && !isYesOrNo(condition.text)) return err([noCondition(condition.text)]);
   const isWhole = Number.isInteger(range.low) && Number.isInteger(range.high) && !at(range.low + 0.5).ok;
-  const plan = { parameter, range, isWhole, condition, share, confidence, precision, mostRuns: runs };
+  const plan = {
+    parameter,
+    range,
+    isWhole,
+    condition,
+    share: probability,
+    confidence,
+    precision,
+    mostRuns: maxRuns,
+  };
   return ok({ plan, scenario: scenario.value });
 }
 
 function noCondition(metric: string): InputError {
   const problem = `"${metric}" is a metric, not a condition`;
   const accepted = [`a comparison such as "metric(${metric}) < 50"`, "a metric that is 1 or 0"];
-  return { file: "--until", line: 0, column: 0, problem, accepted };
+  return { file: "--condition", line: 0, column: 0, problem, accepted };
 }
 
 /** Errors in the settings that stand for the varied parameter and the condition, under the names of their options. */
@@ -187,7 +196,7 @@ function asOptionErrors(
 ): readonly InputError[] {
   const condition = `--set ${kind === "metric" ? "metrics" : "claims"}=`;
   return errors.map((error) => {
-    if (error.file.startsWith(condition)) return { ...error, file: "--until" };
+    if (error.file.startsWith(condition)) return { ...error, file: "--condition" };
     return error.file.startsWith(`--set ${parameter}=`) ? { ...error, file: "--vary" } : error;
   });
 }

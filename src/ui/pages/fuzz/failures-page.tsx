@@ -85,7 +85,7 @@ function SearchFacts({ search, seed }: { readonly search: FailureSearch; readonl
   const { spared } = document.subject;
   const demands = demandsOf(document.subject);
   const settings = from.source.set.map(([path, value]) => ` --set ${shellWord(`${path}=${value}`)}`).join("");
-  const command = `npx lightcone fuzz ${shellWord(from.source.file)}${settings} --seed ${seed} --time 60s --keep-going`;
+  const command = `npx lightcone fuzz ${shellWord(from.source.file)}${settings} --seed ${seed} --time-limit 60s --keep-going`;
   return (
     <>
       <h2>

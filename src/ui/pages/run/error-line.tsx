@@ -23,7 +23,7 @@ export function ErrorLine({ error }: { readonly error: InputError }): ReactNode 
         </p>
       )}
       {accepted !== undefined && accepted.length > 0 && (
-        <p className="quiet">accepted: {accepted.join(", ")}</p>
+        <p className="quiet">expected: {accepted.join(", ")}</p>
       )}
     </li>
   );

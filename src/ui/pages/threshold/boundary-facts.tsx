@@ -21,10 +21,10 @@ export function BoundaryFacts({ boundary }: { readonly boundary: Boundary }): Re
   const { source, isKnown } = from;
   const command = boundaryCommand(source.file, {
     vary,
-    until: COMES_BACK.text,
+    condition: COMES_BACK.text,
     set: question.set,
     precision: PRECISION,
-    runs: MOST_RUNS,
+    maxRuns: MOST_RUNS,
   });
   const name = source.file.replace(/^.*\//, "").replace(/\.ya?ml$/, "");
   return (

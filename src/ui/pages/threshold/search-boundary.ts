@@ -49,7 +49,7 @@ export type KnownRows = Map<string, SweepRow>;
 export const PRECISION = 0.05;
 export const MOST_RUNS = 600;
 
-/** Searches for the load up to which the runs of a document come back by themselves: the same runs as `lightcone boundary`. */
+/** Searches for the load up to which the runs of a document come back by themselves: the same runs as `lightcone threshold`. */
 export async function searchBoundary(
   crew: Crew,
   source: SweepSource,

@@ -133,7 +133,7 @@ export function operationText(operation: Operation, outcome: Outcome): string {
 function inputText(f: string, input: unknown): string {
   if (!Array.isArray(input)) return valueText(input);
   const [first, second] = (input as readonly unknown[]).map(valueText);
-  if (f === "cas") return `${first || "nothing"} to ${second || "nothing"}`;
+  if (f === "cas") return `${first || "null"} to ${second || "null"}`;
   return f === "insert" || f === "delete"
     ? `${f === "insert" ? `"${second}"` : second} at ${first}`
     : valueText(input);
@@ -141,13 +141,13 @@ function inputText(f: string, input: unknown): string {
 
 /** The information in an answer: a read's value, a deletion's characters. Other updates return nothing new. */
 function answerText(f: string, output: unknown): string {
-  if (f === "read") return ` = ${readText(output) || "nothing"}`;
+  if (f === "read") return ` = ${readText(output) || "null"}`;
   return f === "delete" ? ` = "${valueText(output)}"` : "";
 }
 
 /** A set is its elements. */
 function readText(output: unknown): string {
-  return Array.isArray(output) ? output.map(valueText).join(", ") : valueText(output);
+  return Array.isArray(output) ? output.map(valueText).join(", ") || "[]" : valueText(output);
 }
 
 function valueText(value: unknown): string {

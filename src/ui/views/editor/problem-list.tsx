@@ -42,7 +42,7 @@ export function Problem({ frame, error }: ProblemProps): ReactNode {
       )}
       {accepted.length > 0 && (
         <span className="quiet editor-accepted" title={accepted.join(", ")}>
-          accepted: {accepted.join(", ")}
+          expected: {accepted.join(", ")}
         </span>
       )}
     </>

@@ -64,7 +64,7 @@ function messageOf({ problem, found, nearest, accepted = [] }: InputError): stri
   const parts = [problem];
   if (found !== undefined && !problem.includes(found)) parts.push(`found ${found}`);
   if (nearest !== undefined) parts.push(`did you mean ${nearest}?`);
-  if (accepted.length > 0) parts.push(`accepted: ${accepted.join(", ")}`);
+  if (accepted.length > 0) parts.push(`expected: ${accepted.join(", ")}`);
   return parts.join("; ");
 }
 
@@ -74,7 +74,7 @@ function render({ problem, found, nearest, accepted = [] }: InputError): HTMLEle
   const isNew = found !== undefined && !problem.includes(found);
   box.append(span("editor-problem-what", isNew ? `${problem}: found ${found}` : problem));
   if (nearest !== undefined) box.append(span("", `Did you mean ${nearest}?`));
-  if (accepted.length > 0) box.append(span("second", `accepted: ${accepted.join(", ")}`));
+  if (accepted.length > 0) box.append(span("second", `expected: ${accepted.join(", ")}`));
   return box;
 }
 

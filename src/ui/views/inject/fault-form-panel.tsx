@@ -131,7 +131,7 @@ async function send(form: FaultForm, values: Values): Promise<string> {
   for (const change of changes.value) {
     const [first] = await edit(change, false);
     if (first === undefined) continue;
-    const accepted = first.accepted === undefined ? "" : `; accepted: ${first.accepted.join(", ")}`;
+    const accepted = first.accepted === undefined ? "" : `; expected: ${first.accepted.join(", ")}`;
     return `${first.problem}${accepted}`;
   }
   return "";

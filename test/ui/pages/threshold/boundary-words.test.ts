@@ -18,11 +18,11 @@ function answerFor(comesBack: (load: number) => boolean | null, mostRuns = 400):
   for (let jobs = search.next(); jobs.length > 0; jobs = search.next())
     search.take(
       jobs.map((job) => {
-        const held = comesBack(Number.parseFloat(job.set[0]![1]));
+        const passed = comesBack(Number.parseFloat(job.set[0]![1]));
         return {
           ...job,
           evidence: "the same happens without the fault. Remove that cause to get a healthy baseline",
-          metrics: { "comes-back": held === null ? null : Number(held) },
+          metrics: { "comes-back": passed === null ? null : Number(passed) },
         } as unknown as SweepRow;
       }),
     );

@@ -4,7 +4,7 @@ import { loadZones } from "../../../../src/ui/pages/threshold/load-zones.ts";
 
 const question = { vary: ["load", { low: 50, high: 200, unit: "/s" }] } as const;
 
-const safeAt = (value: number) => ({ value, probability: 0.95, held: 80, runs: 80 });
+const safeAt = (value: number) => ({ value, probability: 0.95, passed: 80, runs: 80 });
 
 function zones(result: Partial<BoundaryResult> | undefined, high?: number, low = high): string {
   const known = {

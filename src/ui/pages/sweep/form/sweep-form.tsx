@@ -246,7 +246,7 @@ function refusalWords(prepared: NonNullable<Preview["prepared"]>): string {
     nearest !== undefined
       ? `; did you mean ${nearest}?`
       : accepted.length > 0
-        ? `; accepted: ${accepted.slice(0, 4).join(", ")}`
+        ? `; expected: ${accepted.slice(0, 4).join(", ")}`
         : "";
   return `${count}${problem}${help}`;
 }

@@ -36,9 +36,13 @@ export function CheapestView({ document, address, vary, onChange }: Props): Reac
   const { source } = document.from;
   const work = useWork(NOTHING_TRIED, (crew, tell) => findCheapest(crew, source, { vary, keep, cost }, tell));
   const { result } = work.found;
-  const asked = [`--keep ${shellWord(keep)}`, `--cost ${shellWord(cost)}`, `--runs ${MOST_OF_ONE}`];
+  const asked = [
+    `--constraint ${shellWord(keep)}`,
+    `--minimize ${shellWord(cost)}`,
+    `--max-runs ${MOST_OF_ONE}`,
+  ];
   const sweep = sweepCommand(source, { vary: address.vary }, document.params);
-  const command = [sweep.replace("lightcone sweep", "lightcone cheapest"), ...asked].join(" ");
+  const command = [sweep.replace("lightcone sweep", "lightcone optimize"), ...asked].join(" ");
   return (
     <>
       <aside aria-label="What was run">

@@ -39,7 +39,7 @@ export const NOTHING_TRIED: Cheapest = { runs: 0, expected: 1, warnings: [], fai
 const SHARE = 0.95;
 export const MOST_OF_ONE = 400;
 
-/** Searches for the cheapest combination that keeps an objective: the same runs as `lightcone cheapest`. */
+/** Searches for the cheapest combination that keeps an objective: the same runs as `lightcone optimize`. */
 export async function findCheapest(
   crew: Crew,
   document: SweepSource,

@@ -133,7 +133,7 @@ function Command({
     ).map(([path, value]) => `--set ${shellWord(`${path}=${value}`)}`),
     ...toFactorTexts(vary).map(([name, text]) => `--vary ${shellWord(`${name}=${text}`)}`),
     ...metrics.map((metric) => `--metric ${shellWord(metric)}`),
-    `--walks ${WALKS * effort} --points ${POINTS * effort}`,
+    `--trajectories ${WALKS * effort} --samples ${POINTS * effort}`,
   ].join(" ");
   return (
     <>
