@@ -12,3 +12,9 @@ export interface Experiment {
   /** The number of runs that are done, and an estimate of how many there will be. */
   readonly progress: { readonly runs: number; readonly expected: number };
 }
+
+/** Maximum number of runs in one experiment. It guards against a mistyped number. */
+export const MOST_RUNS = 10_000_000;
+
+/** Default confidence level of intervals. */
+export const CONFIDENCE = 0.95;

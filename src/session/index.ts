@@ -1,4 +1,5 @@
 export * from "./api.ts";
+export { exportFactsOf } from "./exports/run-facts.ts";
 export { faultSpansOf } from "./fault-spans.ts";
 export { editedFileName, runName } from "./run-name.ts";
 export { scenarioOf } from "./scenario-of.ts";

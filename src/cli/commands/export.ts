@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { counted, formatDuration, unknownName, type InputError } from "../../base/index.ts";
 import { createRun } from "../../scenario/index.ts";
-import { EXPORT_FORMATS, exportParts, jepsenOmission } from "../../session/index.ts";
+import { EXPORT_FORMATS, exportFactsOf, exportParts, jepsenOmission } from "../../session/index.ts";
 import { withEnding, type Ending } from "../cancellation.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { PREFIX_EVENTS } from "../output/interrupted-run.ts";
@@ -10,7 +10,7 @@ import { printInputErrors, tell } from "../output/print.ts";
 import { complete, stoppedText } from "./run/run.ts";
 import { warnOfOther } from "../input/saved-fingerprint.ts";
 import { Target } from "../output/atomic-file.ts";
-import { factsOf, writeExport } from "../output/write-export.ts";
+import { writeExport } from "../output/write-export.ts";
 
 interface ExportOptions extends RunFlags {
   readonly format: string;
@@ -40,7 +40,7 @@ async function exportFile(name: string, options: ExportOptions, ending: Ending):
   try {
     const run = createRun(scenario, { ...limits, record: "full", trace: "full" });
     const { outcome } = await complete(run, limits.shouldStop, ending);
-    const facts = factsOf(run, outcome);
+    const facts = exportFactsOf(run, outcome);
     await writeExport(target?.value, (some) => exportParts(format, some), { run, outcome }, ending);
     if (saved !== undefined && facts.fingerprint !== undefined) warnOfOther(saved, facts.fingerprint);
     if (ending.why !== undefined) {

@@ -1,61 +1,38 @@
 import { Option, type Command } from "commander";
-import { err, formatPercent, ok, type InputError, type Result } from "../../base/index.ts";
+import { formatPercent } from "../../base/index.ts";
 import {
   CheapestSearch,
-  combinationsOf,
-  conditionSettings,
-  countCombinations,
   COUNTING_NOTE,
   formatCheapest,
   formatCostNote,
   formatHeld,
-  metricsSetting,
+  MOST_RUNS,
+  planOptimization,
   provenanceOf,
-  readCombination,
   readCondition,
-  readCost,
   RESERVED_BY_CONDITION,
-  type CheapestPlan,
+  settingText,
   type CheapestResult,
-  type SweepSet,
-  type SweepSource,
+  type OptimizationQuestion,
   type TriedSetting,
   type Variations,
 } from "../../experiments/index.ts";
-import { isYesOrNo, unitOfMetric } from "../../scenario/index.ts";
+import { unitOfMetric } from "../../scenario/index.ts";
 import { conduct, type Conducted } from "../execution/run-experiment.ts";
 import { startUp, ENDED_TEXT } from "../cancellation.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { readWallTime } from "../options/experiment-options.ts";
 import { table } from "../output/format-interval.ts";
-import {
-  CONFIDENCE,
-  confidenceOption,
-  MOST_RUNS,
-  parseShare,
-  wholeNumber,
-  workersOption,
-} from "../options/precision-options.ts";
+import { confidenceOption, parseShare, wholeNumber, workersOption } from "../options/precision-options.ts";
 import { printInputErrors, printJson, tell, thousands } from "../output/print.ts";
-import { parseVariation, settingsOption, type Settings } from "../options/settings.ts";
-import { placeOf } from "./sweep/prepare-sweep.ts";
+import { parseVariation, settingsOption } from "../options/settings.ts";
 import { readSource } from "../input/sweep-source.ts";
 
-interface CheapestOptions {
-  readonly vary: Variations;
-  readonly constraint: string;
-  readonly minimize: string;
-  readonly probability: number;
-  readonly set: Settings;
-  readonly maxRuns: number;
-  readonly confidence?: number;
+interface CheapestOptions extends OptimizationQuestion {
   readonly timeLimit?: string;
   readonly workers: number;
   readonly json?: boolean;
 }
-
-/** More settings than this are refused: each is tried. */
-const MOST_SETTINGS = 100_000;
 
 export function addCheapest(program: Command, exit: (code: ExitCode) => void): void {
   program
@@ -106,7 +83,7 @@ async function cheapest(name: string, options: CheapestOptions): Promise<ExitCod
   const forMs = readWallTime(options.timeLimit);
   if (!forMs.ok) return printInputErrors([forMs.error], json);
   const deadlineMs = forMs.value && performance.now() + forMs.value;
-  const planned = await startUp(() => planOf(asked.value, options), deadlineMs);
+  const planned = await startUp(() => planOptimization(asked.value, options), deadlineMs);
   if (!planned.ok) return printInputErrors(planned.error, json);
   const { plan, source, title } = planned.value;
   const search = new CheapestSearch(plan);
@@ -138,66 +115,6 @@ async function cheapest(name: string, options: CheapestOptions): Promise<ExitCod
       false,
     );
   return { found: EXIT.valid, none: EXIT.invalid, inconclusive: EXIT.unknown }[result.kind];
-}
-
-interface Planned {
-  readonly plan: CheapestPlan;
-  readonly source: SweepSource;
-  readonly title: string;
-}
-
-function planOf(asked: SweepSource, options: CheapestOptions): Result<Planned, readonly InputError[]> {
-  const { vary, constraint, probability, confidence = CONFIDENCE, maxRuns: mostRuns } = options;
-  if (countCombinations(vary) > MOST_SETTINGS)
-    return err([
-      problemOf("--vary", `that would be ${countCombinations(vary)} combinations; at most ${MOST_SETTINGS}`),
-    ]);
-  const cost = readCost(
-    options.minimize,
-    vary.map(([path]) => path),
-  );
-  if (!cost.ok) return err([problemOf("--minimize", cost.error)]);
-  const points = combinationsOf(vary);
-  const { value: price } = cost;
-  const odd = price.kind === "known" ? points.find((point) => Number.isNaN(price.of(point))) : undefined;
-  if (odd !== undefined)
-    return err([problemOf("--minimize", `the cost is not a number for ${settingText(odd)}`)]);
-  const condition = readCondition(constraint);
-  if (condition.kind === "metric" && !isYesOrNo(condition.text))
-    return err([
-      problemOf(
-        "--constraint",
-        `"${constraint}" is a metric, not a condition; compare it, as in "metric(${constraint}) < 50"`,
-      ),
-    ]);
-  const settings = conditionSettings(condition);
-  const source = { ...asked, set: [...asked.set, ...settings] };
-  const first = readCombination(source, points[0]!);
-  if (!first.ok)
-    return err(
-      first.error.map((error) => ({
-        ...error,
-        file: placeOf(error.file.replace(/^--set (claims|metrics)=.*/, "--constraint"), options),
-      })),
-    );
-  const measured =
-    price.kind === "known"
-      ? source
-      : { ...source, set: [...source.set, metricsSetting(first.value, [price.metric])] };
-  const last = readCombination(measured, points.at(-1)!);
-  if (!last.ok)
-    return err(
-      last.error.map((error) => ({
-        ...error,
-        file: placeOf(error.file.replace(/^--set metrics=.*/, "--minimize"), options),
-      })),
-    );
-  const plan = { points, cost: price, condition, share: probability, confidence, mostRuns };
-  return ok({ plan, source: measured, title: first.value.title });
-}
-
-function problemOf(file: string, problem: string): InputError {
-  return { file, line: 0, column: 0, problem };
 }
 
 function toJson(
@@ -269,8 +186,4 @@ function formatCost(setting: TriedSetting): string {
   const { cost } = setting;
   if (Number.isNaN(cost)) return "–";
   return `${cost === Infinity ? "unbounded" : Number(cost.toPrecision(6))}${formatCostNote(setting)}`;
-}
-
-function settingText(set: SweepSet): string {
-  return set.map(([path, value]) => `${path}=${value}`).join("  ");
 }

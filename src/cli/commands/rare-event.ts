@@ -1,6 +1,7 @@
 import { Option, type Command } from "commander";
 import { counted, formatInstant, formatPercent, seedProblem, type InputError } from "../../base/index.ts";
 import {
+  CONFIDENCE,
   prepareRare,
   provenanceOf,
   rareDocument,
@@ -13,7 +14,6 @@ import { startUp, ENDED_TEXT, Ending, GRACE_MS, type Ended } from "../cancellati
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { readWallTime } from "../options/experiment-options.ts";
 import {
-  CONFIDENCE,
   confidenceOption,
   parsePrecision,
   wholeNumber,

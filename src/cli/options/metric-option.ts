@@ -1,5 +1,4 @@
 import { Option } from "commander";
-import type { InputError } from "../../base/index.ts";
 
 export function metricOption(): Option {
   return new Option(
@@ -8,15 +7,4 @@ export function metricOption(): Option {
   )
     .argParser<readonly string[]>((text, before) => [...(before ?? []), text])
     .default([], "none");
-}
-
-/** Errors in the setting of a scenario's metrics, under the name of the option; `asked` is what was given with it. */
-export function asMetricErrors(
-  errors: readonly InputError[],
-  asked: readonly string[],
-): readonly InputError[] {
-  if (asked.length === 0) return errors;
-  return errors.map((error) =>
-    error.file.startsWith("--set metrics=") ? { ...error, file: "--metric" } : error,
-  );
 }

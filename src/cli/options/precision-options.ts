@@ -8,8 +8,6 @@ function percent(text: string, least: number, most: number): number | undefined 
   return value >= least && value <= most ? value / 100 : undefined;
 }
 
-/** More runs than this are refused: a mistyped number should not take a week. */
-export const MOST_RUNS = 10_000_000;
 /** More threads than this are refused: each takes memory, and more than there are cores gain nothing. */
 const MOST_WORKERS = 256;
 
@@ -24,8 +22,6 @@ export function parseShare(text: string): number {
   if (share !== undefined) return share;
   throw new InvalidArgumentError("expected a probability from 1% to 99%, such as 95%");
 }
-
-export const CONFIDENCE = 0.95;
 
 /** Without a default: a command that has other modes can tell whether it was given. */
 export function confidenceOption(): Option {

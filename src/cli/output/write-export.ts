@@ -1,34 +1,11 @@
 import { once } from "node:events";
-import { basename } from "node:path";
-import { pendingMessages } from "../../runtime/index.ts";
-import { ENGINE, type Advance, type Run } from "../../scenario/index.ts";
-import { faultSpansOf, type ExportFacts } from "../../session/index.ts";
+import { type Advance, type Run } from "../../scenario/index.ts";
+import { exportFactsOf, type ExportFacts } from "../../session/index.ts";
 import { pollSignals, type Ending } from "../cancellation.ts";
 import { PREFIX_EVENTS, replayPrefix } from "./interrupted-run.ts";
 import { markPartial, refusePartial, unmarkPartial } from "./partial-result.ts";
 import { tell } from "./print.ts";
 import type { Target } from "./atomic-file.ts";
-
-/**
- * The facts that an export is made from. A run that a budget or `--until` ended before its document did gets no fingerprint:
- * a program that reopens it goes on to the document's end. The scenario's file is named without its folders, so that the
- * same run gives the same bytes wherever the file lies.
- */
-export function factsOf({ cluster, scenario: opened, seed }: Run, outcome: Advance): ExportFacts {
-  const scenario = { ...opened, file: basename(opened.file) };
-  const isWhole = outcome === "done" && cluster.spec.untilUs === scenario.untilUs;
-  const fingerprint = isWhole ? { fingerprint: cluster.fingerprint() } : {};
-  return {
-    cluster,
-    trace: cluster.kernel.trace,
-    pending: pendingMessages(cluster),
-    faults: faultSpansOf(cluster, cluster.kernel.trace),
-    scenario,
-    seed,
-    engine: ENGINE,
-    ...fingerprint,
-  };
-}
 
 /**
  * Writes the parts of a file to the target, or to stdout at the pace of its reader. After a signal, a large run is replaced by its
@@ -70,14 +47,14 @@ export async function writeExport(
   };
   // Collecting the facts scans the whole trace, so it belongs to the first part, which a signal skips or aborts.
   const parts = (function* () {
-    yield* partsOf(factsOf(run, outcome));
+    yield* partsOf(exportFactsOf(run, outcome));
   })();
   if (run.cluster.events <= PREFIX_EVENTS) for (const part of parts) await write(part);
   else if (!(await writeUntilSignal(parts))) {
     if (keepsEarlierFile()) return;
     isPartial = true;
     if (!hasStarted || target?.rewind() === true)
-      for (const part of partsOf(factsOf(replayPrefix(run, "The file", outcome === "done"), "running")))
+      for (const part of partsOf(exportFactsOf(replayPrefix(run, "The file", outcome === "done"), "running")))
         await write(part);
     else tell("The output was cut off while it was being written, so it may not be a valid file.", true);
   }

@@ -1,6 +1,5 @@
 import { ENGINE } from "../../scenario/index.ts";
-import type { Shard, SweepSource } from "../../experiments/index.ts";
-import type { SweepQuestion } from "../commands/sweep/check-sweep.ts";
+import { type Shard, type SweepQuestion, type SweepSource } from "../../experiments/index.ts";
 
 /** What the rows of a file follow from. */
 export interface RowsHead {

@@ -1,8 +1,13 @@
 import type { InputError } from "../../base/index.ts";
-import { parquetTable, provenanceOf, ROWS_PER_BATCH, type SweepRow } from "../../experiments/index.ts";
+import {
+  parquetTable,
+  provenanceOf,
+  ROWS_PER_BATCH,
+  type ReadySweep,
+  type SweepRow,
+} from "../../experiments/index.ts";
 import { pollSignals } from "../cancellation.ts";
 import { takeRows, type KnownRows } from "./known-rows.ts";
-import type { ReadySweep } from "../commands/sweep/prepare-sweep.ts";
 import { RowSink } from "./row-sink.ts";
 import { OutsideError } from "../io-error.ts";
 import { Target } from "../output/atomic-file.ts";

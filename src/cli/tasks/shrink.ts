@@ -1,5 +1,5 @@
-import { err, ok, type InputError, type Result } from "../../base/index.ts";
-import { knownFailure, reduce, TrialRunner, type Failure, type Find } from "../../experiments/index.ts";
+import { ok, type InputError, type Result } from "../../base/index.ts";
+import { shrinkFailure, type Failure } from "../../experiments/index.ts";
 import { openScenario } from "../input/open-scenario.ts";
 import type { Settings } from "../options/settings.ts";
 
@@ -17,14 +17,6 @@ export default function shrinkFile(
   if (!opened.ok) return opened;
   const { scenario } = opened.value;
   const { title } = scenario;
-  const onFind = (find: Find): void =>
-    publish({ title, failure: { ...find, properties: [find.property], isSmallest: false } });
-  const runner = new TrialRunner();
-  const find = knownFailure(scenario, runner, onFind);
-  if (find === undefined) {
-    const problem = "no check found a violation in its run, so there is nothing to shrink";
-    return err([{ file: scenario.file, line: 0, column: 0, problem }]);
-  }
-  onFind(find);
-  return ok({ title, failure: reduce({ find, demanded: scenario.checks, tries: maxRuns }, runner, onFind) });
+  const shrunk = shrinkFailure(scenario, maxRuns, (failure) => publish({ title, failure }));
+  return shrunk.ok ? ok({ title, failure: shrunk.value }) : shrunk;
 }

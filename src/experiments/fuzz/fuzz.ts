@@ -1,4 +1,6 @@
+import { err, ok, type Result } from "../../base/index.ts";
 import { runCampaign, type CampaignJob, type CampaignResult, type Find } from "./campaign.ts";
+import { PROGRESS } from "./properties.ts";
 import { reduce, type Failure, type ReduceJob } from "./reduce.ts";
 import type { TrialRunner } from "./run-trial.ts";
 import type { Subject } from "./subject.ts";
@@ -138,4 +140,21 @@ export class Fuzz {
   #hasEnough(): boolean {
     return this.#plan.keepsGoing !== true && this.#failures.length + this.#finds.length > 0;
   }
+}
+
+/** Returns the names of the properties that fuzzing checks, or an error message if there are none. */
+export function propertiesToFuzz({ demanded, workload, spared }: Subject): Result<readonly string[], string> {
+  const properties = [...demanded, ...(workload === undefined ? [] : [PROGRESS])];
+  if (properties.length > 0) return ok(properties);
+  const skipped = spared.map(([check, why]) => `${check} is not judged: ${why}`);
+  return err(["there is no property to check; list one under `checks`", ...skipped].join("; "));
+}
+
+/** Returns why a search that found no failure says nothing about some property; undefined if each got a verdict. */
+export function whyInconclusive({ runs, tried }: FuzzResult, judged: readonly string[]): string | undefined {
+  if (runs === 0) return "no run finished";
+  const unchecked = judged.filter((name) => tried.undecided[name] === runs);
+  // A program's invariants (`program/name`) are judged by default, even those that its options turn off.
+  const isMissing = unchecked.length === judged.length || unchecked.some((name) => !name.includes("/"));
+  return isMissing ? `no run gave a verdict on ${unchecked.join(", ")}` : undefined;
 }

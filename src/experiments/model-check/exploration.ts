@@ -1,4 +1,11 @@
-import { compile, isInstant, toOperation, type Scenario, type StateCondition } from "../../scenario/index.ts";
+import {
+  compile,
+  isInstant,
+  toOperation,
+  type Scenario,
+  type StateCondition,
+  type Verdict,
+} from "../../scenario/index.ts";
 import { NO_BOUNDS, type Bounds } from "./bounds.ts";
 import { Condition } from "./conditions.ts";
 import { counterExample } from "./counter-example.ts";
@@ -39,6 +46,16 @@ export interface ExplorationResult {
   /** Settings of the scenario that apply only to runs. */
   readonly ignored: readonly string[];
 }
+
+/** Returns `valid` only if there are properties and all of them hold. */
+export function modelCheckVerdict({ properties }: ExplorationResult): Verdict {
+  const findings = properties.map(({ finding }) => finding);
+  if (findings.includes("violated")) return "invalid";
+  return findings.length === 0 || findings.includes("unknown") ? "unknown" : "valid";
+}
+
+/** Maximum number of states that `advanceWithin` expands. */
+const MAX_BATCH = 500;
 
 const RUN_ONLY_SECTIONS = ["network", "workload", "clients", "faults", "nemesis", "claims"];
 const RUN_ONLY_CLUSTER_KEYS = ["down", "clocks"];
@@ -89,6 +106,16 @@ export class Exploration {
       this.#check();
     }
     return !search.isDone && !this.#isViolated;
+  }
+
+  /** Expands the next batch of states. Returns why the search has to stop, or undefined if it can continue. */
+  advanceWithin(limits: { readonly states: number; readonly bytes: number }): ExplorationEnd | undefined {
+    const { table } = this.search;
+    // Each state has several successors, so batches get smaller near the limit.
+    const count = Math.max(1, Math.min(MAX_BATCH, Math.floor((limits.states - table.count) / 16)));
+    if (!this.advance(count)) return "complete";
+    if (table.count >= limits.states) return "states";
+    return this.bytes >= limits.bytes ? "memory" : undefined;
   }
 
   /** `ended`: why it goes no further, where it has neither seen everything nor found a violation. */

@@ -20,3 +20,14 @@ export function withMetrics(
   const set = [...source.value.set, metricsSetting(first.value, metrics)];
   return { ok: true, value: { ...source.value, set } };
 }
+
+/** Errors in the setting of a scenario's metrics, under the name of the option; `asked` is what was given with it. */
+export function asMetricErrors(
+  errors: readonly InputError[],
+  asked: readonly string[],
+): readonly InputError[] {
+  if (asked.length === 0) return errors;
+  return errors.map((error) =>
+    error.file.startsWith("--set metrics=") ? { ...error, file: "--metric" } : error,
+  );
+}

@@ -1,5 +1,11 @@
 import { counted, formatDuration, toPercent } from "../../../base/index.ts";
-import { documentText, type Failure, type FuzzResult, type Subject } from "../../../experiments/index.ts";
+import {
+  documentText,
+  whyInconclusive,
+  type Failure,
+  type FuzzResult,
+  type Subject,
+} from "../../../experiments/index.ts";
 import type { Ended } from "../../cancellation.ts";
 import { thousands } from "../../output/print.ts";
 
@@ -40,15 +46,6 @@ export function describeFuzz(result: FuzzResult, circumstances: Circumstances): 
       ? ["", inconclusive === undefined ? nothingFound : `Inconclusive: ${inconclusive}.`]
       : []),
   ].join("\n");
-}
-
-/** Returns why a search that found no failure says nothing about some property; undefined if each got a verdict. */
-export function whyInconclusive({ runs, tried }: FuzzResult, judged: readonly string[]): string | undefined {
-  if (runs === 0) return "no run finished";
-  const unchecked = judged.filter((name) => tried.undecided[name] === runs);
-  // A program's invariants (`program/name`) are judged by default, even those that its options turn off.
-  const isMissing = unchecked.length === judged.length || unchecked.some((name) => !name.includes("/"));
-  return isMissing ? `no run gave a verdict on ${unchecked.join(", ")}` : undefined;
 }
 
 export function describeFailure({ properties, why, atUs, data, isSmallest }: Failure): string[] {

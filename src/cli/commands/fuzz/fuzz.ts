@@ -3,17 +3,19 @@ import { seedProblem, type InputError } from "../../../base/index.ts";
 import {
   documentText,
   Fuzz,
-  PROGRESS,
+  MOST_RUNS,
+  propertiesToFuzz,
   RESERVED_BY_FUZZ,
   subjectOf,
+  whyInconclusive,
   type FuzzResult,
 } from "../../../experiments/index.ts";
 import { startUp, Ending, type Ended } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
-import { describeFuzz, whyInconclusive } from "./format-fuzz.ts";
+import { describeFuzz } from "./format-fuzz.ts";
 import { readPositive } from "../../options/limits.ts";
 import { openScenario } from "../../input/open-scenario.ts";
-import { MOST_RUNS, wholeNumber, workersOption } from "../../options/precision-options.ts";
+import { wholeNumber, workersOption } from "../../options/precision-options.ts";
 import { printInputErrors, printJson, tell } from "../../output/print.ts";
 import { Progress } from "../../output/progress.ts";
 import { searchOnThreads } from "../../execution/search-on-threads.ts";
@@ -76,14 +78,9 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   const { scenario } = opened.value;
   const subject = subjectOf(scenario);
   const { spared } = subject;
-  const judged = [...subject.demanded, ...(subject.workload === undefined ? [] : [PROGRESS])];
-  if (judged.length === 0) {
-    const problem = [
-      "there is no property to check; list one under `checks`",
-      ...spared.map(([check, why]) => `${check} is not judged: ${why}`),
-    ].join("; ");
-    return printInputErrors([flagError(scenario.file, problem)], json);
-  }
+  const properties = propertiesToFuzz(subject);
+  if (!properties.ok) return printInputErrors([flagError(scenario.file, properties.error)], json);
+  const judged = properties.value;
   const target = out === undefined ? undefined : Target.open("--out", out);
   if (target?.ok === false) return printInputErrors([target.error], json);
 

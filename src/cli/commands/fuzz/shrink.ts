@@ -1,9 +1,9 @@
 import type { Command } from "commander";
-import { documentText } from "../../../experiments/index.ts";
+import { documentText, MOST_RUNS } from "../../../experiments/index.ts";
 import { ENDED_TEXT } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { describeFailure } from "./format-fuzz.ts";
-import { MOST_RUNS, wholeNumber } from "../../options/precision-options.ts";
+import { wholeNumber } from "../../options/precision-options.ts";
 import { printInputErrors, printJson, tell } from "../../output/print.ts";
 import { settingsOption, type Settings } from "../../options/settings.ts";
 import { Target } from "../../output/atomic-file.ts";

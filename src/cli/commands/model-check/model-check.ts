@@ -2,12 +2,12 @@ import { Option, type Command } from "commander";
 import {
   countOrders,
   Exploration,
+  modelCheckVerdict,
   type ExplorationEnd,
-  type ExplorationResult,
 } from "../../../experiments/index.ts";
 import type { Scenario } from "../../../scenario/index.ts";
 import { startUp, ENDED_TEXT, Ending, withEnding } from "../../cancellation.ts";
-import { EXIT, type ExitCode } from "../../exit-code.ts";
+import { EXIT, exitCodeOf, type ExitCode } from "../../exit-code.ts";
 import { describeExploration } from "./format-model-check.ts";
 import { readPositive } from "../../options/limits.ts";
 import { openScenario } from "../../input/open-scenario.ts";
@@ -25,9 +25,6 @@ interface ExploreOptions {
   readonly countInterleavings?: boolean;
   readonly json?: boolean;
 }
-
-/** States between two looks at the clock. */
-const SLICE = 500;
 
 export function addExplore(program: Command, exit: (code: ExitCode) => void): void {
   program
@@ -84,7 +81,7 @@ async function explore(name: string, options: ExploreOptions): Promise<ExitCode>
       ...(counterExample === undefined ? {} : { counterExample }),
     });
   else tell(describeExploration(scenario, result, { wallMs, counterExample, out }), false);
-  return codeOf(result);
+  return exitCodeOf(modelCheckVerdict(result));
 }
 
 /** Steps after which orders are not counted any further: some seconds. */
@@ -135,31 +132,21 @@ async function goOn(
   const ending = new Ending(forMs);
   const progress = new Progress();
   try {
-    // A state leads to several others, so the steps become small near the limit.
-    const steps = (): number =>
-      Math.max(1, Math.min(SLICE, Math.floor((most.states - exploration.search.table.count) / 16)));
-    while (exploration.advance(steps())) {
+    for (;;) {
+      const ended = exploration.advanceWithin(most);
+      if (ended !== undefined) return ended;
       const { table, expanded } = exploration.search;
       progress.say(
         `${thousands(table.count)} states, ${thousands(table.count - expanded)} of them to go on from`,
       );
-      if (table.count >= most.states) return "states";
-      if (exploration.bytes >= most.bytes) return "memory";
       // Timers and signals are heard between two slices only.
       await new Promise((resolve) => {
         setImmediate(resolve);
       });
       if (ending.why !== undefined) return ending.why;
     }
-    return "complete";
   } finally {
     progress.end();
     ending.forget();
   }
-}
-
-function codeOf({ properties }: ExplorationResult): ExitCode {
-  const findings = properties.map(({ finding }) => finding);
-  if (findings.includes("violated")) return EXIT.invalid;
-  return findings.length === 0 || findings.includes("unknown") ? EXIT.unknown : EXIT.valid;
 }

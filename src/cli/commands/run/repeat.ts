@@ -1,13 +1,15 @@
 import { formatPercent } from "../../../base/index.ts";
 import {
+  asMetricErrors,
+  CONFIDENCE,
   isPassingSelfCheck,
   provenanceOf,
   readCombination,
   Replication,
   sweepColumns,
-  type ReplicationResult,
   unitsOf,
   withMetrics,
+  type ReplicationResult,
 } from "../../../experiments/index.ts";
 import type { Scenario } from "../../../scenario/index.ts";
 import { conduct, type Conducted } from "../../execution/run-experiment.ts";
@@ -23,8 +25,6 @@ import {
   unattainableText,
 } from "../../output/format-interval.ts";
 import { readPositive } from "../../options/limits.ts";
-import { asMetricErrors } from "../../options/metric-option.ts";
-import { CONFIDENCE } from "../../options/precision-options.ts";
 import { formatCondition, printInputErrors, printJson, tell, thousands } from "../../output/print.ts";
 import type { Settings } from "../../options/settings.ts";
 import { readSource } from "../../input/sweep-source.ts";

@@ -1,7 +1,13 @@
 import { setImmediate } from "node:timers/promises";
 import { Option, type Command } from "commander";
 import { formatDuration, toPercent } from "../../../base/index.ts";
-import { metricsSetting, steadyLatencies } from "../../../experiments/index.ts";
+import {
+  asMetricErrors,
+  CONFIDENCE,
+  metricsSetting,
+  MOST_RUNS,
+  steadyLatencies,
+} from "../../../experiments/index.ts";
 import {
   countOperations,
   createRun,
@@ -31,7 +37,7 @@ import { checkHeap } from "../../heap-limit.ts";
 import { advanceSlice } from "../../output/interrupted-run.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "../../exit-code.ts";
 import { digits } from "../../output/format-interval.ts";
-import { asMetricErrors, metricOption } from "../../options/metric-option.ts";
+import { metricOption } from "../../options/metric-option.ts";
 import {
   checkMark,
   formatSummary,
@@ -45,9 +51,7 @@ import { addRunFlags, openRun, type RunFlags } from "../../input/open-run.ts";
 import { Progress, RunProgress } from "../../output/progress.ts";
 import { describeSteady } from "./steady-state.ts";
 import {
-  CONFIDENCE,
   confidenceOption,
-  MOST_RUNS,
   parsePrecision,
   wholeNumber,
   workersOption,

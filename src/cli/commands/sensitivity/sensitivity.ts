@@ -1,6 +1,8 @@
 import { Option, type Command } from "commander";
 import type { InputError } from "../../../base/index.ts";
 import {
+  asMetricErrors,
+  CONFIDENCE,
   provenanceOf,
   readCombination,
   Sensitivity,
@@ -14,8 +16,8 @@ import { conduct } from "../../execution/run-experiment.ts";
 import { startUp } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { factorsFor, factorsOption, readWallTime } from "../../options/experiment-options.ts";
-import { asMetricErrors, metricOption } from "../../options/metric-option.ts";
-import { CONFIDENCE, confidenceOption, wholeNumber, workersOption } from "../../options/precision-options.ts";
+import { metricOption } from "../../options/metric-option.ts";
+import { confidenceOption, wholeNumber, workersOption } from "../../options/precision-options.ts";
 import { printInputErrors, printJson, tell } from "../../output/print.ts";
 import { describeSensitivity } from "./format-sensitivity.ts";
 import { settingsOption, type Settings } from "../../options/settings.ts";

@@ -1,12 +1,14 @@
 import { counted, formatPercent } from "../../../base/index.ts";
 import {
+  CONFIDENCE,
   isPassingSelfCheck,
   type CellResult,
   type MeanDifference,
+  type ReadySweep,
   type ShareOfRuns,
+  type SweepQuestion,
 } from "../../../experiments/index.ts";
 import { DEADLINE_ADVICE, isYesOrNo, unitOfMetric } from "../../../scenario/index.ts";
-import type { SweepQuestion } from "./check-sweep.ts";
 import type { Conducted } from "../../execution/run-experiment.ts";
 import { ENDED_TEXT } from "../../cancellation.ts";
 import {
@@ -20,9 +22,7 @@ import {
   table,
   unattainableText,
 } from "../../output/format-interval.ts";
-import { CONFIDENCE } from "../../options/precision-options.ts";
 import { thousands } from "../../output/print.ts";
-import type { ReadySweep } from "./prepare-sweep.ts";
 
 /** How a sweep went; without `wallMs` where others computed it. */
 export type SweepCourse = Pick<Conducted, "code" | "ended" | "missedFaultRuns"> &

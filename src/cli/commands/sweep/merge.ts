@@ -1,10 +1,9 @@
 import { Option, type Command } from "commander";
-import { ROWS_PER_BATCH, RunWarnings, type SweepRow } from "../../../experiments/index.ts";
+import { readySweep, ROWS_PER_BATCH, RunWarnings, type SweepRow } from "../../../experiments/index.ts";
 import { formatWarnings } from "../../output/abridge.ts";
 import { ENDED_TEXT, pollSignals, withEnding, type Ending } from "../../cancellation.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "../../exit-code.ts";
 import { takeRows } from "../../results/known-rows.ts";
-import { readySweep } from "./prepare-sweep.ts";
 import { printInputErrors, printJson, tell } from "../../output/print.ts";
 import { reportSweep } from "./report-sweep.ts";
 import { RowSink } from "../../results/row-sink.ts";

@@ -1,9 +1,8 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { counted, err, ok, type InputError, type Result } from "../../../base/index.ts";
-import { ROWS_PER_BATCH, type SweepRow } from "../../../experiments/index.ts";
+import { ROWS_PER_BATCH, type ReadySweep, type SweepRow } from "../../../experiments/index.ts";
 import { ENDED_TEXT, Ending } from "../../cancellation.ts";
 import { markPartial, refusePartial, unmarkPartial } from "../../output/partial-result.ts";
-import type { ReadySweep } from "./prepare-sweep.ts";
 import { isCutInHeader, isWrittenToEnd, RowsReader, RowsWriter } from "../../results/rows-file.ts";
 import { differencesOf, type RowsHead } from "../../results/rows-head.ts";
 import { writeTable } from "../../results/write-table.ts";

@@ -3,11 +3,11 @@ import {
   quantitiesOf,
   unitsOf,
   type CellResult,
+  type ReadySweep,
   type SweepColumns,
+  type SweepQuestion,
 } from "../../../experiments/index.ts";
-import type { SweepQuestion } from "./check-sweep.ts";
 import { EXIT, worse, type ExitCode } from "../../exit-code.ts";
-import type { ReadySweep } from "./prepare-sweep.ts";
 import { printJson, tell } from "../../output/print.ts";
 import { explainExitCode, describeSweep, type SweepCourse } from "./format-sweep.ts";
 

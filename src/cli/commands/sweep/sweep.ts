@@ -1,7 +1,13 @@
 import { Option, type Command } from "commander";
 import { counted, type InputError } from "../../../base/index.ts";
-import { ShardRuns } from "../../../experiments/index.ts";
-import type { SweepOptions } from "./check-sweep.ts";
+import {
+  MOST_RUNS,
+  readySweep,
+  ShardRuns,
+  type ReadySweep,
+  type Shard,
+  type SweepQuestion,
+} from "../../../experiments/index.ts";
 import { conduct, type Conducted, type Means } from "../../execution/run-experiment.ts";
 import { startUp, withEnding } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
@@ -10,12 +16,10 @@ import { readPositive } from "../../options/limits.ts";
 import { metricOption } from "../../options/metric-option.ts";
 import {
   confidenceOption,
-  MOST_RUNS,
   parsePrecision,
   wholeNumber,
   workersOption,
 } from "../../options/precision-options.ts";
-import { readySweep, type ReadySweep } from "./prepare-sweep.ts";
 import { printInputErrors, printJson, tell } from "../../output/print.ts";
 import { Recording } from "./recording.ts";
 import { connectPool } from "../../redis/pool.ts";
@@ -77,6 +81,17 @@ export function addSweep(program: Command, exit: (code: ExitCode) => void): void
     .action(async (file: string, flags: SweepFlags, command: Command) =>
       exit(await sweep(file, flags, command)),
     );
+}
+
+interface SweepOptions extends SweepQuestion {
+  readonly shard?: Shard;
+  readonly timeLimit?: string;
+  readonly workers: number;
+  readonly redis?: string;
+  readonly rows?: boolean;
+  readonly json?: boolean;
+  readonly out?: string;
+  readonly resume?: boolean;
 }
 
 /** `vary` as it was written: what its words mean depends on `sample`. */

@@ -1,27 +1,24 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
-import { err, ok, type InputError, type Result } from "../../../base/index.ts";
+import { type InputError } from "../../../base/index.ts";
 import {
-  BoundarySearch,
+  asThresholdErrors,
   boundaryCommand,
+  BoundarySearch,
   boundaryTable,
   conditionSettings,
+  MOST_RUNS,
   parseRange,
+  planThreshold,
   provenanceOf,
   RANGE_FORMS,
-  rangeValue,
-  readCombination,
   readCondition,
   RESERVED_BY_CONDITION,
   USUAL_PRECISION,
   USUAL_RUNS,
   USUAL_SHARE,
-  type BoundaryPlan,
   type BoundaryQuestion,
-  type Condition,
-  type SweepSource,
   type ValueRange,
 } from "../../../experiments/index.ts";
-import { isYesOrNo, type Scenario } from "../../../scenario/index.ts";
 import { describeBoundary } from "./format-threshold.ts";
 import { conduct } from "../../execution/run-experiment.ts";
 import { startUp } from "../../cancellation.ts";
@@ -29,9 +26,7 @@ import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { readPositive } from "../../options/limits.ts";
 import { markPartial, refusePartial, unmarkPartial } from "../../output/partial-result.ts";
 import {
-  CONFIDENCE,
   confidenceOption,
-  MOST_RUNS,
   parsePrecision,
   parseShare,
   wholeNumber,
@@ -93,8 +88,8 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
   if (!asked.ok) return printInputErrors(asked.error, json);
   const condition = readCondition(options.condition);
   const source = { ...asked.value, set: [...options.set, ...conditionSettings(condition)] };
-  const plan = await startUp(() => planOf(source, condition, options));
-  if (!plan.ok) return printInputErrors(asOptionErrors(plan.error, options, condition), json);
+  const plan = await startUp(() => planThreshold(source, condition, options));
+  if (!plan.ok) return printInputErrors(asThresholdErrors(plan.error, options, condition), json);
   const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const unwritable = out === undefined ? undefined : checkTable(out);
@@ -102,7 +97,7 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
   const search = new BoundarySearch(plan.value.plan);
   const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
   const { errors, ended, wallMs, missedFaultRuns } = await conduct(search, source, { workers, forMs });
-  if (errors !== undefined) return printInputErrors(asOptionErrors(errors, options, condition), json);
+  if (errors !== undefined) return printInputErrors(asThresholdErrors(errors, options, condition), json);
   const result = search.result();
   const command = boundaryCommand(name, options);
   if (out !== undefined && result.runs === 0) tell(`No run finished; ${out} was not written.`, true);
@@ -147,58 +142,6 @@ function saveTable(out: string, table: string, isComplete: boolean): void {
   if (isComplete) return unmarkPartial(out);
   markPartial(out);
   tell(`${out} has only the runs that finished.`, true);
-}
-
-/** Reads the scenario at both ends of the range. A parameter that refuses a fraction takes whole numbers only. */
-function planOf(
-  source: SweepSource,
-  condition: Condition,
-  {
-    vary: [parameter, range],
-    confidence = CONFIDENCE,
-    probability = USUAL_SHARE,
-    precision,
-    maxRuns,
-  }: BoundaryOptions,
-): Result<{ readonly plan: BoundaryPlan; readonly scenario: Scenario }, readonly InputError[]> {
-  const at = (value: number): Result<Scenario, readonly InputError[]> =>
-    readCombination(source, [[parameter, rangeValue(range, value)]]);
-  const scenario = at(range.low);
-  if (!scenario.ok) return scenario;
-  const last = at(range.high);
-  if (!last.ok) return last;
-  if (condition.kind === "metric" && !isYesOrNo(condition.text)) return err([noCondition(condition.text)]);
-  const isWhole = Number.isInteger(range.low) && Number.isInteger(range.high) && !at(range.low + 0.5).ok;
-  const plan = {
-    parameter,
-    range,
-    isWhole,
-    condition,
-    share: probability,
-    confidence,
-    precision,
-    mostRuns: maxRuns,
-  };
-  return ok({ plan, scenario: scenario.value });
-}
-
-function noCondition(metric: string): InputError {
-  const problem = `"${metric}" is a metric, not a condition`;
-  const accepted = [`a comparison such as "metric(${metric}) < 50"`, "a metric that is 1 or 0"];
-  return { file: "--condition", line: 0, column: 0, problem, accepted };
-}
-
-/** Errors in the settings that stand for the varied parameter and the condition, under the names of their options. */
-function asOptionErrors(
-  errors: readonly InputError[],
-  { vary: [parameter] }: BoundaryOptions,
-  { kind }: Condition,
-): readonly InputError[] {
-  const condition = `--set ${kind === "metric" ? "metrics" : "claims"}=`;
-  return errors.map((error) => {
-    if (error.file.startsWith(condition)) return { ...error, file: "--condition" };
-    return error.file.startsWith(`--set ${parameter}=`) ? { ...error, file: "--vary" } : error;
-  });
 }
 
 function checkTable(out: string): InputError | undefined {

@@ -1,22 +1,32 @@
-import { err, ok, type InputError, type Result } from "../../../base/index.ts";
+import { err, groupDigits, ok, type InputError, type Result } from "../../base/index.ts";
+import type { ParseOptions } from "../../scenario/index.ts";
+import { CONFIDENCE, MOST_RUNS } from "../experiment.ts";
+import { CellSweep, type CellSweepPlan } from "./cell-sweep.ts";
+import type { SweepColumns } from "./sweep-columns.ts";
+import { prepareSweep, type RefusedSweep } from "./sweep-question.ts";
 import {
-  CellSweep,
   combinationAt,
   combinationsOf,
+  countCombinations,
   fixedDurationUs,
-  prepareSweep,
   readCombination,
-  type CellSweepPlan,
-  type RefusedSweep,
-  type SweepColumns,
+  type SweepSet,
   type SweepSource,
-  withMetrics,
-} from "../../../experiments/index.ts";
-import type { ParseOptions } from "../../../scenario/index.ts";
-import { checkQuestion, type SweepQuestion } from "./check-sweep.ts";
-import { asMetricErrors } from "../../options/metric-option.ts";
-import { CONFIDENCE } from "../../options/precision-options.ts";
-import { thousands } from "../../output/print.ts";
+  type Variations,
+} from "./sweep.ts";
+import { asMetricErrors, withMetrics } from "./with-metrics.ts";
+
+/** What is asked of a scenario. The rows and the summary follow from the two, and from the engine. */
+export interface SweepQuestion {
+  readonly vary: Variations;
+  readonly set: SweepSet;
+  readonly metric: readonly string[];
+  readonly seeds: number;
+  readonly precision?: number | undefined;
+  readonly maxRuns: number;
+  readonly confidence?: number | undefined;
+  readonly baseline?: readonly [path: string, value: string] | undefined;
+}
 
 /** Up to this many combinations are all read before the first run; of more, each value and a sample of this size. */
 const MOST_CHECKED = 500;
@@ -70,7 +80,7 @@ function describeRefusal(
 ): readonly InputError[] {
   const told = errors.map((error) => ({ ...error, file: placeOf(error.file, question) }));
   if (refused === tried) return told;
-  const problem = `${thousands(refused)} of ${thousands(tried)} combinations that were read cannot be run`;
+  const problem = `${groupDigits(refused)} of ${groupDigits(tried)} combinations that were read cannot be run`;
   const examples = accepted.map((set) => set.map((pair) => pair.join("=")).join(" "));
   return [...told, { file: "--vary", line: 0, column: 0, problem, accepted: examples }];
 }
@@ -99,4 +109,54 @@ function planOf({
     replication,
     ...(baseline === undefined ? {} : { against: baseline }),
   };
+}
+
+/** More combinations are refused: the means of each are held in memory. */
+const MOST_COMBINATIONS = 100_000;
+
+/** What is wrong with a question whatever the scenario is. */
+function checkQuestion({ vary, seeds, baseline, metric }: SweepQuestion): InputError[] {
+  const errors: InputError[] = [];
+  const count = countCombinations(vary);
+  const tooMany = (number: number, what: string, most: number): void => {
+    const problem = `that would be ${groupDigits(number)} ${what}; at most ${groupDigits(most)}`;
+    errors.push({
+      ...optionLocation("--vary"),
+      problem,
+      accepted: ["fewer values, such as linear(0..0.3, 7)"],
+    });
+  };
+  if (count > MOST_COMBINATIONS) tooMany(count, "combinations", MOST_COMBINATIONS);
+  else if (count * seeds > MOST_RUNS) tooMany(count * seeds, "runs", MOST_RUNS);
+  if (metric.length > 0 && vary.some(([path]) => path === "metrics"))
+    errors.push({
+      ...optionLocation("--metric"),
+      problem: "--vary metrics overrides it; add it to each varied list",
+    });
+  for (const [path, values, together] of vary) {
+    if (together !== undefined) continue;
+    const seen = new Set<string>();
+    const again = values.find((value) => seen.size === seen.add(value).size);
+    if (again !== undefined)
+      errors.push({
+        ...optionLocation("--vary"),
+        problem: `a value of ${path} is given twice`,
+        found: again,
+      });
+  }
+  if (
+    baseline !== undefined &&
+    !vary.some(([path, values]) => path === baseline[0] && values.includes(baseline[1]))
+  )
+    errors.push({
+      ...optionLocation("--baseline"),
+      problem: "combinations are compared with a value that varies",
+      found: baseline.join("="),
+      accepted: vary.flatMap(([path, values]) => values.map((value) => `${path}=${value}`)),
+    });
+  return errors;
+}
+
+function optionLocation(file: string): { file: string; line: number; column: number } {
+  return { file, line: 0, column: 0 };
 }

@@ -1,0 +1,24 @@
+import { err, ok, type InputError, type Result } from "../../base/index.ts";
+import type { Scenario } from "../../scenario/index.ts";
+import type { Find } from "./campaign.ts";
+import { knownFailure } from "./known-failure.ts";
+import { reduce, type Failure } from "./reduce.ts";
+import { TrialRunner } from "./run-trial.ts";
+
+/** Reproduces a scenario's violation and shrinks it. `onSmaller` receives each intermediate result. */
+export function shrinkFailure(
+  scenario: Scenario,
+  maxRuns: number,
+  onSmaller?: (failure: Failure) => void,
+): Result<Failure, readonly InputError[]> {
+  const onFind = (find: Find): void =>
+    onSmaller?.({ ...find, properties: [find.property], isSmallest: false });
+  const runner = new TrialRunner();
+  const find = knownFailure(scenario, runner, onFind);
+  if (find === undefined) {
+    const problem = "no check found a violation in its run, so there is nothing to shrink";
+    return err([{ file: scenario.file, line: 0, column: 0, problem }]);
+  }
+  onFind(find);
+  return ok(reduce({ find, demanded: scenario.checks, tries: maxRuns }, runner, onFind));
+}

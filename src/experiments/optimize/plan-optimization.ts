@@ -1,0 +1,97 @@
+import { err, ok, type InputError, type Result } from "../../base/index.ts";
+import { isYesOrNo } from "../../scenario/index.ts";
+import { CONFIDENCE } from "../experiment.ts";
+import { placeOf } from "../sweep/plan-sweep.ts";
+import {
+  combinationsOf,
+  countCombinations,
+  readCombination,
+  type SweepSet,
+  type SweepSource,
+  type Variations,
+} from "../sweep/sweep.ts";
+import { metricsSetting } from "../sweep/with-metrics.ts";
+import { conditionSettings, readCondition } from "../threshold/condition.ts";
+import { readCost } from "./cost.ts";
+import type { CheapestPlan } from "./optimize.ts";
+
+export interface OptimizationQuestion {
+  readonly vary: Variations;
+  readonly constraint: string;
+  readonly minimize: string;
+  readonly probability: number;
+  readonly set: SweepSet;
+  readonly maxRuns: number;
+  readonly confidence?: number;
+}
+
+/** More settings than this are refused: each is tried. */
+const MOST_SETTINGS = 100_000;
+
+interface Planned {
+  readonly plan: CheapestPlan;
+  readonly source: SweepSource;
+  readonly title: string;
+}
+
+/** Validates the options of an optimization against the scenario. */
+export function planOptimization(
+  asked: SweepSource,
+  options: OptimizationQuestion,
+): Result<Planned, readonly InputError[]> {
+  const { vary, constraint, probability, confidence = CONFIDENCE, maxRuns: mostRuns } = options;
+  if (countCombinations(vary) > MOST_SETTINGS)
+    return err([
+      problemOf("--vary", `that would be ${countCombinations(vary)} combinations; at most ${MOST_SETTINGS}`),
+    ]);
+  const cost = readCost(
+    options.minimize,
+    vary.map(([path]) => path),
+  );
+  if (!cost.ok) return err([problemOf("--minimize", cost.error)]);
+  const points = combinationsOf(vary);
+  const { value: price } = cost;
+  const odd = price.kind === "known" ? points.find((point) => Number.isNaN(price.of(point))) : undefined;
+  if (odd !== undefined)
+    return err([problemOf("--minimize", `the cost is not a number for ${settingText(odd)}`)]);
+  const condition = readCondition(constraint);
+  if (condition.kind === "metric" && !isYesOrNo(condition.text))
+    return err([
+      problemOf(
+        "--constraint",
+        `"${constraint}" is a metric, not a condition; compare it, as in "metric(${constraint}) < 50"`,
+      ),
+    ]);
+  const settings = conditionSettings(condition);
+  const source = { ...asked, set: [...asked.set, ...settings] };
+  const first = readCombination(source, points[0]!);
+  if (!first.ok)
+    return err(
+      first.error.map((error) => ({
+        ...error,
+        file: placeOf(error.file.replace(/^--set (claims|metrics)=.*/, "--constraint"), options),
+      })),
+    );
+  const measured =
+    price.kind === "known"
+      ? source
+      : { ...source, set: [...source.set, metricsSetting(first.value, [price.metric])] };
+  const last = readCombination(measured, points.at(-1)!);
+  if (!last.ok)
+    return err(
+      last.error.map((error) => ({
+        ...error,
+        file: placeOf(error.file.replace(/^--set metrics=.*/, "--minimize"), options),
+      })),
+    );
+  const plan = { points, cost: price, condition, share: probability, confidence, mostRuns };
+  return ok({ plan, source: measured, title: first.value.title });
+}
+
+function problemOf(file: string, problem: string): InputError {
+  return { file, line: 0, column: 0, problem };
+}
+
+export function settingText(set: SweepSet): string {
+  return set.map(([path, value]) => `${path}=${value}`).join("  ");
+}

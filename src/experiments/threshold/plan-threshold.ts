@@ -1,0 +1,60 @@
+import { err, ok, type InputError, type Result } from "../../base/index.ts";
+import { isYesOrNo, type Scenario } from "../../scenario/index.ts";
+import { CONFIDENCE } from "../experiment.ts";
+import { readCombination, type SweepSource } from "../sweep/sweep.ts";
+import { USUAL_SHARE, type BoundaryQuestion } from "./boundary-command.ts";
+import type { BoundaryPlan } from "./boundary-plan.ts";
+import type { Condition } from "./condition.ts";
+import { rangeValue } from "./range.ts";
+
+/** Reads the scenario at both ends of the range. A parameter that refuses a fraction takes whole numbers only. */
+export function planThreshold(
+  source: SweepSource,
+  condition: Condition,
+  {
+    vary: [parameter, range],
+    confidence = CONFIDENCE,
+    probability = USUAL_SHARE,
+    precision,
+    maxRuns,
+  }: BoundaryQuestion,
+): Result<{ readonly plan: BoundaryPlan; readonly scenario: Scenario }, readonly InputError[]> {
+  const at = (value: number): Result<Scenario, readonly InputError[]> =>
+    readCombination(source, [[parameter, rangeValue(range, value)]]);
+  const scenario = at(range.low);
+  if (!scenario.ok) return scenario;
+  const last = at(range.high);
+  if (!last.ok) return last;
+  if (condition.kind === "metric" && !isYesOrNo(condition.text)) return err([noCondition(condition.text)]);
+  const isWhole = Number.isInteger(range.low) && Number.isInteger(range.high) && !at(range.low + 0.5).ok;
+  const plan = {
+    parameter,
+    range,
+    isWhole,
+    condition,
+    share: probability,
+    confidence,
+    precision,
+    mostRuns: maxRuns,
+  };
+  return ok({ plan, scenario: scenario.value });
+}
+
+function noCondition(metric: string): InputError {
+  const problem = `"${metric}" is a metric, not a condition`;
+  const accepted = [`a comparison such as "metric(${metric}) < 50"`, "a metric that is 1 or 0"];
+  return { file: "--condition", line: 0, column: 0, problem, accepted };
+}
+
+/** Errors in the settings that stand for the varied parameter and the condition, under the names of their options. */
+export function asThresholdErrors(
+  errors: readonly InputError[],
+  { vary: [parameter] }: BoundaryQuestion,
+  { kind }: Condition,
+): readonly InputError[] {
+  const condition = `--set ${kind === "metric" ? "metrics" : "claims"}=`;
+  return errors.map((error) => {
+    if (error.file.startsWith(condition)) return { ...error, file: "--condition" };
+    return error.file.startsWith(`--set ${parameter}=`) ? { ...error, file: "--vary" } : error;
+  });
+}
