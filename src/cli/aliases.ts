@@ -55,12 +55,11 @@ const FLAGS: Readonly<Record<string, FlagAliases>> = {
 
 /** Replaces old command and flag names in the arguments that follow `lightcone`. Arguments after `--` are unchanged. */
 export function resolveAliases(args: readonly string[]): string[] {
-  const commandIndex = args[0] === "help" ? 1 : 0;
-  const given = args[commandIndex] ?? "";
+  const given = args[0] ?? "";
   const command = COMMANDS.get(given) ?? given;
   const end = args.includes("--") ? args.indexOf("--") : args.length;
   return args.map((arg, index) => {
-    if (index === commandIndex) return command;
+    if (index === 0) return command;
     if (index >= end || !arg.startsWith("--")) return arg;
     const flag = arg.split("=", 1)[0]!;
     const inlineValue = arg.slice(flag.length);

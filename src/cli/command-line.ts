@@ -1,31 +1,18 @@
 import { Command, CommanderError } from "commander";
 import manifest from "../../package.json" with { type: "json" };
 import { resolveAliases } from "./aliases.ts";
-import { addBoundary } from "./commands/threshold/threshold.ts";
-import { addCheapest } from "./commands/optimize.ts";
-import { addCache } from "./commands/cache-replay/cache-replay.ts";
-import { addCheck } from "./commands/check/check.ts";
 import { StoppedAtStartup } from "./cancellation.ts";
+import { COMMAND_GROUPS } from "./commands/index.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
-import { addClaims } from "./commands/compare.ts";
-import { addExplore } from "./commands/model-check/model-check.ts";
-import { addExport } from "./commands/export.ts";
 import { preloadPipes } from "./files.ts";
-import { addFuzz } from "./commands/fuzz/fuzz.ts";
-import { addList } from "./commands/list.ts";
 import { printJson, tell } from "./output/print.ts";
-import { addMerge } from "./commands/sweep/merge.ts";
 import { refuseOverwrite } from "./output/overwrite.ts";
-import { addRare } from "./commands/rare-event.ts";
-import { addRun } from "./commands/run/run.ts";
-import { addSensitivity } from "./commands/sensitivity/sensitivity.ts";
-import { addServe } from "./commands/serve/serve.ts";
-import { addShrink } from "./commands/fuzz/shrink.ts";
-import { addSweep } from "./commands/sweep/sweep.ts";
-import { addValidate } from "./commands/validate.ts";
-import { addVerify } from "./commands/check-determinism.ts";
 import { addWarnings } from "./output/warnings.ts";
-import { addWorker } from "./commands/worker.ts";
+
+const HELP_FOOTER = `
+Run "lightcone help COMMAND" for a command's options and examples.
+
+Exit codes: 0 valid, 1 invalid, 2 unknown, 3 input error, 4 internal error.`;
 
 /** Does what the words after `lightcone` say, and gives the exit code. What is a bug of ours is thrown. */
 export async function execute(words: readonly string[]): Promise<ExitCode> {
@@ -34,7 +21,7 @@ export async function execute(words: readonly string[]): Promise<ExitCode> {
     code = ended;
   });
   try {
-    await program.parseAsync(resolveAliases(words), { from: "user" });
+    await program.parseAsync(resolveArguments(words), { from: "user" });
     return code;
   } catch (error) {
     if (error instanceof CommanderError) return endOfParsing(error, words.includes("--json"));
@@ -47,30 +34,24 @@ export async function execute(words: readonly string[]): Promise<ExitCode> {
 
 function createProgram(exit: (code: ExitCode) => void): Command {
   const program = new Command("lightcone")
-    .description(manifest.description)
-    .version(manifest.version)
+    .description("A deterministic simulator of distributed systems.")
+    .version(manifest.version, "-V, --version", "Print the version")
+    .helpOption("-h, --help", "Print help")
+    .helpCommand(false)
+    .configureHelp({ subcommandTerm: (command) => command.name() })
     .showSuggestionAfterError()
     .exitOverride()
-    .addHelpText("after", "\nExit codes: 0 valid, 1 invalid, 2 unknown, 3 input error, 4 internal error.");
-  addRun(program, exit);
-  addVerify(program, exit);
-  addClaims(program, exit);
-  addCheck(program, exit);
-  addSweep(program, exit);
-  addWorker(program, exit);
-  addMerge(program, exit);
-  addBoundary(program, exit);
-  addSensitivity(program, exit);
-  addCheapest(program, exit);
-  addRare(program, exit);
-  addExplore(program, exit);
-  addFuzz(program, exit);
-  addShrink(program, exit);
-  addCache(program, exit);
-  addExport(program, exit);
-  addServe(program, exit);
-  addList(program);
-  addValidate(program, exit);
+    .addHelpText("after", HELP_FOOTER);
+  for (const { title, commands } of COMMAND_GROUPS)
+    for (const { name, summary, examples, define } of commands) {
+      const command = program
+        .command(name)
+        .helpGroup(`${title}:`)
+        .summary(summary)
+        .description(`${summary}.`)
+        .addHelpText("after", formatExamples(examples));
+      define(command, exit);
+    }
   program.hook("preAction", (_, command) => refuseOverwrite(command));
   // `check` reads its pipes one at a time, and `merge` accepts none.
   program.hook("preAction", (_, command) =>
@@ -78,6 +59,21 @@ function createProgram(exit: (code: ExitCode) => void): Command {
   );
   addWarnings(program);
   return program;
+}
+
+/** Replaces old names, and rewrites `help COMMAND` as `COMMAND --help`. */
+function resolveArguments(words: readonly string[]): readonly string[] {
+  if (words[0] !== "help") return resolveAliases(words);
+  const [topic] = resolveAliases(words.slice(1));
+  if (topic === undefined) return ["--help"];
+  const isKnown = COMMAND_GROUPS.some(({ commands }) => commands.some(({ name }) => name === topic));
+  // With `--help`, Commander would not report an unknown command.
+  return isKnown ? [topic, "--help"] : [topic];
+}
+
+function formatExamples(examples: readonly string[]): string {
+  const heading = examples.length === 1 ? "Example" : "Examples";
+  return `\n${heading}:${examples.map((example) => `\n  lightcone ${example}`).join("")}`;
 }
 
 /** After help or the version there is nothing left to do; of an error commander has told people already. */

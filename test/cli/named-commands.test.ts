@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { COMMAND_GROUPS } from "../../src/cli/commands/index.ts";
 import { workplace } from "./command.ts";
 
 const { run, write } = workplace();
@@ -19,12 +20,12 @@ function stringsIn(source: string): string {
 }
 
 it("names only commands and flags that exist", async () => {
-  const flags = new Map<string, readonly string[]>();
-  for (const [, command] of (await run("--help")).out.split("Commands:")[1]!.matchAll(/^ {2}([a-z-]+)/gm)) {
-    const { out } = await run("help", command!);
-    flags.set(command!, out.match(/(?<=^ {2}(-\w, )?)--[a-z-]+/gm) ?? []);
+  const flags = new Map<string, readonly string[]>([["help", []]]);
+  for (const { name: command } of COMMAND_GROUPS.flatMap(({ commands }) => commands)) {
+    const { out } = await run("help", command);
+    flags.set(command, out.match(/(?<=^ {2}(-\w, )?)--[a-z-]+/gm) ?? []);
   }
-  const known = new Set([...Array.from(flags.values()).flat(), ...NODE_FLAGS]);
+  const known = new Set([...Array.from(flags.values()).flat(), "--version", ...NODE_FLAGS]);
   const unknown: string[] = [];
   const root = new URL("../../", import.meta.url).pathname;
   const files = ["src", "docs"].flatMap((folder) =>

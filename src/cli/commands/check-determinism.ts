@@ -8,17 +8,16 @@ import { addRunFlags, type RunFlags } from "../input/open-run.ts";
 import type { Comparison } from "../input/saved-fingerprint.ts";
 import { withTaskThread } from "../tasks/thread.ts";
 import type { Verified } from "../tasks/verify.ts";
+import { jsonOption } from "../options/common.ts";
 
 interface VerifyOptions extends RunFlags {
   readonly json?: boolean;
 }
 
-export function addVerify(program: Command, exit: (code: ExitCode) => void): void {
-  const command = program
-    .command("check-determinism")
-    .description("run a scenario twice, compare event by event, and print the fingerprint");
-  addRunFlags(command, "wall time it may take before the answer is unknown; without end unless given")
-    .option("--json", "print one JSON object")
+export function defineCheckDeterminism(command: Command, exit: (code: ExitCode) => void): void {
+  command.description("Run a scenario twice, compare the traces event by event, and print the fingerprint.");
+  addRunFlags(command, "Wall-clock limit, after which the result is unknown")
+    .addOption(jsonOption())
     .action(async (file: string, options: VerifyOptions) => exit(await verifyFile(file, options)));
 }
 

@@ -14,6 +14,7 @@ import {
   verdictMark,
 } from "../output/print.ts";
 import { complete, evaluate, metricText } from "./run/run.ts";
+import { jsonOption } from "../options/common.ts";
 
 interface ClaimsOptions extends RunFlags {
   readonly json?: boolean;
@@ -27,14 +28,12 @@ interface Variant {
   readonly result: RunResult;
 }
 
-export function addClaims(program: Command, exit: (code: ExitCode) => void): void {
-  const command = program
-    .command("compare")
-    .description(
-      "run a scenario as it is and with the settings that its claims speak of, all with the same seed; compare the metrics, judge every claim",
-    );
-  addRunFlags(command, "wall time that each run may take; without end unless given")
-    .option("--json", "print one JSON object")
+export function defineCompare(command: Command, exit: (code: ExitCode) => void): void {
+  command.description(
+    "Run a scenario and each variant that its claims define, all with the same seed. Compare their metrics and check every claim.",
+  );
+  addRunFlags(command, "Wall-clock limit for each run")
+    .addOption(jsonOption())
     .action(async (file: string, options: ClaimsOptions) =>
       exit(await withEnding((ending) => judgeClaims(file, options, ending))),
     );

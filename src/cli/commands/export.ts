@@ -17,13 +17,11 @@ interface ExportOptions extends RunFlags {
   readonly out?: string;
 }
 
-export function addExport(program: Command, exit: (code: ExitCode) => void): void {
-  const command = program
-    .command("export")
-    .description("run a scenario and write what happened in the format of another tool");
-  addRunFlags(command, "wall time the run may take; what was computed until then is written")
-    .requiredOption("--format <format>", EXPORT_FORMATS.join(", "))
-    .option("--out <file>", "write to this file instead of stdout")
+export function defineExport(command: Command, exit: (code: ExitCode) => void): void {
+  command.description("Run a scenario and write its trace or history in the format of another tool.");
+  addRunFlags(command, "Wall-clock limit; exports the events up to that point")
+    .requiredOption("--format <format>", `Output format: ${EXPORT_FORMATS.join(", ")}`)
+    .option("--out <file>", "Write to this file instead of standard output")
     .action(async (file: string, options: ExportOptions) =>
       exit(await withEnding((ending) => exportFile(file, options, ending))),
     );

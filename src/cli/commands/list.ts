@@ -2,14 +2,10 @@ import type { Command } from "commander";
 import { listScenarios } from "../gallery.ts";
 import { printJson, tell } from "../output/print.ts";
 
-export function addList(program: Command): void {
-  program
-    .command("list")
-    .description("list the scenarios that come with Lightcone")
-    .option("--json", "print JSON")
-    .action((options: { json?: boolean }) => {
-      const scenarios = listScenarios();
-      if (options.json === true) printJson(scenarios);
-      else for (const { name, title } of scenarios) tell(`${name.padEnd(52)} ${title}`, false);
-    });
+export function defineList(command: Command): void {
+  command.option("--json", "Print the list as JSON").action((options: { json?: boolean }) => {
+    const scenarios = listScenarios();
+    if (options.json === true) printJson(scenarios);
+    else for (const { name, title } of scenarios) tell(`${name.padEnd(52)} ${title}`, false);
+  });
 }

@@ -27,6 +27,7 @@ import { confidenceOption, parseShare, wholeNumber, workersOption } from "../opt
 import { printInputErrors, printJson, tell, thousands } from "../output/print.ts";
 import { parseVariation, settingsOption } from "../options/settings.ts";
 import { readSource } from "../input/sweep-source.ts";
+import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common.ts";
 
 interface CheapestOptions extends OptimizationQuestion {
   readonly timeLimit?: string;
@@ -34,40 +35,39 @@ interface CheapestOptions extends OptimizationQuestion {
   readonly json?: boolean;
 }
 
-export function addCheapest(program: Command, exit: (code: ExitCode) => void): void {
-  program
-    .command("optimize")
+export function defineOptimize(command: Command, exit: (code: ExitCode) => void): void {
+  command
     .description(
-      "find the cheapest combination of values that meets an objective in a given fraction of runs",
+      "Find the lowest-cost combination of parameter values that meets a constraint in a given fraction of runs.",
     )
-    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
+    .addArgument(scenarioArgument())
     .addOption(
       new Option(
         "--vary <name=a,b,c>",
-        "values to try for a parameter or scenario path: a list or linear(1..9, 9); repeatable",
+        "Parameter or scenario path and its candidate values: a list or linear(1..9, 9); repeatable",
       )
         .argParser<Variations>((text, before) => [...(before ?? []), parseVariation(text)])
         .makeOptionMandatory(),
     )
     .requiredOption(
       "--constraint <condition>",
-      'the objective: a claim expression, such as "metric(latency p99) < 50ms", or a boolean metric',
+      'Claim expression, such as "metric(latency p99) < 50ms", or a boolean metric',
     )
     .requiredOption(
       "--minimize <formula>",
-      "the cost to minimize: a formula, such as `3*replicas + slots`, or a metric",
+      'Cost to minimize: a formula of varied parameters, such as "3*replicas + cores", or a metric',
     )
     .addOption(settingsOption())
     .addOption(
-      new Option("--probability <percent>", "fraction of runs that must meet the objective")
+      new Option("--probability <percent>", "Fraction of runs that must meet the constraint")
         .argParser(parseShare)
         .default(0.95, "95%"),
     )
     .addOption(confidenceOption())
-    .option("--max-runs <n>", "maximum number of runs per combination", wholeNumber(MOST_RUNS), 1_000)
-    .option("--time-limit <duration>", "wall time limit; prints the partial result when it is reached")
+    .option("--max-runs <n>", "Maximum number of runs per combination", wholeNumber(MOST_RUNS), 1_000)
+    .addOption(timeLimitOption())
     .addOption(workersOption())
-    .option("--json", "print one JSON object")
+    .addOption(jsonOption())
     .action(async (file: string, options: CheapestOptions) => exit(await cheapest(file, options)));
 }
 

@@ -25,6 +25,7 @@ import { searchOnThreads } from "../execution/search-on-threads.ts";
 import { settingsOption, type Settings } from "../options/settings.ts";
 import { readSource } from "../input/sweep-source.ts";
 import { Target } from "../output/atomic-file.ts";
+import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common.ts";
 
 interface RareOptions extends RareQuestion {
   readonly set: Settings;
@@ -37,32 +38,39 @@ interface RareOptions extends RareQuestion {
   readonly json?: boolean;
 }
 
-export function addRare(program: Command, exit: (code: ExitCode) => void): void {
-  program
-    .command("rare-event")
-    .description("estimate how long it takes until a queue reaches a length that it hardly ever reaches")
-    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
-    .requiredOption("--gauge <level>", 'a number of services over time, such as "waiting + busy of orders"')
-    .requiredOption("--threshold <n>", "the rare value", wholeNumber(1_000_000_000))
+export function defineRareEvent(command: Command, exit: (code: ExitCode) => void): void {
+  command
+    .description(
+      "Estimate the mean time until a gauge, such as a queue length, first reaches a rare value. Uses forward flux sampling.",
+    )
+    .addArgument(scenarioArgument())
+    .requiredOption(
+      "--gauge <expression>",
+      'Gauge or sum of gauges to observe, such as "waiting + busy of orders"',
+    )
+    .requiredOption("--threshold <n>", "Gauge value that defines the rare event", wholeNumber(1_000_000_000))
     .addOption(
-      new Option("--baseline <n>", "at or below this value the system has recovered")
+      new Option("--baseline <n>", "Gauge value at or below which the system has recovered")
         .argParser(wholeNumber(1_000_000_000, 0))
         .default(0),
     )
     .addOption(settingsOption())
-    .option("--seed <seed>", "seed from which all others are derived; default: the scenario's")
-    .option("--splits <n>", "branches tried from each level on", wholeNumber(1_000_000), 200)
+    .option("--seed <seed>", "Seed from which all others are derived (default: the scenario's)")
+    .option("--splits <n>", "Number of branches to run from each level", wholeNumber(1_000_000), 200)
     .addOption(
-      new Option("--precision <percent>", "half of the interval's width, relative to the result")
+      new Option(
+        "--precision <percent>",
+        "Maximum half-width of the confidence interval, relative to the estimate",
+      )
         .argParser(parsePrecision)
         .default(0.25, "25%"),
     )
     .addOption(confidenceOption())
-    .option("--max-runs <n>", "independent estimates at most", wholeNumber(1_000_000), 1_000)
-    .option("--time-limit <duration>", "wall time limit; prints the partial result when it is reached")
+    .option("--max-runs <n>", "Maximum number of independent estimates", wholeNumber(1_000_000), 1_000)
+    .addOption(timeLimitOption())
     .addOption(workersOption())
-    .option("--out <file>", "write a scenario in which it happens to a .yaml file")
-    .option("--json", "print one JSON object")
+    .option("--out <file>", "Write a scenario that reproduces the event to a .yaml file")
+    .addOption(jsonOption())
     .action(async (file: string, options: RareOptions) => exit(await rare(file, options)));
 }
 

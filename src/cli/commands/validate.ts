@@ -7,12 +7,10 @@ import { printInputErrors, printJson, tell } from "../output/print.ts";
 import { withTaskThread, type RunTask } from "../tasks/thread.ts";
 import type { Validation } from "../tasks/validate.ts";
 
-export function addValidate(program: Command, exit: (code: ExitCode) => void): void {
-  program
-    .command("validate")
-    .description("check scenario files without running them")
-    .argument("<files...>", "scenario files, or names from `lightcone list`")
-    .option("--json", "print one JSON object a file")
+export function defineValidate(command: Command, exit: (code: ExitCode) => void): void {
+  command
+    .argument("<files...>", "Scenario files, or names from `lightcone list`")
+    .option("--json", "Print one JSON object per file")
     .action(async (files: string[], options: { json?: boolean }) =>
       exit(
         await withTaskThread((runTask, ending) => validateAll(files, options.json === true, runTask, ending)),

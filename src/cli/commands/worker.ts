@@ -21,11 +21,10 @@ interface WorkerOptions {
   readonly workers: number;
 }
 
-export function addWorker(program: Command, exit: (code: ExitCode) => void): void {
-  program
-    .command("worker")
-    .description("compute for sweeps of other machines, which reach this one by a Redis")
-    .addOption(redisOption("the Redis that `lightcone sweep --redis` is given, too").makeOptionMandatory())
+export function defineWorker(command: Command, exit: (code: ExitCode) => void): void {
+  command
+    .description("Run the jobs that `lightcone sweep --redis` adds to a Redis queue, until interrupted.")
+    .addOption(redisOption("URL of the Redis server that the sweep uses").makeOptionMandatory())
     .addOption(workersOption())
     .action(async (options: WorkerOptions) => exit(await withEnding((ending) => serve(options, ending))));
 }

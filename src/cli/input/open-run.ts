@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import type { InputError, Result } from "../../base/index.ts";
 import type { Scenario } from "../../scenario/index.ts";
+import { scenarioArgument, timeLimitOption } from "../options/common.ts";
 import { readLimits, type LimitOptions, type Limits } from "../options/limits.ts";
 import { openScenario } from "./open-scenario.ts";
 import type { SavedFingerprint } from "./saved-fingerprint.ts";
@@ -21,14 +22,14 @@ export interface OpenedRun {
 /** `time`: the help text of `--time-limit`, whose meaning depends on the command. */
 export function addRunFlags(command: Command, time: string): Command {
   return command
-    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
-    .option("--seed <seed>", "another seed than the scenario's")
+    .addArgument(scenarioArgument())
+    .option("--seed <seed>", "Random seed (default: the scenario's)")
     .addOption(settingsOption())
     .option(
       "--until <time>",
-      "end the run early, at this virtual time; claims about later times are unknown. To extend it, use --set run.until=TIME",
+      "Stop at this virtual time; claims about later times are unknown. To extend a run, use --set run.until=TIME",
     )
-    .option("--time-limit <duration>", time);
+    .addOption(timeLimitOption(time));
 }
 
 /** `overrides`: the command's own settings, which are applied last and may replace those of `--set`. */

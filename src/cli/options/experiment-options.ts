@@ -13,7 +13,7 @@ import { readPositive } from "./limits.ts";
 export function factorsOption(): Option {
   return new Option(
     "--vary <name=from..to>",
-    `a parameter or document path with its range or its values, such as ${FACTOR_FORMS.map((form) => `load=${form}`).join(", ")}; may be repeated`,
+    `Parameter or scenario path and its range or values, such as ${FACTOR_FORMS.map((form) => `load=${form}`).join(", ")}; repeatable`,
   )
     .argParser<readonly Factor[]>((text, before) => [...(before ?? []), parseFactor(text)])
     .makeOptionMandatory();

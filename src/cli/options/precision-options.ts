@@ -25,19 +25,18 @@ export function parseShare(text: string): number {
 
 /** Without a default: a command that has other modes can tell whether it was given. */
 export function confidenceOption(): Option {
-  return new Option(
-    "--confidence <percent>",
-    "how often an interval covers the true value: 95% unless given",
-  ).argParser((text) => {
-    const confidence = percent(text, 50, 99.99);
-    if (confidence === undefined)
-      throw new InvalidArgumentError("expected a confidence from 50% to 99.99%, such as 99%");
-    return confidence;
-  });
+  return new Option("--confidence <percent>", "Confidence level of the intervals (default: 95%)").argParser(
+    (text) => {
+      const confidence = percent(text, 50, 99.99);
+      if (confidence === undefined)
+        throw new InvalidArgumentError("expected a confidence from 50% to 99.99%, such as 99%");
+      return confidence;
+    },
+  );
 }
 
 export function workersOption(): Option {
-  return new Option("--workers <n>", "worker threads")
+  return new Option("--workers <n>", "Number of worker threads")
     .argParser(wholeNumber(MOST_WORKERS))
     .default(availableParallelism());
 }

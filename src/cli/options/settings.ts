@@ -5,7 +5,7 @@ import { readValues, VALUES_FORMS } from "../../experiments/index.ts";
 export type Settings = readonly (readonly [path: string, value: string])[];
 
 export function settingsOption(): Option {
-  return new Option("--set <path=value>", "set a parameter or a document path; may be repeated")
+  return new Option("--set <path=value>", "Set a parameter or scenario path; repeatable")
     .argParser<Settings>((text, before) => [...(before ?? []), parseSetting(text)])
     .default([], "none");
 }

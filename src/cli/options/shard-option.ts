@@ -7,7 +7,7 @@ const MOST_SHARDS = 1_000;
 export function shardOption(): Option {
   return new Option(
     "--shard <k/n>",
-    "run only the k-th of n equal parts, and write its rows to the .json file of --out for `lightcone merge`",
+    "Run only shard k of n and write it to the .json file of --out, for `lightcone merge`",
   )
     .argParser(parseShard)
     .conflicts(["precision", "rows"]);

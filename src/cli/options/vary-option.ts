@@ -25,7 +25,7 @@ export interface VariedText {
 export function varyOption(): Option {
   return new Option(
     "--vary <name=a,b,c>",
-    "values of a parameter or a document path, also linear(0..0.3, 7) or log(1ms..1s, 4); may be repeated",
+    "Parameter or scenario path and its values: a list, linear(0..0.3, 7) or log(1ms..1s, 4); repeatable",
   )
     .argParser<VariedText["vary"]>((text, before) => [...(before ?? []), parseVaried(text)])
     .default([], "none");
@@ -37,7 +37,7 @@ const MOST_POINTS = 100_000;
 export function sampleOption(): Option {
   return new Option(
     "--sample <n>",
-    "not every combination but n points spread over all parameters; --vary takes ranges, such as loss=0..0.3. By the Sobol sequence, or latin:n, random:n",
+    "Sample n points instead of running every combination; --vary then takes ranges, such as loss=0..0.3. Uses a Sobol sequence, or latin:n or random:n",
   )
     .argParser(parseSample)
     .conflicts("baseline");

@@ -11,6 +11,7 @@ import { printInputErrors, printJson, tell, thousands } from "../../output/print
 import { Progress } from "../../output/progress.ts";
 import { Target } from "../../output/atomic-file.ts";
 import { withTaskThread } from "../../tasks/thread.ts";
+import { jsonOption } from "../../options/common.ts";
 
 interface CacheOptions {
   readonly capacity?: readonly number[];
@@ -36,32 +37,35 @@ const SIZES = 8;
 /** Numbers of hits stand beside the ratios for so many sizes at most. */
 const SIZES_WITH_HITS = 3;
 
-export function addCache(program: Command, exit: (code: ExitCode) => void): void {
-  program
-    .command("cache-replay")
+export function defineCacheReplay(command: Command, exit: (code: ExitCode) => void): void {
+  command
     .description(
-      "replay a trace of keys, one a line, through a cache of each size and policy; count the hits",
+      "Replay a key trace through a cache of each capacity and eviction policy, and report the hit ratios.",
     )
-    .argument("<trace>", "a text file")
+    .argument("<trace>", "Text file with one key per line, or a table")
     .option(
       "--capacity <list>",
-      "entries that the cache has room for, such as 100,1000: up to all keys unless given",
+      "Cache capacities in entries, such as 100,1000 (default: up to the number of distinct keys)",
       parseEntries,
     )
-    .option("--policy <list>", `some of ${POLICY_NAMES.join(", ")}`, parsePolicies, POLICY_NAMES)
+    .addOption(
+      new Option("--policy <list>", `Eviction policies, separated by commas: ${POLICY_NAMES.join(", ")}`)
+        .argParser(parsePolicies)
+        .default(POLICY_NAMES, "all"),
+    )
     .option(
       "--column <column>",
-      "the column of a table that has the keys: its name in the first line, or its number; 0 for whole lines",
+      "Column that contains the keys, by header name or number; 0 uses whole lines",
       parseColumn,
     )
     .addOption(
-      new Option("--rate <rate>", "how fast requests come, which Redis and Memcached notice")
+      new Option("--rate <rate>", "Request rate, which affects the time-based Redis and Memcached policies")
         .argParser(parseArrivals)
         .default(0.001, "1000/s"),
     )
-    .option("--seed <seed>", "for policies that draw keys at random", parseSeed, "1")
-    .option("--svg <file>", "write a chart of hit ratio over cache size")
-    .option("--json", "print one JSON object")
+    .option("--seed <seed>", "Seed for randomized policies", parseSeed, "1")
+    .option("--svg <file>", "Write a chart of hit ratio by capacity")
+    .addOption(jsonOption())
     .action(async (file: string, options: CacheOptions) => exit(await replay(file, options)));
 }
 

@@ -34,31 +34,32 @@ const MOST_DRAWN = 20_000;
 
 const PROGRESS_MS = 250;
 
-const LEVELS_HELP = `names with commas between them, or all; for single operations ${namesOf("objects")}; for transactions ${namesOf("transactions")}`;
+const LEVELS_HELP = `separated by commas, or "all". For single operations: ${namesOf("objects")}. For transactions: ${namesOf("transactions")}`;
 
-export function addCheck(program: Command, exit: (code: ExitCode) => void): void {
-  program
-    .command("check")
-    .description("hold recorded histories against a model; the format of a file is found by its content")
+export function defineCheck(command: Command, exit: (code: ExitCode) => void): void {
+  command
+    .description(
+      "Check recorded histories against a consistency model. The format of each file is detected from its content.",
+    )
     .argument(
       "<histories...>",
-      "history files, or the result folders of test tools such as Jepsen; - is standard input",
+      "History files, or result directories of tools such as Jepsen; - reads standard input",
     )
-    .option("--model <name>", `what the store promises to be, guessed if left out: ${modelNames.join(", ")}`)
-    .option("--consistency <names>", `how consistent: ${LEVELS_HELP}`)
-    .option("--max-staleness <bound>", "how old reads may be at most: a number of versions, or a duration")
+    .option("--model <name>", `Data model (default: inferred from the history): ${modelNames.join(", ")}`)
+    .option("--consistency <names>", `Consistency models to check, ${LEVELS_HELP}`)
+    .option("--max-staleness <bound>", "Maximum staleness of a read: a number of versions or a duration")
     .option(
       "--initial <value>",
-      "what every object holds at first, as JSON or text; x=1,y=2 for each key its own, * for the others",
+      "Initial value of every object, as JSON or text; x=1,y=2 sets it per key, and * matches the other keys",
     )
-    .option("--independent", "values are pairs [key value], as jepsen.independent writes them")
-    .option("--time-limit <duration>", "wall time a file may take before its verdict is unknown", "60s")
-    .option("--compare", "tell whether two histories violate the same: 0 the same, 1 not, 2 unknown")
+    .option("--independent", "Treat values as [key value] pairs, as jepsen.independent writes them")
+    .option("--time-limit <duration>", "Wall-clock limit per file, after which its verdict is unknown", "60s")
     .option(
-      "--report <file.html>",
-      "write one page that shows what was found; it opens in any browser, offline",
+      "--compare",
+      "Compare the violations of two histories; exits with 0 if they match, 1 if they differ, 2 if unknown",
     )
-    .option("--json", "print one JSON object a file")
+    .option("--report <file.html>", "Write a self-contained HTML report")
+    .option("--json", "Print one JSON object per file")
     .action(async (files: string[], options: CheckOptions) =>
       exit(await withChecker((check) => checkAll(files, options, check))),
     );

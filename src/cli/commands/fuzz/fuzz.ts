@@ -21,6 +21,7 @@ import { Progress } from "../../output/progress.ts";
 import { searchOnThreads } from "../../execution/search-on-threads.ts";
 import { settingsOption, type Settings } from "../../options/settings.ts";
 import { Target } from "../../output/atomic-file.ts";
+import { jsonOption, scenarioArgument } from "../../options/common.ts";
 
 interface FuzzOptions {
   readonly timeLimit?: string;
@@ -36,28 +37,27 @@ interface FuzzOptions {
 /** Wall time of a search that is given neither a time nor a number of runs. */
 const USUAL_TIME = "60s";
 
-export function addFuzz(program: Command, exit: (code: ExitCode) => void): void {
-  program
-    .command("fuzz")
+export function defineFuzz(command: Command, exit: (code: ExitCode) => void): void {
+  command
     .description(
-      "search faults, operations and settings for a run that violates what the scenario demands; write it as a scenario",
+      "Search random faults, operations and settings for a run that violates a check, and shrink it to a small scenario.",
     )
-    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
-    .option("--time-limit <duration>", "wall time at most: 60s unless --max-runs is given")
+    .addArgument(scenarioArgument())
+    .option("--time-limit <duration>", "Wall-clock limit (default: 60s without --max-runs)")
     .option(
       "--max-runs <n>",
-      "runs at most; the same result with any number of workers",
+      "Maximum number of runs; the result does not depend on --workers",
       wholeNumber(MOST_RUNS),
     )
-    .option("--seed <seed>", "seed of the search", "1")
+    .option("--seed <seed>", "Seed of the search", "1")
     .addOption(settingsOption())
     .addOption(workersOption())
-    .option("--keep-going", "go on after the first failure")
-    .option("--out <file>", "write the failing scenario to a .yaml file; it is a regression test")
-    .option("--json", "print one JSON object")
+    .option("--keep-going", "Continue after the first failure")
+    .option("--out <file>", "Write the failing scenario to a .yaml file, for use as a regression test")
+    .addOption(jsonOption())
     .addHelpText(
       "after",
-      "\nExit codes: 0 nothing found, 1 a failure was found, 2 interrupted or inconclusive, 3 input error.",
+      "\nExit codes: 0 no failure found, 1 failure found, 2 interrupted or inconclusive, 3 input error.",
     )
     .action(async (file: string, options: FuzzOptions) => exit(await fuzz(file, options)));
 }

@@ -9,6 +9,7 @@ import { settingsOption, type Settings } from "../../options/settings.ts";
 import { Target } from "../../output/atomic-file.ts";
 import type { Shrunk } from "../../tasks/shrink.ts";
 import { withTaskThread } from "../../tasks/thread.ts";
+import { jsonOption, scenarioArgument } from "../../options/common.ts";
 
 interface ShrinkOptions {
   readonly maxRuns: number;
@@ -17,15 +18,14 @@ interface ShrinkOptions {
   readonly json?: boolean;
 }
 
-export function addShrink(program: Command, exit: (code: ExitCode) => void): void {
-  program
-    .command("shrink")
-    .description("reduce a scenario that violates a check to a smaller one that still violates it")
-    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
+export function defineShrink(command: Command, exit: (code: ExitCode) => void): void {
+  command
+    .description("Reduce a scenario that violates a check to a smaller one that still violates it.")
+    .addArgument(scenarioArgument())
     .addOption(settingsOption())
-    .option("--max-runs <n>", "maximum number of candidates", wholeNumber(MOST_RUNS), 20_000)
-    .option("--out <file>", "write the small scenario to a .yaml file; it is a regression test")
-    .option("--json", "print one JSON object")
+    .option("--max-runs <n>", "Maximum number of candidates to run", wholeNumber(MOST_RUNS), 20_000)
+    .option("--out <file>", "Write the reduced scenario to a .yaml file, for use as a regression test")
+    .addOption(jsonOption())
     .action(async (file: string, options: ShrinkOptions) => exit(await shrinkFile(file, options)));
 }
 

@@ -16,6 +16,7 @@ import { printInputErrors, printJson, tell, thousands } from "../../output/print
 import { Progress } from "../../output/progress.ts";
 import { settingsOption, type Settings } from "../../options/settings.ts";
 import { Target } from "../../output/atomic-file.ts";
+import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
 
 interface ExploreOptions {
   readonly set: Settings;
@@ -26,29 +27,28 @@ interface ExploreOptions {
   readonly json?: boolean;
 }
 
-export function addExplore(program: Command, exit: (code: ExitCode) => void): void {
-  program
-    .command("model-check")
+export function defineModelCheck(command: Command, exit: (code: ExitCode) => void): void {
+  command
     .description(
-      "take every order of messages, time-outs and crashes within the bounds of the scenario's section `explore`, and find the shortest way to a violation",
+      "Check all interleavings of messages, timeouts and crashes within the scenario's model checking bounds, and report the shortest counterexample.",
     )
-    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
+    .addArgument(scenarioArgument())
     .addOption(settingsOption())
-    .option("--time-limit <duration>", "wall time limit; prints the partial result when it is reached")
+    .addOption(timeLimitOption())
     .option(
       "--max-states <n>",
-      "states at most; memory is limited by `run.budget.memory`",
+      "Maximum number of states; the scenario's memory limit also applies",
       wholeNumber(2 ** 30),
       2 ** 30,
     )
     .addOption(
       new Option(
         "--count-interleavings",
-        "only count the orders that differ in what some node sees; for small clusters",
+        "Only count the interleavings that some node can distinguish; for small clusters",
       ).conflicts(["maxStates", "out"]),
     )
-    .option("--out <file>", "write the counter-example as a scenario")
-    .option("--json", "print one JSON object")
+    .option("--out <file>", "Write the counterexample to a scenario file")
+    .addOption(jsonOption())
     .action(async (file: string, options: ExploreOptions) => exit(await explore(file, options)));
 }
 

@@ -60,6 +60,7 @@ import { repeatRun } from "./repeat.ts";
 import { warnOfOther } from "../../input/saved-fingerprint.ts";
 import { checkTraceFile, writeTrace } from "./trace-file.ts";
 import { unusedFlags } from "../../options/unused-flags.ts";
+import { jsonOption } from "../../options/common.ts";
 
 interface RunOptions extends RunFlags {
   readonly metric: readonly string[];
@@ -83,38 +84,36 @@ const SLICE_MS = 50;
 /** The `budget` of a result whose run was stopped by a signal. */
 const INTERRUPTED = "interrupted";
 
-export function addRun(program: Command, exit: (code: ExitCode) => void): void {
-  const command = program
-    .command("run")
-    .description(
-      "run a scenario once; print its fingerprint, verdicts, claims and metrics. With --seeds or --precision: many times, and print means with their intervals",
-    );
-  addRunFlags(command, "wall time it may take before the verdict is unknown; without end unless given")
+export function defineRun(command: Command, exit: (code: ExitCode) => void): void {
+  command.description(
+    "Run a scenario and print its verdict, checks, claims, metrics and fingerprint. With --seeds or --precision, run it with many seeds and print means with confidence intervals.",
+  );
+  addRunFlags(command, "Wall-clock limit; prints partial results")
     .addOption(metricOption())
     .addOption(
       new Option(
         "--record <level>",
-        "metrics: count operations instead of keeping them, for runs of millions; as `run.record` in the scenario",
+        "What to record: `full` keeps every operation; `metrics` keeps only aggregates, for very long runs",
       ).choices(["full", "metrics"]),
     )
-    .option("--json", "print one JSON object")
-    .option("--explain", "print the causes of each violated check, in order of time")
+    .addOption(jsonOption())
+    .option("--explain", "Print the events that led to each violation")
     .option(
       "--steady-state",
-      "estimate the steady-state mean latency with a confidence interval (batch means); adds a pilot run",
+      "Estimate the steady-state mean latency with a confidence interval (batch means); adds a pilot run",
     )
-    .option("--trace <file>", "write every event to a .ndjson file, or a .json file for Perfetto")
-    .option("--seeds <n>", "run with the seeds 1 to n", wholeNumber(MOST_RUNS, 2))
+    .option("--trace <file>", "Write every event to a .ndjson file, or to a .json file for Perfetto")
+    .option("--seeds <n>", "Run with the seeds 1 to n", wholeNumber(MOST_RUNS, 2))
     .addOption(
       new Option(
         "--precision <percent>",
-        "add seeds until every mean has this relative precision, such as 2%",
+        "Add seeds until the mean of every metric (or of each --metric) has this relative precision, such as 2%",
       )
         .argParser(parsePrecision)
         .conflicts("seeds"),
     )
     .addOption(confidenceOption())
-    .option("--max-runs <n>", "with --precision 2%: runs at most", wholeNumber(MOST_RUNS), 10_000)
+    .option("--max-runs <n>", "Maximum number of runs with --precision", wholeNumber(MOST_RUNS), 10_000)
     .addOption(workersOption())
     .action(async (file: string, options: RunOptions) => exit(await runOrRepeat(file, options, command)));
 }

@@ -22,6 +22,7 @@ import { printInputErrors, printJson, tell } from "../../output/print.ts";
 import { describeSensitivity } from "./format-sensitivity.ts";
 import { settingsOption, type Settings } from "../../options/settings.ts";
 import { readSource } from "../../input/sweep-source.ts";
+import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
 
 interface SensitivityOptions {
   readonly vary: readonly Factor[];
@@ -36,30 +37,26 @@ interface SensitivityOptions {
   readonly json?: boolean;
 }
 
-export function addSensitivity(program: Command, exit: (code: ExitCode) => void): void {
-  program
-    .command("sensitivity")
-    .description("tell which settings matter for the metrics of a scenario, and which of them interact")
-    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
+export function defineSensitivity(command: Command, exit: (code: ExitCode) => void): void {
+  command
+    .description(
+      "Rank parameters by their effect on each metric, and find interactions between them. Uses Morris screening, then Sobol indices.",
+    )
+    .addArgument(scenarioArgument())
     .addOption(factorsOption())
     .addOption(settingsOption())
     .addOption(metricOption())
-    .option(
-      "--trajectories <n>",
-      "Morris screening: base points from which each setting takes each of its levels",
-      wholeNumber(10_000),
-      50,
-    )
+    .option("--trajectories <n>", "Number of trajectories for Morris screening", wholeNumber(10_000), 50)
     .addOption(
-      new Option("--samples <n>", "Sobol indices: base points for the shares of the variance; 0 for none")
+      new Option("--samples <n>", "Number of base samples for Sobol indices; 0 skips them")
         .argParser(wholeNumber(1_000_000, 0))
         .default(128),
     )
-    .option("--seeds <n>", "runs to average at each point", wholeNumber(100_000), 1)
+    .option("--seeds <n>", "Number of runs to average at each point", wholeNumber(100_000), 1)
     .addOption(confidenceOption())
-    .option("--time-limit <duration>", "wall time limit; prints the partial result when it is reached")
+    .addOption(timeLimitOption())
     .addOption(workersOption())
-    .option("--json", "print one JSON object")
+    .addOption(jsonOption())
     .action(async (file: string, options: SensitivityOptions) => exit(await sensitivity(file, options)));
 }
 

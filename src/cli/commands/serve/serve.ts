@@ -10,13 +10,11 @@ import { printInputErrors, tell } from "../../output/print.ts";
 const DEFAULT_PORT = 4780;
 const MAX_PORT = 65_535;
 
-export function addServe(program: Command, exit: (code: ExitCode) => void): void {
-  program
-    .command("serve")
-    .description("serve the web app on this machine, and reload a scenario when its file changes")
-    .argument("[file]", "a scenario file, or a name from `lightcone list`")
-    .option("--port <number>", "the port to listen on; 0 selects a free port", parsePort, DEFAULT_PORT)
-    .addHelpText("after", "\nExample:\n  lightcone serve orders.yaml --port 8080")
+export function defineServe(command: Command, exit: (code: ExitCode) => void): void {
+  command
+    .description("Serve the web app on the loopback interface, and reload a scenario when its file changes.")
+    .argument("[file]", "Scenario file, or name from `lightcone list`")
+    .option("--port <number>", "Port to listen on; 0 selects a free port", parsePort, DEFAULT_PORT)
     .action(async (name: string | undefined, { port }: { port: number }) =>
       exit(await withEnding((ending) => serve(name, port, ending))),
     );

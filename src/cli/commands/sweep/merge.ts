@@ -9,6 +9,7 @@ import { reportSweep } from "./report-sweep.ts";
 import { RowSink } from "../../results/row-sink.ts";
 import { ShardFiles } from "../../results/shard-files.ts";
 import { checkTableName, writeTable } from "../../results/write-table.ts";
+import { jsonOption } from "../../options/common.ts";
 
 interface MergeOptions {
   readonly out?: string;
@@ -16,14 +17,15 @@ interface MergeOptions {
   readonly json?: boolean;
 }
 
-export function addMerge(program: Command, exit: (code: ExitCode) => void): void {
-  program
-    .command("merge")
-    .description("join the parts that `lightcone sweep --shard` wrote, and tell what the whole sweep would")
-    .argument("<files...>", "the file of every part")
-    .option("--out <file>", "write one row a run to a .csv, .json or .parquet file")
-    .addOption(new Option("--rows", "print one row a run, as CSV or with --json as JSON").conflicts("out"))
-    .option("--json", "print one JSON object")
+export function defineMerge(command: Command, exit: (code: ExitCode) => void): void {
+  command
+    .description(
+      "Combine the files that `lightcone sweep --shard` wrote, and print the result of the whole sweep.",
+    )
+    .argument("<files...>", "One file per shard")
+    .option("--out <file>", "Write one row per run to a .csv, .json or .parquet file")
+    .addOption(new Option("--rows", "Print one row per run as CSV, or as JSON with --json").conflicts("out"))
+    .addOption(jsonOption())
     .action(async (files: string[], options: MergeOptions) =>
       exit(await withEnding((ending) => merge(files, options, ending))),
     );

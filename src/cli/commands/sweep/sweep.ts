@@ -34,30 +34,30 @@ import { readSource } from "../../input/sweep-source.ts";
 import { unusedFlags } from "../../options/unused-flags.ts";
 import { readVaried, sampleOption, varyOption, type VariedText } from "../../options/vary-option.ts";
 import { checkTableName } from "../../results/write-table.ts";
+import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
 
-export function addSweep(program: Command, exit: (code: ExitCode) => void): void {
-  program
-    .command("sweep")
+export function defineSweep(command: Command, exit: (code: ExitCode) => void): void {
+  command
     .description(
-      "run a scenario for every combination of values and many seeds; tell each one's means with intervals",
+      "Run a scenario for every combination of parameter values with many seeds, and print means with confidence intervals.",
     )
-    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
+    .addArgument(scenarioArgument())
     .addOption(varyOption())
     .addOption(sampleOption())
     .addOption(settingsOption())
     .addOption(metricOption())
-    .option("--seeds <n>", "run each combination with the seeds 1 to n", wholeNumber(MOST_RUNS), 10)
+    .option("--seeds <n>", "Run each combination with the seeds 1 to n", wholeNumber(MOST_RUNS), 10)
     .addOption(
       new Option(
         "--precision <percent>",
-        "run each combination until its means are as precise as that, such as 5%",
+        "Add seeds until every mean has this relative precision, such as 5%",
       )
         .argParser(parsePrecision)
         .conflicts("seeds"),
     )
     .option(
       "--max-runs <n>",
-      "with --precision: runs of a combination at most",
+      "Maximum number of runs per combination with --precision",
       wholeNumber(MOST_RUNS),
       10_000,
     )
@@ -65,19 +65,17 @@ export function addSweep(program: Command, exit: (code: ExitCode) => void): void
     .addOption(
       new Option(
         "--baseline <name=value>",
-        "a value that varies: tell by how much the others differ from it, with the same seeds",
+        "Report paired differences from this value of a varied parameter",
       ).argParser(parseSetting),
     )
-    .option("--time-limit <duration>", "wall time limit; prints the partial result when it is reached")
+    .addOption(timeLimitOption())
     .addOption(workersOption())
-    .addOption(
-      redisOption("have `lightcone worker` processes compute, on any machines that this Redis joins"),
-    )
-    .option("--out <file>", "write one row a run to a .csv, .json or .parquet file")
-    .option("--resume", "with --out: go on where the same sweep was interrupted")
+    .addOption(redisOption("Send the runs to `lightcone worker` processes through this Redis server"))
+    .option("--out <file>", "Write one row per run to a .csv, .json or .parquet file")
+    .option("--resume", "Resume an interrupted sweep that has the same --out")
     .addOption(shardOption())
-    .addOption(new Option("--rows", "print one row a run, as CSV or with --json as JSON").conflicts("out"))
-    .option("--json", "print one JSON object")
+    .addOption(new Option("--rows", "Print one row per run as CSV, or as JSON with --json").conflicts("out"))
+    .addOption(jsonOption())
     .action(async (file: string, flags: SweepFlags, command: Command) =>
       exit(await sweep(file, flags, command)),
     );

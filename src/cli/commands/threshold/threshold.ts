@@ -36,6 +36,7 @@ import { printInputErrors, printJson, tell } from "../../output/print.ts";
 import { settingsOption } from "../../options/settings.ts";
 import { readSource } from "../../input/sweep-source.ts";
 import { Target } from "../../output/atomic-file.ts";
+import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
 
 export interface BoundaryOptions extends BoundaryQuestion {
   readonly timeLimit?: string;
@@ -44,39 +45,44 @@ export interface BoundaryOptions extends BoundaryQuestion {
   readonly out?: string;
 }
 
-export function addBoundary(program: Command, exit: (code: ExitCode) => void): void {
-  program
-    .command("threshold")
+export function defineThreshold(command: Command, exit: (code: ExitCode) => void): void {
+  command
     .description(
-      "find a safe value of a parameter, at which a condition holds in 95% of runs, and the threshold at which it holds in half of them",
+      "Find the parameter value at which a condition stops holding. Reports the threshold, where the condition holds in half of the runs, and a safe value, where it holds in 95% of them.",
     )
-    .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
+    .addArgument(scenarioArgument())
     .addOption(
-      new Option("--vary <name=from..to>", `a parameter or document path, such as load=${RANGE_FORMS[0]}`)
+      new Option(
+        "--vary <name=from..to>",
+        `Parameter or scenario path and the range to search, such as load=${RANGE_FORMS[0]}`,
+      )
         .argParser(parseVaried)
         .makeOptionMandatory(),
     )
     .requiredOption(
       "--condition <condition>",
-      'what has to hold: an expression as in claims, "metric(operations ok, from=8s) > 100", or a metric that is 1 or 0',
+      'Claim expression, such as "metric(latency p99) < 50ms", or a boolean metric',
     )
     .addOption(settingsOption())
     .addOption(
-      new Option("--probability <percent>", "fraction of runs in which it holds at the threshold")
+      new Option("--probability <percent>", "Fraction of runs in which the condition holds at the threshold")
         .argParser(parseShare)
         .default(USUAL_SHARE, "50%"),
     )
     .addOption(
-      new Option("--precision <percent>", "half of the interval's width at most, relative to the value found")
+      new Option(
+        "--precision <percent>",
+        "Maximum half-width of the confidence interval, relative to the threshold",
+      )
         .argParser(parsePrecision)
         .default(USUAL_PRECISION, "2%"),
     )
     .addOption(confidenceOption())
-    .option("--max-runs <n>", "runs at most", wholeNumber(MOST_RUNS), USUAL_RUNS)
-    .option("--time-limit <duration>", "wall time limit; prints the partial result when it is reached")
+    .option("--max-runs <n>", "Maximum number of runs", wholeNumber(MOST_RUNS), USUAL_RUNS)
+    .addOption(timeLimitOption())
     .addOption(workersOption())
-    .option("--out <file>", "write the runs at each value to a .csv file")
-    .option("--json", "print one JSON object")
+    .option("--out <file>", "Write the number of passing runs at each value to a .csv file")
+    .addOption(jsonOption())
     .action(async (file: string, options: BoundaryOptions) => exit(await boundary(file, options)));
 }
 
