@@ -4,10 +4,7 @@ import { resolveAliases } from "./aliases.ts";
 import { StoppedAtStartup } from "./cancellation.ts";
 import { COMMAND_GROUPS } from "./commands/index.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
-import { preloadPipes } from "./files.ts";
 import { printJson, tell } from "./output/print.ts";
-import { refuseOverwrite } from "./output/overwrite.ts";
-import { addWarnings } from "./output/warnings.ts";
 
 const HELP_FOOTER = `
 Run "lightcone help COMMAND" for a command's options and examples.
@@ -43,21 +40,20 @@ function createProgram(exit: (code: ExitCode) => void): Command {
     .exitOverride()
     .addHelpText("after", HELP_FOOTER);
   for (const { title, commands } of COMMAND_GROUPS)
-    for (const { name, summary, examples, define } of commands) {
+    for (const { name, summary, examples, load } of commands) {
       const command = program
         .command(name)
         .helpGroup(`${title}:`)
         .summary(summary)
         .description(`${summary}.`)
         .addHelpText("after", formatExamples(examples));
-      define(command, exit);
+      program.hook("preSubcommand", async (_, selected) => {
+        if (selected !== command) return;
+        const [define, { addHooks }] = await Promise.all([load(), import("./hooks.ts")]);
+        define(command, exit);
+        addHooks(command);
+      });
     }
-  program.hook("preAction", (_, command) => refuseOverwrite(command));
-  // `check` reads its pipes one at a time, and `merge` accepts none.
-  program.hook("preAction", (_, command) =>
-    preloadPipes(["check", "merge"].includes(command.name()) ? [] : command.args),
-  );
-  addWarnings(program);
   return program;
 }
 

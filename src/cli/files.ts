@@ -4,6 +4,7 @@ import { buffer } from "node:stream/consumers";
 import { err, nearestName, ok, type InputError, type Result } from "../base/index.ts";
 import { StoppedAtStartup, withEnding } from "./cancellation.ts";
 import { listScenarios, scenarioFolder } from "./gallery.ts";
+import { fileProblem } from "./io-error.ts";
 import { openPipe } from "./input/pipes.ts";
 
 /** Larger files are refused before they are read, bytes. */
@@ -81,19 +82,4 @@ export function readLessonBeside(file: string): (path: string) => string | undef
 
 function leaves(path: string): boolean {
   return path === ".." || path.startsWith(`..${sep}`) || isAbsolute(path);
-}
-
-export function fileProblem(error: NodeJS.ErrnoException, verb: "read" | "written" = "read"): string {
-  switch (error.code) {
-    case "ENOENT":
-      return "there is no such file";
-    case "EISDIR":
-      return "this is a folder, not a file";
-    case "EACCES":
-      return `the file may not be ${verb}`;
-    case "ENOSPC":
-      return "the disk is full";
-    default:
-      return `the file cannot be ${verb}: ${error.code ?? error.message}`;
-  }
 }

@@ -9,3 +9,30 @@ export class OutsideError extends Error {
     this.problem = problem;
   }
 }
+
+/** `name`: as it was given; none for stdout. */
+export function unwritable(flag: string, name: string | undefined, error: NodeJS.ErrnoException): InputError {
+  const isFolderMissing = error.code === "ENOENT" || error.code === "ENOTDIR";
+  return {
+    file: flag,
+    line: 0,
+    column: 0,
+    problem: isFolderMissing ? "there is no such folder to write to" : fileProblem(error, "written"),
+    ...(name === undefined ? {} : { found: name }),
+  };
+}
+
+export function fileProblem(error: NodeJS.ErrnoException, verb: "read" | "written" = "read"): string {
+  switch (error.code) {
+    case "ENOENT":
+      return "there is no such file";
+    case "EISDIR":
+      return "this is a folder, not a file";
+    case "EACCES":
+      return `the file may not be ${verb}`;
+    case "ENOSPC":
+      return "the disk is full";
+    default:
+      return `the file cannot be ${verb}: ${error.code ?? error.message}`;
+  }
+}

@@ -2,8 +2,7 @@
 import { Ending, exitIncomplete, GRACE_MS, pollSignals } from "./cancellation.ts";
 import { EXIT } from "./exit-code.ts";
 import { endWithError } from "./uncaught-errors.ts";
-import { OutsideError } from "./io-error.ts";
-import { unwritable } from "./output/atomic-file.ts";
+import { OutsideError, unwritable } from "./io-error.ts";
 
 // Stays open until the process exits. The commands are loaded afterward, because that takes most of the startup time.
 const ending = new Ending();

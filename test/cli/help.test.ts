@@ -4,7 +4,7 @@ import { COMMAND_GROUPS } from "../../src/cli/commands/index.ts";
 import { workplace } from "./command.ts";
 import { small } from "./documents.ts";
 
-const { run, write } = workplace();
+const { run, runAfter, write } = workplace();
 
 const commands = COMMAND_GROUPS.flatMap((group) => group.commands);
 const examples = commands.flatMap((entry) => entry.examples.map((example) => ({ ...entry, example })));
@@ -62,10 +62,32 @@ it.each(examples.filter(({ name }) => !SERVERS.includes(name)))(
   },
 );
 
-it.each(examples.filter(({ name }) => SERVERS.includes(name)))("parses $example", ({ example, define }) => {
-  const command = new Command().exitOverride();
-  define(command, () => undefined);
-  const action = vi.fn<() => void>();
-  command.action(action).parse(split(example).slice(1), { from: "user" });
-  expect(action).toHaveBeenCalledOnce();
+it.each(examples.filter(({ name }) => SERVERS.includes(name)))(
+  "parses $example",
+  async ({ example, load }) => {
+    const command = new Command().exitOverride();
+    (await load())(command, () => undefined);
+    const action = vi.fn<() => void>();
+    command.action(action).parse(split(example).slice(1), { from: "user" });
+    expect(action).toHaveBeenCalledOnce();
+  },
+);
+
+it.each(["--version", "--help"])("%s loads less than 500 kB of code", (flag) => {
+  const hooks = `
+    import { writeSync } from "node:fs";
+    export async function load(url, context, next) {
+      const loaded = await next(url, context);
+      writeSync(2, (loaded.source?.length ?? 0) + "\\n");
+      return loaded;
+    }`;
+  const url = `data:text/javascript,${encodeURIComponent(hooks)}`;
+  const { code, err } = runAfter(
+    `import { register } from "node:module"; register(${JSON.stringify(url)});`,
+    flag,
+  );
+  const bytes = err.match(/^\d+$/gm)!.reduce((sum, size) => sum + Number(size), 0);
+  expect(code).toBe(0);
+  expect(bytes).toBeGreaterThan(0);
+  expect(bytes).toBeLessThan(500_000);
 });

@@ -1,25 +1,6 @@
 /** The commands of the CLI, grouped and ordered as in the help text. */
 import type { Command } from "commander";
 import type { ExitCode } from "../exit-code.ts";
-import { defineList } from "./list.ts";
-import { defineRun } from "./run/run.ts";
-import { defineCompare } from "./compare.ts";
-import { defineServe } from "./serve/serve.ts";
-import { defineSweep } from "./sweep/sweep.ts";
-import { defineThreshold } from "./threshold/threshold.ts";
-import { defineOptimize } from "./optimize.ts";
-import { defineSensitivity } from "./sensitivity/sensitivity.ts";
-import { defineRareEvent } from "./rare-event.ts";
-import { defineCacheReplay } from "./cache-replay/cache-replay.ts";
-import { defineWorker } from "./worker.ts";
-import { defineMerge } from "./sweep/merge.ts";
-import { defineFuzz } from "./fuzz/fuzz.ts";
-import { defineShrink } from "./fuzz/shrink.ts";
-import { defineModelCheck } from "./model-check/model-check.ts";
-import { defineCheck } from "./check/check.ts";
-import { defineCheckDeterminism } from "./check-determinism.ts";
-import { defineValidate } from "./validate.ts";
-import { defineExport } from "./export.ts";
 
 /** Adds a command's arguments, options and action. The action reports its exit code through `exit`. */
 type DefineCommand = (command: Command, exit: (code: ExitCode) => void) => void;
@@ -30,7 +11,8 @@ export interface CommandEntry {
   readonly summary: string;
   /** Command lines without the leading `lightcone`. */
   readonly examples: readonly string[];
-  readonly define: DefineCommand;
+  /** Imports the command. Only the selected command is loaded, which keeps startup fast. */
+  readonly load: () => Promise<DefineCommand>;
 }
 
 export const COMMAND_GROUPS: readonly {
@@ -44,7 +26,7 @@ export const COMMAND_GROUPS: readonly {
         name: "list",
         summary: "List the built-in scenarios",
         examples: ["list"],
-        define: defineList,
+        load: async () => (await import("./list.ts")).defineList,
       },
       {
         name: "run",
@@ -53,19 +35,19 @@ export const COMMAND_GROUPS: readonly {
           "run consensus/first-election --seed 7",
           "run consensus/first-election --set cluster.nodes=5 --seeds 20",
         ],
-        define: defineRun,
+        load: async () => (await import("./run/run.ts")).defineRun,
       },
       {
         name: "compare",
         summary: "Run all variants with the same seed and check their claims",
         examples: ["compare caches/stampede"],
-        define: defineCompare,
+        load: async () => (await import("./compare.ts")).defineCompare,
       },
       {
         name: "serve",
         summary: "Serve the web app and reload a scenario when it changes",
         examples: ["serve orders.yaml --port 8080"],
-        define: defineServe,
+        load: async () => (await import("./serve/serve.ts")).defineServe,
       },
     ],
   },
@@ -76,7 +58,7 @@ export const COMMAND_GROUPS: readonly {
         name: "sweep",
         summary: "Run every combination of parameter values with many seeds",
         examples: ["sweep consensus/first-election --vary cluster.nodes=3,5,7 --out runs.csv"],
-        define: defineSweep,
+        load: async () => (await import("./sweep/sweep.ts")).defineSweep,
       },
       {
         name: "threshold",
@@ -84,7 +66,7 @@ export const COMMAND_GROUPS: readonly {
         examples: [
           'threshold overload/retry-storm --vary rate=100/s..350/s --condition "metric(latency p99) < 1s"',
         ],
-        define: defineThreshold,
+        load: async () => (await import("./threshold/threshold.ts")).defineThreshold,
       },
       {
         name: "optimize",
@@ -92,7 +74,7 @@ export const COMMAND_GROUPS: readonly {
         examples: [
           'optimize consensus/first-election --vary cluster.nodes=3,5,7 --minimize cluster.nodes --constraint "metric(time-to-leader) < 1s"',
         ],
-        define: defineOptimize,
+        load: async () => (await import("./optimize.ts")).defineOptimize,
       },
       {
         name: "sensitivity",
@@ -100,19 +82,19 @@ export const COMMAND_GROUPS: readonly {
         examples: [
           "sensitivity consensus/first-election --vary network.loss=0..0.2 --vary cluster.nodes=3,5 --metric time-to-leader",
         ],
-        define: defineSensitivity,
+        load: async () => (await import("./sensitivity/sensitivity.ts")).defineSensitivity,
       },
       {
         name: "rare-event",
         summary: "Estimate the time to a rare event by forward flux sampling",
         examples: ["rare-event validation/service --gauge waiting --threshold 60"],
-        define: defineRareEvent,
+        load: async () => (await import("./rare-event.ts")).defineRareEvent,
       },
       {
         name: "cache-replay",
         summary: "Replay a key trace and report hit ratios",
         examples: ["cache-replay keys.txt --capacity 100,1000 --policy lru,sieve"],
-        define: defineCacheReplay,
+        load: async () => (await import("./cache-replay/cache-replay.ts")).defineCacheReplay,
       },
     ],
   },
@@ -123,13 +105,13 @@ export const COMMAND_GROUPS: readonly {
         name: "worker",
         summary: "Run sweep jobs from a Redis queue",
         examples: ["worker --redis redis://127.0.0.1:6379"],
-        define: defineWorker,
+        load: async () => (await import("./worker.ts")).defineWorker,
       },
       {
         name: "merge",
         summary: "Combine the shards of a sweep",
         examples: ["merge shard-1.json shard-2.json --out runs.parquet"],
-        define: defineMerge,
+        load: async () => (await import("./sweep/merge.ts")).defineMerge,
       },
     ],
   },
@@ -140,31 +122,31 @@ export const COMMAND_GROUPS: readonly {
         name: "fuzz",
         summary: "Search random faults and operations for a violation",
         examples: ["fuzz known-bad/abd-no-write-back --time-limit 30s --out failing.yaml"],
-        define: defineFuzz,
+        load: async () => (await import("./fuzz/fuzz.ts")).defineFuzz,
       },
       {
         name: "shrink",
         summary: "Reduce a failing scenario to a smaller one",
         examples: ["shrink known-bad/abd-no-write-back --out minimal.yaml"],
-        define: defineShrink,
+        load: async () => (await import("./fuzz/shrink.ts")).defineShrink,
       },
       {
         name: "model-check",
         summary: "Check all interleavings within bounds",
         examples: ["model-check transactions/the-coordinator-dies --out counterexample.yaml"],
-        define: defineModelCheck,
+        load: async () => (await import("./model-check/model-check.ts")).defineModelCheck,
       },
       {
         name: "check",
         summary: "Check recorded histories against a consistency model",
         examples: ["check history.edn --model cas-register --consistency all"],
-        define: defineCheck,
+        load: async () => (await import("./check/check.ts")).defineCheck,
       },
       {
         name: "check-determinism",
         summary: "Run a scenario twice and compare the traces",
         examples: ["check-determinism consensus/first-election"],
-        define: defineCheckDeterminism,
+        load: async () => (await import("./check-determinism.ts")).defineCheckDeterminism,
       },
     ],
   },
@@ -175,13 +157,13 @@ export const COMMAND_GROUPS: readonly {
         name: "validate",
         summary: "Check scenario files for errors without running them",
         examples: ["validate orders.yaml"],
-        define: defineValidate,
+        load: async () => (await import("./validate.ts")).defineValidate,
       },
       {
         name: "export",
         summary: "Export a run to Perfetto, OpenTelemetry and other formats",
         examples: ["export consensus/first-election --format perfetto --out trace.json"],
-        define: defineExport,
+        load: async () => (await import("./export.ts")).defineExport,
       },
     ],
   },

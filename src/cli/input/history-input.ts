@@ -2,7 +2,8 @@ import { closeSync, openSync, readSync, statSync } from "node:fs";
 import type { Readable } from "node:stream";
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import { isNoHistory, type TextPieces } from "../../history/index.ts";
-import { fileProblem, readInput } from "../files.ts";
+import { readInput } from "../files.ts";
+import { fileProblem } from "../io-error.ts";
 
 /** A larger file is read in pieces, or a history of a million operations would fill the memory. */
 const SMALL_FILE = 16 * 1024 * 1024;

@@ -10,8 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import type { InputError, Result } from "../../base/index.ts";
-import { fileProblem } from "../files.ts";
-import { OutsideError } from "../io-error.ts";
+import { OutsideError, unwritable } from "../io-error.ts";
 
 /**
  * A file to be written. Its text goes to `NAME.partial` beside it, which takes the file's name once it is complete. When the
@@ -132,17 +131,5 @@ export class Target {
   readonly #remove = (): void => {
     if (this.#partial !== undefined) rmSync(this.#partial, { force: true });
     this.#partial = undefined;
-  };
-}
-
-/** `name`: as it was given; none for stdout. */
-export function unwritable(flag: string, name: string | undefined, error: NodeJS.ErrnoException): InputError {
-  const isFolderMissing = error.code === "ENOENT" || error.code === "ENOTDIR";
-  return {
-    file: flag,
-    line: 0,
-    column: 0,
-    problem: isFolderMissing ? "there is no such folder to write to" : fileProblem(error, "written"),
-    ...(name === undefined ? {} : { found: name }),
   };
 }

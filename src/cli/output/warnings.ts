@@ -38,46 +38,45 @@ const MAX_VARIANTS = 64;
  * if it applies to all variants, because a varied setting may be what gives another one its effect. A warning about a metric
  * is printed if it applies to any variant.
  */
-export function addWarnings(program: Command): void {
-  for (const command of program.commands.filter((one) => COMMANDS.includes(one.name()))) {
-    const varied: string[] = [];
-    command.on("option:vary", (text: string) => varied.push(text));
-    command.hook("preAction", async () => {
-      const {
-        set = [],
-        seeds,
-        precision,
-        metric = [],
-        constraint,
-        minimize,
-        condition = constraint,
-      } = command.opts<{
-        set?: Settings;
-        seeds?: number;
-        precision?: number;
-        metric?: string[];
-        constraint?: string;
-        minimize?: string;
-        condition?: string;
-      }>();
-      // The metrics in the condition of a search can give a setting its effect.
-      const measured = condition === undefined ? [] : conditionSettings(readCondition(condition));
-      const file = command.args[0]!;
-      // A single run prints its own warnings.
-      if (command.name() === "run" && (seeds ?? precision) === undefined) return;
-      const warnings = await startUp(() => {
-        const variants = variantsOf(varied).map((variant) => [...set, ...variant, ...measured]);
-        const paths = varied.map((text) => parseVaried(text)[0]);
-        const price = minimize === undefined ? undefined : readCost(minimize, paths);
-        const metrics = price?.ok && price.value.kind === "metric" ? [price.value.metric] : metric;
-        return warningsOfVariants(file, variants, metrics, {
-          addsFaults: FAULT_SEARCHES.includes(command.name()),
-          isEndless: command.name() === "rare-event",
-        });
+export function addWarnings(command: Command): void {
+  if (!COMMANDS.includes(command.name())) return;
+  const varied: string[] = [];
+  command.on("option:vary", (text: string) => varied.push(text));
+  command.hook("preAction", async () => {
+    const {
+      set = [],
+      seeds,
+      precision,
+      metric = [],
+      constraint,
+      minimize,
+      condition = constraint,
+    } = command.opts<{
+      set?: Settings;
+      seeds?: number;
+      precision?: number;
+      metric?: string[];
+      constraint?: string;
+      minimize?: string;
+      condition?: string;
+    }>();
+    // The metrics in the condition of a search can give a setting its effect.
+    const measured = condition === undefined ? [] : conditionSettings(readCondition(condition));
+    const file = command.args[0]!;
+    // A single run prints its own warnings.
+    if (command.name() === "run" && (seeds ?? precision) === undefined) return;
+    const warnings = await startUp(() => {
+      const variants = variantsOf(varied).map((variant) => [...set, ...variant, ...measured]);
+      const paths = varied.map((text) => parseVaried(text)[0]);
+      const price = minimize === undefined ? undefined : readCost(minimize, paths);
+      const metrics = price?.ok && price.value.kind === "metric" ? [price.value.metric] : metric;
+      return warningsOfVariants(file, variants, metrics, {
+        addsFaults: FAULT_SEARCHES.includes(command.name()),
+        isEndless: command.name() === "rare-event",
       });
-      for (const line of formatWarnings(warnings)) tell(line, true);
     });
-  }
+    for (const line of formatWarnings(warnings)) tell(line, true);
+  });
 }
 
 /** Returns combinations of the varied values: all of them if there are few, otherwise a sample that includes both extremes. */

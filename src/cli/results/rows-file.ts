@@ -12,8 +12,7 @@ import {
 } from "node:fs";
 import { counted, err, ok, type InputError, type Result } from "../../base/index.ts";
 import { formatRun, type SweepJob, type SweepRow } from "../../experiments/index.ts";
-import { fileProblem } from "../files.ts";
-import { OutsideError } from "../io-error.ts";
+import { fileProblem, OutsideError } from "../io-error.ts";
 import type { RowsHead } from "./rows-head.ts";
 import { wholeLines, type Line } from "./whole-lines.ts";
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { writeReport, type Judgement } from "../../../judge/index.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
-import { fileProblem } from "../../files.ts";
+import { fileProblem } from "../../io-error.ts";
 import { printInputErrors } from "../../output/print.ts";
 
 /** Writes the page that shows these judgements by itself. */

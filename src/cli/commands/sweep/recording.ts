@@ -6,8 +6,8 @@ import { markPartial, refusePartial, unmarkPartial } from "../../output/partial-
 import { isCutInHeader, isWrittenToEnd, RowsReader, RowsWriter } from "../../results/rows-file.ts";
 import { differencesOf, type RowsHead } from "../../results/rows-head.ts";
 import { writeTable } from "../../results/write-table.ts";
-import { OutsideError } from "../../io-error.ts";
-import { Target, unwritable } from "../../output/atomic-file.ts";
+import { OutsideError, unwritable } from "../../io-error.ts";
+import { Target } from "../../output/atomic-file.ts";
 
 /**
  * The rows of a sweep while it runs, in `NAME.resume` beside the file that it shall write. Whatever ends the sweep, they stay, and
