@@ -76,9 +76,7 @@ export function defineSweep(command: Command, exit: (code: ExitCode) => void): v
     .addOption(shardOption())
     .addOption(new Option("--rows", "Print one row per run as CSV, or as JSON with --json").conflicts("out"))
     .addOption(jsonOption())
-    .action(async (file: string, flags: SweepFlags, command: Command) =>
-      exit(await sweep(file, flags, command)),
-    );
+    .action(async (file: string, flags: SweepFlags) => exit(await sweep(file, flags, command)));
 }
 
 interface SweepOptions extends SweepQuestion {
