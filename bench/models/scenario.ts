@@ -81,6 +81,6 @@ cluster: { nodes: 1, program: ${program} }
 workload: { clients: 50, rate: ${requests / 10}/s, mix: { read: 90, write: 10 }, keys: 1000 }
 run: { until: 10s, budget: { events: 1000000000, memory: 8GB } }
 checks: []
-metrics: [latency p50, latency p99, throughput, operations ok, messages]
+metrics: [latency p50, latency p99, goodput, operations-ok, messages]
 `;
 }

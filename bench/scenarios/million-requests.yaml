@@ -19,4 +19,4 @@ faults:
   - { at: 50s, crash: cache.leader }
 run: { until: 95s, record: metrics, budget: { events: 100000000, memory: 2GB } }
 checks: [raft/*]
-metrics: [latency p99 of people, latency p99 of visitors, latency p99 of tills, operations ok, time-to-leader, messages]
+metrics: [latency p99 of people, latency p99 of visitors, latency p99 of tills, operations-ok, time-to-leader, messages]

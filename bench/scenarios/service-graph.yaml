@@ -9,4 +9,4 @@ clients:
   people: { calls: gateway, nodes: 50, rate: 1000/s, mix: { read: 100 }, timeout: 2s }
 network: { latency: 500us }
 run: { until: 600s, record: metrics }
-metrics: [operations ok, latency mean]
+metrics: [operations-ok, latency mean]

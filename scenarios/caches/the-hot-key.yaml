@@ -13,14 +13,14 @@ network: { latency: 500us }
 run: { until: 10s }
 params:
   rule: { path: services.gateway.rule, choices: [consistent-hash, random], label: a request goes }
-metrics: [cache hits of cache1, cache hits of cache2, cache hits of cache3, cache hits of cache4, cache fetches, latency p50 from 5s, latency p99 from 5s, throughput from 5s]
+metrics: [cache-hits of cache1, cache-hits of cache2, cache-hits of cache3, cache-hits of cache4, cache-fetches, latency p50 from 5s, latency p99 from 5s, goodput from 5s]
 claims:
-  - { say: "The first cache gets more than two fifths of all requests.", expect: "metric(cache hits of cache1, from=5s) > 5000" }
+  - { say: "The first cache gets more than two fifths of all requests.", expect: "metric(cache-hits of cache1, from=5s) > 5000" }
   - { say: "One request in a hundred takes longer than 0.3 s.", expect: "metric(latency p99, from=5s) > 300ms" }
   - { say: "Spread at random, all are quick.", with: { rule: random }, expect: "metric(latency p99, from=5s) < 20ms" }
-  - { say: "The price: cold misses double the requests to the database, although nothing is evicted.", with: { rule: random }, expect: "metric(cache fetches) > 1200 and metric(cache evictions) == 0" }
-  - { say: "With consistent hashing, the database gets fewer than 700 requests.", expect: "metric(cache fetches) < 700" }
-  - { say: "With a fifth cache, the first one still serves more than 1,050 requests a second, and the p99 latency stays above 0.2 s.", with: { services.cache.replicas: 5 }, expect: "metric(cache hits of cache1, from=5s) > 5250 and metric(latency p99, from=5s) > 200ms" }
+  - { say: "The price: cold misses double the requests to the database, although nothing is evicted.", with: { rule: random }, expect: "metric(cache-fetches) > 1200 and metric(cache-evictions) == 0" }
+  - { say: "With consistent hashing, the database gets fewer than 700 requests.", expect: "metric(cache-fetches) < 700" }
+  - { say: "With a fifth cache, the first one still serves more than 1,050 requests a second, and the p99 latency stays above 0.2 s.", with: { services.cache.replicas: 5 }, expect: "metric(cache-hits of cache1, from=5s) > 5250 and metric(latency p99, from=5s) > 200ms" }
 lesson: ./the-hot-key.md
 next: caches/the-stale-set-race
 view: { selected: gateway1 }

@@ -16,12 +16,12 @@ run: { until: 10s }
 params:
   writes: { path: services.cache.writes, choices: [behind, update], label: writes go }
 checks: [linearizable: invalid]
-metrics: [lost-updates, stale-reads, write latency p50]
+metrics: [lost-updates, stale-reads, write-latency p50]
 claims:
   - { say: "More than 20 acknowledged writes are gone.", expect: "metric(lost-updates) > 20" }
   - { say: "People read values that had been overwritten.", expect: "metric(stale-reads) > 0" }
-  - { say: "A write takes 10 ms, the way to the cache and back.", expect: "metric(write latency p50) <= 10ms" }
+  - { say: "A write takes 10 ms, the way to the cache and back.", expect: "metric(write-latency p50) <= 10ms" }
   - { say: "Written through, none is lost.", with: { writes: update }, expect: "metric(lost-updates) == 0" }
-  - { say: "Then a write takes twice as long.", with: { writes: update }, expect: "metric(write latency p50) >= 20ms" }
+  - { say: "Then a write takes twice as long.", with: { writes: update }, expect: "metric(write-latency p50) >= 20ms" }
 lesson: ./write-behind.md
 next: messages/a-queue-without-a-bound

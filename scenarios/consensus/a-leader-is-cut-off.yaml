@@ -31,7 +31,7 @@ params:
   heartbeat: { path: cluster.options.heartbeat, range: [20ms, 140ms] }
   loss: { path: network.loss, range: [0, 0.3] }
 checks: [linearizable, raft/*]
-metrics: [elections, leaderless, max-term, operations ok, operations info, latency p99]
+metrics: [elections, leaderless, max-term, operations-ok, operations-info, latency p99]
 predict:
   ask: n1 and n4 both say that they lead. Which of the two can you trust?
   at: 2.145s
@@ -44,9 +44,9 @@ claims:
   - { say: "n1 is one of them and does not know of the other.", expect: "role(n1, at=5s) == leader and leader(at=5s) != n1" }
   - { say: "The side with three of five elects a leader within a second of the split.", expect: "count(elected, from=2s, to=3s) >= 1 and count(elected, from=3s) == 0" }
   - { say: "c1 never learns whether its write of 7 happened.", expect: "outcome(c1, 2) == info" }
-  - { say: "c2 writes 9 on the other side and reads it there.", expect: "outcome(c2, 2) == ok and answer(c2, 3) == 9" }
+  - { say: "c2 writes 9 on the other side and reads it there.", expect: "outcome(c2, 2) == ok and result(c2, 3) == 9" }
   - { say: "After the heal there is one leader, and n1 follows it.", expect: "leaders(at=7s) == 1 and role(n1, at=7s) == follower" }
-  - { say: "c1 reads the 9. Its own 7 was discarded.", expect: "answer(c1, 3) == 9" }
+  - { say: "c1 reads the 9. Its own 7 was discarded.", expect: "result(c1, 3) == 9" }
   - { say: "All answers together fit a single register.", expect: "check(linearizable) == valid" }
 lesson: ./a-leader-is-cut-off.md
 next: consensus/first-election

@@ -25,14 +25,14 @@ params:
   checkQuorum: { path: cluster.options.checkQuorum, choices: [false, true], label: CheckQuorum }
   reads: { path: cluster.options.reads, choices: [read-index, log, lease, local] }
 checks: [linearizable, raft/*]
-metrics: [operations ok, operations fail, operations info, stale-reads, elections, leaderless]
+metrics: [operations-ok, operations-fail, operations-info, stale-reads, elections, leaderless]
 claims:
   - { say: "The old leader goes on leading its side.", expect: "role(n1, at=5s) == leader" }
   - { say: "n2 follows it and does not hear of a later term.", expect: "term(n2, at=5s) == 1 and role(n2, at=5s) == follower" }
   - { say: "No read is stale.", expect: "metric(stale-reads) == 0" }
   - { say: "Every answer is linearizable.", expect: "check(linearizable) == valid" }
-  - { say: "Some operations got no answer. This is the price.", expect: "metric(operations info) + metric(operations fail) > 0" }
-  - { say: "The majority's side goes on answering: more than 30 operations succeed in three seconds.", expect: "metric(operations ok, from=3s, to=6s) > 30" }
-  - { say: "With local reads, every read is answered, and some are stale.", with: { reads: local }, expect: "metric(reads ok) == metric(reads) and metric(stale-reads) > 0" }
+  - { say: "Some operations got no answer. This is the price.", expect: "metric(operations-info) + metric(operations-fail) > 0" }
+  - { say: "The majority's side goes on answering: more than 30 operations succeed in three seconds.", expect: "metric(operations-ok, from=3s, to=6s) > 30" }
+  - { say: "With local reads, every read is answered, and some are stale.", with: { reads: local }, expect: "metric(reads-ok) == metric(reads) and metric(stale-reads) > 0" }
 lesson: ./a-minority-of-two.md
 next: consensus/flapping-link

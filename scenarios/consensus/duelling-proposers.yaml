@@ -22,7 +22,7 @@ params:
   backoff: { path: cluster.options.backoff, choices: ["0s", "20ms", "exponential(50ms)"] }
   accept: { path: network.latencyOf.Accept, choices: ["5ms", "30ms"], label: latency of Accept }
 checks: [multi-paxos/*]
-metrics: [elections, operations ok, messages]
+metrics: [elections, operations-ok, messages]
 predict:
   ask: Two nodes propose at nearly the same time. When is a value chosen?
   at: 100ms
@@ -34,11 +34,11 @@ predict:
   seen: 400ms
   why: Each completes its phase 1 just before the other's phase 2 arrives. The acceptors keep their promises, so neither phase 2 succeeds.
 claims:
-  - { say: "In three seconds neither write is answered.", expect: "metric(operations ok) == 0" }
+  - { say: "In three seconds neither write is answered.", expect: "metric(operations-ok) == 0" }
   - { say: "More than 60 ballots have been prepared.", expect: "count(prepare) > 60 and metric(elections) > 60" }
   - { say: "The proposers have passed phase 1 more than 60 times.", expect: "count(elected) > 60" }
   - { say: "No slot was chosen.", expect: "count(commit) == 0" }
-  - { say: "Safety holds: no slot has two values.", expect: "check(multi-paxos/one-command-a-slot) == valid" }
+  - { say: "Safety holds: no slot has two values.", expect: "check(multi-paxos/agreement) == valid" }
 lesson: ./duelling-proposers.md
 next: consensus/random-nemesis
 view: { selected: n1, from: 90ms, to: 400ms }

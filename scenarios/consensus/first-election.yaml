@@ -14,7 +14,7 @@ params:
   electionTimeout: { path: cluster.options.electionTimeout, choices: ["150ms..300ms", "150ms..155ms", "150ms..150ms", "600ms..900ms"] }
   latency: { path: network.latency, choices: ["1ms", "lognormal(10ms, 0.3)", "lognormal(40ms, 0.3)"] }
 checks: [raft/*]
-metrics: [time-to-leader, time-to-leader-heard, elections, max-term, messages]
+metrics: [time-to-leader, time-to-leader-known, elections, max-term, messages]
 predict:
   ask: How many votes does the winner need?
   choices: ["2", "3, including its own", "3 besides its own", "5"]
@@ -25,7 +25,7 @@ claims:
   - { say: "It took one election, in term 1.", expect: "metric(elections) == 1 and metric(max-term) == 1" }
   - { say: "A leader is elected within 350 ms of the start.", expect: "metric(time-to-leader) < 350ms" }
   - { say: "Nobody is elected before the shortest timeout has passed.", expect: "metric(time-to-leader) >= 150ms" }
-  - { say: "The other nodes hear of it one message later.", expect: "metric(time-to-leader-heard) > metric(time-to-leader)" }
+  - { say: "The other nodes hear of it one message later.", expect: "metric(time-to-leader-known) > metric(time-to-leader)" }
   - { say: "With a latency of about 40 ms, three nodes become candidates, and one wins term 1.", with: { latency: "lognormal(40ms, 0.3)" }, expect: "candidates(1) == 3 and leaders() == 1 and metric(max-term) == 1" }
 lesson: ./first-election.md
 next: consensus/split-vote

@@ -17,7 +17,7 @@ params:
   preVote: { path: cluster.options.preVote, choices: [false, true], label: PreVote }
   checkQuorum: { path: cluster.options.checkQuorum, choices: [false, true], label: CheckQuorum }
 checks: [linearizable, raft/*]
-metrics: [elections, max-term, leaders, leaderless, latency p99, operations info]
+metrics: [elections, max-term, leaders, leaderless, latency p99, operations-info]
 claims:
   - { say: "n5 asks, no node agrees, and the term stays the same.", expect: "metric(max-term) == 1" }
   - { say: "The first leader leads to the end.", expect: "leader() == n1 and metric(elections) == 0" }

@@ -17,12 +17,12 @@ params:
   preVote: { path: cluster.options.preVote, choices: [false, true], label: PreVote }
   checkQuorum: { path: cluster.options.checkQuorum, choices: [false, true], label: CheckQuorum }
 checks: [linearizable, raft/*]
-metrics: [elections, max-term, leaders, leaderless, latency p99, operations info]
+metrics: [elections, max-term, leaders, leaderless, latency p99, operations-info]
 claims:
   - { say: "n5's elections force the term above 7.", expect: "metric(max-term) > 7" }
   - { say: "Healthy leaders are deposed: there are at least five elections.", expect: "metric(elections) >= 5" }
   - { say: "Safety does not suffer.", expect: "check(linearizable) == valid" }
   - { say: "There are 20 elections between 1 s and 8 s, and the p99 latency is about 300 ms.", expect: "metric(elections, from=1s, to=8s) == 20 and metric(latency p99) > 280ms and metric(latency p99) < 320ms" }
-  - { say: "The cluster recovers after the last cut.", expect: "metric(comes-back) == 1" }
+  - { say: "The cluster recovers after the last cut.", expect: "metric(recovered) == 1" }
 lesson: ./flapping-link.md
 next: consensus/flapping-link-with-prevote

@@ -24,7 +24,7 @@ params:
   electionTimeout: { path: cluster.options.electionTimeout, choices: [500ms..1s, 1s..2s, 2s..3s], label: election timeout }
   disconnectTimeout: { path: cluster.options.disconnectTimeout, choices: [50ms..150ms, 2s..3s], label: after a disconnect }
 checks: [linearizable, raft/*]
-metrics: [time-to-leader, elections, write latency max]
+metrics: [time-to-leader, elections, write-latency max]
 predict:
   ask: "The leader was killed at 2 s, and 0.1 s later there was a new one. Now that one is stopped, not killed. When will it be replaced?"
   at: 5900ms

@@ -28,7 +28,7 @@ params:
   drift: { path: "faults[0].by", choices: [0ppm, -100ppm, -500000ppm, -900000ppm], label: drift of n1 }
   reads: { path: cluster.options.reads, choices: [lease, read-index, log] }
 checks: [linearizable: invalid, raft/*]
-metrics: [stale-reads, elections, read latency mean]
+metrics: [stale-reads, elections, read-latency mean]
 predict:
   ask: "n1 is cut off at 1 s, while its clock runs at a tenth of the true rate. c1 asks it at 1.55 s. What is the answer?"
   choices: ["1, the old value", "2, the new value", None until the network heals]
@@ -37,7 +37,7 @@ predict:
   why: n1's lease has ended by true time, but not by n1's own clock, the only one that n1 can read.
 claims:
   - { say: "c2's write of 2 is acknowledged before c1 reads.", expect: "outcome(c2, 2) == ok" }
-  - { say: "c1 still reads 1.", expect: "answer(c1, 2) == 1" }
+  - { say: "c1 still reads 1.", expect: "result(c1, 2) == 1" }
   - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
   - { say: "Raft's own safety properties hold. The read did not use the log.", expect: "check(raft/state-machine-safety) == valid and check(raft/leader-completeness) == valid" }
 lesson: ./lease-read.md

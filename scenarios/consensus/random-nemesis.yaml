@@ -23,12 +23,12 @@ params:
   checkQuorum: { path: cluster.options.checkQuorum, choices: [false, true], label: CheckQuorum }
   reads: { path: cluster.options.reads, choices: [read-index, lease, log, local] }
 checks: [linearizable, raft/*]
-metrics: [elections, leaderless, max-term, operations ok, operations fail, operations info, latency p50, latency p99, stale-reads]
+metrics: [elections, leaderless, max-term, operations-ok, operations-fail, operations-info, latency p50, latency p99, stale-reads]
 claims:
   - { say: "Under all these faults the history is linearizable.", expect: "check(linearizable) == valid" }
   - { say: "No term has two leaders.", expect: "check(raft/election-safety) == valid" }
   - { say: "No committed entry is ever lost.", expect: "check(raft/leader-completeness) == valid" }
   - { say: "After the faults there is one leader, and it stays.", expect: "leaders() == 1 and count(elected, from=50s) == 0" }
-  - { say: "Without faults every operation is answered.", expect: "metric(operations info, from=50s) == 0" }
+  - { say: "Without faults every operation is answered.", expect: "metric(operations-info, from=50s) == 0" }
 lesson: ./random-nemesis.md
 next: replication/one-copy

@@ -27,7 +27,7 @@ seed: 5
 params:
   sync: { path: cluster.disk.sync, choices: ["0", 5ms, 20ms, 60ms], label: sync }
 checks: [linearizable, raft/*]
-metrics: [elections, leaderless, operations ok, operations info]
+metrics: [elections, leaderless, operations-ok, operations-info]
 predict:
   ask: "c1's write of 2 reached n1 7 ms before it crashed; a sync takes 20 ms. What does c2 read at 3 s?"
   choices: ["1", "2", "Either, by chance", Nothing]
@@ -37,7 +37,7 @@ predict:
 claims:
   - { say: "The first write was acknowledged.", expect: "outcome(c1, 1) == ok" }
   - { say: "The second was not: its client does not know the outcome.", expect: "outcome(c1, 2) == info" }
-  - { say: "Both reads find the first.", expect: "answer(c2, 1) == 1 and answer(c2, 2) == 1" }
+  - { say: "Both reads find the first.", expect: "result(c2, 1) == 1 and result(c2, 2) == 1" }
   - { say: "n1 comes back as a follower.", expect: "role(n1, at=3s) == follower" }
   - { say: "No acknowledged write is lost.", expect: "check(linearizable) == valid" }
 lesson: ./unsynced-entries.md

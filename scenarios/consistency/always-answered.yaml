@@ -30,9 +30,9 @@ params:
   conflicts: { path: cluster.options.conflicts, choices: [lww, arrival], label: of concurrent writes stays }
   session: { path: workload.session, choices: [token, none], label: what a session carries }
 checks: [linearizable: invalid, causal-convergence, convergence, causal/*]
-metrics: [operations ok, operations fail, operations info, latency p50, latency p99, stale-reads]
+metrics: [operations-ok, operations-fail, operations-info, latency p50, latency p99, stale-reads]
 claims:
-  - { say: "Every request is answered under all these faults.", expect: "metric(operations fail) == 0 and metric(operations info) == 0" }
+  - { say: "Every request is answered under all these faults.", expect: "metric(operations-fail) == 0 and metric(operations-info) == 0" }
   - { say: "Half of them take one round trip.", expect: "metric(latency p50) < 15ms" }
   - { say: "The history is causally convergent.", expect: "check(causal-convergence) == valid" }
   - { say: "It is not linearizable.", expect: "check(linearizable) == invalid" }

@@ -33,7 +33,7 @@ params:
   w: { path: cluster.options.w, choices: [1, 2, 3], label: a write waits for }
   r: { path: cluster.options.r, choices: [1, 2, 3], label: a read waits for }
 checks: [linearizable: invalid, convergence, quorum/*]
-metrics: [answered, operations ok, operations info, operations fail, stale-reads, latency p99]
+metrics: [availability, operations-ok, operations-info, operations-fail, stale-reads, latency p99]
 predict:
   ask: "During the partition c1 writes 2 on the side of n1 and is told that it is done; half a second later c2 writes 3 on the other side and is told the same. What does c1 read after the partition, at 7 s?"
   at: 5s
@@ -42,11 +42,11 @@ predict:
   seen: 7.02s
   why: Neither write knew of the other. The later timestamp wins, which is that of the 3. The 2 is dropped, and no client is told.
 claims:
-  - { say: "Before the partition c2 reads what c1 wrote.", expect: "answer(c2, 1) == 1" }
-  - { say: "Every operation is answered, on both sides.", expect: "metric(answered) == 100%" }
-  - { say: "During the partition c1 reads 2 and c2 reads 3.", expect: "answer(c1, 3) == 2 and answer(c2, 3) == 3" }
+  - { say: "Before the partition c2 reads what c1 wrote.", expect: "result(c2, 1) == 1" }
+  - { say: "Every operation is answered, on both sides.", expect: "metric(availability) == 100%" }
+  - { say: "During the partition c1 reads 2 and c2 reads 3.", expect: "result(c1, 3) == 2 and result(c2, 3) == 3" }
   - { say: "After the partition the replicas find the conflict and converge.", expect: "count(conflict, from=6s) > 0 and check(convergence) == valid" }
-  - { say: "Both clients read 3. c1's write of 2 is lost, although it was acknowledged and read.", expect: "answer(c1, 4) == 3 and answer(c2, 4) == 3" }
+  - { say: "Both clients read 3. c1's write of 2 is lost, although it was acknowledged and read.", expect: "result(c1, 4) == 3 and result(c2, 4) == 3" }
   - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./ap-partition.md
 next: consistency/follower-reads

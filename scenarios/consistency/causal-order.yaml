@@ -28,7 +28,7 @@ params:
   dependencies: { path: cluster.options.dependencies, choices: [true, false], label: wait for dependencies }
   distance: { path: "network.links[0].latency", choices: [5ms, 100ms, 300ms], label: from n1 to n3 }
 checks: [causal-convergence, causal, writes-follow-reads, causal/*]
-metrics: [operations ok, read latency mean]
+metrics: [operations-ok, read-latency mean]
 predict:
   ask: "The reply is at n3 at 212 ms, the question at 406 ms. What does eve find at 250 ms, when she looks for the reply?"
   at: 240ms
@@ -38,9 +38,9 @@ predict:
   why: n3 has the reply but does not show it yet. The read is answered at once, from what is visible.
 claims:
   - { say: "n3 holds the reply back.", expect: "count(held) == 1" }
-  - { say: "eve sees neither reply nor question.", expect: "answer(eve, 1) == none and answer(eve, 2) == none" }
-  - { say: "Later she sees both.", expect: 'answer(eve, 3) == "here" and answer(eve, 4) == "where?"' }
-  - { say: "No client waits: a read takes one round trip.", expect: "metric(read latency mean) < 15ms" }
+  - { say: "eve sees neither reply nor question.", expect: "result(eve, 1) == none and result(eve, 2) == none" }
+  - { say: "Later she sees both.", expect: 'result(eve, 3) == "here" and result(eve, 4) == "where?"' }
+  - { say: "No client waits: a read takes one round trip.", expect: "metric(read-latency mean) < 15ms" }
   - { say: "Causality holds, and replicas that have seen the same writes agree.", expect: "check(causal) == valid and check(causal-convergence) == valid" }
 lesson: ./causal-order.md
 next: consistency/each-his-own-last

@@ -31,7 +31,7 @@ seed: 1
 params:
   length: { path: "faults[0].for", choices: [100ms, 1s, 4s], label: the partition lasts }
 checks: [linearizable, convergence, raft/*]
-metrics: [answered, operations ok, operations info, operations fail, stale-reads, latency p99]
+metrics: [availability, operations-ok, operations-info, operations-fail, stale-reads, latency p99]
 predict:
   ask: "n1 leads, and is cut off with n2. c1 is on their side and wants to write 2. What will c1 be told?"
   at: 2.9s
@@ -40,11 +40,11 @@ predict:
   seen: 4.21s
   why: n1 appends the entry and finds no majority to commit it. It cannot say yes. It cannot say no either, because the entry may still be committed after the partition.
 claims:
-  - { say: "Before the partition c2 reads what c1 wrote.", expect: "answer(c2, 1) == 1" }
+  - { say: "Before the partition c2 reads what c1 wrote.", expect: "result(c2, 1) == 1" }
   - { say: "The side of two is unavailable: c1's write gets no answer, its read fails.", expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail" }
-  - { say: "The side of three elects a leader and continues.", expect: "outcome(c2, 2) == ok and answer(c2, 3) == 3" }
-  - { say: "After the partition both clients read 3.", expect: "answer(c1, 4) == 3 and answer(c2, 4) == 3" }
-  - { say: "Six of eight operations were answered.", expect: "metric(answered) == 75%" }
+  - { say: "The side of three elects a leader and continues.", expect: "outcome(c2, 2) == ok and result(c2, 3) == 3" }
+  - { say: "After the partition both clients read 3.", expect: "result(c1, 4) == 3 and result(c2, 4) == 3" }
+  - { say: "Six of eight operations were answered.", expect: "metric(availability) == 75%" }
   - { say: "All answers together fit a single register.", expect: "check(linearizable) == valid" }
 lesson: ./cp-partition.md
 next: consistency/ap-partition

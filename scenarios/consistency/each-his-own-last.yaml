@@ -26,7 +26,7 @@ params:
   conflicts: { path: cluster.options.conflicts, choices: [arrival, lww], label: of concurrent writes stays }
   bob: { path: "workload.script[1].at", choices: [110ms, 130ms, 150ms], label: bob writes at }
 checks: [causal-memory, causal, causal-convergence: invalid, convergence: invalid, causal/*]
-metrics: [operations ok, read latency mean]
+metrics: [operations-ok, read-latency mean]
 predict:
   ask: "ann writes lake to n1, and 10 ms later bob writes hill to n2. What does each of them read a little later from the same replica?"
   at: 200ms
@@ -35,12 +35,12 @@ predict:
   seen: 355ms
   why: Each replica keeps the write that arrived last. At n1 this is bob's, at n2 it is ann's.
 claims:
-  - { say: "Each reads what the other wrote.", expect: 'answer(ann, 2) == "hill" and answer(bob, 2) == "lake"' }
-  - { say: "This does not change: all writes have arrived everywhere.", expect: 'answer(ann, 3) == "hill" and answer(bob, 3) == "lake"' }
+  - { say: "Each reads what the other wrote.", expect: 'result(ann, 2) == "hill" and result(bob, 2) == "lake"' }
+  - { say: "This does not change: all writes have arrived everywhere.", expect: 'result(ann, 3) == "hill" and result(bob, 3) == "lake"' }
   - { say: "Causality holds, and each client sees one order of all writes.", expect: "check(causal) == valid and check(causal-memory) == valid" }
   - { say: "But these orders differ.", expect: "check(causal-convergence) == invalid" }
   - { say: "The replicas hold different values in the end.", expect: "check(convergence) == invalid" }
-  - { say: "If bob writes at 150 ms, all replicas keep his value.", with: { bob: 150ms }, expect: 'answer(ann, 3) == "hill" and answer(bob, 3) == "hill" and check(convergence) == valid' }
+  - { say: "If bob writes at 150 ms, all replicas keep his value.", with: { bob: 150ms }, expect: 'result(ann, 3) == "hill" and result(bob, 3) == "hill" and check(convergence) == valid' }
 lesson: ./each-his-own-last.md
 next: consistency/lww-clock-skew
 view: { selected: n1 }

@@ -26,7 +26,7 @@ params:
   reads: { path: cluster.options.reads, choices: [local, read-index], label: reads }
   distance: { path: "network.links[0].latency", choices: [5ms, 100ms, 250ms], label: from n1 to n3 }
 checks: [linearizable: invalid, sequential, raft/*]
-metrics: [stale-reads, read latency mean, operations ok]
+metrics: [stale-reads, read-latency mean, operations-ok]
 predict:
   ask: "ann's write of 2 was acknowledged at 821 ms. bob reads from n3 at 900 ms. What does he get?"
   at: 890ms
@@ -35,9 +35,9 @@ predict:
   seen: 915ms
   why: n3 answers from its own state. The 2 is committed on n1 and n2, and still on its way to n3.
 claims:
-  - { say: "ann's write of 2 is acknowledged within 60 ms, before bob reads.", expect: "outcome(ann, 2) == ok and metric(write latency max) < 60ms" }
-  - { say: "bob still reads 1.", expect: "answer(bob, 2) == 1" }
-  - { say: "Later he reads 2.", expect: "answer(bob, 3) == 2" }
+  - { say: "ann's write of 2 is acknowledged within 60 ms, before bob reads.", expect: "outcome(ann, 2) == ok and metric(write-latency max) < 60ms" }
+  - { say: "bob still reads 1.", expect: "result(bob, 2) == 1" }
+  - { say: "Later he reads 2.", expect: "result(bob, 3) == 2" }
   - { say: "The history is not linearizable, but it is sequentially consistent.", expect: "check(linearizable) == invalid and check(sequential) == valid" }
 lesson: ./follower-reads.md
 next: consistency/your-own-photo

@@ -31,7 +31,7 @@ params:
   clock: { path: cluster.options.clock, choices: [physical, lamport, hybrid] }
   maxSkew: { path: cluster.options.maxSkew, choices: [500ms, 10s], label: a clock may be ahead by }
 checks: [convergence]
-metrics: [lost-updates, operations ok]
+metrics: [lost-updates, operations-ok]
 predict:
   ask: "At 1.6 s c2, which has just read \"milk\" at n2, writes \"milk, bread\" there, and is told ok. At 1.8 s it reads at n2 again. What does it get?"
   choices: ["Milk and bread", Milk, Nothing until n1's clock is set right]
@@ -39,10 +39,10 @@ predict:
   seen: 1820ms
   why: n1 stamped "milk" with a time two seconds ahead. By the timestamps c2's write is older, so it is dropped at once.
 claims:
-  - { say: "c2 sees the milk, writes milk and bread, and is told ok.", expect: 'answer(c2, 1) == "milk" and outcome(c2, 2) == ok' }
-  - { say: "When it reads again from the same replica, the bread is missing.", expect: 'answer(c2, 3) == "milk"' }
+  - { say: "c2 sees the milk, writes milk and bread, and is told ok.", expect: 'result(c2, 1) == "milk" and outcome(c2, 2) == ok' }
+  - { say: "When it reads again from the same replica, the bread is missing.", expect: 'result(c2, 3) == "milk"' }
   - { say: "It reads a value that it had itself replaced, so causal consistency is violated.", expect: "violated(causal)" }
   - { say: "In the end the tea is missing, too, although no later write replaced it.", expect: "metric(lost-updates) == 1" }
-  - { say: "All replicas agree on milk and eggs, so nothing looks wrong.", expect: 'check(convergence) == valid and answer(c3, 1) == "milk, eggs"' }
+  - { say: "All replicas agree on milk and eggs, so nothing looks wrong.", expect: 'check(convergence) == valid and result(c3, 1) == "milk, eggs"' }
 lesson: ./lww-clock-skew.md
 next: consistency/or-set-keeps-both

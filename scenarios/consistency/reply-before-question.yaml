@@ -28,7 +28,7 @@ params:
   dependencies: { path: cluster.options.dependencies, choices: [false, true], label: wait for dependencies }
   distance: { path: "network.links[0].latency", choices: [5ms, 100ms, 300ms], label: from n1 to n3 }
 checks: [causal: invalid, writes-follow-reads: invalid, read-your-writes, monotonic-reads, causal/*, causal/causal-order: invalid]
-metrics: [operations ok, read latency mean]
+metrics: [operations-ok, read-latency mean]
 predict:
   ask: "bob replies at 200 ms, after having read the question. eve sees the reply at 250 ms. Does she find the question at 300 ms?"
   at: 290ms
@@ -37,9 +37,9 @@ predict:
   seen: 315ms
   why: The question needs 300 ms from n1 to n3 and arrives at 406 ms. The reply came from n2, and n3 does not check what it refers to.
 claims:
-  - { say: "bob has read the question before he replies.", expect: 'answer(bob, 1) == "where?"' }
-  - { say: "eve sees the reply.", expect: 'answer(eve, 1) == "here"' }
-  - { say: "She does not see the question.", expect: "answer(eve, 2) == none" }
+  - { say: "bob has read the question before he replies.", expect: 'result(bob, 1) == "where?"' }
+  - { say: "eve sees the reply.", expect: 'result(eve, 1) == "here"' }
+  - { say: "She does not see the question.", expect: "result(eve, 2) == none" }
   - { say: "Writes follow reads is violated.", expect: "check(writes-follow-reads) == invalid" }
   - { say: "So is causal consistency.", expect: "check(causal) == invalid" }
   - { say: "Read your writes and monotonic reads hold.", expect: "check(read-your-writes) == valid and check(monotonic-reads) == valid" }

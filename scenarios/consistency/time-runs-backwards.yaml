@@ -31,7 +31,7 @@ params:
   session: { path: workload.session, choices: [none, token], label: what a session carries }
   target: { path: workload.target, choices: [sticky, n3], label: whom eve asks }
 checks: [monotonic-reads: invalid, read-your-writes, causal/*]
-metrics: [read latency mean, operations ok, operations fail]
+metrics: [read-latency mean, operations-ok, operations-fail]
 predict:
   ask: "eve has read the evening news from n1. Then n1 crashes. At 400 ms she reads again, and her client turns to n2. What does she read?"
   at: 390ms
@@ -40,9 +40,9 @@ predict:
   seen: 515ms
   why: n2 is far from n1. The morning news has arrived there, the evening news is still on its way, and n2 does not know what eve has seen.
 claims:
-  - { say: "First eve sees the evening news.", expect: 'answer(eve, 1) == "evening"' }
-  - { say: "Then she sees the morning news.", expect: 'answer(eve, 2) == "morning"' }
-  - { say: "Later she sees the evening news again.", expect: 'answer(eve, 3) == "evening"' }
+  - { say: "First eve sees the evening news.", expect: 'result(eve, 1) == "evening"' }
+  - { say: "Then she sees the morning news.", expect: 'result(eve, 2) == "morning"' }
+  - { say: "Later she sees the evening news again.", expect: 'result(eve, 3) == "evening"' }
   - { say: "Monotonic reads is violated.", expect: "check(monotonic-reads) == invalid" }
   - { say: "Read your writes holds: eve has written nothing.", expect: "check(read-your-writes) == valid" }
   - say: With a token and with n1 cut off from the other replicas, the second read waits for n1 to restart.
@@ -50,7 +50,7 @@ claims:
       session: token
       faults: [{ at: 150ms, cut: [n1, [n2, n3]] }, { at: 350ms, crash: n1, for: 1s }]
       run.until: 2s
-    expect: 'answer(eve, 2) == "evening" and metric(read latency max) == 1130ms'
+    expect: 'result(eve, 2) == "evening" and metric(read-latency max) == 1130ms'
 lesson: ./time-runs-backwards.md
 next: consistency/reply-before-question
 view: { selected: n2 }

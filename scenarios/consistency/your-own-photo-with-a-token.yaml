@@ -28,7 +28,7 @@ params:
   session: { path: workload.session, choices: [token, none], label: what a session carries }
   reads: { path: workload.reads, choices: [n1, n2, n3], label: where c1 reads }
 checks: [read-your-writes, monotonic-reads, causal, causal/*]
-metrics: [read latency mean, write latency mean, operations ok]
+metrics: [read-latency mean, write-latency mean, operations-ok]
 predict:
   ask: "As before, c1 writes to n1 at 200 ms and reads from n2 at 300 ms. This time it sends the token that n1 gave it. What happens?"
   at: 290ms
@@ -38,13 +38,13 @@ predict:
   why: The token says that the session has seen write 1 of n1. n2 does not have this write, so it lets the read wait until the write arrives at 466 ms.
 claims:
   - { say: "The write is acknowledged.", expect: "outcome(c1, 1) == ok" }
-  - { say: "Its author sees it.", expect: 'answer(c1, 2) == "beach"' }
-  - { say: "n2 let the read wait for the write, for more than 150 ms.", expect: "count(session-waits) == 1 and metric(read latency mean, from=290ms, to=320ms) > 150ms" }
-  - { say: "A session that has seen nothing does not wait.", expect: "metric(read latency mean, from=340ms) < 15ms" }
+  - { say: "Its author sees it.", expect: 'result(c1, 2) == "beach"' }
+  - { say: "n2 let the read wait for the write, for more than 150 ms.", expect: "count(session-waits) == 1 and metric(read-latency mean, from=290ms, to=320ms) > 150ms" }
+  - { say: "A session that has seen nothing does not wait.", expect: "metric(read-latency mean, from=340ms) < 15ms" }
   - { say: "Read your writes holds, and so does causal consistency.", expect: "check(read-your-writes) == valid and check(causal) == valid" }
   - say: If n1 crashes after it has passed the write on, c1 still reads its photo.
     with: { faults: [{ at: 250ms, crash: n1 }] }
-    expect: 'answer(c1, 2) == "beach" and check(read-your-writes) == valid'
+    expect: 'result(c1, 2) == "beach" and check(read-your-writes) == valid'
 lesson: ./your-own-photo-with-a-token.md
 next: consistency/time-runs-backwards
 view: { selected: n2 }

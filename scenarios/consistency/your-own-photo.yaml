@@ -28,7 +28,7 @@ params:
   session: { path: workload.session, choices: [none, token], label: what a session carries }
   reads: { path: workload.reads, choices: [n1, n2, n3], label: where c1 reads }
 checks: [read-your-writes: invalid, monotonic-reads, causal: invalid, causal/*]
-metrics: [read latency mean, write latency mean, operations ok]
+metrics: [read-latency mean, write-latency mean, operations-ok]
 predict:
   ask: "c1 writes its photo to n1 at 200 ms and is told that it is kept. At 300 ms it reads it, from n2. What does it see?"
   at: 250ms
@@ -38,9 +38,9 @@ predict:
   why: n2 answers from its own data. The write is still on its way from n1, and nothing in the read says that the same client made it.
 claims:
   - { say: "The write is acknowledged.", expect: "outcome(c1, 1) == ok" }
-  - { say: "Its author does not see it.", expect: "answer(c1, 2) == none" }
-  - { say: "Another client sees it at another replica.", expect: 'answer(c2, 1) == "beach"' }
-  - { say: "Later its author sees it, too.", expect: 'answer(c1, 3) == "beach"' }
+  - { say: "Its author does not see it.", expect: "result(c1, 2) == none" }
+  - { say: "Another client sees it at another replica.", expect: 'result(c2, 1) == "beach"' }
+  - { say: "Later its author sees it, too.", expect: 'result(c1, 3) == "beach"' }
   - { say: "Read your writes is violated.", expect: "check(read-your-writes) == invalid" }
   - { say: "So is causal consistency, which includes it.", expect: "check(causal) == invalid" }
   - { say: "The store kept its own guarantee, causal order.", expect: "check(causal/causal-order) == valid" }

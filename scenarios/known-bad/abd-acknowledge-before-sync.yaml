@@ -23,5 +23,5 @@ params:
 checks: [linearizable: invalid, abd/*]
 claims:
   - { say: "The write was acknowledged.", expect: "outcome(c1, 1) == ok" }
-  - { say: "Two of three nodes no longer have it.", expect: "answer(c2, 1) == none" }
+  - { say: "Two of three nodes no longer have it.", expect: "result(c2, 1) == none" }
   - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }

@@ -18,5 +18,5 @@ params:
 checks: [linearizable: invalid, abd/*]
 claims:
   - { say: "Cut off from both others, n1 acknowledges the write.", expect: "outcome(c1, 1) == ok" }
-  - { say: "The other nodes do not have it.", expect: "answer(c2, 1) == none" }
+  - { say: "The other nodes do not have it.", expect: "result(c2, 1) == none" }
   - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }

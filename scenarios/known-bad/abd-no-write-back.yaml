@@ -16,8 +16,8 @@ run: { until: 1s }
 params:
   bug: { path: cluster.options.bug, choices: [none, no-write-back] }
 checks: [linearizable: invalid, abd/*]
-metrics: [stale-reads, read latency p50]
+metrics: [stale-reads, read-latency p50]
 claims:
-  - { say: "The first read returns what is being written.", expect: "answer(c2, 1) == 1" }
-  - { say: "A later read returns the old value.", expect: "answer(c3, 1) == none" }
+  - { say: "The first read returns what is being written.", expect: "result(c2, 1) == 1" }
+  - { say: "A later read returns the old value.", expect: "result(c3, 1) == none" }
   - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }

@@ -21,11 +21,11 @@ run: { until: 2s }
 params:
   bug: { path: cluster.options.bug, choices: [none, ack-before-sync] }
 checks: [linearizable: invalid, raft/*, raft/leader-completeness: invalid, raft/state-machine-safety: invalid]
-metrics: [stale-reads, operations ok]
+metrics: [stale-reads, operations-ok]
 claims:
   - say: The write was acknowledged.
     expect: outcome(c1, 1) == ok
   - say: A later read does not see it.
-    expect: check(linearizable) == invalid and answer(c2, 1) == none
+    expect: check(linearizable) == invalid and result(c2, 1) == none
   - say: The next leader lacks a committed entry.
     expect: violated(raft/leader-completeness)

@@ -25,7 +25,7 @@ params:
   dependencies: { path: cluster.options.dependencies, choices: [true, false] }
 checks: [causal: invalid, causal/*, causal/causal-order: invalid]
 claims:
-  - { say: "c3 reads the reply.", expect: 'answer(c3, 1) == "reply"' }
-  - { say: "It does not find the question.", expect: "answer(c3, 2) == none" }
+  - { say: "c3 reads the reply.", expect: 'result(c3, 1) == "reply"' }
+  - { say: "It does not find the question.", expect: "result(c3, 2) == none" }
   - { say: "A write is visible without what it depends on.", expect: "violated(causal/causal-order)" }
   - { say: "The history is not causally consistent.", expect: "check(causal) == invalid" }

@@ -22,9 +22,9 @@ faults:
 run: { until: 2s }
 params:
   bug: { path: cluster.options.bug, choices: [none, answer-before-tail] }
-checks: [linearizable: invalid, chain/*, chain/acknowledged-survives: invalid]
-metrics: [stale-reads, operations ok]
+checks: [linearizable: invalid, chain/*, chain/durability: invalid]
+metrics: [stale-reads, operations-ok]
 claims:
   - { say: "The write was acknowledged.", expect: "outcome(c1, 1) == ok" }
-  - { say: "No other server has it.", expect: "violated(chain/acknowledged-survives)" }
-  - { say: "A later read does not see it.", expect: "check(linearizable) == invalid and answer(c2, 1) == none" }
+  - { say: "No other server has it.", expect: "violated(chain/durability)" }
+  - { say: "A later read does not see it.", expect: "check(linearizable) == invalid and result(c2, 1) == none" }

@@ -24,7 +24,7 @@ run: { until: 2.5s }
 params:
   bug: { path: cluster.options.bug, choices: [none, ignore-lease] }
 checks: [linearizable: invalid, chain/*]
-metrics: [stale-reads, operations ok]
+metrics: [stale-reads, operations-ok]
 claims:
   - { say: "The other servers continue without it and acknowledge the 2.", expect: "outcome(c1, 2) == ok and role(n3, at=1.2s) == tail" }
-  - { say: "The old tail still answers, with the 1.", expect: "answer(c2, 1) == 1 and check(linearizable) == invalid" }
+  - { say: "The old tail still answers, with the 1.", expect: "result(c2, 1) == 1 and check(linearizable) == invalid" }

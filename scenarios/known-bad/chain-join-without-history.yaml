@@ -24,10 +24,10 @@ faults:
 run: { until: 2.5s }
 params:
   bug: { path: cluster.options.bug, choices: [none, join-without-history] }
-checks: [linearizable: invalid, chain/*, chain/acknowledged-survives: invalid]
-metrics: [stale-reads, operations ok]
+checks: [linearizable: invalid, chain/*, chain/durability: invalid]
+metrics: [stale-reads, operations-ok]
 claims:
   - { say: "The 2 was acknowledged while n4 was away.", expect: "outcome(c1, 2) == ok" }
-  - { say: "n4 is the tail again and answers 1.", expect: "role(n4, at=1.5s) == tail and answer(c2, 1) == 1" }
-  - { say: "It lacks an update that was acknowledged.", expect: "violated(chain/acknowledged-survives)" }
+  - { say: "n4 is the tail again and answers 1.", expect: "role(n4, at=1.5s) == tail and result(c2, 1) == 1" }
+  - { say: "It lacks an update that was acknowledged.", expect: "violated(chain/durability)" }
   - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }

@@ -26,9 +26,9 @@ run: { until: 2s }
 params:
   bug: { path: cluster.options.bug, choices: [none, cut-by-late-append] }
 checks: [linearizable: invalid, raft/*, raft/leader-completeness: invalid, raft/state-machine-safety: invalid]
-metrics: [stale-reads, operations ok]
+metrics: [stale-reads, operations-ok]
 claims:
   - say: The write of x = 2 was acknowledged, and a later read returns 1.
-    expect: outcome(c2, 1) == ok and answer(c3, 1) == 1 and check(linearizable) == invalid
+    expect: outcome(c2, 1) == ok and result(c3, 1) == 1 and check(linearizable) == invalid
   - say: The next leader lacks a committed entry.
     expect: violated(raft/leader-completeness)

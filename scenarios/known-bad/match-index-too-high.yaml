@@ -24,9 +24,9 @@ run: { until: 2s }
 params:
   bug: { path: cluster.options.bug, choices: [none, match-index-too-high] }
 checks: [linearizable: invalid, raft/*, raft/leader-completeness: invalid, raft/state-machine-safety: invalid]
-metrics: [stale-reads, operations ok]
+metrics: [stale-reads, operations-ok]
 claims:
   - say: The second write was acknowledged, and a later read returns the first.
-    expect: outcome(c2, 1) == ok and answer(c3, 1) == 1 and check(linearizable) == invalid
+    expect: outcome(c2, 1) == ok and result(c3, 1) == 1 and check(linearizable) == invalid
   - say: The next leader lacks a committed entry.
     expect: violated(raft/leader-completeness)

@@ -24,5 +24,5 @@ checks: [convergence: invalid]
 metrics: [lost-updates]
 claims:
   - { say: "Two increments are acknowledged.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
-  - { say: "A replica has another count.", expect: "answer(c1, 2) != 2" }
+  - { say: "A replica has another count.", expect: "result(c1, 2) != 2" }
   - { say: "The replicas do not agree.", expect: "violated(convergence)" }

@@ -25,6 +25,6 @@ params:
   bug: { path: cluster.options.bug, choices: [none, remove-by-value] }
 checks: [convergence: invalid]
 claims:
-  - { say: "n1, which saw the removal first, has the element.", expect: "answer(c1, 3) == '[\"milk\"]'" }
-  - { say: "n2, which saw it last, does not.", expect: "answer(c2, 2) == '[]'" }
+  - { say: "n1, which saw the removal first, has the element.", expect: "result(c1, 3) == '[\"milk\"]'" }
+  - { say: "n2, which saw it last, does not.", expect: "result(c2, 2) == '[]'" }
   - { say: "The replicas never agree.", expect: "violated(convergence)" }

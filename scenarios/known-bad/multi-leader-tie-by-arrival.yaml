@@ -22,5 +22,5 @@ params:
   bug: { path: cluster.options.bug, choices: [none, tie-by-arrival] }
 checks: [convergence: invalid]
 claims:
-  - { say: "n1 holds what n2 wrote, and n2 what n1 wrote.", expect: "answer(c1, 2) == 2 and answer(c2, 2) == 1" }
+  - { say: "n1 holds what n2 wrote, and n2 what n1 wrote.", expect: "result(c1, 2) == 2 and result(c2, 2) == 1" }
   - { say: "They never agree.", expect: "violated(convergence)" }

@@ -18,7 +18,7 @@ faults:
 run: { until: 400ms }
 params:
   bug: { path: cluster.options.bug, choices: [none, accept-anything] }
-checks: [linearizable, multi-paxos/*, multi-paxos/one-command-a-slot: invalid]
+checks: [linearizable, multi-paxos/*, multi-paxos/agreement: invalid]
 claims:
   - { say: "Both writes are acknowledged.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
-  - { say: "They were chosen for the same slot.", expect: "violated(multi-paxos/one-command-a-slot)" }
+  - { say: "They were chosen for the same slot.", expect: "violated(multi-paxos/agreement)" }

@@ -19,7 +19,7 @@ faults:
 run: { until: 1s }
 params:
   bug: { path: cluster.options.bug, choices: [none, forget-promise] }
-checks: [linearizable, multi-paxos/*, multi-paxos/one-command-a-slot: invalid, multi-paxos/promises-hold: invalid, multi-paxos/votes-keep-what-is-chosen: invalid]
+checks: [linearizable, multi-paxos/*, multi-paxos/agreement: invalid, multi-paxos/promise-durability: invalid, multi-paxos/chosen-value-stability: invalid]
 claims:
   - { say: "Both writes are acknowledged.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
-  - { say: "They were chosen for the same slot.", expect: "violated(multi-paxos/one-command-a-slot)" }
+  - { say: "They were chosen for the same slot.", expect: "violated(multi-paxos/agreement)" }

@@ -18,8 +18,8 @@ faults:
 run: { until: 1s }
 params:
   bug: { path: cluster.options.bug, choices: [none, ignore-accepted] }
-checks: [linearizable, multi-paxos/*, multi-paxos/one-command-a-slot: invalid, multi-paxos/votes-keep-what-is-chosen: invalid]
+checks: [linearizable, multi-paxos/*, multi-paxos/agreement: invalid, multi-paxos/chosen-value-stability: invalid]
 claims:
   - { say: "Both writes are acknowledged.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
-  - { say: "They were chosen for the same slot.", expect: "violated(multi-paxos/one-command-a-slot)" }
-  - { say: "An acceptor voted against what was chosen.", expect: "violated(multi-paxos/votes-keep-what-is-chosen)" }
+  - { say: "They were chosen for the same slot.", expect: "violated(multi-paxos/agreement)" }
+  - { say: "An acceptor voted against what was chosen.", expect: "violated(multi-paxos/chosen-value-stability)" }

@@ -23,9 +23,9 @@ faults:
 run: { until: 2s }
 params:
   bug: { path: cluster.options.bug, choices: [none, ignore-epoch] }
-checks: [linearizable: invalid, primary-backup/*, primary-backup/acknowledged-survives: invalid]
-metrics: [stale-reads, operations ok]
+checks: [linearizable: invalid, primary-backup/*, primary-backup/durability: invalid]
+metrics: [stale-reads, operations-ok]
 claims:
   - { say: "Both primaries acknowledge a write.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
-  - { say: "One of the two is lost.", expect: "violated(primary-backup/acknowledged-survives)" }
-  - { say: "A later read misses it.", expect: "check(linearizable) == invalid and answer(c2, 2) == 2" }
+  - { say: "One of the two is lost.", expect: "violated(primary-backup/durability)" }
+  - { say: "A later read misses it.", expect: "check(linearizable) == invalid and result(c2, 2) == 2" }

@@ -21,9 +21,9 @@ faults:
 run: { until: 2s }
 params:
   bug: { path: cluster.options.bug, choices: [none, shorter-log-takes-over] }
-checks: [linearizable: invalid, primary-backup/*, primary-backup/acknowledged-survives: invalid]
-metrics: [stale-reads, operations ok]
+checks: [linearizable: invalid, primary-backup/*, primary-backup/durability: invalid]
+metrics: [stale-reads, operations-ok]
 claims:
   - { say: "The write was acknowledged.", expect: "outcome(c1, 1) == ok" }
-  - { say: "n2, which missed it, takes over.", expect: "leader(at=900ms) == n2 and violated(primary-backup/acknowledged-survives)" }
-  - { say: "A later read does not see it.", expect: "check(linearizable) == invalid and answer(c2, 1) == none" }
+  - { say: "n2, which missed it, takes over.", expect: "leader(at=900ms) == n2 and violated(primary-backup/durability)" }
+  - { say: "A later read does not see it.", expect: "check(linearizable) == invalid and result(c2, 1) == none" }

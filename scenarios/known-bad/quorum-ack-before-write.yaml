@@ -21,7 +21,7 @@ run: { until: 2s }
 params:
   bug: { path: cluster.options.bug, choices: [none, ack-before-write] }
 checks: [linearizable: invalid, quorum/*]
-metrics: [stale-reads, operations ok]
+metrics: [stale-reads, operations-ok]
 claims:
   - { say: The write was acknowledged., expect: "outcome(c1, 1) == ok" }
-  - { say: A later read does not see it., expect: "check(linearizable) == invalid and answer(c2, 1) == none" }
+  - { say: A later read does not see it., expect: "check(linearizable) == invalid and result(c2, 1) == none" }

@@ -23,9 +23,9 @@ workload:
 run: { until: 2s }
 params:
   bug: { path: cluster.options.bug, choices: [none, newest-by-arrival] }
-checks: [linearizable: invalid, quorum/*, quorum/versions-never-go-back: invalid]
-metrics: [stale-reads, operations ok]
+checks: [linearizable: invalid, quorum/*, quorum/monotonic-versions: invalid]
+metrics: [stale-reads, operations-ok]
 claims:
-  - { say: "All three replicas acknowledged 2, and c2 reads it.", expect: "outcome(c2, 1) == ok and answer(c2, 2) == 2" }
-  - { say: "n3 holds 1 again.", expect: "violated(quorum/versions-never-go-back) and answer(c3, 1) == 1" }
+  - { say: "All three replicas acknowledged 2, and c2 reads it.", expect: "outcome(c2, 1) == ok and result(c2, 2) == 2" }
+  - { say: "n3 holds 1 again.", expect: "violated(quorum/monotonic-versions) and result(c3, 1) == 1" }
   - { say: The history is not linearizable., expect: "check(linearizable) == invalid" }

@@ -22,7 +22,7 @@ run: { until: 2s }
 params:
   bug: { path: cluster.options.bug, choices: [none, skip-log-check] }
 checks: [linearizable: invalid, raft/*, raft/leader-completeness: invalid, raft/state-machine-safety: invalid]
-metrics: [stale-reads, operations ok]
+metrics: [stale-reads, operations-ok]
 claims:
   - say: n5 leads without the write that was acknowledged.
     expect: outcome(c1, 1) == ok and leader(at=1.4s) == n5

@@ -12,12 +12,12 @@ network: { latency: 1ms }
 run: { until: 60s }
 params:
   room: { path: services.jobs.room, choices: [1000000, 50], label: room }
-metrics: [longest queue, oldest message, requests refused, latency p99]
+metrics: [queue-length max, queue-age max, requests-rejected, latency p99]
 claims:
-  - { say: "After a minute more than 1,000 jobs wait.", expect: "metric(longest queue) > 1000" }
-  - { say: "The oldest one has waited for more than nine seconds.", expect: "metric(oldest message) > 9s" }
+  - { say: "After a minute more than 1,000 jobs wait.", expect: "metric(queue-length max) > 1000" }
+  - { say: "The oldest one has waited for more than nine seconds.", expect: "metric(queue-age max) > 9s" }
   - { say: "Nobody is told: every job is accepted within 2 ms.", expect: "metric(latency p99) <= 2ms" }
-  - { say: "With room for 50, no job waits longer than 0.6 s.", with: { room: 50 }, expect: "metric(oldest message) < 600ms" }
-  - { say: "Instead 1,100 are refused, and their senders know.", with: { room: 50 }, expect: "metric(requests refused) > 1000" }
+  - { say: "With room for 50, no job waits longer than 0.6 s.", with: { room: 50 }, expect: "metric(queue-age max) < 600ms" }
+  - { say: "Instead 1,100 are refused, and their senders know.", with: { room: 50 }, expect: "metric(requests-rejected) > 1000" }
 lesson: ./a-queue-without-a-bound.md
 next: messages/backpressure

@@ -13,11 +13,11 @@ network: { latency: 2ms }
 run: { until: 12s }
 params:
   every: { path: services.orders.options.publishes.every, choices: [200ms, 1ms], label: the view is told every }
-checks: [read-your-writes: invalid, monotonic-reads, delivered]
-metrics: [stale-reads, updates lost of view]
+checks: [read-your-writes: invalid, monotonic-reads, at-least-once]
+metrics: [stale-reads, updates-undelivered of view]
 claims:
   - { say: "After their own write, people read the value from before it.", expect: "check(read-your-writes) == invalid" }
-  - { say: "No write is lost on the way to the view.", expect: "metric(updates lost of view) == 0" }
+  - { say: "No write is lost on the way to the view.", expect: "metric(updates-undelivered of view) == 0" }
   - { say: "What somebody has seen does not disappear again.", expect: "check(monotonic-reads) == valid" }
   - { say: "A view that is told every millisecond is quick enough here.", with: { every: 1ms }, expect: "check(read-your-writes) == valid" }
 lesson: ./a-view-that-lags.md

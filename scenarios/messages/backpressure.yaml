@@ -16,17 +16,17 @@ faults:
   - { at: 8s, change: writers, to: { work: constant(200ms) } }
   - { at: 14s, change: writers, to: { work: constant(10ms) } }
 run: { until: 32s }
-checks: [delivered]
-metrics: [throughput from 4s to 8s, throughput from 10s to 14s, longest queue of parsed, longest queue of incoming, updates lost]
+checks: [at-least-once]
+metrics: [goodput from 4s to 8s, goodput from 10s to 14s, queue-length max of parsed, queue-length max of incoming, updates-undelivered]
 claims:
-  - { say: "No queue is longer than 50.", expect: "metric(longest queue) <= 50" }
-  - { say: "While the last stage is slow, ten measurements a second come in instead of about 100.", expect: "metric(throughput, from=10s, to=14s) <= 10/s" }
-  - { say: "Before the slowdown, about 100 measurements per second arrive.", expect: "metric(throughput, from=4s, to=8s) > 95/s" }
-  - { say: "Before the slowdown, neither queue is half full.", expect: "metric(longest queue, from=0s, to=8s) < 25" }
-  - { say: "The second queue fills within a second.", expect: "metric(longest queue, node=parsed, from=8s, to=9s) == 50" }
-  - { say: "The first queue fills within two seconds.", expect: "metric(longest queue, node=incoming, from=8s, to=10s) == 50" }
-  - { say: "A second after the slowdown ends, throughput is back to normal.", expect: "metric(throughput, from=15s, to=16s) > 90/s" }
-  - { say: "Nothing is lost.", expect: "metric(updates lost) == 0" }
+  - { say: "No queue is longer than 50.", expect: "metric(queue-length max) <= 50" }
+  - { say: "While the last stage is slow, ten measurements a second come in instead of about 100.", expect: "metric(goodput, from=10s, to=14s) <= 10/s" }
+  - { say: "Before the slowdown, about 100 measurements per second arrive.", expect: "metric(goodput, from=4s, to=8s) > 95/s" }
+  - { say: "Before the slowdown, neither queue is half full.", expect: "metric(queue-length max, from=0s, to=8s) < 25" }
+  - { say: "The second queue fills within a second.", expect: "metric(queue-length max, node=parsed, from=8s, to=9s) == 50" }
+  - { say: "The first queue fills within two seconds.", expect: "metric(queue-length max, node=incoming, from=8s, to=10s) == 50" }
+  - { say: "A second after the slowdown ends, throughput is back to normal.", expect: "metric(goodput, from=15s, to=16s) > 90/s" }
+  - { say: "Nothing is lost.", expect: "metric(updates-undelivered) == 0" }
   - { say: "The queues have drained 2.6 s after the slowdown ends.", expect: "metric(recovery-time) == 2.6s" }
 lesson: ./backpressure.md
 next: messages/poison-message

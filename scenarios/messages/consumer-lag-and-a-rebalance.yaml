@@ -16,7 +16,7 @@ run: { until: 120s }
 params:
   maxPoll: { path: services.orders.groups.billing.maxPoll, choices: [2s, 30s], label: time that a worker may take }
   inFlight: { path: services.orders.groups.billing.inFlight, choices: [10, 50], label: orders of a partition at once }
-metrics: [lag max, rebalances, messages processed, messages redelivered]
+metrics: [consumer-lag max, rebalances, messages-processed, messages-redelivered]
 predict:
   ask: "The database is back at 30 s, and a thousand orders wait. 90 a second come, and the workers can do 135. When have they caught up?"
   at: 30s
@@ -26,20 +26,20 @@ predict:
   why: Each worker now takes so many orders at once that it is held to be stuck. Others do its work again, and take even longer.
 claims:
   - say: Before the database stands still, hardly any order waits.
-    expect: metric(lag max, to=20s) < 20
+    expect: metric(consumer-lag max, to=20s) < 20
   - say: When it is back, about a thousand do.
-    expect: metric(lag max, from=30s, to=31s) > 900 and metric(lag max, from=30s, to=31s) < 1100
+    expect: metric(consumer-lag max, from=30s, to=31s) > 900 and metric(consumer-lag max, from=30s, to=31s) < 1100
   - say: A minute and a half later it is about six thousand.
-    expect: metric(lag max, from=118s, to=120s) > 5500 and metric(lag max, from=118s, to=120s) < 6500
+    expect: metric(consumer-lag max, from=118s, to=120s) > 5500 and metric(consumer-lag max, from=118s, to=120s) < 6500
   - say: In the last minute the workers process more than 6,000 orders, but the group's position advances by only about 2,000 (new orders minus the growth of the lag).
-    expect: metric(requests served of workers, from=60s) > 6000 and metric(operations ok, from=60s) - metric(lag max, from=119.9s) + metric(lag max, from=59.9s, to=60s) > 1800 and metric(operations ok, from=60s) - metric(lag max, from=119.9s) + metric(lag max, from=59.9s, to=60s) < 2200
+    expect: metric(requests-served of workers, from=60s) > 6000 and metric(operations-ok, from=60s) - metric(consumer-lag max, from=119.9s) + metric(consumer-lag max, from=59.9s, to=60s) > 1800 and metric(operations-ok, from=60s) - metric(consumer-lag max, from=119.9s) + metric(consumer-lag max, from=59.9s, to=60s) < 2200
   - say: Orders are billed again more than 2,000 times.
-    expect: metric(updates doubled) > 2000
+    expect: metric(updates-duplicated) > 2000
   - say: With thirty seconds in place of two no worker leaves. They do some 135 orders a second, and are done within half a minute.
     with: { maxPoll: 30s }
-    expect: metric(rebalances) == 0 and metric(messages processed, from=31s, to=41s) > 1300 and metric(lag max, from=60s) < 20
+    expect: metric(rebalances) == 0 and metric(messages-processed, from=31s, to=41s) > 1300 and metric(consumer-lag max, from=60s) < 20
   - say: With ten orders of a partition at once, workers leave during the outage only, and catch up.
     with: { inFlight: 10 }
-    expect: metric(rebalances, from=35s) == 0 and metric(lag max, from=70s) < 20
+    expect: metric(rebalances, from=35s) == 0 and metric(consumer-lag max, from=70s) < 20
 lesson: ./consumer-lag-and-a-rebalance.md
 next: messages/write-then-publish

@@ -18,13 +18,13 @@ faults:
 run: { until: 30s }
 params:
   remembers: { path: services.warehouse.options.idempotency, choices: [1ms, 1min], label: the warehouse remembers an order for }
-checks: [delivered, delivered-once, delivered-in-order]
-metrics: [updates lost, updates doubled of warehouse, updates reordered]
+checks: [at-least-once, at-most-once, ordered-delivery]
+metrics: [updates-undelivered, updates-duplicated of warehouse, updates-reordered]
 claims:
-  - { say: "Despite three crashes, no stored order is lost.", expect: "metric(updates lost) == 0" }
-  - { say: "Each is carried out once.", expect: "metric(updates doubled) == 0" }
-  - { say: "They come in the order in which they were written.", expect: "metric(updates reordered) == 0" }
-  - { say: "The shop recovers, and the database publishes its backlog.", expect: "metric(comes-back) == 1 and metric(recovery-time) > 9s and metric(recovery-time) < 10s" }
-  - { say: "A warehouse that does not remember carries some out twice.", with: { remembers: 1ms }, expect: "metric(updates doubled of warehouse) > 0" }
+  - { say: "Despite three crashes, no stored order is lost.", expect: "metric(updates-undelivered) == 0" }
+  - { say: "Each is carried out once.", expect: "metric(updates-duplicated) == 0" }
+  - { say: "They come in the order in which they were written.", expect: "metric(updates-reordered) == 0" }
+  - { say: "The shop recovers, and the database publishes its backlog.", expect: "metric(recovered) == 1 and metric(recovery-time) > 9s and metric(recovery-time) < 10s" }
+  - { say: "A warehouse that does not remember carries some out twice.", with: { remembers: 1ms }, expect: "metric(updates-duplicated of warehouse) > 0" }
 lesson: ./outbox.md
 next: messages/a-view-that-lags

@@ -15,13 +15,13 @@ faults:
 run: { until: 14s }
 params:
   remembers: { path: services.bank.options.idempotency, choices: [1ms, 500ms, 1min], label: the bank remembers a payment for }
-checks: [delivered, delivered-once: invalid]
-metrics: [updates lost, updates doubled]
+checks: [at-least-once, at-most-once: invalid]
+metrics: [updates-undelivered, updates-duplicated]
 claims:
-  - { say: "No payment is lost.", expect: "metric(updates lost) == 0" }
-  - { say: "One customer pays twice.", expect: "metric(updates doubled) == 1" }
+  - { say: "No payment is lost.", expect: "metric(updates-undelivered) == 0" }
+  - { say: "One customer pays twice.", expect: "metric(updates-duplicated) == 1" }
   - { say: "The workers catch up within a second after the pause.", expect: "metric(recovery-time) < 1s" }
-  - { say: "If the bank remembers payments for a minute, nobody does.", with: { remembers: 1min }, expect: "metric(updates doubled) == 0" }
-  - { say: "Half a second is not enough.", with: { remembers: 500ms }, expect: "metric(updates doubled) == 1" }
+  - { say: "If the bank remembers payments for a minute, nobody does.", with: { remembers: 1min }, expect: "metric(updates-duplicated) == 0" }
+  - { say: "Half a second is not enough.", with: { remembers: 500ms }, expect: "metric(updates-duplicated) == 1" }
 lesson: ./paid-twice.md
 next: messages/consumer-lag-and-a-rebalance

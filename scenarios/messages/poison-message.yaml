@@ -14,13 +14,13 @@ run: { until: 15s }
 params:
   deliveries: { path: services.orders.deliveries, choices: [1000000, 5], label: deliveries at most }
   back: { path: services.orders.back, choices: [front, end], label: goes back to the }
-checks: [delivered]
-metrics: [longest queue, updates lost, oldest message]
+checks: [at-least-once]
+metrics: [queue-length max, updates-undelivered, queue-age max]
 claims:
-  - { say: "From then on nothing is done: 150 messages wait in the end.", expect: "metric(longest queue) > 140" }
-  - { say: "After five deliveries the message is put aside.", with: { deliveries: 5 }, expect: "metric(longest queue) < 10" }
-  - { say: "Then no other message waits longer than a tenth of a second.", with: { deliveries: 5 }, expect: "metric(oldest message) < 100ms" }
-  - { say: "At the end of the queue the bad message does less harm.", with: { back: end }, expect: "metric(longest queue) < 10" }
-  - { say: "But it is still in the queue at the end, 12 s after it arrived.", with: { back: end }, expect: "metric(oldest message) > 11.9s" }
+  - { say: "From then on nothing is done: 150 messages wait in the end.", expect: "metric(queue-length max) > 140" }
+  - { say: "After five deliveries the message is put aside.", with: { deliveries: 5 }, expect: "metric(queue-length max) < 10" }
+  - { say: "Then no other message waits longer than a tenth of a second.", with: { deliveries: 5 }, expect: "metric(queue-age max) < 100ms" }
+  - { say: "At the end of the queue the bad message does less harm.", with: { back: end }, expect: "metric(queue-length max) < 10" }
+  - { say: "But it is still in the queue at the end, 12 s after it arrived.", with: { back: end }, expect: "metric(queue-age max) > 11.9s" }
 lesson: ./poison-message.md
 next: messages/the-order-that-a-retry-breaks

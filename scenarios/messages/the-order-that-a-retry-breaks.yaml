@@ -16,12 +16,12 @@ run: { until: 14s }
 params:
   perKey: { path: services.events.perKey, choices: [false, true], label: one by one for each key }
   back: { path: services.events.back, choices: [end, place], label: goes back to }
-checks: [delivered, delivered-in-order: invalid]
-metrics: [updates reordered, updates lost, updates doubled]
+checks: [at-least-once, ordered-delivery: invalid]
+metrics: [updates-reordered, updates-undelivered, updates-duplicated]
 claims:
-  - { say: "Four payments are booked after later ones of the same account.", expect: "metric(updates reordered) == 4" }
-  - { say: "None is lost.", expect: "metric(updates lost) == 0" }
-  - { say: "At its old place, a message is not overtaken.", with: { back: place }, expect: "metric(updates reordered) == 0" }
-  - { say: "With one message at a time per account, no payment is reordered.", with: { perKey: true }, expect: "metric(updates reordered) == 0" }
+  - { say: "Four payments are booked after later ones of the same account.", expect: "metric(updates-reordered) == 4" }
+  - { say: "None is lost.", expect: "metric(updates-undelivered) == 0" }
+  - { say: "At its old place, a message is not overtaken.", with: { back: place }, expect: "metric(updates-reordered) == 0" }
+  - { say: "With one message at a time per account, no payment is reordered.", with: { perKey: true }, expect: "metric(updates-reordered) == 0" }
 lesson: ./the-order-that-a-retry-breaks.md
 next: messages/paid-twice

@@ -14,12 +14,12 @@ network: { latency: 10ms }
 faults:
   - { at: 4s, crash: shop1, for: 1s }
 run: { until: 12s }
-checks: [delivered: invalid]
-metrics: [updates lost of warehouse, updates lost of database]
+checks: [at-least-once: invalid]
+metrics: [updates-undelivered of warehouse, updates-undelivered of database]
 claims:
-  - { say: "Six orders are in the database and never reach the warehouse.", expect: "metric(updates lost of warehouse) == 6" }
-  - { say: "The database has lost nothing.", expect: "metric(updates lost of database) == 0" }
-  - { say: "The queue keeps up, and the shop recovers: only the six orders are missing.", expect: "metric(longest queue) < 10 and metric(comes-back) == 1" }
-  - { say: "With the two calls swapped, six orders reach the warehouse and are not in the database.", with: { services.shop.calls: [events, database] }, expect: "metric(updates lost of database) == 6 and metric(updates lost of warehouse) == 0" }
+  - { say: "Six orders are in the database and never reach the warehouse.", expect: "metric(updates-undelivered of warehouse) == 6" }
+  - { say: "The database has lost nothing.", expect: "metric(updates-undelivered of database) == 0" }
+  - { say: "The queue keeps up, and the shop recovers: only the six orders are missing.", expect: "metric(queue-length max) < 10 and metric(recovered) == 1" }
+  - { say: "With the two calls swapped, six orders reach the warehouse and are not in the database.", with: { services.shop.calls: [events, database] }, expect: "metric(updates-undelivered of database) == 6 and metric(updates-undelivered of warehouse) == 0" }
 lesson: ./write-then-publish.md
 next: messages/outbox

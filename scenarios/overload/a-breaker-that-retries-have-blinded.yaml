@@ -24,7 +24,7 @@ metrics: [attempts from 10s to 16s, attempts from 44s to 54s]
 claims:
   - { say: "In the second outage some 700 requests are sent to a shop that does not answer.", expect: "metric(attempts, from=44s, to=54s) > 600" }
   - { say: "The breaker stays closed for six seconds of that outage.", expect: "metric(attempts, from=49s, to=50s) > 0 and metric(attempts, from=50s, to=54s) == 0" }
-  - { say: "The page recovers when the breaker closes again.", expect: "metric(comes-back) == 1" }
+  - { say: "The page recovers when the breaker closes again.", expect: "metric(recovered) == 1" }
   - { say: "A breaker that counts only what it let through lets fewer than 50 out.", with: { counts: false }, expect: "metric(attempts, from=44s, to=54s) < 50" }
   - { say: "If the page does not retry calls that the breaker rejected, fewer than 300 are sent.", with: { on: [timeout, error] }, expect: "metric(attempts, from=44s, to=54s) < 300" }
 lesson: ./a-breaker-that-retries-have-blinded.md

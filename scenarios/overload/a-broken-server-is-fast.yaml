@@ -14,11 +14,11 @@ run: { until: 30s }
 params:
   rule: { path: services.gateway.rule, choices: [least-connections, two-choices, round-robin], label: the balancer chooses }
   ejects: { path: services.gateway.ejects, choices: ["{ on: [throttled] }"], label: servers that fail are left out }
-metrics: [requests served of shop1, requests served of shop2, requests served of shop3, requests served of shop4, requests throttled of shop5, operations ok, operations fail]
+metrics: [requests-served of shop1, requests-served of shop2, requests-served of shop3, requests-served of shop4, requests-throttled of shop5, operations-ok, operations-fail]
 claims:
-  - { say: "More than half of all requests fail, though four of five servers are well.", expect: "metric(operations fail) > metric(operations) * 0.5" }
-  - { say: "Each in turn: a fifth fails, which is that server's share.", with: { rule: round-robin }, expect: "metric(operations fail) > metric(operations) * 0.18 and metric(operations fail) < metric(operations) * 0.22" }
-  - { say: "If a server that fails is left out for a while, hardly anybody notices.", with: { ejects: { on: [throttled] } }, expect: "metric(operations fail) < 20" }
+  - { say: "More than half of all requests fail, though four of five servers are well.", expect: "metric(operations-fail) > metric(operations) * 0.5" }
+  - { say: "Each in turn: a fifth fails, which is that server's share.", with: { rule: round-robin }, expect: "metric(operations-fail) > metric(operations) * 0.18 and metric(operations-fail) < metric(operations) * 0.22" }
+  - { say: "If a server that fails is left out for a while, hardly anybody notices.", with: { ejects: { on: [throttled] } }, expect: "metric(operations-fail) < 20" }
 lesson: ./a-broken-server-is-fast.md
 next: overload/one-slow-call-empties-the-site
 view: { selected: shop5 }

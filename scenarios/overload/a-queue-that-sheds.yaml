@@ -13,18 +13,18 @@ params:
   shed: { path: services.shop.shed, choices: [codel, timeout], label: shedding }
   room: { path: services.shop.room, choices: [20, aimd, gradient], label: requests inside }
   limit: { path: services.shop.limit, choices: [300/s, 400/s], label: rate limit }
-metrics: [throughput from 5s, latency p99 from 5s, utilization]
+metrics: [goodput from 5s, latency p99 from 5s, utilization]
 claims:
   - say: With an unbounded queue, no request is served in time after the first half second.
-    expect: metric(operations ok, from=500ms, to=19s) == 0
-  - { say: "1. A time-out in the queue, shorter while the queue is never empty: two of three are served.", with: { shed: timeout }, expect: "metric(throughput, from=5s, to=19s) > 380/s" }
-  - { say: "2. CoDel with its usual interval refuses too few for a long time.", with: { shed: codel }, expect: "metric(throughput, from=5s, to=19s) < 300/s" }
-  - { say: "3. CoDel with a shorter interval does as well as the time-out.", with: { shed: { by: codel, interval: 20ms } }, expect: "metric(throughput, from=5s, to=19s) > 380/s" }
-  - { say: "4. Room for 20 requests: the same.", with: { room: 20 }, expect: "metric(throughput, from=5s, to=19s) > 380/s" }
-  - { say: "5. An adaptive limit that starts at 10 serves nearly as many.", with: { room: { by: gradient, start: 10, least: 4 } }, expect: "metric(throughput, from=5s, to=19s) > 380/s" }
-  - { say: "6. AIMD with its default timeout of 5 s admits too many, so none is served in time.", with: { room: aimd }, expect: "metric(throughput, from=5s, to=19s) < 1/s" }
-  - { say: "7. AIMD with a timeout of 100 ms serves two of three.", with: { room: { by: aimd, timeout: 100ms } }, expect: "metric(throughput, from=5s, to=19s) > 380/s" }
-  - { say: "8. A rate limit below the capacity leaves the remaining capacity unused.", with: { limit: 300/s }, expect: "metric(throughput, from=5s, to=19s) < 305/s" }
-  - { say: "9. A rate limit equal to the capacity does not help: the first burst fills the queue, which does not drain.", with: { limit: 400/s }, expect: "metric(throughput, from=5s, to=19s) < 1/s" }
+    expect: metric(operations-ok, from=500ms, to=19s) == 0
+  - { say: "1. A time-out in the queue, shorter while the queue is never empty: two of three are served.", with: { shed: timeout }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
+  - { say: "2. CoDel with its usual interval refuses too few for a long time.", with: { shed: codel }, expect: "metric(goodput, from=5s, to=19s) < 300/s" }
+  - { say: "3. CoDel with a shorter interval does as well as the time-out.", with: { shed: { by: codel, interval: 20ms } }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
+  - { say: "4. Room for 20 requests: the same.", with: { room: 20 }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
+  - { say: "5. An adaptive limit that starts at 10 serves nearly as many.", with: { room: { by: gradient, start: 10, least: 4 } }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
+  - { say: "6. AIMD with its default timeout of 5 s admits too many, so none is served in time.", with: { room: aimd }, expect: "metric(goodput, from=5s, to=19s) < 1/s" }
+  - { say: "7. AIMD with a timeout of 100 ms serves two of three.", with: { room: { by: aimd, timeout: 100ms } }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
+  - { say: "8. A rate limit below the capacity leaves the remaining capacity unused.", with: { limit: 300/s }, expect: "metric(goodput, from=5s, to=19s) < 305/s" }
+  - { say: "9. A rate limit equal to the capacity does not help: the first burst fills the queue, which does not drain.", with: { limit: 400/s }, expect: "metric(goodput, from=5s, to=19s) < 1/s" }
 lesson: ./a-queue-that-sheds.md
 next: caches/stampede

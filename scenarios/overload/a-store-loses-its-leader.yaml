@@ -16,10 +16,10 @@ run: { until: 30s }
 params:
   load: { path: clients.people.rate, range: [50/s, 220/s], label: requests }
   attempts: { path: clients.people.policy.retry.attempts, choices: [1, 2, 3], label: attempts of each request }
-metrics: [comes-back, recovery-time, wasted-work, leaderless of store from 4s, throughput from 24s]
+metrics: [recovered, recovery-time, wasted-work, leaderless of store from 4s, goodput from 24s]
 claims:
   - { say: "The store is without a leader for less than two seconds.", expect: "metric(leaderless of store, from=4s) < 2s" }
-  - { say: "The shop does not come back.", expect: "metric(comes-back) == 0" }
-  - { say: "With two thirds of the load it comes back.", with: { load: 100/s }, expect: "metric(comes-back) == 1" }
+  - { say: "The shop does not come back.", expect: "metric(recovered) == 0" }
+  - { say: "With two thirds of the load it comes back.", with: { load: 100/s }, expect: "metric(recovered) == 1" }
 lesson: ./a-store-loses-its-leader.md
 next: overload/eight-remedies

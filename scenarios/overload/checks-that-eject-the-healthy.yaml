@@ -15,12 +15,12 @@ run: { until: 60s }
 params:
   patience: { path: services.gateway.checks.timeout, choices: [300ms, 3s], label: the balancer waits for }
   load: { path: clients.people.rate, range: [100/s, 380/s], label: requests }
-metrics: [comes-back, recovery-time, operations ok from 25s to 44s, operations from 25s to 44s]
+metrics: [recovered, recovery-time, operations-ok from 25s to 44s, operations from 25s to 44s]
 claims:
-  - { say: "Nobody asks twice, and yet the shop does not come back.", expect: "metric(comes-back) == 0" }
+  - { say: "Nobody asks twice, and yet the shop does not come back.", expect: "metric(recovered) == 0" }
   - { say: "At 14.3 s the balancer ejects two more servers.", expect: "count(health, from=14.2s, to=14.4s) == 2" }
-  - { say: "With seed 2, the cascade also starts without the pause.", with: { seed: 2, faults: [] }, expect: "count(health) > 20 and metric(answered) < 0.9" }
-  - { say: "A balancer that waits three seconds for an answer leaves the healthy alone.", with: { patience: 3s }, expect: "metric(comes-back) == 1" }
-  - { say: "At 280 requests a second, three servers are enough, and the shop recovers.", with: { load: 280/s }, expect: "count(health) == 2 and metric(comes-back) == 1" }
+  - { say: "With seed 2, the cascade also starts without the pause.", with: { seed: 2, faults: [] }, expect: "count(health) > 20 and metric(availability) < 0.9" }
+  - { say: "A balancer that waits three seconds for an answer leaves the healthy alone.", with: { patience: 3s }, expect: "metric(recovered) == 1" }
+  - { say: "At 280 requests a second, three servers are enough, and the shop recovers.", with: { load: 280/s }, expect: "count(health) == 2 and metric(recovered) == 1" }
 lesson: ./checks-that-eject-the-healthy.md
 next: overload/healthy-and-unasked

@@ -16,12 +16,12 @@ run: { until: 30s }
 params:
   site: { path: services.site.policy.propagates, choices: [false, true], label: the site hands deadlines on }
   orders: { path: services.orders.policy.propagates, choices: [false, true], label: orders hand them on }
-metrics: [comes-back, recovery-time, operations ok from 5s]
+metrics: [recovered, recovery-time, operations-ok from 5s]
 claims:
-  - { say: "About 400 requests are queued when the stock resumes, and none of them succeeds.", expect: "metric(longest queue of stock, to=9s) > 360 and metric(longest queue of stock, to=9s) < 440 and metric(throughput, from=5.1s, to=10.1s) == 0/s" }
+  - { say: "About 400 requests are queued when the stock resumes, and none of them succeeds.", expect: "metric(queue-length max of stock, to=9s) > 360 and metric(queue-length max of stock, to=9s) < 440 and metric(goodput, from=5.1s, to=10.1s) == 0/s" }
   - { say: "Without deadline propagation, recovery takes more than eight seconds.", expect: "metric(recovery-time) > 8s" }
-  - { say: "If every service propagates the deadline, every request sent from 9.5 s on succeeds, and latency is normal within four seconds after the pause.", with: { site: true, orders: true }, expect: "metric(answered from 9500ms) == 1 and metric(recovery-time) < 4s" }
-  - { say: "The stock drops about 300 expired requests when it resumes, and requests succeed again within 100 ms.", with: { site: true, orders: true }, expect: "metric(requests expired of stock, from=8.9s, to=9.1s) > 270 and metric(requests expired of stock, from=8.9s, to=9.1s) < 330 and metric(throughput, from=5.1s, to=9s) == 0/s and metric(throughput, from=9s, to=9.1s) > 0/s" }
+  - { say: "If every service propagates the deadline, every request sent from 9.5 s on succeeds, and latency is normal within four seconds after the pause.", with: { site: true, orders: true }, expect: "metric(availability from 9500ms) == 1 and metric(recovery-time) < 4s" }
+  - { say: "The stock drops about 300 expired requests when it resumes, and requests succeed again within 100 ms.", with: { site: true, orders: true }, expect: "metric(requests-expired of stock, from=8.9s, to=9.1s) > 270 and metric(requests-expired of stock, from=8.9s, to=9.1s) < 330 and metric(goodput, from=5.1s, to=9s) == 0/s and metric(goodput, from=9s, to=9.1s) > 0/s" }
   - { say: "One service that does not is enough to lose it.", with: { site: true }, expect: "metric(recovery-time) > 8s" }
 lesson: ./deadlines-handed-on.md
 next: overload/the-noisy-neighbour

@@ -16,18 +16,18 @@ faults:
 run: { until: 35s }
 params:
   remedy: { path: "faults[1]", label: remedy }
-metrics: [comes-back, recovery-time, wasted-work, throughput from 28s]
+metrics: [recovered, recovery-time, wasted-work, goodput from 28s]
 claims:
-  - { say: "Left alone, the shop does not come back.", expect: "metric(comes-back) == 0" }
-  - { say: "1. Nobody asks again.", with: { remedy: { at: 14s, change: people, to: { policy: { timeout: 1s } } } }, expect: "metric(comes-back) == 1" }
-  - { say: "2. A budget allows one repetition for ten requests.", with: { remedy: { at: 14s, change: people, to: { policy: { timeout: 1s, retry: { attempts: 3 }, budget: { tokens: 100, retry: 10 } } } } }, expect: "metric(comes-back) == 1" }
-  - { say: "3. A breaker lets nothing out for five seconds once half of the requests fail.", with: { remedy: { at: 14s, change: people, to: { policy: { timeout: 1s, retry: { attempts: 3 }, breaker: { openFor: 5s } } } } }, expect: "metric(comes-back) == 1" }
-  - { say: "4. Customers wait for three seconds.", with: { remedy: { at: 14s, change: people, to: { policy: { timeout: 3s, retry: { attempts: 3 } } } } }, expect: "metric(comes-back) == 1" }
-  - { say: "5. The queue is shorter than their patience.", with: { remedy: { at: 14s, change: orders, to: { room: 40 } } }, expect: "metric(comes-back) == 1" }
-  - { say: "6. Who has waited for 300 ms is turned away.", with: { remedy: { at: 14s, change: orders, to: { patience: 300ms } } }, expect: "metric(comes-back) == 1" }
-  - { say: "7. The newest request is served first.", with: { remedy: { at: 14s, change: orders, to: { queue: lifo } } }, expect: "metric(comes-back) == 1" }
-  - { say: "8. For five seconds only a quarter of the customers is let in.", with: { remedy: { at: 14s, load: people, to: 40/s, for: 5s } }, expect: "metric(comes-back) == 1" }
-  - { say: "Waiting longer before each repetition does not help: as many come, only later.", with: { remedy: { at: 14s, change: people, to: { policy: { timeout: 1s, retry: { attempts: 3, wait: 2s } } } } }, expect: "metric(comes-back) == 0" }
-  - { say: "A quarter more slots do not help either.", with: { remedy: { at: 14s, change: orders, to: { slots: 5 } } }, expect: "metric(comes-back) == 0" }
+  - { say: "Left alone, the shop does not come back.", expect: "metric(recovered) == 0" }
+  - { say: "1. Nobody asks again.", with: { remedy: { at: 14s, change: people, to: { policy: { timeout: 1s } } } }, expect: "metric(recovered) == 1" }
+  - { say: "2. A budget allows one repetition for ten requests.", with: { remedy: { at: 14s, change: people, to: { policy: { timeout: 1s, retry: { attempts: 3 }, budget: { tokens: 100, retry: 10 } } } } }, expect: "metric(recovered) == 1" }
+  - { say: "3. A breaker lets nothing out for five seconds once half of the requests fail.", with: { remedy: { at: 14s, change: people, to: { policy: { timeout: 1s, retry: { attempts: 3 }, breaker: { openFor: 5s } } } } }, expect: "metric(recovered) == 1" }
+  - { say: "4. Customers wait for three seconds.", with: { remedy: { at: 14s, change: people, to: { policy: { timeout: 3s, retry: { attempts: 3 } } } } }, expect: "metric(recovered) == 1" }
+  - { say: "5. The queue is shorter than their patience.", with: { remedy: { at: 14s, change: orders, to: { room: 40 } } }, expect: "metric(recovered) == 1" }
+  - { say: "6. Who has waited for 300 ms is turned away.", with: { remedy: { at: 14s, change: orders, to: { patience: 300ms } } }, expect: "metric(recovered) == 1" }
+  - { say: "7. The newest request is served first.", with: { remedy: { at: 14s, change: orders, to: { queue: lifo } } }, expect: "metric(recovered) == 1" }
+  - { say: "8. For five seconds only a quarter of the customers is let in.", with: { remedy: { at: 14s, load: people, to: 40/s, for: 5s } }, expect: "metric(recovered) == 1" }
+  - { say: "Waiting longer before each repetition does not help: as many come, only later.", with: { remedy: { at: 14s, change: people, to: { policy: { timeout: 1s, retry: { attempts: 3, wait: 2s } } } } }, expect: "metric(recovered) == 0" }
+  - { say: "A quarter more slots do not help either.", with: { remedy: { at: 14s, change: orders, to: { slots: 5 } } }, expect: "metric(recovered) == 0" }
 lesson: ./eight-remedies.md
 next: overload/time-outs-that-are-too-short

@@ -19,11 +19,11 @@ run: { until: 30s }
 params:
   jitter: { path: clients.fans.policy.retry.jitter, choices: [100%, 0%..100%, 0%..200%], label: share of the wait }
   factor: { path: clients.fans.policy.retry.factor, choices: [1, 2], label: each wait is longer by }
-metrics: [operations ok, latency p50, latency max, requests refused]
+metrics: [operations-ok, latency p50, latency max, requests-rejected]
 claims:
-  - { say: "No request fails, but the last fan waits more than ten seconds for a ticket, although the service needs only two seconds for all of them.", expect: "metric(operations fail) == 0 and metric(latency max) > 10s" }
-  - { say: "With a random backoff of up to two seconds, the last fan waits about two seconds.", with: { jitter: 0%..200% }, expect: "metric(operations fail) == 0 and metric(latency max) < 2500ms" }
-  - { say: "Doubling the waits alone makes it worse: they still come together, only later.", with: { factor: 2 }, expect: "metric(operations ok, from=0s, to=3s) > 100 and metric(latency max) > 15s" }
+  - { say: "No request fails, but the last fan waits more than ten seconds for a ticket, although the service needs only two seconds for all of them.", expect: "metric(operations-fail) == 0 and metric(latency max) > 10s" }
+  - { say: "With a random backoff of up to two seconds, the last fan waits about two seconds.", with: { jitter: 0%..200% }, expect: "metric(operations-fail) == 0 and metric(latency max) < 2500ms" }
+  - { say: "Doubling the waits alone makes it worse: they still come together, only later.", with: { factor: 2 }, expect: "metric(operations-ok, from=0s, to=3s) > 100 and metric(latency max) > 15s" }
   - { say: "With that jitter, the service is about 80% utilized during the sale.", with: { jitter: 0%..200% }, expect: "metric(utilization, from=1s, to=3s) > 0.75 and metric(utilization, from=1s, to=3s) < 0.85" }
 lesson: ./everybody-comes-back-at-once.md
 next: overload/a-second-request-for-the-slowest

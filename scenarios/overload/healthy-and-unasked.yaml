@@ -15,7 +15,7 @@ run: { until: 20s }
 params:
   servers: { path: services.shop.replicas, choices: [1, 2], label: servers }
   ejects: { path: services.front.ejects.for, choices: [1s, 11s], label: a failed server gets no requests for }
-metrics: [recovery-time, operations fail]
+metrics: [recovery-time, operations-fail]
 predict:
   ask: "Both servers crash at 5 s, and are back 0.8 s later. When are requests answered again?"
   at: 5.8s
@@ -25,14 +25,14 @@ predict:
   why: The balancer has noticed that both servers failed. It ejects each of them for eleven seconds, which leaves no server to call.
 claims:
   - say: For ten seconds after the servers are back every request fails.
-    expect: metric(operations ok, from=6s, to=15.9s) == 0 and metric(operations fail, from=6s, to=15.9s) > 0
+    expect: metric(operations-ok, from=6s, to=15.9s) == 0 and metric(operations-fail, from=6s, to=15.9s) > 0
   - say: Then all are answered again.
-    expect: metric(operations fail, from=16.2s, to=19s) == 0
+    expect: metric(operations-fail, from=16.2s, to=19s) == 0
   - say: A single server is asked again at once, for the balancer never takes out the only one.
     with: { servers: 1 }
-    expect: metric(operations fail, from=6s, to=19s) == 0
+    expect: metric(operations-fail, from=6s, to=19s) == 0
   - say: With a rest of one second it is over after one second.
     with: { ejects: 1s }
-    expect: metric(operations fail, from=6.2s, to=19s) == 0
+    expect: metric(operations-fail, from=6.2s, to=19s) == 0
 lesson: ./healthy-and-unasked.md
 next: overload/a-queue-that-sheds

@@ -14,11 +14,11 @@ run: { until: 40s, record: metrics }
 params:
   stall: { path: "faults[0].for", range: [100ms, 5s], label: the database stands still for }
   load: { path: clients.people.rate, range: [20/s, 190/s], label: requests }
-metrics: [comes-back, recovery-time]
+metrics: [recovered, recovery-time]
 claims:
-  - { say: "At 120 requests a second, two seconds are too long.", expect: "metric(comes-back) == 0" }
-  - { say: "At 180 requests a second, the database recovers from a 400 ms stall.", with: { stall: 400ms, load: 180/s }, expect: "metric(comes-back) == 1" }
-  - { say: "Four seconds are survived at 60 requests a second, after a while.", with: { stall: 4s, load: 60/s }, expect: "metric(comes-back) == 1 and metric(recovery-time) > 10s" }
-  - { say: "At 80 requests a second, a single second is too long.", with: { stall: 1s, load: 80/s }, expect: "metric(comes-back) == 0" }
+  - { say: "At 120 requests a second, two seconds are too long.", expect: "metric(recovered) == 0" }
+  - { say: "At 180 requests a second, the database recovers from a 400 ms stall.", with: { stall: 400ms, load: 180/s }, expect: "metric(recovered) == 1" }
+  - { say: "Four seconds are survived at 60 requests a second, after a while.", with: { stall: 4s, load: 60/s }, expect: "metric(recovered) == 1 and metric(recovery-time) > 10s" }
+  - { say: "At 80 requests a second, a single second is too long.", with: { stall: 1s, load: 80/s }, expect: "metric(recovered) == 0" }
 lesson: ./how-long-a-stall.md
 next: overload/a-store-loses-its-leader

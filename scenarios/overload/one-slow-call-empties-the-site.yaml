@@ -15,12 +15,12 @@ run: { until: 30s }
 params:
   wait: { path: "services.site.calls[0].policy.timeout", choices: [200ms, 30s], label: the site waits for reviews }
   room: { path: "services.site.calls[0].policy.room", choices: [5], label: pages that may wait for them }
-metrics: [operations ok from 8s to 18s, operations from 8s to 18s]
+metrics: [operations-ok from 8s to 18s, operations from 8s to 18s]
 claims:
-  - { say: "While the reviews stand still, nobody gets any page.", expect: "metric(operations ok, from=8s, to=18s) == 0" }
-  - { say: "If the site waits for 200 ms, 19 of 20 pages are served.", with: { wait: 200ms }, expect: "metric(operations ok, from=8s, to=18s) > metric(operations, from=8s, to=18s) * 0.94" }
-  - { say: "The same if at most five pages may wait for reviews.", with: { room: 5 }, expect: "metric(operations ok, from=8s, to=18s) > metric(operations, from=8s, to=18s) * 0.94" }
-  - { say: "The same if a page that waits needs no thread.", with: { services.site.holds: false }, expect: "metric(operations ok, from=8s, to=18s) > metric(operations, from=8s, to=18s) * 0.94" }
-  - { say: "No page is served from 1.5 s after the reviews stop until they resume.", expect: "metric(throughput, from=6.5s, to=20s) == 0/s" }
+  - { say: "While the reviews stand still, nobody gets any page.", expect: "metric(operations-ok, from=8s, to=18s) == 0" }
+  - { say: "If the site waits for 200 ms, 19 of 20 pages are served.", with: { wait: 200ms }, expect: "metric(operations-ok, from=8s, to=18s) > metric(operations, from=8s, to=18s) * 0.94" }
+  - { say: "The same if at most five pages may wait for reviews.", with: { room: 5 }, expect: "metric(operations-ok, from=8s, to=18s) > metric(operations, from=8s, to=18s) * 0.94" }
+  - { say: "The same if a page that waits needs no thread.", with: { services.site.holds: false }, expect: "metric(operations-ok, from=8s, to=18s) > metric(operations, from=8s, to=18s) * 0.94" }
+  - { say: "No page is served from 1.5 s after the reviews stop until they resume.", expect: "metric(goodput, from=6.5s, to=20s) == 0/s" }
 lesson: ./one-slow-call-empties-the-site.md
 next: overload/a-breaker-opens-on-a-healthy-service

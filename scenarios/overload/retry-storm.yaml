@@ -20,7 +20,7 @@ params:
   retry: { path: workload.retry, choices: [true, false], label: clients repeat requests }
   rate: { path: workload.rate, choices: [100/s, 200/s, 350/s], label: requests }
 checks: [linearizable]
-metrics: [operations ok, operations fail, latency p50]
+metrics: [operations-ok, operations-fail, latency p50]
 predict:
   ask: "The database can answer 500 requests a second, and its clients send 350. It resumes now, after a pause of half a second. When does the system recover for good?"
   at: 2.5s
@@ -29,8 +29,8 @@ predict:
   seen: 6s
   why: Responses resume at once, but clients retry after 200 ms, so the queue keeps growing. From about 3.8 s on, every response arrives after its client has given up.
 claims:
-  - { say: "Before the pause every request is answered.", expect: "metric(operations fail, from=0s, to=1.5s) == 0 and metric(operations ok, from=1s, to=2s) > 0" }
-  - { say: "From two seconds after the pause on, no request succeeds.", expect: "metric(operations ok, from=4.5s, to=10s) == 0" }
+  - { say: "Before the pause every request is answered.", expect: "metric(operations-fail, from=0s, to=1.5s) == 0 and metric(operations-ok, from=1s, to=2s) > 0" }
+  - { say: "From two seconds after the pause on, no request succeeds.", expect: "metric(operations-ok, from=4.5s, to=10s) == 0" }
 lesson: ./retry-storm.md
 next: overload/how-long-a-stall
 view: { selected: n1 }

@@ -12,10 +12,10 @@ run: { until: 40s }
 params:
   queue: { path: services.support.queue, choices: [fifo, lifo], label: order of the queue }
   shed: { path: services.support.shed, choices: [codel, timeout], label: requests are turned away by }
-metrics: [operations ok from 20s to 39s, operations from 20s to 39s, latency p50 from 20s to 39s]
+metrics: [operations-ok from 20s to 39s, operations from 20s to 39s, latency p50 from 20s to 39s]
 claims:
-  - { say: "In arrival order, no request is served in time after the first few seconds.", expect: "metric(operations ok, from=6s, to=39s) == 0" }
-  - { say: "If the newest request is served first, about three in four are served in time.", with: { queue: lifo }, expect: "metric(operations ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.7" }
-  - { say: "With CoDel load shedding, about three in four are also served in time.", with: { shed: codel }, expect: "metric(operations ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.65" }
+  - { say: "In arrival order, no request is served in time after the first few seconds.", expect: "metric(operations-ok, from=6s, to=39s) == 0" }
+  - { say: "If the newest request is served first, about three in four are served in time.", with: { queue: lifo }, expect: "metric(operations-ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.7" }
+  - { say: "With CoDel load shedding, about three in four are also served in time.", with: { shed: codel }, expect: "metric(operations-ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.65" }
 lesson: ./the-newest-first.md
 next: overload/deadlines-handed-on

@@ -15,13 +15,13 @@ run: { until: 75s }
 params:
   queue: { path: services.api.queue, choices: [fifo, fair], label: order of the queue }
   limit: { path: services.api.limit, choices: ["{ rate: 120/s, per: tenant }"], label: limit }
-metrics: [operations ok of small from 12s to 20s, operations ok of big from 12s to 20s, latency p99 of small from 12s to 20s]
+metrics: [operations-ok of small from 12s to 20s, operations-ok of big from 12s to 20s, latency p99 of small from 12s to 20s]
 claims:
-  - { say: "From two seconds into the batch job, no request of either customer succeeds.", expect: "metric(operations ok of small, from=12s, to=20s) == 0 and metric(operations ok of big, from=12s, to=20s) == 0" }
+  - { say: "From two seconds into the batch job, no request of either customer succeeds.", expect: "metric(operations-ok of small, from=12s, to=20s) == 0 and metric(operations-ok of big, from=12s, to=20s) == 0" }
   - { say: "After the batch job, the backlog takes about 40 s to drain.", expect: "metric(recovery-time) > 35s and metric(recovery-time) < 45s" }
-  - { say: "With fair queueing, no request of the small customer fails.", with: { queue: fair }, expect: "metric(operations fail of small) == 0" }
+  - { say: "With fair queueing, no request of the small customer fails.", with: { queue: fair }, expect: "metric(operations-fail of small) == 0" }
   - { say: "Its median latency rises from 38 ms to 46 ms.", with: { queue: fair }, expect: "metric(latency p50 of small, to=10s) > 37.5ms and metric(latency p50 of small, from=10s, to=20s) < 46.5ms" }
-  - { say: "A limit for each customer protects both.", with: { limit: { rate: 120/s, per: tenant } }, expect: "metric(operations fail of small) == 0 and metric(operations ok of big, from=12s, to=20s) > 900" }
+  - { say: "A limit for each customer protects both.", with: { limit: { rate: 120/s, per: tenant } }, expect: "metric(operations-fail of small) == 0 and metric(operations-ok of big, from=12s, to=20s) > 900" }
   - { say: "The burn rate alert fires at 37 s, 27 s into the incident.", expect: "metric(time-to-detect 1h) == 27s" }
 lesson: ./the-noisy-neighbour.md
 next: overload/twice-the-limit

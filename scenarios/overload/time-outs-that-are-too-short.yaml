@@ -11,12 +11,12 @@ network: { latency: 500us }
 run: { until: 30s }
 params:
   timeout: { path: clients.people.policy.timeout, choices: [60ms, 80ms, 100ms, 200ms, 1s], label: people wait for }
-metrics: [operations ok, operations fail, attempts, utilization, wasted-work]
+metrics: [operations-ok, operations-fail, attempts, utilization, wasted-work]
 claims:
-  - { say: "With a time-out of a second everybody is answered.", expect: "metric(operations fail) == 0 and metric(operations ok) > 0" }
-  - { say: "200 ms are enough, too.", with: { timeout: 200ms }, expect: "metric(operations fail) < 50" }
-  - { say: "With 100 ms more than half of the searches fail.", with: { timeout: 100ms }, expect: "metric(operations fail) > metric(operations ok)" }
-  - { say: "With 80 ms nearly all of them fail, and the service has never been so busy.", with: { timeout: 80ms }, expect: "metric(operations fail) > metric(operations ok) * 20 and metric(utilization) > 0.95" }
-  - { say: "With cancellation, less than 1% of the searches fail at 80 ms.", with: { timeout: 80ms, services.search.cancels: true, clients.people.policy.cancels: true }, expect: "metric(operations fail) < metric(operations) * 0.01" }
+  - { say: "With a time-out of a second everybody is answered.", expect: "metric(operations-fail) == 0 and metric(operations-ok) > 0" }
+  - { say: "200 ms are enough, too.", with: { timeout: 200ms }, expect: "metric(operations-fail) < 50" }
+  - { say: "With 100 ms more than half of the searches fail.", with: { timeout: 100ms }, expect: "metric(operations-fail) > metric(operations-ok)" }
+  - { say: "With 80 ms nearly all of them fail, and the service has never been so busy.", with: { timeout: 80ms }, expect: "metric(operations-fail) > metric(operations-ok) * 20 and metric(utilization) > 0.95" }
+  - { say: "With cancellation, less than 1% of the searches fail at 80 ms.", with: { timeout: 80ms, services.search.cancels: true, clients.people.policy.cancels: true }, expect: "metric(operations-fail) < metric(operations) * 0.01" }
 lesson: ./time-outs-that-are-too-short.md
 next: overload/everybody-comes-back-at-once

@@ -11,13 +11,13 @@ network: { latency: 500us }
 run: { until: 6s }
 params:
   by: { path: services.api.limit.by, choices: [window, sliding, log, bucket], label: the limit counts by }
-metrics: [requests served from 1800ms to 2500ms, requests throttled from 1800ms to 2500ms]
+metrics: [requests-served from 1800ms to 2500ms, requests-throttled from 1800ms to 2500ms]
 claims:
-  - { say: "Within 700 ms nearly two hundred requests pass.", expect: "metric(requests served, from=1800ms, to=2500ms) > 190" }
+  - { say: "Within 700 ms nearly two hundred requests pass.", expect: "metric(requests-served, from=1800ms, to=2500ms) > 190" }
   - { say: "Requests pass again within a second after the burst.", expect: "metric(recovery-time) < 1s" }
-  - { say: "With a log of every request at most a hundred pass in any second.", with: { by: log }, expect: "metric(requests served, from=1800ms, to=2500ms) <= 100" }
-  - { say: "An estimate from the last window halves the excess, without the log.", with: { by: sliding }, expect: "metric(requests served, from=1800ms, to=2500ms) < 160" }
-  - { say: "A bucket of a hundred tokens lets its hundred pass, and what has been filled up meanwhile.", with: { by: bucket }, expect: "metric(requests served, from=1800ms, to=2500ms) > 160 and metric(requests served, from=1800ms, to=2500ms) < 175" }
+  - { say: "With a log of every request at most a hundred pass in any second.", with: { by: log }, expect: "metric(requests-served, from=1800ms, to=2500ms) <= 100" }
+  - { say: "An estimate from the last window halves the excess, without the log.", with: { by: sliding }, expect: "metric(requests-served, from=1800ms, to=2500ms) < 160" }
+  - { say: "A bucket of a hundred tokens lets its hundred pass, and what has been filled up meanwhile.", with: { by: bucket }, expect: "metric(requests-served, from=1800ms, to=2500ms) > 160 and metric(requests-served, from=1800ms, to=2500ms) < 175" }
 lesson: ./twice-the-limit.md
 next: overload/checks-that-eject-the-healthy
 view: { from: 1.5s, speed: 0.25 }

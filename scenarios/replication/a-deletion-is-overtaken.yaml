@@ -28,7 +28,7 @@ params:
   perKey: { path: services.changes.perKey, choices: [false, true], label: one message of a key at a time }
   lease: { path: services.changes.lease, choices: [500ms, 2s], label: the queue waits for an answer }
 checks: []
-metrics: [operations ok]
+metrics: [operations-ok]
 predict:
   ask: "The row was deleted at 2 s, the index has removed it, and nobody writes it again. The index's answer to the first write was lost. What does a search find at 4.5 s?"
   at: 2.7s
@@ -37,10 +37,10 @@ predict:
   seen: 4.51s
   why: The queue had no answer to its first message, so it delivered the row again. The index cannot tell that it is old.
 claims:
-  - { say: "The index carries out the deletion.", expect: "outcome(reader1, 1) == ok and answer(reader1, 1) == none" }
-  - { say: "Two seconds later it has the row again, and the database has not.", expect: "answer(reader1, 2) == 1 and outcome(editor1, 3) == ok and answer(editor1, 3) == none" }
-  - { say: "If the queue waits for a message before it sends the next one of the same key, the deletion comes late, and last.", with: { perKey: true }, expect: "answer(reader1, 1) == 1 and outcome(reader1, 2) == ok and answer(reader1, 2) == none" }
-  - { say: "A row that is delivered again before its deletion does no harm.", with: { lease: 500ms }, expect: "outcome(reader1, 2) == ok and answer(reader1, 2) == none" }
+  - { say: "The index carries out the deletion.", expect: "outcome(reader1, 1) == ok and result(reader1, 1) == none" }
+  - { say: "Two seconds later it has the row again, and the database has not.", expect: "result(reader1, 2) == 1 and outcome(editor1, 3) == ok and result(editor1, 3) == none" }
+  - { say: "If the queue waits for a message before it sends the next one of the same key, the deletion comes late, and last.", with: { perKey: true }, expect: "result(reader1, 1) == 1 and outcome(reader1, 2) == ok and result(reader1, 2) == none" }
+  - { say: "A row that is delivered again before its deletion does no harm.", with: { lease: 500ms }, expect: "outcome(reader1, 2) == ok and result(reader1, 2) == none" }
 lesson: ./a-deletion-is-overtaken.md
 next: replication/text-merge
 view: { selected: search1 }

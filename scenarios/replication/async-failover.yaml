@@ -31,7 +31,7 @@ params:
   failover: { path: cluster.options.failover, choices: [automatic, manual] }
   cut: { path: "faults[0].at", choices: [1s, 1110ms], label: n1 is cut off }
 checks: [linearizable: invalid, primary-backup/*]
-metrics: [operations ok, operations info, discarded, stale-reads, write latency mean]
+metrics: [operations-ok, operations-info, discarded-writes, stale-reads, write-latency mean]
 predict:
   ask: "n1 has acknowledged x = 2 and crashes 40 ms later; n2 takes over. What does c2 read at 2 s?"
   at: 1.2s
@@ -42,9 +42,9 @@ predict:
 claims:
   - { say: "c1 is told that x = 2 is written.", expect: "outcome(c1, 2) == ok" }
   - { say: "n2 takes over within half a second of the crash.", expect: "count(failover, from=1.15s, to=1.65s) == 1 and leader(at=2s) == n2" }
-  - { say: "On n2, x is 1.", expect: "answer(c2, 2) == 1" }
+  - { say: "On n2, x is 1.", expect: "result(c2, 2) == 1" }
   - { say: "After its restart n1 follows n2 and takes over n2's log.", expect: "role(n1, at=4s) == backup and count(truncate, from=2.5s) == 1" }
-  - { say: "The 2 never comes back.", expect: "answer(c2, 4) == 3" }
+  - { say: "The 2 never comes back.", expect: "result(c2, 4) == 3" }
   - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./async-failover.md
 next: replication/the-old-primary-wakes-up

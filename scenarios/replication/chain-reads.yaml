@@ -23,7 +23,7 @@ params:
   asked: { path: workload.reads, choices: [leader-hint, random], label: whom readers ask }
   latency: { path: network.latency, choices: [1ms, 5ms, 20ms] }
 checks: [linearizable, chain/*]
-metrics: [read latency p50, write latency p50, read latency min, write latency min, operations ok]
+metrics: [read-latency p50, write-latency p50, read-latency min, write-latency min, operations-ok]
 predict:
   ask: "Four servers, 5 ms from node to node, 2 ms for a sync. A read takes 10 ms. How long does a write take?"
   at: 100ms
@@ -31,9 +31,9 @@ predict:
   answer: 2
   why: "5 ms to the head, then four disks and three links: 2 + 5 + 2 + 5 + 2 + 5 + 2, and 5 ms from the tail to the client. Nobody waits for the acknowledgements between servers."
 claims:
-  - { say: "A read takes 10 ms: one round trip to one server.", expect: "metric(read latency p50) == 10ms" }
-  - { say: "The fastest write takes 33 ms: it has to pass every link and every disk of the chain.", expect: "metric(write latency min) == 33ms" }
-  - { say: "So most writes take more than three times as long as most reads.", expect: "metric(write latency p50) > 3 * metric(read latency p50)" }
+  - { say: "A read takes 10 ms: one round trip to one server.", expect: "metric(read-latency p50) == 10ms" }
+  - { say: "The fastest write takes 33 ms: it has to pass every link and every disk of the chain.", expect: "metric(write-latency min) == 33ms" }
+  - { say: "So most writes take more than three times as long as most reads.", expect: "metric(write-latency p50) > 3 * metric(read-latency p50)" }
   - { say: "The server that answers always has the latest value.", expect: "metric(stale-reads) == 0 and check(linearizable) == valid" }
   - { say: "A server never has an update that one before it lacks.", expect: "check(chain/update-propagation) == valid" }
 lesson: ./chain-reads.md

@@ -29,7 +29,7 @@ params:
   who: { path: "faults[0].crash", choices: [n2, n3, n4, n1], label: who crashes }
   timeout: { path: cluster.options.failureTimeout, choices: [150ms, 300ms, 600ms], label: failure timeout }
 checks: [linearizable, chain/*]
-metrics: [operations ok, operations info, write latency max, read latency max]
+metrics: [operations-ok, operations-info, write-latency max, read-latency max]
 predict:
   ask: "c1's write of 2 has passed n2 and n3 when the tail n4 crashes. What becomes of the write?"
   at: 1014ms
@@ -39,9 +39,9 @@ predict:
   why: n3 remembers which updates it sent and n4 did not acknowledge. As the new tail it answers them.
 claims:
   - { say: "By 1.5 s the master has removed n4, and n3 is the tail.", expect: "role(n3, at=1.5s) == tail and count(failover, from=1s, to=1.5s) == 1" }
-  - { say: "c1's write is answered, but after more than 250 ms.", expect: "outcome(c1, 2) == ok and metric(write latency max) > 250ms" }
-  - { say: "A read from the new tail finds this write.", expect: "answer(c2, 2) == 2" }
-  - { say: "n4 returns as the tail, with all updates that it had missed.", expect: "role(n4, at=3s) == tail and role(n3, at=3s) == middle and answer(c2, 3) == 3" }
+  - { say: "c1's write is answered, but after more than 250 ms.", expect: "outcome(c1, 2) == ok and metric(write-latency max) > 250ms" }
+  - { say: "A read from the new tail finds this write.", expect: "result(c2, 2) == 2" }
+  - { say: "n4 returns as the tail, with all updates that it had missed.", expect: "role(n4, at=3s) == tail and role(n3, at=3s) == middle and result(c2, 3) == 3" }
   - { say: "At no time did a server have an update that one before it lacked.", expect: "check(chain/update-propagation) == valid and check(linearizable) == valid" }
 lesson: ./chain-tail-fails.md
 next: replication/quorum-overlap

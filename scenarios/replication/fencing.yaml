@@ -31,7 +31,7 @@ params:
   fencing: { path: cluster.options.fencing, choices: [true, false] }
   mode: { path: cluster.options.mode, choices: [async, semi-sync, sync], label: replication }
 checks: [linearizable, primary-backup/*]
-metrics: [operations ok, operations info, stale-reads]
+metrics: [operations-ok, operations-info, stale-reads]
 predict:
   ask: "n1 and n2 cannot hear each other, n3 hears both. n2 has taken over at 1.3 s. What does n1 do when c1 writes 3 at 1.9 s?"
   at: 1.8s
@@ -43,7 +43,7 @@ claims:
   - { say: "n2 takes over with n3's promise.", expect: "leader(at=2s) == n2 and count(failover) == 1" }
   - { say: "n3 refuses n1, which steps down. One primary is left.", expect: "count(fenced) >= 1 and leaders(at=1.5s) == 1 and role(n1, at=1.5s) == backup" }
   - { say: "c1's write and read at n1 do not succeed.", expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail" }
-  - { say: "c2's write is acknowledged, and it stays.", expect: "outcome(c2, 1) == ok and answer(c2, 2) == 2 and answer(c2, 3) == 2" }
+  - { say: "c2's write is acknowledged, and it stays.", expect: "outcome(c2, 1) == ok and result(c2, 2) == 2 and result(c2, 3) == 2" }
   - { say: "All answers together fit a single register.", expect: "check(linearizable) == valid" }
 lesson: ./fencing.md
 next: replication/chain-reads

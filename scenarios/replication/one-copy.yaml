@@ -30,7 +30,7 @@ params:
   crash: { path: "faults[0].at", choices: [1s, 1010ms], label: the crash }
   sync: { path: cluster.disk.sync, choices: ["0", 5ms, 20ms], label: sync }
 checks: [linearizable]
-metrics: [operations ok, operations info, operations fail, read latency mean, write latency mean]
+metrics: [operations-ok, operations-info, operations-fail, read-latency mean, write-latency mean]
 predict:
   ask: "c1's write of 2 reaches n1 15 ms before the crash; a sync takes 20 ms. What does c2 read at 3.2 s, when n1 is back?"
   at: 990ms
@@ -39,11 +39,11 @@ predict:
   seen: 3.22s
   why: n1 reads its disk when it restarts. The 1 is on it. The sync for the 2 had not completed, and n1 had not acknowledged it.
 claims:
-  - { say: "The write of 1 is acknowledged, and read.", expect: "outcome(c1, 1) == ok and answer(c2, 1) == 1" }
+  - { say: "The write of 1 is acknowledged, and read.", expect: "outcome(c1, 1) == ok and result(c2, 1) == 1" }
   - { say: "c1 never learns what became of its 2.", expect: "outcome(c1, 2) == info" }
   - { say: "While n1 is down no client is answered, although two other nodes are up.", expect: "outcome(c2, 2) == fail" }
-  - { say: "After its restart n1 has what was on its disk.", expect: "answer(c2, 3) == 1" }
-  - { say: "Then it works as before.", expect: "outcome(c1, 3) == ok and answer(c2, 4) == 3" }
+  - { say: "After its restart n1 has what was on its disk.", expect: "result(c2, 3) == 1" }
+  - { say: "Then it works as before.", expect: "outcome(c1, 3) == ok and result(c2, 4) == 3" }
   - { say: "All answers together fit a single register.", expect: "check(linearizable) == valid" }
 lesson: ./one-copy.md
 next: replication/what-a-write-waits-for

@@ -30,7 +30,7 @@ params:
   w: { path: cluster.options.w, choices: [1, 2, 3], label: a write waits for }
   readRepair: { path: cluster.options.readRepair, choices: [true, false], label: read repair }
 checks: [linearizable, quorum/*]
-metrics: [stale-reads, operations ok, read latency mean, write latency mean]
+metrics: [stale-reads, operations-ok, read-latency mean, write-latency mean]
 predict:
   ask: "The 2 was written while n3 was cut off, so only n1 and n2 have it. n2 crashes at 3 s. Then c2 asks n3, which knows nothing of the 2. What does c2 read?"
   at: 3.2s
@@ -40,8 +40,8 @@ predict:
   why: n3 waits for two replies. One is its own 1. The other can only come from n1, and it is the 2, the later version.
 claims:
   - { say: "The write of 2 is acknowledged without n3.", expect: "outcome(c1, 2) == ok" }
-  - { say: "c2 reads the 2 from n3.", expect: "answer(c2, 1) == 2" }
-  - { say: "The read also brings n3 up to date.", expect: "count(read-repair, from=3.5s, to=4s) == 1 and answer(c2, 2) == 2" }
+  - { say: "c2 reads the 2 from n3.", expect: "result(c2, 1) == 2" }
+  - { say: "The read also brings n3 up to date.", expect: "count(read-repair, from=3.5s, to=4s) == 1 and result(c2, 2) == 2" }
   - { say: "When n3 is alone it has the latest value, but the read fails.", expect: "outcome(c2, 3) == fail" }
   - { say: "No read is stale.", expect: "metric(stale-reads) == 0 and check(linearizable) == valid" }
 lesson: ./quorum-overlap.md

@@ -21,7 +21,7 @@ params:
   spread: { path: "network.links[0].latencyOf.Write", choices: [1ms, 50ms, 500ms, 2s], label: a copy is under way for }
   readRepair: { path: cluster.options.readRepair, choices: [true, false], label: read repair }
 checks: [linearizable: invalid, quorum/*]
-metrics: [fresh-reads, staleness-versions p50, staleness-versions p99, staleness p50, stale-reads, read latency mean]
+metrics: [fresh-reads, staleness-versions p50, staleness-versions p99, staleness p50, stale-reads, read-latency mean]
 predict:
   ask: A write waits for one of three replicas, a read for one of three, and copies travel slowly. What share of the reads is stale?
   choices: [About 11%, About 33%, About 67%, All but the first]
@@ -30,7 +30,7 @@ predict:
 claims:
   - { say: "About two reads of three are stale.", expect: "metric(fresh-reads) > 23% and metric(fresh-reads) < 43%" }
   - { say: "Half of the reads are at most one version behind, since (2/3)² is less than a half. Some are more than four behind.", expect: "metric(staleness-versions p50) <= 1 and metric(staleness-versions max) > 4" }
-  - { say: "Every operation is answered.", expect: "metric(operations ok) >= metric(operations) - 1" }
+  - { say: "Every operation is answered.", expect: "metric(operations-ok) >= metric(operations) - 1" }
   - { say: "The client reads values older than its own writes.", expect: "check(linearizable) == invalid" }
 lesson: ./quorum-too-small.md
 next: replication/sloppy-quorum

@@ -29,7 +29,7 @@ params:
   sloppy: { path: cluster.options.sloppy, choices: [true, false], label: sloppy }
   crash: { path: "faults[1].at", choices: [5s, 6.8s], label: n4 and n5 crash }
 checks: [linearizable: invalid, quorum/*]
-metrics: [stale-reads, operations ok, operations info, operations fail]
+metrics: [stale-reads, operations-ok, operations-info, operations-fail]
 predict:
   ask: "The key x belongs to n1, n2 and n3, which are never down. Two nodes have acknowledged c1's write of 2, as w = 2 demands, and c1 has read it back. What does c2 read at 7 s?"
   at: 4.5s
@@ -38,11 +38,11 @@ predict:
   seen: 7.03s
   why: n4 and n5 acknowledged the write on behalf of owners that they could not reach. They crashed before they could hand it over.
 claims:
-  - { say: "The write of 2 is acknowledged, and c1 reads it.", expect: "outcome(c1, 2) == ok and answer(c1, 3) == 2" }
+  - { say: "The write of 2 is acknowledged, and c1 reads it.", expect: "outcome(c1, 2) == ok and result(c1, 3) == 2" }
   - { say: "n4 and n5 store it with a hint.", expect: "count(hint, from=3s, to=4s) == 2" }
-  - { say: "Meanwhile c2 reads 1 on the other side, although r + w > n.", expect: "answer(c2, 1) == 1" }
+  - { say: "Meanwhile c2 reads 1 on the other side, although r + w > n.", expect: "result(c2, 1) == 1" }
   - { say: "No write is handed over.", expect: "count(handoff) == 0" }
-  - { say: "With all three owners up and connected, c2 reads 1: the 2 is lost while n4 and n5 are down.", expect: "answer(c2, 2) == 1" }
+  - { say: "With all three owners up and connected, c2 reads 1: the 2 is lost while n4 and n5 are down.", expect: "result(c2, 2) == 1" }
   - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./sloppy-quorum.md
 next: replication/a-deleted-row-returns

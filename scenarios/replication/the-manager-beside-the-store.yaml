@@ -19,7 +19,7 @@ params:
   downAfter: { path: services.sentinel.options.downAfter, choices: [500ms, 1s, 3s, 6s], label: silence that counts as down }
   minReplicas: { path: services.store.options.minReplicas, choices: [0, 1], label: replicas that a write needs }
 checks: [linearizable: invalid]
-metrics: [time-to-leader, time-to-leader-heard, split-brain, discarded of shop, discarded of job]
+metrics: [time-to-leader, time-to-leader-known, split-brain, discarded-writes of shop, discarded-writes of job]
 predict:
   ask: "store1 stood still for 5 s, and store2 or store3 has replaced it. Now it runs again. How long does it go on taking writes?"
   at: 8900ms
@@ -29,15 +29,15 @@ predict:
   why: Nobody tells it at once. The Sentinels ask each node for its role every ten seconds, and wait for eight before they correct it.
 claims:
   - { say: "A replica leads after 1.3 to 2.5 s.", expect: "metric(time-to-leader) > 1.3s and metric(time-to-leader) < 2.5s" }
-  - { say: "The Sentinels name it after 2 to 3.5 s.", expect: "metric(time-to-leader-heard) > 2s and metric(time-to-leader-heard) < 3.5s" }
+  - { say: "The Sentinels name it after 2 to 3.5 s.", expect: "metric(time-to-leader-known) > 2s and metric(time-to-leader-known) < 3.5s" }
   - { say: "The old primary takes writes for ten seconds more.", expect: "metric(split-brain) > 9.5s and metric(split-brain) < 10.5s" }
   - { say: "Two nodes lead at 12 s, one at 21 s.", expect: "leaders(at=12s) == 2 and leaders(at=21s) == 1" }
-  - { say: "The job loses between 200 and 300 acknowledged writes.", expect: "metric(discarded of job) > 200 and metric(discarded of job) < 300" }
-  - { say: "The shop, which listens to the Sentinels, loses none.", expect: "metric(discarded of shop) == 0" }
+  - { say: "The job loses between 200 and 300 acknowledged writes.", expect: "metric(discarded-writes of job) > 200 and metric(discarded-writes of job) < 300" }
+  - { say: "The shop, which listens to the Sentinels, loses none.", expect: "metric(discarded-writes of shop) == 0" }
   # Redis 7.0.15 reports connected_slaves:0 after it resumes, and refuses new writes with NOREPLICAS.
   - say: If a write needs one replica, the job loses fewer than 100 writes.
     with: { minReplicas: 1 }
-    expect: "metric(discarded of job) > 0 and metric(discarded of job) < 100"
+    expect: "metric(discarded-writes of job) > 0 and metric(discarded-writes of job) < 100"
 lesson: ./the-manager-beside-the-store.md
 next: replication/two-primaries
 view: { selected: store1 }

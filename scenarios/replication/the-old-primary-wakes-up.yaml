@@ -39,7 +39,7 @@ params:
   mode: { path: cluster.options.mode, choices: [async, semi-sync], label: replication }
   isolated: { path: "faults[1].for", choices: [5s, 9s, 14s], label: n1 is not told for }
 checks: [linearizable: invalid, primary-backup/*]
-metrics: [lost-updates, operations ok, time-to-leader]
+metrics: [lost-updates, operations-ok, time-to-leader]
 predict:
   ask: "n1 stood still for 4 s, and n2 has replaced it. Now n1 runs again, and c1 sends it 500 writes a second. What becomes of them?"
   at: 5900ms
@@ -50,8 +50,8 @@ predict:
 claims:
   - { say: "n2 takes over after 1.4 to 2.4 s.", expect: "leader(at=5s) == n2 and metric(time-to-leader) > 1383ms and metric(time-to-leader) < 2407ms" }
   - { say: "There is one primary just before 6 s, and there are two at 7 s and still at 15 s.", expect: "leaders(at=5.9s) == 1 and leaders(at=7s) == 2 and leaders(at=15s) == 2" }
-  - { say: "n1 acknowledges c2's write, and c2 reads it back.", expect: "outcome(c2, 2) == ok and answer(c2, 3) == 2" }
-  - { say: "At n2 the write is never seen.", expect: "answer(c3, 2) == 1 and answer(c3, 3) == 1" }
+  - { say: "n1 acknowledges c2's write, and c2 reads it back.", expect: "outcome(c2, 2) == ok and result(c2, 3) == 2" }
+  - { say: "At n2 the write is never seen.", expect: "result(c3, 2) == 1 and result(c3, 3) == 1" }
   - { say: "When n1 hears of n2 it steps down and discards ten seconds of writes.", expect: "role(n1, at=17s) == backup and count(truncate, from=15s) == 1" }
   - { say: "Between 2,700 and 6,300 acknowledged writes are lost.", expect: "metric(lost-updates) > 2700 and metric(lost-updates) < 6300" }
   - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }

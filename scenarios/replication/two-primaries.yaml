@@ -31,7 +31,7 @@ params:
   fencing: { path: cluster.options.fencing, choices: [false, true] }
   mode: { path: cluster.options.mode, choices: [async, semi-sync, sync], label: replication }
 checks: [linearizable: invalid, primary-backup/*]
-metrics: [operations ok, operations info, stale-reads]
+metrics: [operations-ok, operations-info, stale-reads]
 predict:
   ask: "Since 1.3 s both n1 and n2 lead. c2's write of 2 and c1's of 3 were acknowledged. The cut heals at 3 s. What does c2 read at 4 s?"
   at: 2.8s
@@ -42,10 +42,10 @@ predict:
 claims:
   - { say: "Two nodes lead while the link is broken.", expect: "leaders(at=1.5s) == 2 and leaders(at=2.9s) == 2" }
   - { say: "Both acknowledge a write.", expect: "outcome(c2, 1) == ok and outcome(c1, 2) == ok" }
-  - { say: "Each client reads its own value.", expect: "answer(c2, 2) == 2 and answer(c1, 3) == 3" }
+  - { say: "Each client reads its own value.", expect: "result(c2, 2) == 2 and result(c1, 3) == 3" }
   - { say: "n3 cuts its log back more than ten times, for one primary and then for the other.", expect: "count(truncate, from=1.3s, to=3s) > 10" }
   - { say: "After the heal n1 gives way.", expect: "leaders(at=4s) == 1 and leader(at=4s) == n2 and role(n1, at=4s) == backup" }
-  - { say: "The 3 is lost, although it was acknowledged.", expect: "answer(c2, 3) == 2" }
+  - { say: "The 3 is lost, although it was acknowledged.", expect: "result(c2, 3) == 2" }
   - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./two-primaries.md
 next: replication/fencing

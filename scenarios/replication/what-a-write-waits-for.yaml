@@ -28,7 +28,7 @@ params:
   acks: { path: cluster.options.acks, choices: [0, 1, 2], label: backups to wait for }
   unreachable: { path: cluster.options.unreachable, choices: [block, skip], label: a silent backup }
 checks: [linearizable, primary-backup/*]
-metrics: [write latency min, write latency p50, write latency max, operations ok]
+metrics: [write-latency min, write-latency p50, write-latency max, operations-ok]
 predict:
   ask: "n1 waits for one backup's disk. n2 is 5 ms away, n3 40 ms. From 3.5 s on, n2 is silent for a second. What happens to writes?"
   at: 3.4s
@@ -36,10 +36,10 @@ predict:
   answer: 2
   why: One acknowledgement is enough, from either backup. n3's takes 40 ms each way and a sync.
 claims:
-  - { say: "A write takes 22 ms: to n1, to the near backup and its disk, and back.", expect: "metric(write latency min) == 22ms" }
-  - { say: "While the far backup is silent, writes still take less than 30 ms.", expect: "metric(write latency max, from=2s, to=3s) < 30ms" }
-  - { say: "While the near one is silent, writes wait for the far one: the median is above 80 ms.", expect: "metric(write latency p50, from=3.6s, to=4.4s) > 80ms" }
-  - { say: "No write takes 200 ms or more, and no acknowledged write is lost.", expect: "metric(write latency max) < 200ms and check(primary-backup/acknowledged-survives) == valid" }
+  - { say: "A write takes 22 ms: to n1, to the near backup and its disk, and back.", expect: "metric(write-latency min) == 22ms" }
+  - { say: "While the far backup is silent, writes still take less than 30 ms.", expect: "metric(write-latency max, from=2s, to=3s) < 30ms" }
+  - { say: "While the near one is silent, writes wait for the far one: the median is above 80 ms.", expect: "metric(write-latency p50, from=3.6s, to=4.4s) > 80ms" }
+  - { say: "No write takes 200 ms or more, and no acknowledged write is lost.", expect: "metric(write-latency max) < 200ms and check(primary-backup/durability) == valid" }
 lesson: ./what-a-write-waits-for.md
 next: replication/async-failover
 view: { selected: n1 }

@@ -35,8 +35,8 @@ predict:
   why: Her timestamp is the latest time that it could be, 20 ms ahead. It has certainly passed when the earliest time that it could be, 20 ms behind, is later.
 claims:
   - { say: "Ann waits for more than 40 ms, twice an uncertainty of 20 ms.", expect: "metric(latency max) > 40ms" }
-  - { say: "Ben sees nothing at 520 ms, but Ann has not been told yet.", expect: 'answer(ben, 1) == ''[["r","x",null],["r","y",null]]''' }
-  - { say: "Every read after her answer finds the post.", expect: 'answer(ben, 2) == ''[["r","x",[1]],["r","y",[1]]]''' }
+  - { say: "Ben sees nothing at 520 ms, but Ann has not been told yet.", expect: 'result(ben, 1) == ''[["r","x",null],["r","y",null]]''' }
+  - { say: "Every read after her answer finds the post.", expect: 'result(ben, 2) == ''[["r","x",[1]],["r","y",[1]]]''' }
   - { say: "The order of the timestamps is the order in which things happened.", expect: "check(strict-serializable) == valid" }
 lesson: ./commit-wait.md
 next: transactions/the-coordinator-dies

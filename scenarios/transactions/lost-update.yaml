@@ -33,7 +33,7 @@ predict:
   why: A write lock only keeps the two writes apart. The database does not check whether the seat is still free, as Ben had read.
 claims:
   - { say: "Both are told that they have it.", expect: "outcome(ann, 1) == ok and outcome(ben, 1) == ok" }
-  - { say: "In the end the seat is Ben's.", expect: 'answer(eve, 2) == ''[["r","seat","ben"]]''' }
+  - { say: "In the end the seat is Ben's.", expect: 'result(eve, 2) == ''[["r","seat","ben"]]''' }
   - { say: "Read committed holds.", expect: "check(read-committed) == valid" }
   - { say: "An update is lost, which snapshot isolation and serializable do not allow.", expect: "check(snapshot-isolation) == invalid and check(serializable) == invalid" }
 lesson: ./lost-update.md

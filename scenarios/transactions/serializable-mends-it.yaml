@@ -34,7 +34,7 @@ predict:
   why: An older transaction aborts a younger one that is in its way. Only younger ones wait, so there is no deadlock.
 claims:
   - { say: "Ann goes off duty; Ben is told that his transaction did not happen.", expect: "outcome(ann, 1) == ok and outcome(ben, 1) == fail" }
-  - { say: "Ben is on duty.", expect: 'answer(eve, 2) == ''[["r","ann","out"],["r","ben","in"]]''' }
+  - { say: "Ben is on duty.", expect: 'result(eve, 2) == ''[["r","ann","out"],["r","ben","in"]]''' }
   - { say: "One transaction was aborted.", expect: "count(abort) == 1" }
   - { say: "The history is serializable, in the order in which things happened.", expect: "check(strict-serializable) == valid" }
 lesson: ./serializable-mends-it.md

@@ -35,8 +35,8 @@ predict:
   why: Ann's timestamp comes from a fast clock, Ben's from a slow one. By the timestamps he looked before she wrote.
 claims:
   - { say: "Ann is told of her commit within 20 ms, before Ben looks.", expect: "outcome(ann, 1) == ok and metric(latency max) < 20ms" }
-  - { say: "Ben sees nothing of it at 520 ms.", expect: 'answer(ben, 1) == ''[["r","x",null],["r","y",null]]''' }
-  - { say: "Later he sees both halves.", expect: 'answer(ben, 2) == ''[["r","x",[1]],["r","y",[1]]]''' }
+  - { say: "Ben sees nothing of it at 520 ms.", expect: 'result(ben, 1) == ''[["r","x",null],["r","y",null]]''' }
+  - { say: "Later he sees both halves.", expect: 'result(ben, 2) == ''[["r","x",[1]],["r","y",[1]]]''' }
   - { say: "In the order of the timestamps all answers are correct.", expect: "check(serializable) == valid" }
   - { say: "This is not the order in which things happened.", expect: "check(strict-serializable) == invalid" }
 lesson: ./without-commit-wait.md

@@ -34,8 +34,8 @@ predict:
   why: They write different keys, so there is no conflict. Each reads the snapshot from its own beginning.
 claims:
   - say: "Each read that both are on duty, and each committed."
-    expect: 'answer(ann, 1) == ''[["r","ann","in"],["r","ben","in"],["w","ann","out"]]'' and answer(ben, 1) == ''[["r","ann","in"],["r","ben","in"],["w","ben","out"]]'''
-  - { say: "Nobody is on duty.", expect: 'answer(eve, 2) == ''[["r","ann","out"],["r","ben","out"]]''' }
+    expect: 'result(ann, 1) == ''[["r","ann","in"],["r","ben","in"],["w","ann","out"]]'' and result(ben, 1) == ''[["r","ann","in"],["r","ben","in"],["w","ben","out"]]'''
+  - { say: "Nobody is on duty.", expect: 'result(eve, 2) == ''[["r","ann","out"],["r","ben","out"]]''' }
   - { say: "Snapshot isolation holds.", expect: "check(snapshot-isolation) == valid and check(transactional/first-committer-wins) == valid" }
   - { say: "The history is not serializable: neither transaction can come first.", expect: "check(serializable) == invalid" }
 lesson: ./write-skew.md

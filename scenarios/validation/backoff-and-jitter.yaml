@@ -20,7 +20,7 @@ run: { until: 20s }
 params:
   jitter: { path: clients.people.policy.retry.jitter, choices: [100%, 50%..100%, 0%..100%], label: share of the wait }
 checks: []
-metrics: [cas, time-to-finish]
+metrics: [cas, completion-time]
 claims:
-  - { say: "Every client has written in the end.", expect: "metric(cas ok) == 100" }
+  - { say: "Every client has written in the end.", expect: "metric(cas-ok) == 100" }
   - { say: "Most of the writes came too late.", expect: "metric(cas) > 500" }

@@ -20,9 +20,9 @@ params:
   nodes: { path: cluster.nodes, choices: [3, 5, 7, 9] }
   latency: { path: "network.links[0].latency", label: round trip }
 checks: [linearizable, raft/*]
-metrics: [write latency mean, write latency p50, write latency p99, writes ok]
+metrics: [write-latency mean, write-latency p50, write-latency p99, writes-ok]
 claims:
   - say: Every write is answered.
-    expect: metric(operations ok) >= metric(operations) - 1
+    expect: metric(operations-ok) >= metric(operations) - 1
   - say: The mean is near the order statistic of 583 ms.
-    expect: metric(write latency mean) > 540ms and metric(write latency mean) < 630ms
+    expect: metric(write-latency mean) > 540ms and metric(write-latency mean) < 630ms

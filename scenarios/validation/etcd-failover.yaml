@@ -22,6 +22,6 @@ params:
   checkQuorum: { path: cluster.options.checkQuorum, choices: [true, false], label: CheckQuorum }
   tick: { path: cluster.options.tick, choices: [1ms, 10ms, 50ms, 100ms] }
 checks: [raft/election-safety]
-metrics: [time-to-leader, term-rise, elections]
+metrics: [time-to-leader, term-increase, elections]
 claims:
   - { say: "A new leader is elected, no earlier than 9 ticks after the last heartbeat.", expect: "metric(leaders) == 2 and metric(time-to-leader) > 800ms" }

@@ -31,7 +31,7 @@ params:
   heartbeat: { path: cluster.options.heartbeat }
   latency: { path: network.latency, label: one-way latency }
 checks: [raft/election-safety]
-metrics: [time-to-leader-heard, time-to-leader, elections, split-votes]
+metrics: [time-to-leader-known, time-to-leader, elections, split-votes]
 claims:
   - say: Only the two with the longest logs can be elected first, and with this seed one of them leads in the end.
     expect: leader() == n2 or leader() == n3

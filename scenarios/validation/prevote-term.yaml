@@ -18,7 +18,7 @@ params:
   latency: { path: network.latency, label: one-way latency }
   nodes: { path: cluster.nodes, choices: [5, 7, 9] }
 checks: [raft/*]
-metrics: [term-rise, max-term, elections, leaders]
+metrics: [term-increase, max-term, elections, leaders]
 claims:
   - say: The term is the same before and after.
-    expect: metric(term-rise) == 0
+    expect: metric(term-increase) == 0

@@ -24,6 +24,6 @@ params:
   w: { path: cluster.options.w, choices: [1, 2, 3], label: W }
   after: { path: workload.think, choices: ["0s", "1ms", "5ms", "10ms"], label: read after }
 checks: []
-metrics: [read latency p50, read latency p99.9, write latency p50, write latency p99.9, fresh-reads]
+metrics: [read-latency p50, read-latency p99.9, write-latency p50, write-latency p99.9, fresh-reads]
 claims:
   - { say: "Most reads are fresh at once.", expect: "metric(fresh-reads) > 0.96 and metric(fresh-reads) < 0.985" }

@@ -16,6 +16,6 @@ faults:
   - { at: 11s..13s, crash: store1 }
 run: { until: 28s }
 checks: []
-metrics: [time-to-leader, time-to-leader-heard, split-brain]
+metrics: [time-to-leader, time-to-leader-known, split-brain]
 claims:
-  - { say: "The replica leads within 1.5 s, and is named within 2.5 s.", expect: "metric(time-to-leader) < 1.5s and metric(time-to-leader-heard) < 2.5s" }
+  - { say: "The replica leads within 1.5 s, and is named within 2.5 s.", expect: "metric(time-to-leader) < 1.5s and metric(time-to-leader-known) < 2.5s" }

@@ -19,6 +19,6 @@ faults:
   - { at: "uniform(2s, 3s)", crash: n1 }
 run: { until: 30s }
 checks: [raft/election-safety]
-metrics: [time-to-leader, term-rise]
+metrics: [time-to-leader, term-increase]
 claims:
   - { say: "A new leader is elected.", expect: "metric(leaders) == 2" }

@@ -21,7 +21,7 @@ export interface LoadQuestion {
   readonly unharmed?: SweepSet;
 }
 
-export const COMES_BACK = readCondition("comes-back");
+export const COMES_BACK = readCondition("recovered");
 
 /** Without a range of its own, a load is searched from a quarter of the document's up to twice as much. */
 const USUAL_SPAN = [0.25, 2] as const;

@@ -59,7 +59,7 @@ function describeRun(run: Run): Omit<MatrixCell, "store" | "fault" | "text" | "s
     answeredDuring: shareAnswered(during),
     latencyP99Ms: metrics["latency p99"] ?? null,
     latencyCoverage: covered / Math.max(1, requests),
-    writeP50Ms: metrics["write latency p50"] ?? null,
+    writeP50Ms: metrics["write-latency p50"] ?? null,
     lost: metrics["lost-updates"] ?? null,
     momentUs: violationUs(run, checks) ?? fromUs,
   };

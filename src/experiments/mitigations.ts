@@ -68,7 +68,7 @@ export function readRemedies(source: SweepSource, next?: SweepSource): Remedies 
 
 /** Runs it to its end. `seed`: the same for all that are compared. */
 export function runRemedy(source: SweepSource, { set, atUs }: Remedy, seed: string): RemedyRun {
-  const counts = ["operations", "operations ok", "attempts", "operations in-flight"].map(
+  const counts = ["operations", "operations-ok", "attempts", "operations-in-flight"].map(
     (name) => `${name} from ${atUs / 1e6}s`,
   );
   const measured = [
@@ -108,7 +108,7 @@ function remediesOf(source: SweepSource, scenario: Scenario, load: string): Reme
   const known = new Set(usual.map(signOf));
   const isAbout = (say: string): boolean =>
     scenario.document.claims?.some(
-      (claim) => claim.say === say && /comes-back|recovery-time/.test(claim.expect),
+      (claim) => claim.say === say && /recovered|recovery-time/.test(claim.expect),
     ) ?? false;
   return scenario.claimsElsewhere
     .filter(({ say, set }) => set.length > 0 && set.every(([name]) => name !== load) && isAbout(say))

@@ -7,12 +7,12 @@ import type { Call } from "./call.ts";
  */
 export const TIME_PART = {
   queue: 0,
-  work: 1,
+  service: 1,
   network: 2,
   backoff: 3,
-  pool: 4,
+  "pool-wait": 4,
   store: 5,
-  "earlier attempts": 6,
+  retry: 6,
 } as const;
 
 /** Sums by part, µs. */
@@ -29,8 +29,8 @@ export function addCall(
   nowUs: number,
 ): void {
   sum[TIME_PART.backoff]! += pausedUs;
-  sum[TIME_PART.pool]! += pooledUs;
-  sum[TIME_PART["earlier attempts"]]! += sentUs - sinceUs - pausedUs - pooledUs;
+  sum[TIME_PART["pool-wait"]]! += pooledUs;
+  sum[TIME_PART.retry]! += sentUs - sinceUs - pausedUs - pooledUs;
   addAnswer(sum, nowUs - sentUs, timing);
 }
 
@@ -41,7 +41,7 @@ export function addCall(
 export function addAnswer(sum: TimeParts, tookUs: number, timing: Call["timing"]): void {
   const { spent, queuedUs = 0, cpuUs = 0 } = timing ?? {};
   sum[TIME_PART.queue]! += queuedUs;
-  sum[TIME_PART.work]! += cpuUs;
+  sum[TIME_PART.service]! += cpuUs;
   let wayUs = tookUs - queuedUs - cpuUs;
   if (spent === undefined) {
     sum[TIME_PART.store]! += wayUs;
@@ -62,6 +62,6 @@ export function withReceiverTime(
   if (queuedUs === undefined) return time;
   const sum = time.slice();
   sum[TIME_PART.queue]! += queuedUs;
-  sum[TIME_PART.work]! += cpuUs;
+  sum[TIME_PART.service]! += cpuUs;
   return sum;
 }

@@ -331,7 +331,7 @@ const tooMany: InputError = {
 /** Compiles a branch, and also tracks the peaks of the levels that the charts show. Tracking does not change the run. */
 function specOf({ scenario, seed }: Branch): ClusterSpec {
   const spec = compile(scenario, seed);
-  const charted = ["queued", "lag", "age", "entries"].map((measure) => ({
+  const charted = ["queued", "consumer-lag", "age", "entries"].map((measure) => ({
     measure,
     isAge: measure === "age",
   }));

@@ -80,9 +80,9 @@ function withHeldRequests(
 ): NodeDescription {
   const names = Object.keys(node.program.measures ?? {});
   const count = (node.held?.count ?? 0) + released;
-  if (count === 0 || !names.includes("waiting")) return description;
+  if (count === 0 || !names.includes("queue-length")) return description;
   const measured = measureNode(node, nowUs);
-  const waiting = measured[names.indexOf("waiting")]! + released;
+  const waiting = measured[names.indexOf("queue-length")]! + released;
   const held = `${count} of them since the pause`;
   return {
     ...description,

@@ -5,36 +5,36 @@ import type { ClientState } from "./client.ts";
 
 /** The numbers of a client over time. Hedges and timeouts are counted only if it has a policy. */
 export const clientMeasures: Readonly<Record<string, Measure>> = {
-  begun: { says: "operations begun", kind: "total" },
-  ok: { says: "operations that were answered", kind: "total" },
-  failed: { says: "operations that were not answered and certainly did not happen", kind: "total" },
-  unknown: { says: "operations whose outcome is unknown", kind: "total" },
-  attempts: { says: "requests sent", kind: "total" },
-  resent: { says: "attempts after the first, counted when they are sent", kind: "total" },
-  "completed attempts": { says: "attempts of the requests that have completed", kind: "total" },
-  retries: { says: "requests that repeat a failed one", kind: "total" },
-  hedges: { says: "requests sent beside a slow one", kind: "total" },
-  timeouts: { says: "requests that were not answered in time", kind: "total" },
-  timely: { says: "successful responses that it was waiting for", kind: "total" },
-  late: { says: "successful responses that it no longer waited for", kind: "total" },
+  begun: { says: "operations begun", kind: "counter" },
+  ok: { says: "operations that were answered", kind: "counter" },
+  failed: { says: "operations that were not answered and certainly did not happen", kind: "counter" },
+  unknown: { says: "operations whose outcome is unknown", kind: "counter" },
+  attempts: { says: "requests sent", kind: "counter" },
+  resent: { says: "attempts after the first, counted when they are sent", kind: "counter" },
+  "completed attempts": { says: "attempts of the requests that have completed", kind: "counter" },
+  retries: { says: "requests that repeat a failed one", kind: "counter" },
+  hedges: { says: "requests sent beside a slow one", kind: "counter" },
+  timeouts: { says: "requests that were not answered in time", kind: "counter" },
+  timely: { says: "successful responses that it was waiting for", kind: "counter" },
+  late: { says: "successful responses that it no longer waited for", kind: "counter" },
   kept: {
     says: "requests that the policy did not let out: breaker, limit, room, throttling, budget",
-    kind: "total",
+    kind: "counter",
   },
   load: {
     says: "operations to begin in a second; 0 for a client that waits for its answers first",
-    kind: "level",
+    kind: "gauge",
   },
   "burst in use": {
     says: "requests sent in excess of the sustained rate limit",
-    kind: "level",
+    kind: "gauge",
     role: "burst",
     canChange: (options) => (options as ClientOptions).policy?.limit !== undefined,
   },
   ...Object.fromEntries(
     Object.keys(TIME_PART).map((part) => [
-      `latency ${part}`,
-      { says: `the part of answered operations' time that is ${part}, µs`, kind: "total" },
+      `${part}-time`,
+      { says: `the part of answered operations' time that is ${part}, µs`, kind: "counter" },
     ]),
   ),
 };

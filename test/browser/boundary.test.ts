@@ -16,7 +16,7 @@ run: { until: 14s }
 params:
   load: { path: clients.people.rate, range: [30/s, 90/s] }
 claims:
-  - { say: Nobody asks again., with: { clients.people.policy.retry.attempts: 1 }, expect: metric(comes-back) == 1 }
+  - { say: Nobody asks again., with: { clients.people.policy.retry.attempts: 1 }, expect: metric(recovered) == 1 }
 `;
 
 browserTest(

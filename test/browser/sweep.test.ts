@@ -98,7 +98,7 @@ metrics: [utilization]
   const address = (await documentAddress("two-cores.yaml", service)).replace("#/", "#/sweep/");
   for (const query of [
     "vary=services.s.slots=2,4&seeds=1",
-    "vary=services.s.slots=2,4&keep=metric(answered)>0.5&cost=utilization&seeds=1",
+    "vary=services.s.slots=2,4&keep=metric(availability)>0.5&cost=utilization&seeds=1",
     "vary=services.s.slots=2..4&vary=services.s.work=1ms..9ms&matter=true",
   ]) {
     const { page, problems } = await visit(`${address}?${query}`);
@@ -116,13 +116,13 @@ title: Slow service
 services: { s: { slots: 9, work: 10s } }
 clients: { p: { calls: s, rate: 0.01/s, arrivals: constant, mix: { read: 1 }, policy: {} } }
 run: { until: 900s }
-metrics: [latency mean, latency work]
+metrics: [latency mean, service-time]
 `;
     const address = (await documentAddress("slow-service.yaml", service)).replace("#/", "#/sweep/");
     const vary = "vary=services.s.work=10s,60s,150001ms&seeds=1";
     for (const [chart, query] of Object.entries({
       curve: vary,
-      "trade-off": `${vary}&against=latency+work`,
+      "trade-off": `${vary}&against=service-time`,
       scatter: "vary=services.s.work=100s..150s&vary=services.s.slots=5..9&sample=sobol:4&seeds=1",
     })) {
       const { page, problems } = await openPage(`${address}?${query}`);

@@ -5,8 +5,8 @@ import { small } from "./documents.ts";
 const { run, write } = workplace();
 
 it("lightcone compare runs each setting that a claim names, and judges it there", async () => {
-  const claims = `  - { say: "A message in three is lost", with: { loss: 30% }, expect: "metric(dropped lost) > 100" }
-  - { say: "None is lost", with: { loss: 1% }, expect: "metric(dropped lost) == 0" }
+  const claims = `  - { say: "A message in three is lost", with: { loss: 30% }, expect: "metric(network-dropped loss) > 100" }
+  - { say: "None is lost", with: { loss: 1% }, expect: "metric(network-dropped loss) == 0" }
 `;
   write("claims.yaml", small + claims);
   const { code, out } = await run("compare", "claims.yaml");
@@ -15,7 +15,7 @@ it("lightcone compare runs each setting that a claim names, and judges it there"
   expect(out).toMatch(/✓ valid +Nothing is lost/);
   expect(out).toMatch(/✓ valid +A message in three is lost/);
   expect(out).toMatch(
-    /✗ invalid +None is lost \(metric\(dropped lost\) == 0; found metric\(dropped lost\) is \d+\)/,
+    /✗ invalid +None is lost \(metric\(network-dropped loss\) == 0; found metric\(network-dropped loss\) is \d+\)/,
   );
 });
 
@@ -45,7 +45,7 @@ it("an expected violation is not required of a variant, and results lead the out
   write(
     "cure.yaml",
     `${OUTAGE}checks: [linearizable: invalid]
-claims: [{ say: Cured, with: { cluster.options.failover: manual }, expect: "metric(discarded) == 0" }]`,
+claims: [{ say: Cured, with: { cluster.options.failover: manual }, expect: "metric(discarded-writes) == 0" }]`,
   );
   const { code, out } = await run("compare", "cure.yaml");
   expect(out).toMatch(/^Split brain\n\nResults\n {2}as it is\n {4}✗ Not linearizable \(expected\)\n/);
@@ -79,7 +79,7 @@ it("a check that fails in a variant is named, although every claim holds", async
   write(
     "broken.yaml",
     `${OUTAGE.replace("fencing: false", "fencing: false, failover: manual")}claims:
-  - { say: Writes are lost, with: { cluster.options: { mode: async, fencing: false } }, expect: "metric(discarded) > 0" }`,
+  - { say: Writes are lost, with: { cluster.options: { mode: async, fencing: false } }, expect: "metric(discarded-writes) > 0" }`,
   );
   const { code, out } = await run("compare", "broken.yaml");
   expect(out).toContain("✗ Not linearizable");

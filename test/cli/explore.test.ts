@@ -92,10 +92,10 @@ describe("lightcone model-check", () => {
   it("gives no verdict on invariants that only client operations exercise", async () => {
     const idle = await run("model-check", write("abd.yaml", cluster("abd", "timeouts: 0")));
     expect(idle.code).toBe(2);
-    expect(idle.out).toMatch(/unknown +abd\/tags-rise: .*explore\.operations/);
+    expect(idle.out).toMatch(/unknown +abd\/monotonic-tags: .*explore\.operations/);
     expect(idle.out).not.toContain("holds");
     const used = await run("model-check", "abd.yaml", "--set", "explore.operations=[{ write: [x, 1] }]");
-    expect([used.code, used.out]).toEqual([0, expect.stringContaining("holds     abd/tags-rise\n")]);
+    expect([used.code, used.out]).toEqual([0, expect.stringContaining("holds     abd/monotonic-tags\n")]);
   });
 
   it("says that an invariant was checked without client operations", async () => {

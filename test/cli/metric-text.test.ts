@@ -2,9 +2,9 @@ import { expect, it } from "vitest";
 import { metricText } from "../../src/cli/commands/run/run.ts";
 
 it.each([
-  ["answered", 0.8729, "0.872"],
-  ["answered from 5s", 0.29, "0.29"],
-  ["answered", 0.9999, "0.9999"],
+  ["availability", 0.8729, "0.872"],
+  ["availability from 5s", 0.29, "0.29"],
+  ["availability", 0.9999, "0.9999"],
   ["utilization", 0.8729, "0.873"],
 ])("rounds only an availability down, as the summary does: %s of %d", (name, value, text) => {
   expect(metricText(name, value)).toBe(text);

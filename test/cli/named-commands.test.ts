@@ -66,7 +66,7 @@ clients: { p: { calls: s, rate: 5/s, mix: { read: 1 }, policy: {} }, batch: { ca
 run: { until: 10s }`,
     ),
     ..."--threshold 7 --splits 10 --workers 1 --gauge".split(" "),
-    "waiting of s",
+    "queue-length of s",
   );
 
 it("recommends a command that works if the scenario is not stationary", async () => {
@@ -77,7 +77,7 @@ it("recommends a command that works if the scenario is not stationary", async ()
   const answer = await run(...words.map((word) => word.replace("FILE", "queue.yaml")), "--workers", "1");
   expect(answer).toMatchObject({
     code: 0,
-    out: expect.stringContaining("time until waiting >= 7") as string,
+    out: expect.stringContaining("time-until queue-length >= 7") as string,
   });
 });
 

@@ -32,7 +32,7 @@ it.each([
   "model-check --max-states 1 --out",
   "fuzz --max-runs 1 --out",
   "shrink --out",
-  "rare-event --gauge waiting --threshold 2 --out",
+  "rare-event --gauge queue-length --threshold 2 --out",
   "threshold --vary loss=0..1 --condition elected --out",
   "cache-replay --svg",
   "check --report",

@@ -33,7 +33,7 @@ const COMMANDS: Record<string, readonly string[]> = {
     condition,
   ],
   threshold: ["threshold", "--vary", "network.loss=0..0.1", "--condition", condition],
-  "rare-event": ["rare-event", "--gauge", "waiting", "--threshold", "3"],
+  "rare-event": ["rare-event", "--gauge", "queue-length", "--threshold", "3"],
 };
 
 async function expectInputError(command: string, flags: readonly string[], problem: string): Promise<void> {

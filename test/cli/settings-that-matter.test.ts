@@ -159,7 +159,16 @@ metrics: [latency mean from 99s]
 claims: [{ say: Only the original run is this long., expect: "metric(operations, from=99s) >= 0" }]
 `;
   write("queue.yaml", queue);
-  const level = ["--gauge", "waiting + busy", "--threshold", "6", "--splits", "30", "--precision", "50%"];
+  const level = [
+    "--gauge",
+    "queue-length + active",
+    "--threshold",
+    "6",
+    "--splits",
+    "30",
+    "--precision",
+    "50%",
+  ];
   const { code, out, err } = await run(
     "rare-event",
     "queue.yaml",

@@ -59,7 +59,7 @@ it("abridges a long list of untriggered settings, except in JSON", async () => {
 
 it.each([
   "sweep --seeds 2 --vary services.s.work=1ms,2ms",
-  "optimize --max-runs 100 --constraint metric(answered)>1 --minimize services.s.room",
+  "optimize --max-runs 100 --constraint metric(availability)>1 --minimize services.s.room",
 ])("%s names only the varied setting that changed no run", async (line) => {
   const [command, ...flags] = `${line} --workers 1 --vary services.s.room=50,60,70`.split(" ");
   const { err } = await run(command!, write("a.yaml", SOURCE), ...flags);
@@ -82,7 +82,7 @@ it.each([
 it("cheapest warns that utilization ignores cores if it is the cost", async () => {
   const file = write("cores.yaml", SOURCE.replace("cancels: true", "cores: 2"));
   const flags =
-    "--max-runs 100 --workers 1 --constraint metric(answered)>1 --minimize utilization --vary services.s.slots=2,3";
+    "--max-runs 100 --workers 1 --constraint metric(availability)>1 --minimize utilization --vary services.s.slots=2,3";
   const { err } = await run("optimize", file, ...flags.split(" "));
   expect(err).toContain('"utilization" counts slots');
 });

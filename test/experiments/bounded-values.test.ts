@@ -15,7 +15,7 @@ clients: { c: { calls: q, rate: 2/s, arrivals: constant, mix: { write: 1 }, poli
 network: { latency: 1ms }
 faults: [{ at: 11s, pause: w1, for: 4s }]
 run: { until: 650s }
-metrics: [oldest message, recovery-time]
+metrics: [queue-age max, recovery-time]
 `;
 
 function rowsOf(path: string, values: string[], text = SOURCE): SweepRow[] {
@@ -57,7 +57,7 @@ it("reports recovery times from coarse samples, and finds no effect of the time 
     low: -700,
     high: 300,
   });
-  expect(differenceOf(rows, "oldest message")).not.toHaveProperty("bounded");
+  expect(differenceOf(rows, "queue-age max")).not.toHaveProperty("bounded");
 
   const cell = createCell([{ kind: "metric", name: "recovery-time" }]);
   for (const row of rows) addRow(cell, row);
@@ -68,10 +68,10 @@ it("reports an age that is still rising, and does not compare it", () => {
   const rows = rowsOf("faults[0].for", ["4s", "1000s"]);
   expect(warningsOf(rows)).toEqual([
     expect.stringMatching(
-      /^"oldest message" is known only within bounds in 2 of 4 runs, such as at least 638999 ms/,
+      /^"queue-age max" is known only within bounds in 2 of 4 runs, such as at least 638999 ms/,
     ),
   ]);
-  expect(differenceOf(rows, "oldest message")).toEqual({ pairs: 2, bounded: 2 });
+  expect(differenceOf(rows, "queue-age max")).toEqual({ pairs: 2, bounded: 2 });
 });
 
 it("does not drop runs that end before their event", () => {

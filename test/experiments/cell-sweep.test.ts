@@ -86,11 +86,11 @@ it("leaves room where every run came back: ten of ten are no certainty, nor is a
     against: ["load", "a"],
     replication: { confidence: 0.95, mostRuns: 10 },
   } as const;
-  const [, { metrics, difference }] = sweep({ changes, metric: "comes-back" }, () => 1) as [
+  const [, { metrics, difference }] = sweep({ changes, metric: "recovered" }, () => 1) as [
     unknown,
     ReturnType<typeof sweep>[0],
   ];
   // 0.025^(1/10), by Clopper & Pearson.
-  expect(metrics["comes-back"]!.low).toBeCloseTo(0.6915, 4);
-  expect(difference!["comes-back"]!.low).toBeLessThan(-0.3);
+  expect(metrics["recovered"]!.low).toBeCloseTo(0.6915, 4);
+  expect(difference!["recovered"]!.low).toBeLessThan(-0.3);
 });

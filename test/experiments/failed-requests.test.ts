@@ -9,7 +9,7 @@ import {
 
 /** Searches among service times for a service that has no queue and gets a request every 10 ms, directly or from a `queue` with these options. */
 function answerFor(work: string, queue?: string): string {
-  const condition = readCondition("metric(longest queue) < 100");
+  const condition = readCondition("metric(queue-length max) < 100");
   const text = `lightcone: 1
 title: T
 services: { s: { work: 1ms, room: 1 }, ${queue === undefined ? "" : `q: { program: queue, calls: s, ${queue} }`} }
@@ -60,7 +60,7 @@ describe("the answer of a search", () => {
 });
 
 it("counts failed requests as covered by an availability in the evidence of a search", () => {
-  const condition = readCondition("metric(answered) > 0.99");
+  const condition = readCondition("metric(availability) > 0.99");
   const text = `lightcone: 1
 title: T
 services: { s: { work: 1ms, limit: 10/s } }

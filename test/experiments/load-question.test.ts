@@ -39,7 +39,7 @@ test("without a parameter the range lies around the document's load, unless one 
 });
 
 test("what the lesson measures is no hindrance to other settings", () => {
-  const text = shop("rate: 60/s", `${crash}\nmetrics: [throughput from 15s]`);
+  const text = shop("rate: 60/s", `${crash}\nmetrics: [goodput from 15s]`);
   const set = [["run.until", "9s"]] as const;
   const read = readLoadQuestion({ file: "shop.yaml", text, set });
   expect(read.ok && read.value.untilUs).toBe(9_000_000);

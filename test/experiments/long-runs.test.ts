@@ -77,7 +77,7 @@ services:
 clients: { c: { calls: q, script: [{ at: 10ms, client: c1, write: [a, 1] }, { at: 8s, client: c1, write: [b, 1] }] } }
 faults: [{ at: 2s, crash: w, for: 1s }, { at: 9s, pause: w }]
 run: { until: 20s }`;
-  const condition = `metric(messages lost) ${limit}`;
+  const condition = `metric(messages-lost) ${limit}`;
   const { tried } = cheapest(text, condition, "services.w.slots", ["1"]);
   expect(tried[0]!.verdict).toBe(verdict);
 });
@@ -115,7 +115,7 @@ describe("boundary", () => {
   it("reports that a burst allowance raises the threshold of a short run", () => {
     // The bucket admits 50/s + 8 / 2 s = 54/s in the run, and 50.4/s in a long one.
     const limited = scenario("s: { work: 1ms, limit: { rate: 50/s, burst: 8 } }");
-    const { safe, point, contradictions } = boundary(limited, "metric(operations fail) == 0");
+    const { safe, point, contradictions } = boundary(limited, "metric(operations-fail) == 0");
     expect(point).toBeGreaterThan(51);
     expect(safe!.value).toBeLessThanOrEqual(50.4);
     expect(contradictions[0]!.contradiction).toBe("fails-later");
@@ -181,7 +181,7 @@ describe("cheapest", () => {
   it("does not take a lower limit on a count for a warm-up", () => {
     // A Poisson count with a mean of 20 exceeds 23 in 21% of the runs, and one with a mean of 200 always does.
     const text = scenario("s: { work: 1ms }").replace("arrivals: constant, ", "");
-    const { tried } = cheapest(text, "metric(operations ok) > 23", "clients.users.rate", [
+    const { tried } = cheapest(text, "metric(operations-ok) > 23", "clients.users.rate", [
       "9/s",
       "10/s",
       "30/s",
@@ -198,10 +198,10 @@ describe("cheapest", () => {
   });
 
   it.each([
-    "metric(operations ok) < 110",
-    "not (metric(operations ok) >= 110)",
-    "metric(operations ok) * 2 < 220",
-    "0 < 11 * 5 - metric(operations ok) / 2",
+    "metric(operations-ok) < 110",
+    "not (metric(operations-ok) >= 110)",
+    "metric(operations-ok) * 2 < 220",
+    "0 < 11 * 5 - metric(operations-ok) / 2",
   ])("neither rejects nor confirms %s only because a long run has more", (condition) => {
     // At 50/s, about 100 requests succeed in 2 s and 1,000 in 20 s.
     expect(formatCheapest(sizes(condition), (set) => set[0]![1])).toMatch(
@@ -211,11 +211,11 @@ describe("cheapest", () => {
 
   it.each([
     // The server is overloaded from 5 s to 10 s, and healthy again in the last 2 s.
-    ["in the middle", "from: 5s, until: 10s", "metric(answered) > 0.99", "fails", "0 of 4 runs of 20s ("],
+    ["in the middle", "from: 5s, until: 10s", "metric(availability) > 0.99", "fails", "0 of 4 runs of 20s ("],
     [
       "a limit of zero failures in the middle",
       "from: 5s, until: 10s",
-      "metric(operations fail) < 1",
+      "metric(operations-fail) < 1",
       "fails",
       "0 of 4 runs of 20s (",
     ],
@@ -223,7 +223,7 @@ describe("cheapest", () => {
     [
       "at the end",
       "from: 18s",
-      "metric(answered) > 0.8",
+      "metric(availability) > 0.8",
       "undecided",
       "0 of 4 runs of 20s, with 4 undecided (",
     ],

@@ -29,8 +29,8 @@ faults:
   - { at: 3s, crash: shop1, for: 1s }
 run: { until: 14s }
 claims:
-  - { say: Nobody asks again., with: { clients.people.policy.retry.attempts: 1 }, expect: metric(comes-back) == 1 }
-  - { say: It has fewer requests., with: { clients.people.rate: 20/s }, expect: metric(comes-back) == 1 }
+  - { say: Nobody asks again., with: { clients.people.policy.retry.attempts: 1 }, expect: metric(recovered) == 1 }
+  - { say: It has fewer requests., with: { clients.people.rate: 20/s }, expect: metric(recovered) == 1 }
 `;
   const found = readRemedies({ file: "shop.yaml", text, set: [] })!;
   expect(found.list).toMatchObject([{ say: "Nobody asks again.", atUs: 3_000_000, isFromStart: true }]);

@@ -27,7 +27,7 @@ const plan: CheapestPlan = {
     ["slots", numbers(8)],
   ]),
   cost: cost("3*replicas + slots"),
-  condition: readCondition("comes-back"),
+  condition: readCondition("recovered"),
   share: 0.9,
   confidence: 0.95,
   mostRuns: 1_000,
@@ -46,7 +46,7 @@ function search(
         const luck = new RandomStreams(seed).get("luck")();
         const probability = chance(replicas, slots);
         const metrics = {
-          "comes-back": probability === undefined ? null : Number(luck < probability),
+          recovered: probability === undefined ? null : Number(luck < probability),
           price: replicas * slots,
         };
         return { metrics, claims: {} } as unknown as SweepRow;
@@ -78,7 +78,7 @@ describe("the search for the cheapest setting", () => {
         cheapest.take(
           jobs.map(({ seed, set }) => {
             const price = set[0]![1] === "2" ? 11 : 2 + 16 * new RandomStreams(seed).get(trial)();
-            return { metrics: { "comes-back": 1, price } } as unknown as SweepRow;
+            return { metrics: { recovered: 1, price } } as unknown as SweepRow;
           }),
         );
       const { kind, best } = cheapest.result();
@@ -98,7 +98,7 @@ describe("the search for the cheapest setting", () => {
       cheapest.take(
         jobs.map(({ seed, set }) => {
           const sign = (Number(seed) + Number(set[0]![1])) % 2 === 0 ? 1 : -1;
-          return { metrics: { "comes-back": 1, price: 100 * (1 + sign * spread) } } as unknown as SweepRow;
+          return { metrics: { recovered: 1, price: 100 * (1 + sign * spread) } } as unknown as SweepRow;
         }),
       );
     expect(cheapest.result().kind).toBe(kind);
@@ -110,7 +110,7 @@ describe("the search for the cheapest setting", () => {
       cheapest.take(
         jobs.map(({ seed }) => {
           const price = Number(seed) % 2 === 0 ? null : 3;
-          return { metrics: { "comes-back": 1, price } } as unknown as SweepRow;
+          return { metrics: { recovered: 1, price } } as unknown as SweepRow;
         }),
       );
     expect(formatCheapest(cheapest.result(), String)).toContain("cost of 3 (32 of 64 runs gave no cost)");
@@ -129,7 +129,7 @@ describe("the search for the cheapest setting", () => {
       cheapest.take(
         jobs.map(({ seed, set }) => {
           const passed = set[0]![1] === "1" ? Number(seed) % 10 !== 0 : set[0]![1] !== "2";
-          return { metrics: { "comes-back": Number(passed) } } as unknown as SweepRow;
+          return { metrics: { recovered: Number(passed) } } as unknown as SweepRow;
         }),
       );
     expect(formatCheapest(cheapest.result(), String)).toBe(
@@ -171,10 +171,10 @@ it("reads costs", () => {
     ok: true,
     value: { kind: "metric", metric: "messages" },
   });
-  for (const text of ["metric(inside mean of s from 2s)", " metric(inside mean, node=s, from = 2s) "])
+  for (const text of ["metric(in-flight mean of s from 2s)", " metric(in-flight mean, node=s, from = 2s) "])
     expect(readCost(text, ["replicas"])).toEqual({
       ok: true,
-      value: { kind: "metric", metric: "inside mean of s from 2s" },
+      value: { kind: "metric", metric: "in-flight mean of s from 2s" },
     });
   const pause = readCost("pause", ["pause"]);
   expect(pause.ok && pause.value.kind === "known" && pause.value.of([["pause", "200ms"]])).toBe(0.2);
@@ -201,7 +201,7 @@ services: { s: { work: 15ms, room: 1 } }
 clients: { users: { calls: s, mix: { read: 1 }, rate: 100/s, arrivals: constant, policy: {} } }
 network: { latency: 0 }
 run: { until: 2s }`;
-    const condition = readCondition("metric(answered) > 0.4");
+    const condition = readCondition("metric(availability) > 0.4");
     const set = [...conditionSettings(condition), ["metrics", `[${metric}]`] as const];
     const cheapest = new CheapestSearch({ ...plan, points, condition, cost: cost(metric), share: 0.5 });
     for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next()) {
@@ -218,7 +218,7 @@ run: { until: 2s }`;
     ["services.s.work", "20ms"],
   ] as const;
 
-  it.each(["latency mean", "read latency p99", "latency max"])(
+  it.each(["latency mean", "read-latency p99", "latency max"])(
     "cannot lower %s by rejecting requests",
     (metric) => {
       const result = searchWith(metric, [rejecting, serving]);
@@ -248,7 +248,7 @@ describe("a cost that the runs only bound", () => {
       cheapest.take(
         jobs.map(({ seed, set }) => {
           const { price, metricBounds } = set === points[0] ? first(Number(seed)) : second;
-          return { metrics: { "comes-back": 1, price }, metricBounds, claims: {} } as unknown as SweepRow;
+          return { metrics: { recovered: 1, price }, metricBounds, claims: {} } as unknown as SweepRow;
         }),
       );
     return cheapest.result();

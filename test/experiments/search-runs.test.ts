@@ -41,9 +41,9 @@ describe.each(["full", "metrics"])("a latency objective, recording %s", (record)
   ])("cannot be met by %s", (_, service, clients, faults) => {
     for (const condition of [
       "metric(latency p99) < 200ms",
-      "metric(read latency mean) < 200ms",
+      "metric(read-latency mean) < 200ms",
       "not (metric(latency max) > 200ms)",
-      "metric(latency work, from=1s) < 200ms",
+      "metric(service-time, from=1s) < 200ms",
     ])
       expect(evaluate(condition, service, clients, `${faults}\n${run}`).held, condition).toBe(false);
   });
@@ -60,7 +60,7 @@ describe.each(["full", "metrics"])("a latency objective, recording %s", (record)
   });
 
   it("leaves out failures that the condition limits explicitly", () => {
-    const condition = "metric(latency p99) < 16ms and metric(answered) > 0.4";
+    const condition = "metric(latency p99) < 16ms and metric(availability) > 0.4";
     expect(evaluate(condition, "work: 15ms, room: 1", STEADY, run).held).toBe(true);
   });
 });
@@ -74,7 +74,7 @@ it("takes the percentile of all requests, not of the successful ones", () => {
 
 it("counts requests that never complete against availability", () => {
   const more = "faults: [{ at: 5s, pause: s, for: 1h }]\nrun: { until: 10s }";
-  expect(evaluate("metric(answered) > 0.6", "work: 1ms", STEADY, more).held).toBe(false);
+  expect(evaluate("metric(availability) > 0.6", "work: 1ms", STEADY, more).held).toBe(false);
 });
 
 it.each([
@@ -82,7 +82,7 @@ it.each([
   ["client", "work: 1ms", "rate: 100/s, policy: { limit: { rate: 3000/min } }"],
 ])("does not accept a load that is using up the burst allowance of the %s", (_, service, clients) => {
   // The allowance of 3,000 requests lasts for 60 s.
-  const { held, evidence } = evaluate("metric(answered) > 0.99", service, clients);
+  const { held, evidence } = evaluate("metric(availability) > 0.99", service, clients);
   expect([held, evidence]).toEqual([false, expect.stringContaining("in a run of 80s")]);
 });
 
@@ -90,16 +90,17 @@ it("does not accept a size whose concurrency is leaking", () => {
   const service = "slots: 20, work: 1ms, calls: d, policy: {} }, d: { work: 1ms";
   const clients = "rate: 50/s, policy: { timeout: 200ms, retry: { attempts: 3 } }";
   const more = "faults: [{ at: 0s, lossy: [s1, d1], probability: 0.5% }]\nrun: { until: 10s }";
-  expect(evaluate("metric(answered) > 0.99", service, clients, more).held).toBe(false);
+  expect(evaluate("metric(availability) > 0.99", service, clients, more).held).toBe(false);
 });
 
-it.each(["metric(error-budget) < 0.000001", "metric(longest queue) < 5000", "metric(inside mean) < 5000"])(
-  "accepts %s only below the capacity",
-  (condition) => {
-    expect(evaluate(condition, "work: 5ms", STEADY).held).toBe(true);
-    expect(evaluate(condition, "work: 20ms", STEADY).held).toBeUndefined();
-  },
-);
+it.each([
+  "metric(error-budget) < 0.000001",
+  "metric(queue-length max) < 5000",
+  "metric(in-flight mean) < 5000",
+])("accepts %s only below the capacity", (condition) => {
+  expect(evaluate(condition, "work: 5ms", STEADY).held).toBe(true);
+  expect(evaluate(condition, "work: 20ms", STEADY).held).toBeUndefined();
+});
 
 it("counts requests that never complete against the error budget", () => {
   const more = "faults: [{ at: 5s, crash: s }]\nrun: { until: 10s }";
@@ -120,7 +121,7 @@ describe("an overload", () => {
 
   it("is reported as a warning while a buffer hides it from the named clients", () => {
     const queue = "program: queue, room: 5000, calls: w }, w: { work: 20ms";
-    expect(evaluate("metric(answered of users) > 0.99", queue, STEADY)).toMatchObject({
+    expect(evaluate("metric(availability of users) > 0.99", queue, STEADY)).toMatchObject({
       held: true,
       growingBacklog: expect.stringMatching(
         /"s" grew by .* \(measured by continuing the run past its end\)$/,
@@ -134,7 +135,7 @@ describe("an overload", () => {
   });
 });
 
-it.each(["metric(latency max) < 1s", "metric(answered) > 0.99"])(
+it.each(["metric(latency max) < 1s", "metric(availability) > 0.99"])(
   "leaves %s undecided without load",
   (condition) => {
     const { held, evidence } = evaluate(condition, "work: 1ms", "rate: 0/s, policy: {}");
@@ -151,7 +152,7 @@ it("is undecided for a run that stopped early", () => {
 it("extends a run whose backlog is still draining", () => {
   // 400 requests queue up and drain at 11/s, which takes 36 s.
   const more = "faults: [{ at: 4s, pause: s, for: 4s }]\nrun: { until: 16s }";
-  expect(evaluate("comes-back", "work: 9ms", STEADY, more)).toMatchObject({ held: true, extendedTo: "128s" });
+  expect(evaluate("recovered", "work: 9ms", STEADY, more)).toMatchObject({ held: true, extendedTo: "128s" });
 });
 
 describe("a run that is extended until it has recovered", () => {
@@ -162,19 +163,19 @@ describe("a run that is extended until it has recovered", () => {
 title: A service
 services: { s: { work: 9ms } }
 clients: { users: { calls: s, mix: { read: 1 }, ${STEADY} } }
-metrics: [comes-back, operations]
+metrics: [recovered, operations]
 ${more}`;
     const rows = runJobs({ file: "s.yaml", text, set: [] }, [
       { index: 0, seed: "1", set: [], isSearch: true },
     ]);
     expect(rows.ok && rows.value[0]).toMatchObject({
       extendedTo: "20s",
-      metrics: { "comes-back": 1, operations: expect.closeTo(1000, -1) },
+      metrics: { recovered: 1, operations: expect.closeTo(1000, -1) },
     });
   });
 
   it("does not fail a limit on a count because it is longer", () => {
-    const condition = "metric(comes-back) == 1 and metric(operations) < 1100";
+    const condition = "metric(recovered) == 1 and metric(operations) < 1100";
     expect(evaluate(condition, "work: 9ms", STEADY, more).held).not.toBe(false);
   });
 });
@@ -189,7 +190,7 @@ describe.each(["full", "metrics"])("requests in flight at the end, recording %s"
     ["a backlog of few requests", "work: 20ms", "500ms", undefined],
   ])("meet no objective under overload: %s", (_, service, until, meetsLatency) => {
     for (const [condition, expected] of [
-      ["metric(answered) > 0.99", undefined],
+      ["metric(availability) > 0.99", undefined],
       ["metric(latency p99) < 30s", meetsLatency],
     ] as const) {
       const { held, evidence } = evaluate(condition, service, "rate: 100/s, policy: {}", run(until));
@@ -204,14 +205,14 @@ describe.each(["full", "metrics"])("requests in flight at the end, recording %s"
   it("count with their eventual outcome", () => {
     const service = 'work: "mix(95% 1ms, 5% 4s)", slots: 100';
     for (const condition of [
-      "metric(answered) == 1",
+      "metric(availability) == 1",
       "metric(latency max) > 3.9s and metric(latency max) < 4.1s",
     ])
       expect(evaluate(condition, service, STEADY, run("3s")).held, condition).toBe(true);
   });
 
   it("are not mistaken for a backlog while a slow service fills up", () => {
-    expect(evaluate("metric(answered) == 1", "work: 4s, slots: 500", STEADY, run("3s")).held).toBe(true);
+    expect(evaluate("metric(availability) == 1", "work: 4s, slots: 500", STEADY, run("3s")).held).toBe(true);
   });
 
   it("do not include requests that start after the end", () => {
@@ -230,19 +231,19 @@ describe.each(["full", "metrics"])("requests in flight at the end, recording %s"
         `faults: [{ at: 5s, ${fault} }]\n${run("20s")}`,
       ).held;
     expect(held("metric(latency max) < 200ms")).toBe(false);
-    expect(held("metric(latency p99) < 200ms and metric(answered) > 0.1")).toBe(false);
+    expect(held("metric(latency p99) < 200ms and metric(availability) > 0.1")).toBe(false);
     expect(held("metric(latency p99) < 200ms", "pause: s, for: 16s")).toBe(false);
     // The service is up for a quarter of the run.
-    expect(held("metric(answered, to=20s) > 0.24 and metric(answered, to=20s) < 0.26")).toBe(true);
+    expect(held("metric(availability, to=20s) > 0.24 and metric(availability, to=20s) < 0.26")).toBe(true);
     // Without an end, the availability keeps falling.
-    expect(held("metric(answered) > 0.24")).toBe(false);
+    expect(held("metric(availability) > 0.24")).toBe(false);
   });
 });
 
 it.each([
-  "metric(answered) > 0.99 or metric(latency p99) < 200ms",
-  "metric(answered) < 0.99 and metric(latency p99) < 200ms",
-  "(metric(answered) > 0.99 or metric(operations) > 0) and metric(latency p99) < 200ms",
+  "metric(availability) > 0.99 or metric(latency p99) < 200ms",
+  "metric(availability) < 0.99 and metric(latency p99) < 200ms",
+  "(metric(availability) > 0.99 or metric(operations) > 0) and metric(latency p99) < 200ms",
 ])("counts failures as slow if nothing limits them: %s", (condition) => {
   expect(evaluate(condition, "work: 15ms, room: 1", STEADY).held).toBe(false);
 });
@@ -253,9 +254,9 @@ it.each([
 ])("does not let a queue meet an objective by dropping messages: consumer at %s", (work, held) => {
   const services = `program: queue, calls: w, room: 10, overflow: drop-newest }, w: { work: ${work}`;
   for (const condition of [
-    "metric(oldest message) < 1s",
+    "metric(queue-age max) < 1s",
     "metric(latency p99) < 1s",
-    "metric(answered) > 0.99",
+    "metric(availability) > 0.99",
   ])
     expect(evaluate(condition, services, STEADY).held, condition).toBe(held);
 });
@@ -263,7 +264,7 @@ it.each([
 it("extends a run in which the age of the oldest message is below its limit, but still rising", () => {
   // The consumer takes half of the messages, so the oldest one is half as old as the run.
   const services = "program: queue, calls: w }, w: { work: 20ms";
-  expect(evaluate("metric(oldest message) < 6s", services, STEADY)).toMatchObject({
+  expect(evaluate("metric(queue-age max) < 6s", services, STEADY)).toMatchObject({
     held: false,
     extendedTo: "20s",
   });
@@ -272,20 +273,20 @@ it("extends a run in which the age of the oldest message is below its limit, but
 it("counts discarded messages as misses of a maximum, unless the condition allows them", () => {
   // The consumer takes 50 of the 100 messages per second, and the 10 that fit in the queue wait for about 200 ms.
   const services = "program: queue, calls: w, room: 10, overflow: drop-newest }, w: { work: 20ms";
-  const withAge = (rest: string) => evaluate(`metric(oldest message) < 1s${rest}`, services, STEADY);
+  const withAge = (rest: string) => evaluate(`metric(queue-age max) < 1s${rest}`, services, STEADY);
   const { evidence } = withAge("");
   expect(evidence).not.toContain("unbounded");
   expect(Math.abs(Number(/"s" dropped (\d+) messages/.exec(evidence!)![1]) - 490)).toBeLessThan(15);
-  expect(withAge(" and metric(answered) > 0.4").held).toBe(true);
-  expect(withAge(" and metric(answered) > 0.6").held).toBe(false);
-  expect(withAge(" and metric(answered of users) > 0.4").held).toBe(false);
+  expect(withAge(" and metric(availability) > 0.4").held).toBe(true);
+  expect(withAge(" and metric(availability) > 0.6").held).toBe(false);
+  expect(withAge(" and metric(availability of users) > 0.4").held).toBe(false);
 });
 
 it("does not count a request twice if two queues discard its message", () => {
   // Both queues drop the same 20 of the 100 messages per second, so 80% of the requests are served.
   const queue = (to: string) => `{ program: queue, calls: ${to}, room: 2, overflow: drop-newest }`;
   const services = `slots: 99, work: 1ms, calls: [[a, b]] }, a: ${queue("v")}, b: ${queue("w")}, v: { work: 12ms }, w: { work: 12ms`;
-  const above = (limit: number) => evaluate(`metric(answered) > ${limit}`, services, STEADY);
+  const above = (limit: number) => evaluate(`metric(availability) > ${limit}`, services, STEADY);
   expect(above(0.7).evidence).toContain("may have discarded messages of the same request");
   expect([above(0.5).held, above(0.9).held]).toEqual([true, false]);
 });
@@ -311,8 +312,8 @@ describe.each(["full", "metrics"])("a run with few requests, recording %s", (rec
 
 it("fails a limit on a growing queue with the length that it reached", () => {
   // 50 requests per second accumulate for 10 s.
-  const { held, evidence } = evaluate("metric(longest queue) < 5", "work: 20ms", STEADY);
-  expect([held, evidence]).toEqual([false, "metric(longest queue) is 500"]);
+  const { held, evidence } = evaluate("metric(queue-length max) < 5", "work: 20ms", STEADY);
+  expect([held, evidence]).toEqual([false, "metric(queue-length max) is 500"]);
 });
 
 describe.each(["full", "metrics"])("a service that is slower than the run, recording %s", (record) => {
@@ -324,7 +325,7 @@ describe.each(["full", "metrics"])("a service that is slower than the run, recor
     expect(held(`metric(latency p99) < ${seconds + 1}s`)).toBe(true);
     expect(held(`metric(latency mean) < ${seconds + 1}s`)).toBe(true);
     expect(held(`metric(latency p99) < ${seconds - 1}s`)).toBe(false);
-    expect(held("metric(answered) > 0.99")).toBe(true);
+    expect(held("metric(availability) > 0.99")).toBe(true);
   });
 
   const closed = "nodes: 4, think: 10ms, policy: {}";
@@ -337,14 +338,16 @@ describe.each(["full", "metrics"])("a service that is slower than the run, recor
     ["work: 1h, slots: 4", closed, undefined],
     ["work: 1h, slots: 9999, calls: d, policy: {} }, d: { work: 1h, slots: 9999", open, undefined],
   ])("does not count slow requests as lost: { %s } with { %s }", (service, clients, held) => {
-    const row = evaluate("metric(answered) > 0.99", service, clients, run);
+    const row = evaluate("metric(availability) > 0.99", service, clients, run);
     expect(row.held, row.evidence).toBe(held);
   });
 
   it("counts requests that a crash has lost", () => {
     const more = `faults: [{ at: 1s, crash: s }]\n${run}`;
     for (const clients of [open, closed])
-      expect(evaluate("metric(answered) > 0.99", "work: 30s, slots: 1000", clients, more).held).toBe(false);
+      expect(evaluate("metric(availability) > 0.99", "work: 30s, slots: 1000", clients, more).held).toBe(
+        false,
+      );
   });
 
   it("meets an objective although closed-loop clients wait for it", () => {
@@ -404,34 +407,34 @@ describe.each(["full", "metrics"])("a run that ends in a transient, recording %s
   const limited = "slots: 8, work: 1ms, limit: { rate: 5/s, burst: 300 }";
 
   it.each([
-    ["metric(operations fail) == 0", bounded, 24, true],
-    ["metric(operations fail) == 0", bounded, 28, undefined],
-    ["metric(operations fail) == 0", bounded, 50, false],
-    ["not (metric(requests refused) > 0)", bounded, 72, false],
-    ["metric(operations fail, to=4s) == 0", bounded, 50, true],
-    ["metric(operations fail) == 0 or metric(operations ok, to=4s) > 90", bounded, 50, true],
-    ["metric(throughput) > 20/s", bounded, 50, true],
-    ["metric(throughput) > 45/s", limited, 50, false],
-    ["metric(throughput) > 10/s", limited, 50, undefined],
-    ["metric(throughput) > 4/s", limited, 50, true],
+    ["metric(operations-fail) == 0", bounded, 24, true],
+    ["metric(operations-fail) == 0", bounded, 28, undefined],
+    ["metric(operations-fail) == 0", bounded, 50, false],
+    ["not (metric(requests-rejected) > 0)", bounded, 72, false],
+    ["metric(operations-fail, to=4s) == 0", bounded, 50, true],
+    ["metric(operations-fail) == 0 or metric(operations-ok, to=4s) > 90", bounded, 50, true],
+    ["metric(goodput) > 20/s", bounded, 50, true],
+    ["metric(goodput) > 45/s", limited, 50, false],
+    ["metric(goodput) > 10/s", limited, 50, undefined],
+    ["metric(goodput) > 4/s", limited, 50, true],
   ])("confirms %s for { %s } at %d/s", (condition, service, rate, held) => {
     const row = evaluate(condition, service, at(rate), run);
     expect(row.held, row.evidence).toBe(held);
   });
 
   it("says why the condition is undecided", () => {
-    const { evidence } = evaluate("metric(operations fail) == 0", bounded, at(28), run);
+    const { evidence } = evaluate("metric(operations-fail) == 0", bounded, at(28), run);
     expect(evidence).toContain('the run ends in a transient: the backlog of "s"');
   });
 
   it("gives no value for a metric that the transient can still change", () => {
-    const value = (rate: number) => evaluate("requests refused", bounded, at(rate), run).metrics;
-    expect([value(24), value(50)]).toEqual([{ "requests refused": 0 }, { "requests refused": null }]);
+    const value = (rate: number) => evaluate("requests-rejected", bounded, at(rate), run).metrics;
+    expect([value(24), value(50)]).toEqual([{ "requests-rejected": 0 }, { "requests-rejected": null }]);
   });
 
   it("reports the coverage of a part of the latency", () => {
     // 200 requests start in 4 s. The follow-up run completes all of them, as it does for the mean.
-    const { covered, inFlight } = evaluate("latency queue", bounded, at(50), run).coverage!["latency queue"]!;
+    const { covered, inFlight } = evaluate("queue-time", bounded, at(50), run).coverage!["queue-time"]!;
     expect({ covered, inFlight }).toEqual({ covered: 200, inFlight: 0 });
   });
 });
@@ -444,16 +447,16 @@ describe("messages that an at-most-once consumer loses", () => {
 
   it("count in the time span of their requests", () => {
     // Half of the 100 messages of one second are lost: 12.5% of the span.
-    const held = (condition: string) => withCrash(`metric(answered ${condition}`, ", for: 1s").held;
+    const held = (condition: string) => withCrash(`metric(availability ${condition}`, ", for: 1s").held;
     expect(["from 2s to 6s) > 0.9", "from 2s to 6s) > 0.85"].map(held)).toEqual([false, true]);
     expect(["to 2s) > 0.99", "from 7s) > 0.999"].map(held)).toEqual([true, true]);
   });
 
   it("do not fail a later time span in which they are only detected", () => {
-    expect(withCrash("metric(answered from 9s to 20s) > 0.99", ", for: 6s").held).not.toBe(false);
+    expect(withCrash("metric(availability from 9s to 20s) > 0.99", ", for: 6s").held).not.toBe(false);
   });
 
-  it.each(["metric(answered) > 0.99", "metric(oldest message) < 5s"])(
+  it.each(["metric(availability) > 0.99", "metric(queue-age max) < 5s"])(
     "leave %s undecided if the consumer never restarts",
     (condition) => {
       const { held, evidence } = withCrash(condition, "");
@@ -473,7 +476,7 @@ describe.each([
   const crash = "{ at: 8s, crash: w1, for: 400ms }";
   const held = (span: string, limit: number, faults = crash) =>
     evaluate(
-      `metric(answered ${span}) > ${limit}`,
+      `metric(availability ${span}) > ${limit}`,
       `${broker} }, w: { work: 1ms, slots: 10`,
       STEADY,
       `faults: [${faults}]\nrun: { until: 30s }`,
@@ -508,7 +511,8 @@ it("does not let the loss of one consumer group hide that of another", () => {
   const services = `program: stream, groups: { a: ${group("v")}, b: ${group("w")} } }, v: { work: 1ms }, w: { work: 1ms`;
   const more =
     "faults: [{ at: 5s, crash: v1, for: 500ms }, { at: 15s, crash: w1, for: 400ms }]\nrun: { until: 30s }";
-  const held = (condition: string) => evaluate(`metric(answered${condition}`, services, STEADY, more).held;
+  const held = (condition: string) =>
+    evaluate(`metric(availability${condition}`, services, STEADY, more).held;
   // The groups lose 50 and 40 of 3,000 messages, and 40 of the 500 in the time span.
   expect([") > 0.96", ") > 0.98", ") > 0.99"].map(held)).toEqual([true, undefined, false]);
   expect([" from 14s to 19s) > 0.9", " from 14s to 19s) > 0.99"].map(held)).toEqual([true, undefined]);
@@ -518,7 +522,7 @@ it("allows for messages that an upstream queue holds at an end of a time span", 
   const services =
     "program: queue, calls: m, delay: 5s }, m: { work: 1ms, calls: q }, q: { program: queue, calls: w, acknowledges: before, prefetch: 1000, lease: 500ms }, w: { work: 1ms";
   const more = "faults: [{ at: 10s, crash: w1, for: 400ms }]\nrun: { until: 30s }";
-  const held = (span: string) => evaluate(`metric(answered ${span}) > 0.99`, services, STEADY, more).held;
+  const held = (span: string) => evaluate(`metric(availability ${span}) > 0.99`, services, STEADY, more).held;
   // The lost messages belong to the requests from 5 s to 5.4 s.
   expect(["from 4s to 7s", "from 9s to 13s", "from 15s"].map(held)).toEqual([undefined, undefined, true]);
 });
@@ -530,7 +534,7 @@ it.each([
   const services = `${front} }, q: { program: queue, calls: w, room: 2, overflow: drop-newest }, w: { work: 2s`;
   const clients = "rate: 20/s, arrivals: constant, keys: 5000, from: 5500ms, until: 8s";
   const held = (span: string) =>
-    evaluate(`metric(answered${span}) > 0.99`, services, clients, "run: { until: 30s }").held;
+    evaluate(`metric(availability${span}) > 0.99`, services, clients, "run: { until: 30s }").held;
   // The queue drops most of these writes after 10 s.
   expect(["", " from 5s to 9s"].map(held)).toEqual([false, undefined]);
 });
@@ -542,7 +546,7 @@ describe("the availability of a time span around a burst that overflows a queue"
     const clients = `rate: 2/s, arrivals: constant }, burst: { calls: s, ${burst}`;
     const more = `faults: [{ at: 1s, slow: [burst, s], add: ${latency} }]`;
     const run = `${latency === "0" ? "" : more}\nrun: { until: ${startMs + 10_000}ms }`;
-    return evaluate(`metric(answered ${span}) > 0.99`, services, clients, run).held;
+    return evaluate(`metric(availability ${span}) > 0.99`, services, clients, run).held;
   };
 
   it.each([

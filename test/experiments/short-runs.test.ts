@@ -80,20 +80,20 @@ it.each([
   ["timeout: 1h", true],
   ["timeout: 50ms", undefined],
 ])("compares permanent outages only if requests end: %s", (policy, isCensored) => {
-  const text = document("", "6s", policy, "faults: [{ at: 3s, crash: s }]\nmetrics: [answered]");
-  const sweep = new CellSweep([{ kind: "metric", name: "answered" }], {
+  const text = document("", "6s", policy, "faults: [{ at: 3s, crash: s }]\nmetrics: [availability]");
+  const sweep = new CellSweep([{ kind: "metric", name: "availability" }], {
     points: [[["faults[0].at", "1s"]], [["faults[0].at", "5s"]]],
     replication: { confidence: 0.95, mostRuns: 10 },
     against: ["faults[0].at", "1s"],
   });
   sweep.take(rowsOf({ file: "s.yaml", text, set: [] }, sweep.next()));
   const { metrics, difference } = sweep.result()[1]!;
-  expect([metrics["answered"]!.isCensored, difference!["answered"]!.isCensored]).toEqual([
+  expect([metrics["availability"]!.isCensored, difference!["availability"]!.isCensored]).toEqual([
     isCensored,
     isCensored,
   ]);
   // The service is up for 5 of 6 seconds instead of 1.
-  expect(difference!["answered"]!.value).toEqual(isCensored ? undefined : expect.closeTo(4 / 6, 0.7));
+  expect(difference!["availability"]!.value).toEqual(isCensored ? undefined : expect.closeTo(4 / 6, 0.7));
 });
 
 it.each([

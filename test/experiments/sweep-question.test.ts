@@ -27,7 +27,7 @@ it("of many combinations a sample is read, in which every pair of values may mee
 it.each([
   ["utilization", ["1", "2"], 0],
   ["utilization", ["2", "3", "4"], 1],
-  ["cpu utilization", ["2", "3"], 0],
+  ["cpu-utilization", ["2", "3"], 0],
 ])("a sweep of %s with 2 cores and the slots %j has %i warnings", (metric, slots, count) => {
   const service = `lightcone: 1
 title: T

@@ -96,7 +96,7 @@ function falseViolations(
     // Caches, queues and streams answer before the store has a write.
     replicas.every((node) => storing.includes(node) || node.program.owes === undefined) &&
     // A retry through a proxy is a new request for the store, so a write can really be applied twice.
-    (isDirect || values["updates doubled"] === 0);
+    (isDirect || values["updates-duplicated"] === 0);
   return checks
     .filter(
       ({ name, verdict }) =>
@@ -117,7 +117,7 @@ function metricsOutOfRange({ untilUs }: Scenario, { metrics: values, operations 
       ? []
       : [`out of range: ${name}: ${value}`];
   });
-  return operations.inFlight === values["operations in-flight"]
+  return operations.inFlight === values["operations-in-flight"]
     ? failures
     : [...failures, `not conserved: operations: ${JSON.stringify(operations)}`];
 }
@@ -125,7 +125,7 @@ function metricsOutOfRange({ untilUs }: Scenario, { metrics: values, operations 
 /** Counters of requests that have left a node. */
 export const OUTCOMES = [
   "served",
-  "answered",
+  "availability",
   "refused",
   "throttled",
   "shed",
@@ -143,7 +143,7 @@ function measuresOutOfRange({ samples, nodes }: Cluster): string[] {
       const { program, name: nodeName } = nodes[node]!;
       const value = values[column]!;
       const min =
-        name === "queued" || program.measures?.[name]?.kind === "level" ? 0 : (previous?.[column] ?? 0);
+        name === "queued" || program.measures?.[name]?.kind === "gauge" ? 0 : (previous?.[column] ?? 0);
       if (!(value >= min - 1e-6 && value < Infinity))
         failures.set(
           name,

@@ -188,7 +188,7 @@ describe("adding an idle store with clients", () => {
             { at: "1s", "disk-lose": "s0", for: "3s" },
             { at: "3500ms", crash: "s0", for: "1s" },
           ],
-          metrics: ["discarded", "lost-updates"],
+          metrics: ["discarded-writes", "lost-updates"],
           run: { until: "8s" },
         }),
       );
@@ -202,7 +202,7 @@ describe("adding an idle store with clients", () => {
 });
 
 it("an idle system with clients changes neither the verdict nor the loss counts of a generated scenario", () => {
-  const counts = ["discarded", "updates lost", "updates doubled", "updates reordered"];
+  const counts = ["discarded-writes", "updates-undelivered", "updates-duplicated", "updates-reordered"];
   const report = (data: Data) => {
     const run = createRun(parse({ ...data, metrics: counts }));
     if (run.advance() === "budget") return undefined;
@@ -218,7 +218,7 @@ it("an idle system with clients changes neither the verdict nor the loss counts 
     })!;
     expect.soft(extended.verdict, JSON.stringify(data)).toBe(alone.verdict);
     // The idle store can turn a count that has no value into 0, or the reverse if no client sends updates.
-    if (alone.metrics["updates lost"] !== null && alone.hasUpdates)
+    if (alone.metrics["updates-undelivered"] !== null && alone.hasUpdates)
       expect.soft(extended.metrics, JSON.stringify(data)).toEqual(alone.metrics);
   }
 });

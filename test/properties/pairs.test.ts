@@ -15,7 +15,7 @@ const scenarioOf = (caller: Component, callee: Component) => ({
   services: servicesOf([caller, callee]),
   clients: { app: { calls: "s0", script } },
   checks: [],
-  metrics: ["discarded"],
+  metrics: ["discarded-writes"],
   run: { until: "12s" },
 });
 
@@ -39,7 +39,7 @@ it.each(pairs.filter(({ caller, callee }) => canCall(caller, callee)))(
     expect(Object.fromEntries(stored)).toEqual(Object.fromEntries(script.map(({ write }) => write)));
     expect(run.result().operations).toMatchObject({ invoke: script.length, ok: script.length });
     // A write that loses its `operationId` on the way counts as discarded. Some stores have no such count.
-    expect([0, null]).toContain(run.result().metrics["discarded"]);
+    expect([0, null]).toContain(run.result().metrics["discarded-writes"]);
   },
 );
 

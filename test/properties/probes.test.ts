@@ -64,5 +64,5 @@ it("does not dilute wasted work with the responses to health checks", () => {
 back: { slots: 4, work: 1ms, calls: db }
 db: { work: 200ms }`;
   const writes = script(["write: [x, 1]", "write: [x, 2]"]);
-  expect(metricsOf(["late answers", "wasted-work"], services, writes, "", "3s")).toEqual([2, 1]);
+  expect(metricsOf(["late-responses", "wasted-work"], services, writes, "", "3s")).toEqual([2, 1]);
 });

@@ -47,7 +47,7 @@ function drains(services: Data, client: Data, change: Data): boolean {
   const server = run.cluster.nodes[0]!;
   const measured = measureNode(server, scenario.untilUs);
   const left = Object.keys(server.program.measures!).filter(
-    (name, index) => ["waiting", "busy"].includes(name) && measured[index] !== 0,
+    (name, index) => ["queue-length", "active"].includes(name) && measured[index] !== 0,
   );
   expect(left, context).toEqual([]);
   const count = (name: string): number => measured[Object.keys(server.program.measures!).indexOf(name)] ?? 0;

@@ -10,15 +10,15 @@ const RULES = ["round-robin", "random", "two-choices", "least-connections", "has
 const SPARES = "replicas: 4, down: 2";
 const METRICS = [
   "latency max",
-  "answered",
+  "availability",
   "utilization",
-  "longest queue",
+  "queue-length max",
   "recovery-time",
   "error-budget",
-  "lag max",
+  "consumer-lag max",
   "rebalances",
-  "messages redelivered",
-  "messages processed",
+  "messages-redelivered",
+  "messages-processed",
 ];
 
 function scenarioOf(front: string, workers: string, faults = "", calls = "front") {
@@ -64,7 +64,7 @@ describe("a spare that never starts", () => {
 describe("a spare that starts later", () => {
   it("joins its consumer group with one rebalance", () => {
     const { metrics } = observe(STREAM, SPARES, "{ at: 8s, restart: w3 }");
-    expect(metrics).toMatchObject({ rebalances: 1, "messages redelivered": 0 });
+    expect(metrics).toMatchObject({ rebalances: 1, "messages-redelivered": 0 });
   });
 
   it.each([STREAM, QUEUE, BALANCER])("takes over the load behind %s", (front) => {

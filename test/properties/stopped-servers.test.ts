@@ -17,12 +17,12 @@ it.each(cases)("$name completes no request during a $fault", ({ component, fault
       clients: { app: { calls: "s0", rate: "50/s", mix: { write: 1 }, timeout: "5s", deadline: "5s" } },
       faults: [{ at: "1s", [fault]: "s0", for: "1100ms" }],
       checks: [],
-      metrics: [`throughput ${before}`, `throughput ${during}`, `requests served of s0 ${during}`],
+      metrics: [`goodput ${before}`, `goodput ${during}`, `requests-served of s0 ${during}`],
       run: { until: "4s" },
     }),
   );
   run.advance();
-  const [healthy, throughput, served] = Object.values(run.result().metrics);
+  const [healthy, goodput, served] = Object.values(run.result().metrics);
   expect(healthy).toBeGreaterThan(0);
-  expect([throughput, served ?? 0]).toEqual([0, 0]);
+  expect([goodput, served ?? 0]).toEqual([0, 0]);
 });

@@ -25,7 +25,7 @@ describe.each(["random", "sticky"])("hedging with target %s", (target) => {
     const clients = `p: { calls: s, rate: 100/s, operations: 100, mix: { read: 1 }, target: ${target}, policy: ${policy} }`;
     const services = `s: { work: 0, replicas: ${count} }`;
     const found = metricsOf(
-      ["operations ok", "requests"],
+      ["operations-ok", "requests"],
       services,
       clients,
       `faults: [{ at: 0s, crash: [${down}] }]`,
@@ -108,7 +108,7 @@ it("a breaker without trial calls stays open longer after each opening", () => {
 describe("adaptive throttling", () => {
   const counts = (policy: string): (number | null)[] =>
     metricsOf(
-      ["operations ok", "requests"],
+      ["operations-ok", "requests"],
       "s: { slots: 999, work: constant(1s) }",
       `p: { calls: s, rate: 100/s, operations: 300, mix: { read: 1 }, policy: { throttle: {}, ${policy} } }`,
     );

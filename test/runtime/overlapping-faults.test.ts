@@ -126,7 +126,7 @@ metrics: [latency p50]`),
 workload: { clients: [c], script: [{ at: 1200ms, client: c, write: [x, 1] }] }
 faults: [{ at: ${at}, disk-lose: n1 }, { at: 3500ms, crash: n1, for: 100ms }]
 run: { until: 6s }
-metrics: [discarded]`),
+metrics: [discarded-writes]`),
     ).toEqual([lost]);
   });
 });
@@ -186,7 +186,7 @@ clients:
   closed: { calls: s, think: 1h }
 faults: [{ at: 1s, load: [open, closed], to: 1000/s }]
 run: { until: 4s }
-metrics: [throughput from 2s to 3s]`),
+metrics: [goodput from 2s to 3s]`),
   ).toEqual([1000]);
 });
 
@@ -197,7 +197,7 @@ describe("plans", () => {
 clients: { users: { calls: s, rate: 100/s } }
 nemesis: {}
 run: { until: 3s }
-metrics: [throughput]`),
+metrics: [goodput]`),
     ).toEqual([0]);
   });
 

@@ -22,21 +22,21 @@ workload: { clients: 1, rate: 200/s, mix: { write: 1 }, until: 2490ms }
 faults: [{ at: 2500ms, crash: all, for: 100ms }]
 run: { until: 5s }
 checks: [raft/vote-durability, raft/election-safety]
-metrics: [discarded, discarded to 2300ms, writes ok]
+metrics: [discarded-writes, discarded-writes to 2300ms, writes-ok]
 `;
 
 it("a disk that is written out every so often loses what it acknowledged since, and keeps votes", () => {
   const { metrics, verdict } = resultOf(open(POWER.replace("FLUSH", "900ms")));
-  expect(metrics["discarded"]).toBeGreaterThan(2);
-  expect(metrics["discarded"]).toBeLessThan(metrics["writes ok"]! / 2);
-  expect(metrics["discarded to 2300ms"]).toBe(0);
+  expect(metrics["discarded-writes"]).toBeGreaterThan(2);
+  expect(metrics["discarded-writes"]).toBeLessThan(metrics["writes-ok"]! / 2);
+  expect(metrics["discarded-writes to 2300ms"]).toBe(0);
   expect(verdict).toBe("valid");
 });
 
 it("loses all when power fails before it is written out, and nothing when each sync is real", () => {
   const never = resultOf(open(POWER.replace("FLUSH", "1min"))).metrics;
-  expect(never["discarded"]).toBe(never["writes ok"]);
-  expect(resultOf(open(POWER.replace(", flush: FLUSH", ""))).metrics["discarded"]).toBe(0);
+  expect(never["discarded-writes"]).toBe(never["writes-ok"]);
+  expect(resultOf(open(POWER.replace(", flush: FLUSH", ""))).metrics["discarded-writes"]).toBe(0);
 });
 
 it("does not flush a stalled disk until the stall ends", () => {
@@ -48,9 +48,9 @@ cluster: { nodes: 1, program: raft, disk: { sync: 1ms, flush: 1s }, options: { i
 workload: { clients: [c], script: [{ at: 1200ms, client: c, write: [x, 1] }] }
 faults: [{ at: 1500ms, disk-stall: n1, for: ${stall} }, { at: 3500ms, crash: n1, for: 100ms }]
 run: { until: 6s }
-metrics: [discarded]
+metrics: [discarded-writes]
 `),
-    ).metrics["discarded"] === 0;
+    ).metrics["discarded-writes"] === 0;
   // The write is acknowledged at 1.2 s, and its flush is due at 2 s.
   expect([survives("1s"), survives("3s")]).toEqual([true, false]);
 });
@@ -68,7 +68,7 @@ cluster: { nodes: 1, program: raft, disk: { sync: 1ms, flush: 1s }, options: { i
 workload: { clients: [c], script: [{ at: 1200ms, client: c, write: [x, 1] }] }
 faults: [{ at: 1100ms, disk-lose: n1, for: ${span} }, { at: ${crashAt}, crash: n1, for: 100ms }]
 run: { until: 5s }
-metrics: [discarded]
+metrics: [discarded-writes]
 `;
-  expect(resultOf(open(source)).metrics["discarded"]).toBe(lost);
+  expect(resultOf(open(source)).metrics["discarded-writes"]).toBe(lost);
 });

@@ -99,7 +99,7 @@ describe("a consumer with `commit: before` whose session expires", () => {
     ["may still process its messages while it is silent", "pause: w", null],
   ])("%s", (_, fault, lost) => {
     const front = stream("commit: before, inFlight: 3, session: 3s");
-    const result = run(front, `{ at: 2s, ${fault} }`, "work: 3s, slots: 3", "metrics: [messages lost]");
-    expect(result.metrics["messages lost"]).toBe(lost);
+    const result = run(front, `{ at: 2s, ${fault} }`, "work: 3s, slots: 3", "metrics: [messages-lost]");
+    expect(result.metrics["messages-lost"]).toBe(lost);
   });
 });

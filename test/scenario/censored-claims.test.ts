@@ -26,12 +26,12 @@ describe.each([undefined, "least"] as const)("record: %s", (record) => {
 
   it("does not confirm a limit on a part of the latency while requests wait for a paused service", () => {
     const { claims } = expectVerdicts(service("20/s", "", "{ at: 10s, pause: s1 }"), {
-      "metric(latency queue) < 50ms": "unknown",
-      "metric(latency store) < 50ms": "unknown",
+      "metric(queue-time) < 50ms": "unknown",
+      "metric(store-time) < 50ms": "unknown",
       "metric(latency sd) < 60s": "unknown",
-      "metric(latency work) > 5ms": "valid",
-      "metric(latency queue, to=9s) < 50ms": "valid",
-      "metric(latency queue) != none": "valid",
+      "metric(service-time) > 5ms": "valid",
+      "metric(queue-time, to=9s) < 50ms": "valid",
+      "metric(queue-time) != none": "valid",
     });
     expect(claims[0]!.found).toContain("the requests in flight at the end can raise it without limit");
   });
@@ -51,7 +51,7 @@ describe.each([undefined, "least"] as const)("record: %s", (record) => {
   it("decides latencies in a healthy run", () => {
     expectVerdicts(service("50/s", "", ""), {
       "metric(latency mean) < 100ms and metric(latency max) < 1s": "valid",
-      "metric(latency queue) < 100ms and metric(latency backoff) == 0ms": "valid",
+      "metric(queue-time) < 100ms and metric(backoff-time) == 0ms": "valid",
     });
   });
 
@@ -63,11 +63,11 @@ faults: [{ at: 10s, pause: w1${fault} }]
 checks: []
 run: { until: 30s }`;
     expectVerdicts(queue(""), {
-      "metric(oldest message) < 60s": "unknown",
-      "metric(oldest message) > 5s": "valid",
-      "metric(oldest message, to=30s) < 60s": "valid",
+      "metric(queue-age max) < 60s": "unknown",
+      "metric(queue-age max) > 5s": "valid",
+      "metric(queue-age max, to=30s) < 60s": "valid",
     });
-    expectVerdicts(queue(", for: 5s"), { "metric(oldest message) < 60s": "valid" });
+    expectVerdicts(queue(", for: 5s"), { "metric(queue-age max) < 60s": "valid" });
   });
 
   it.each([false, true])(
@@ -87,8 +87,8 @@ run: { until: 30s }`;
           "metric(recovery-time) / 2 + 1s > 12s": "unknown",
           "30s - metric(recovery-time) < 11s": "valid",
           "-metric(recovery-time) < -5s": "valid",
-          "metric(time until waiting >= 1000) > 29s": "valid",
-          "metric(time until waiting >= 1000, from=20s) > 11s": "unknown",
+          "metric(time-until queue-length >= 1000) > 29s": "valid",
+          "metric(time-until queue-length >= 1000, from=20s) > 11s": "unknown",
         },
         isObjective,
       );
@@ -105,7 +105,7 @@ run: { until: 30s }`;
       [`${missing} == none`]: "valid",
       [`${missing} == none or ${missing} < 50ms`]: "valid",
       [`${missing} != none and ${missing} < 50ms`]: "invalid",
-      "metric(time until lag) > 1s": "unknown",
+      "metric(time-until consumer-lag) > 1s": "unknown",
       "metric(time-to-leader) > 1s": "unknown",
     });
     expectVerdicts(CRASH, { [`${missing} < 50ms`]: "invalid" }, true);
@@ -122,7 +122,7 @@ run: { until: 30s }`;
     const raft = (faults: string): string =>
       `cluster: { program: raft, nodes: 3 }\nfaults: [${faults}]\nchecks: []\nrun: { until: 5s }`;
     expectVerdicts(raft("{ at: 2s, crash: n1 }, { at: 2s, crash: n2 }, { at: 2s, crash: n3 }"), {
-      "metric(time-to-leader) > 2.9s and metric(time-to-leader-heard) > 2.9s": "valid",
+      "metric(time-to-leader) > 2.9s and metric(time-to-leader-known) > 2.9s": "valid",
       "metric(time-to-leader) > 3.1s": "unknown",
     });
     expectVerdicts(raft(""), { "metric(time-to-leader, from=2s) > 1s": "unknown" });

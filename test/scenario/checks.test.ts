@@ -135,7 +135,7 @@ checks: [${checks}]
   ])("does not apply with %s", (options, why) => {
     const result = resultOf(open(withOptions(options)));
     expect(result.checks.at(-1)).toEqual({
-      name: "primary-backup/acknowledged-survives",
+      name: "primary-backup/durability",
       verdict: "inapplicable",
       why,
     });
@@ -148,7 +148,7 @@ checks: [${checks}]
   });
 
   it("cannot be violated as expected where it does not apply", () => {
-    const checks = "primary-backup/acknowledged-survives: invalid";
+    const checks = "primary-backup/durability: invalid";
     expect(resultOf(open(withOptions("mode: async", checks))).verdict).toBe("invalid");
   });
 });

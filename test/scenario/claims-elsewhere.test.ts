@@ -13,7 +13,7 @@ ${claims}
 
 const claims = `  - { say: "Ten come", expect: "metric(operations) < 30" }
   - { say: "A hundred come", with: { load: 100/s }, expect: "metric(operations) > 30" }
-  - { say: "One node answers them, too", with: { "cluster.nodes": 1, load: 100/s }, expect: "metric(operations ok) > 30" }`;
+  - { say: "One node answers them, too", with: { "cluster.nodes": 1, load: 100/s }, expect: "metric(operations-ok) > 30" }`;
 
 function judge(set: readonly (readonly [string, string])[]): { own: string[]; elsewhere: string[] } {
   const parsed = parseScenario(text(claims), "claims.yaml", { set });

@@ -51,13 +51,13 @@ describe("claims over a run", () => {
     "role(n1, at=400ms) == leader and role(n1) == none",
     "term(n2, at=400ms) == 1 and term(n2) >= 2",
     "outcome(c1, 1) == ok and outcome(c1, 3) == fail and outcome(c1, 4) == none",
-    "answer(c1, 2) == 7 and answer(c1, 9) == none",
+    "result(c1, 2) == 7 and result(c1, 9) == none",
     "metric(time-to-leader) > 150ms and metric(time-to-leader) < 400ms",
-    "metric(operations ok) == 2 and metric(operations ok, from=150ms, to=250ms) == 1",
-    "metric(reads ok) / metric(operations) == 1 / 3",
+    "metric(operations-ok) == 2 and metric(operations-ok, from=150ms, to=250ms) == 1",
+    "metric(reads-ok) / metric(operations) == 1 / 3",
     "metric(operations of c1) == 3 and metric(operations, client=c1, from=150ms, to=250ms) == 1",
     "metric(operations of c1 from 150ms to 250ms) == 1 and metric(leaders, node=n1) == 1",
-    "metric(throughput) >= 1/s and metric(throughput) < 0.1/ms",
+    "metric(goodput) >= 1/s and metric(goodput) < 0.1/ms",
     "metric(latency max) - metric(latency min) <= 1 * 20ms",
     "count(fault) == 1 and count(elected, from=500ms) >= 1",
     "candidates(1) == 0 and candidates(2) >= 1",
@@ -81,12 +81,12 @@ describe("claims over a run", () => {
 
   it.each([
     [
-      "1 == 1 and metric(operations ok) > 300",
-      "metric(operations ok) > 300, because metric(operations ok) is 2",
+      "1 == 1 and metric(operations-ok) > 300",
+      "metric(operations-ok) > 300, because metric(operations-ok) is 2",
     ],
     ["(1 == 2 or 2 == 2) and (1 + 2) * 2 < 5 and 3 == 4", "(1 + 2) * 2 < 5; 3 == 4"],
     ["not 1 == 2 and 5 < 4", "5 < 4"],
-    ["not metric(operations ok) == 2", "not metric(operations ok) == 2, because metric(operations ok) is 2"],
+    ["not metric(operations-ok) == 2", "not metric(operations-ok) == 2, because metric(operations-ok) is 2"],
     ["1 == 2 or 2 == 2", undefined],
   ])("names the failed comparisons of %s", (expression, failed) => {
     const claim = parseClaim("", expression, known);
@@ -94,9 +94,9 @@ describe("claims over a run", () => {
   });
 
   it("says what was found", () => {
-    const claim = parseClaim("", "metric(operations ok) == 3 and leader(at=501ms) == n1", known);
+    const claim = parseClaim("", "metric(operations-ok) == 3 and leader(at=501ms) == n1", known);
     expect(claim.ok && judgeClaim(claim.value, judged).found).toBe(
-      "metric(operations ok) is 2, leader(at=501ms) is none",
+      "metric(operations-ok) is 2, leader(at=501ms) is none",
     );
   });
 
@@ -127,7 +127,7 @@ describe("an expression that makes no sense", () => {
     ["check() == valid", "0: check needs a check"],
     ["check(linearizable, raft/log-matching) == valid", '20: "raft/log-matching" is one argument too many'],
     ["metric(latency p99) < 50", "20: a duration is compared with a number"],
-    ["metric(throughput) < 50ms", "19: a rate is compared with a duration"],
+    ["metric(goodput) < 50ms", "16: a rate is compared with a duration"],
     ["metric(latency p99) + 1 < 50ms", "20: a duration and a number cannot be joined by +"],
     ["metric(latency p99) * 1ms < 50ms", "20: a duration and a duration cannot be joined by *"],
     ["metric(messages, from=1s) > 3", "7: messages can only be taken over the whole run"],
@@ -143,8 +143,8 @@ describe("an expression that makes no sense", () => {
     ["leader(at=3s) == n1", "0: 3s is after the end of the run at 2s"],
     ["count(elected, from=5s) == 0", "0: 5s is after the end of the run at 2s"],
     ["count(elected, from=1s, to=500ms) == 0", "0: the span from 1s to 500ms is empty"],
-    ["metric(answered, from=1s, to=3s) == 0", "7: 3s is after the end of the run at 2s"],
-    ["metric(answered, client=c9) == 0", '24: unknown client "c9"'],
+    ["metric(availability, from=1s, to=3s) == 0", "7: 3s is after the end of the run at 2s"],
+    ["metric(availability, client=c9) == 0", '28: unknown client "c9"'],
     ["metric(leaders, node=n9) == 0", '21: unknown replica "n9"'],
     ["leaders() and true", "0: a number is neither true nor false"],
     ["not 5", "4: a number is neither true nor false"],

@@ -43,8 +43,8 @@ title: T
 services: { ${pick(FRONTS)}, db: { ${store} } }
 clients: { p: { calls: s, rate: 8/s, keys: ${pick([3, 5000])}, mix: { write: 3, delete: ${pick([0, 1])} }, until: ${pick([8, 10])}s } }
 faults: [${faults.join(", ")}]
-checks: [delivered, delivered-once, delivered-in-order]
-metrics: [updates lost, discarded, lost-updates]`;
+checks: [at-least-once, at-most-once, ordered-delivery]
+metrics: [updates-undelivered, discarded-writes, lost-updates]`;
 }
 
 function resultOf(text: string, untilMs: number) {
@@ -70,7 +70,7 @@ it("never withdraws a violation or a loss when the run continues", () => {
     // Unless a duplicate or a reordered update overwrote it, an update can be missing from the final state only after a discard.
     for (const { metrics, checks } of [short, long])
       if (metrics["lost-updates"] && checks.slice(1).every(({ verdict }) => verdict !== "invalid"))
-        expect(metrics["discarded"], text).not.toBe(0);
+        expect(metrics["discarded-writes"], text).not.toBe(0);
   }
   expect(violations).toBeGreaterThan(CASES / 20);
 }, 600_000);

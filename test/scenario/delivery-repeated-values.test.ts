@@ -58,8 +58,8 @@ title: T
 services: { ${front}, db: { ${store} } }
 clients: { p: { calls: s, nodes: [c], script: [${steps.map(({ atMs }, at) => `{ at: ${atMs}ms, client: c, write: [k, ${values[at]}] }`).join(", ")}] } }
 faults: [${faults.join(", ")}]
-checks: [delivered, delivered-once, delivered-in-order]
-metrics: [updates lost, updates doubled, updates reordered, discarded]
+checks: [at-least-once, at-most-once, ordered-delivery]
+metrics: [updates-undelivered, updates-duplicated, updates-reordered, discarded-writes]
 run: { until: ${untilMs}ms }`;
   return [text(steps.map((_, at) => at + 1)), text(steps.map(({ value }) => value))];
 }
@@ -77,6 +77,6 @@ it("reaches the same delivery verdicts and counts with repeated values as with u
     expect(outcomeOf(repeated), repeated).toEqual(expected);
     for (const check of expected.checks) seen.add(check);
   }
-  for (const name of ["delivered", "delivered-once", "delivered-in-order"])
+  for (const name of ["at-least-once", "at-most-once", "ordered-delivery"])
     expect(Array.from(seen)).toEqual(expect.arrayContaining([`${name}: valid`, `${name}: invalid`]));
 }, 600_000);

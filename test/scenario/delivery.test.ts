@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { createRun } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
-const CHECKS = ["delivered", "delivered-once", "delivered-in-order"];
+const CHECKS = ["at-least-once", "at-most-once", "ordered-delivery"];
 
 /** Verdicts of the three checks, and their reasons. */
 function judged(services: string, clients: string, faults = ""): readonly (readonly [string, string])[] {
@@ -128,7 +128,7 @@ title: T
 services: { db: { nodes: ${nodes}, ${store} } }
 clients: { p: { calls: db, target: ${target}, rate: 10/s, arrivals: constant, keys: 5000, mix: { write: 1 }, until: 9050ms } }
 faults: [${faults}]
-metrics: [updates lost, discarded, lost-updates]
+metrics: [updates-undelivered, discarded-writes, lost-updates]
 run: { until: 20s }`),
   );
   run.advance();
@@ -145,7 +145,11 @@ describe.each([
       store,
       `{ at: 2s, isolate: db1 }, { at: 19s, ${stop}: [db2, db3] }`,
     );
-    expect(metrics).toEqual({ "updates lost": logged, discarded: logged, "lost-updates": null });
+    expect(metrics).toEqual({
+      "updates-undelivered": logged,
+      "discarded-writes": logged,
+      "lost-updates": null,
+    });
     expect(whyUnknown?.["lost-updates"]).toContain("one that is down or paused may hold them");
   });
 });
@@ -211,7 +215,7 @@ it.each([
   ["the new primary is paused", "mode: async", "{ at: 2s, isolate: db1 }, { at: 19s, pause: [db2, db3] }"],
 ])("does not decide which log of a split brain prevails if %s", (_, option, faults) => {
   const { metrics, whyUnknown } = lossesOf(`program: primary-backup, options: { ${option} }`, faults, "db1");
-  for (const name of ["updates lost", "discarded"]) {
+  for (const name of ["updates-undelivered", "discarded-writes"]) {
     expect(metrics[name]).toBeNull();
     expect(whyUnknown?.[name]).toContain("either log may prevail");
   }
@@ -353,7 +357,7 @@ title: T
 services: { s: { program: cache, calls: bank, writes: behind, delay: 1s }, ${BANK} }
 clients: { ${people(...steps)} }
 faults: [{ at: 1500ms, crash: s }]
-metrics: [updates lost, lost-updates]
+metrics: [updates-undelivered, lost-updates]
 run: { until: 1700ms }`),
     );
     run.advance();
@@ -361,8 +365,8 @@ run: { until: 1700ms }`),
   };
 
   it("does not hide the loss", () => {
-    expect(metricsOf(step(1100, 1), step(1600, 2))["updates lost"]).toBe(1);
-    expect(metricsOf(step(1100, 1), step(1600, 1))["updates lost"]).toBe(1);
+    expect(metricsOf(step(1100, 1), step(1600, 2))["updates-undelivered"]).toBe(1);
+    expect(metricsOf(step(1100, 1), step(1600, 1))["updates-undelivered"]).toBe(1);
   });
 
   it("may still overwrite the writes in between", () => {
@@ -660,9 +664,9 @@ title: T
 services: { s: { program: stream, partitions: 1, groups: { g: { calls: api, commit: before } } }, api: { work: 5ms, calls: bank }, ${BANK} }
 clients: { ${people(step(3200, 1))} }
 faults: [{ at: 2700ms, crash: api, for: 100ms }, { at: 2900ms, slow: [api, s], add: 900ms, for: 200ms }, { at: 3400ms, crash: api, for: 100ms }]
-metrics: [updates lost]
+metrics: [updates-undelivered]
 run: { until: ${until} }`),
-    ).metrics["updates lost"];
+    ).metrics["updates-undelivered"];
   expect([lostBy("3800ms"), lostBy("30s")]).toEqual([0, 0]);
 });
 
@@ -717,11 +721,11 @@ services: { s: { work: 1ms, calls: bank }, ${BANK} }
 network: { latency: 1ms }
 clients: { p: { calls: s, nodes: 1, think: 1s, operations: 10, keys: 1, mix: { delete: 1 } } }
 faults: [{ at: 3.5s, cut: [s1, p1], for: 2s }]
-metrics: [updates doubled]
+metrics: [updates-duplicated]
 run: { until: 20s }`),
   );
   run.advance();
-  expect(run.result().metrics).toEqual({ "updates doubled": 1 });
+  expect(run.result().metrics).toEqual({ "updates-duplicated": 1 });
 });
 
 it("does not count the equal deletions of an unconnected system as discarded", () => {
@@ -733,13 +737,13 @@ clients:
   p: { calls: bank, rate: 100/s, keys: 1, mix: { delete: 1 }, until: 8s }
   r: { calls: q, rate: 10/s, keys: 1, mix: { delete: 1 }, until: 8s }
 faults: [{ at: 2s, pause: db1, for: 3s }]
-metrics: [discarded, messages dropped]
+metrics: [discarded-writes, messages-dropped]
 run: { until: 20s }`),
   );
   run.advance();
   const { metrics } = run.result();
-  expect(metrics["messages dropped"]).toBeGreaterThan(20);
-  expect(metrics["discarded"]).toBe(metrics["messages dropped"]);
+  expect(metrics["messages-dropped"]).toBeGreaterThan(20);
+  expect(metrics["discarded-writes"]).toBe(metrics["messages-dropped"]);
 });
 
 it.each([
@@ -751,15 +755,15 @@ it.each([
   );
 });
 
-it("says why `discarded` has no value for a store without a log", () => {
+it("says why `discarded-writes` has no value for a store without a log", () => {
   const { metrics, whyUnknown } = resultOf(
     open(`lightcone: 1
 title: T
 services: { s: { program: abd, nodes: 3 } }
 clients: { ${people(step(1000, 1))} }
-metrics: [discarded]
+metrics: [discarded-writes]
 run: { until: 2s }`),
   );
-  expect(metrics["discarded"]).toBeNull();
-  expect(whyUnknown?.["discarded"]).toContain("`abd` exposes no log");
+  expect(metrics["discarded-writes"]).toBeNull();
+  expect(whyUnknown?.["discarded-writes"]).toContain("`abd` exposes no log");
 });

@@ -11,12 +11,12 @@ clients:
   a: { calls: db, nodes: [c], target: db2, script: [${first}] }
   b: { calls: db, nodes: [d], target: leader-hint, script: [${second}] }
 faults: [${faults}]
-metrics: [discarded]
+metrics: [discarded-writes]
 run: { until: 20s }`),
   );
   run.advance();
   const { metrics, whyUnknown } = run.result();
-  return metrics["discarded"] ?? whyUnknown?.["discarded"];
+  return metrics["discarded-writes"] ?? whyUnknown?.["discarded-writes"];
 }
 
 const write = (client: string, atS: number, value: number | null): string =>
@@ -83,9 +83,9 @@ title: T
 services: { q: { program: queue, calls: db, lease: 1min }, db: { nodes: 3, ${QUORUM} } }
 clients: { p: { calls: q, nodes: [c], script: [${write("c", 1, 1)}, ${write("c", 2, 2)}] } }
 faults: [{ at: 1500ms, clock-step: db, by: -5s }, ${faults}]
-metrics: [discarded]
+metrics: [discarded-writes]
 run: { until: 3s }`),
-    ).metrics["discarded"];
+    ).metrics["discarded-writes"];
   expect([discardedWith(""), discardedWith("{ at: 1500ms, cut: [db, q] }")]).toEqual([1, 0]);
 });
 
@@ -102,9 +102,9 @@ clients:
   p: { calls: ${calls}, nodes: [c, d], script: [${script}] }
   r: { calls: idle, nodes: [e], script: [{ at: 1s, client: e, read: k }] }
 faults: [${faults}]
-metrics: [discarded]
+metrics: [discarded-writes]
 run: { until: 20s }`),
-      ).metrics["discarded"];
+      ).metrics["discarded-writes"];
 
     it("does not discard a write that was already being flushed when a duplicate replaced it", () => {
       const queue = "q: { program: queue, calls: m, lease: 1500ms, prefetch: 9 },";
@@ -126,8 +126,8 @@ it("does not count a write as discarded while it is queued for a last-write-wins
 title: T
 services: { q: { program: queue, calls: db, delay: 1h }, db: { program: quorum, nodes: 3 } }
 clients: { p: { calls: q, nodes: [c], script: [${write("c", 1, 1)}] } }
-metrics: [discarded]
+metrics: [discarded-writes]
 run: { until: 3s }`),
   );
-  expect(metrics["discarded"]).toBe(0);
+  expect(metrics["discarded-writes"]).toBe(0);
 });

@@ -35,7 +35,7 @@ run: { until: 10s }`;
     ];
     const claims = [
       ...bounds.map((bound) => `metric(latency ${bound}`),
-      "metric(read latency p99) < 100ms",
+      "metric(read-latency p99) < 100ms",
       "metric(latency p99, to=9s) < 100ms",
     ];
     expect(verdicts(run(paused("9600ms"), claims, record)).join(" ")).toBe(
@@ -63,16 +63,18 @@ clients:
   first: { calls: a, rate: 10/s, until: 1s, mix: { write: 100 } }
   second: { calls: b, rate: 10/s, until: 1s, mix: { write: 100 } }
 faults: [${faults}]
-checks: [delivered]
+checks: [at-least-once]
 run: { until: 4s }`;
-  const claims = ["discarded", "lost-updates", "updates lost"].map((name) => `metric(${name}) == 0`);
+  const claims = ["discarded-writes", "lost-updates", "updates-undelivered"].map(
+    (name) => `metric(${name}) == 0`,
+  );
 
   it.each(["{ at: 2s, crash: a }", "{ at: 2s, crash: a }, { at: 2s, crash: b }"])(
     "makes counts of lost updates unknown: %s",
     (faults) => {
       const result = run(stores(faults), claims);
       expect(verdicts(result)).toEqual(["unknown", "unknown", "unknown"]);
-      expect(result.checks.find(({ name }) => name === "delivered")!.verdict).toBe("unknown");
+      expect(result.checks.find(({ name }) => name === "at-least-once")!.verdict).toBe("unknown");
       expect([result.summary, ...result.summary.others].map(({ title }) => title)).toContain(
         "Number of lost updates unknown",
       );
@@ -80,7 +82,7 @@ run: { until: 4s }`;
   );
 
   it("does not affect the count of another store", () => {
-    expect(verdicts(run(stores("{ at: 2s, crash: a }"), ["metric(updates lost of b) == 0"]))).toEqual([
+    expect(verdicts(run(stores("{ at: 2s, crash: a }"), ["metric(updates-undelivered of b) == 0"]))).toEqual([
       "valid",
     ]);
     expect(verdicts(run(stores(""), claims))).toEqual(["valid", "valid", "valid"]);
@@ -95,7 +97,7 @@ services:
   store: { program: single-node, nodes: 1 }
 network: { latency: 1ms }`;
 
-  it.each(["[delivered]", "[delivered-in-order]", "[]"])(
+  it.each(["[at-least-once]", "[ordered-delivery]", "[]"])(
     "counts the updates behind a poison message, with checks %s",
     (checks) => {
       const writes = [1, 2, 3].map((value) => `{ at: ${value + 1}00ms, client: c, write: [k2, ${value}] }`);

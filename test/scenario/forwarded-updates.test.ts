@@ -20,7 +20,7 @@ clients: { ${clients.join(", ")} }
 faults: [${faults}]
 run: { until: 20s }
 checks: [linearizable]
-metrics: [stale-reads, returned-keys, discarded]`),
+metrics: [stale-reads, resurrected-keys, discarded-writes]`),
   );
 }
 
@@ -57,7 +57,7 @@ describe("the readers of a store behind an outbox", () => {
       ],
       CUT,
     );
-    expect(metrics["returned-keys"]).toBe(1);
+    expect(metrics["resurrected-keys"]).toBe(1);
   });
 
   it.each(["0.01%", "99.99%"])("cannot be checked if writes are forwarded with a share of %s", (share) => {
@@ -106,7 +106,7 @@ describe("two outboxes that publish to one store", () => {
       run(services, [
         ["d", "write: [x, 1]"],
         ["e", "write: [x, 1]"],
-      ]).metrics["discarded"],
+      ]).metrics["discarded-writes"],
     ).toBe(0);
   });
 });

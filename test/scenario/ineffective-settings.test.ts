@@ -673,14 +673,10 @@ it.each([
   ["deadline: 50ms, retry: { wait: 60ms }", false],
 ])("reports the retries of { %s } only if none is sent", (policy, isReported) => {
   const scenario = open(
-    scenarioText(
-      "s: { work: 200ms }",
-      `policy: { timeout: 20ms, ${policy} }`,
-      "metrics: [requests repeated]",
-    ),
+    scenarioText("s: { work: 200ms }", `policy: { timeout: 20ms, ${policy} }`, "metrics: [requests-retried]"),
   );
   expect(warningsOf(scenario).some((warning) => warning.includes("before the first retry"))).toBe(isReported);
-  expect(resultOf(scenario).metrics["requests repeated"] === 0).toBe(isReported);
+  expect(resultOf(scenario).metrics["requests-retried"] === 0).toBe(isReported);
 });
 
 it("does not call a timer of a single node ineffective if it takes CPU time", () => {

@@ -7,7 +7,7 @@ function momentOf(more: string, metric: string): RunMoment {
 title: A small cluster
 cluster: { nodes: 3, program: raft }
 run: { until: 4s }
-metrics: [time-to-leader, latency max, throughput]
+metrics: [time-to-leader, latency max, goodput]
 ${more}`;
   const parsed = parseScenario(text, "small.yaml");
   if (!parsed.ok) throw new Error(parsed.error[0]!.problem);
@@ -26,8 +26,8 @@ it("of a latency is the end of the slowest operation, of a rate the first fault,
   const workload = "workload: { clients: 1, rate: 20/s }\n";
   const { atUs } = momentOf(crash + workload, "latency max");
   expect(atUs).toBeGreaterThan(2_000_000);
-  expect(momentOf(crash + workload, "throughput")).toEqual({ atUs: 2_000_000 });
-  expect(momentOf(workload, "throughput")).toEqual({ atUs: 0 });
+  expect(momentOf(crash + workload, "goodput")).toEqual({ atUs: 2_000_000 });
+  expect(momentOf(workload, "goodput")).toEqual({ atUs: 0 });
 });
 
 it("is the first violation wherever there is one", () => {
@@ -37,7 +37,7 @@ it("is the first violation wherever there is one", () => {
   const run = createRun(parsed.value, { seed: "1" });
   run.advance();
   const events = run.result().checks.flatMap(({ verdict, event }) => (verdict === "invalid" ? [event!] : []));
-  const { atUs, event } = interestingMoment(parsed.value, "1", "operations ok");
+  const { atUs, event } = interestingMoment(parsed.value, "1", "operations-ok");
   expect(event).toBe(Math.min(...events));
   // n5 is back at 1.001 s, and n1's write is read at 1.5 s.
   expect(atUs).toBeGreaterThan(1_001_000);

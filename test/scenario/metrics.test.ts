@@ -77,10 +77,12 @@ describe.each(["1", "2", "3", "4"])("metrics of a run in trouble, seed %s", (see
     const kinds = Array.from({ length: trace.length }, (_, index) => trace.kind(index));
     const delivered = kinds.filter((kind) => kind === EventKind.deliver).length;
     const dropped = kinds.filter(isDrop).length;
-    expect(compute("delivered", cluster)).toBe(delivered);
-    expect(compute("dropped", cluster)).toBe(dropped);
+    expect(compute("network-delivered", cluster)).toBe(delivered);
+    expect(compute("network-dropped", cluster)).toBe(dropped);
     expect(compute("messages", cluster)).toBe(delivered + dropped);
-    expect(compute("dropped cut", cluster)).toBe(kinds.filter((kind) => kind === EventKind.dropCut).length);
+    expect(compute("network-dropped partition", cluster)).toBe(
+      kinds.filter((kind) => kind === EventKind.dropCut).length,
+    );
     expect(compute("events", cluster)).toBe(trace.length);
   });
 
@@ -101,9 +103,9 @@ describe.each(["1", "2", "3", "4"])("metrics of a run in trouble, seed %s", (see
       latencies.reduce((sum, ms) => sum + ms, 0) / latencies.length,
       9,
     );
-    expect(compute("throughput", cluster)).toBeCloseTo(latencies.length / 6, 9);
+    expect(compute("goodput", cluster)).toBeCloseTo(latencies.length / 6, 9);
     for (const type of ["ok", "fail"] as const) {
-      expect(compute(`operations ${type}`, cluster)).toBe(
+      expect(compute(`operations-${type}`, cluster)).toBe(
         history.filter((entry) => entry.type === type).length,
       );
     }
@@ -124,7 +126,7 @@ describe("time-to-leader", () => {
     );
     const cluster = Cluster.create(compile(scenario), scenario.seed, "off");
     cluster.run(Infinity);
-    return [compute("time-to-leader", cluster), compute("time-to-leader-heard", cluster)];
+    return [compute("time-to-leader", cluster), compute("time-to-leader-known", cluster)];
   };
 
   it("is from the crash of a leader to the next election, and 5 ms later it is heard", () => {

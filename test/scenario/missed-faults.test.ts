@@ -11,7 +11,7 @@ workload: { clients: 1, rate: 10/s }
 faults:
 FAULTS
 run: { until: 3s }
-metrics: [missed-faults, missed-faults from 2s]
+metrics: [skipped-faults, skipped-faults from 2s]
 `;
 
 function missed(...faults: string[]): (string | number)[][] {
@@ -46,13 +46,13 @@ it("what a node that is down cannot do is told with its line", () => {
 it("explains that a link fault on `all` does not reach clients", () => {
   const scenario = (link: string) =>
     open(
-      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, rate: 10/s } }\nfaults: [{ at: 1s, lossy: ${link}, probability: 15% }]\nmetrics: [comes-back]\nrun: { until: 2s }`,
+      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, rate: 10/s } }\nfaults: [{ at: 1s, lossy: ${link}, probability: 15% }]\nmetrics: [recovered]\nrun: { until: 2s }`,
     );
   const hint: unknown = expect.stringContaining("`all` does not include clients");
   expect(warningsOf(scenario("all"))).toContainEqual(hint);
   expect(resultOf(scenario("all"))).toMatchObject({
     missedFaults: [{ why: hint }],
-    whyUnknown: { "comes-back": "no fault or load change took effect" },
+    whyUnknown: { recovered: "no fault or load change took effect" },
   });
   expect(resultOf(scenario("[p, all]")).missedFaults).toEqual([]);
 });
@@ -87,7 +87,7 @@ it("an entry that repeats is listed once, and the metric counts every time", () 
   const source = SOURCE.replace("FAULTS", "  - { at: 1s, every: 500ms, restart: n1 }");
   const { missedFaults, metrics } = resultOf(open(source));
   expect(missedFaults).toMatchObject([{ timeUs: 1_000_000, count: 4 }]);
-  expect(metrics).toEqual({ "missed-faults": 4, "missed-faults from 2s": 2 });
+  expect(metrics).toEqual({ "skipped-faults": 4, "skipped-faults from 2s": 2 });
 });
 
 it.each([
@@ -149,11 +149,11 @@ it.each([
 ])("has a recovery verdict only if a fault without effect can be injected: %s", (fault, comesBack) => {
   const { metrics, missedFaults, recovery } = resultOf(
     open(
-      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, rate: 10/s } }\nfaults: [{ at: 5s, ${fault}, for: 1s }]\nmetrics: [comes-back]\nrun: { until: 12s }`,
+      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, rate: 10/s } }\nfaults: [{ at: 5s, ${fault}, for: 1s }]\nmetrics: [recovered]\nrun: { until: 12s }`,
     ),
   );
   expect(missedFaults).toHaveLength(1);
-  expect([metrics["comes-back"], recovery !== undefined]).toEqual([comesBack, comesBack !== null]);
+  expect([metrics["recovered"], recovery !== undefined]).toEqual([comesBack, comesBack !== null]);
 });
 
 describe("faults on a node that is down or paused", () => {
@@ -168,7 +168,7 @@ clients:
   d: { calls: b, rate: 5/s, policy: { timeout: 1s } }
 faults: [${faults.map((one) => `{ ${one} }`).join(", ")}]
 run: { until: 60s }
-metrics: [recovery-time, comes-back]`);
+metrics: [recovery-time, recovered]`);
   const run = (faults: string[]) => resultOf(scenario(faults));
   const CRASH = "at: 10s, crash: s1";
   const change = (at: string, nodes: string, work = "1s") =>
@@ -263,7 +263,7 @@ it("reports a load at the clients' own rate, unless it ends another load", () =>
   const same = "{ at: 2s, load: c1, to: 10/s }";
   const [entry] = missed(same);
   expect(entry?.slice(2)).toEqual(["these clients already have this `rate`", 1]);
-  expect(resultOf(open(SOURCE.replace("FAULTS", `  - ${same}`))).metrics["missed-faults"]).toBe(1);
+  expect(resultOf(open(SOURCE.replace("FAULTS", `  - ${same}`))).metrics["skipped-faults"]).toBe(1);
   expect(missed("{ at: 1s, load: c1, to: 30/s }", same)).toEqual([]);
 });
 
@@ -274,7 +274,7 @@ it.each([
 ])("counts a fault whose drawn time is too late: %s", (fault) => {
   const { metrics, missedFaults } = resultOf(open(SOURCE.replace("FAULTS", `  - ${fault}`)));
   expect(missedFaults).toHaveLength(1);
-  expect(metrics["missed-faults"]).toBe(1);
+  expect(metrics["skipped-faults"]).toBe(1);
 });
 
 it.each([

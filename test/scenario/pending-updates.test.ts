@@ -2,7 +2,13 @@ import { describe, expect, it } from "vitest";
 import { open, resultOf } from "./open.ts";
 
 const store = (name: string): string => `${name}: { program: single-node, nodes: 1 }`;
-const METRICS = ["updates lost", "updates doubled", "updates reordered", "discarded", "lost-updates"];
+const METRICS = [
+  "updates-undelivered",
+  "updates-duplicated",
+  "updates-reordered",
+  "discarded-writes",
+  "lost-updates",
+];
 
 function outcome(services: string, clients: string, faults = "", until = "10s") {
   const { checks, metrics } = resultOf(
@@ -12,7 +18,7 @@ services: { ${services} }
 clients: { ${clients} }
 faults: [${faults}]
 run: { until: ${until} }
-checks: [delivered, delivered-once, delivered-in-order]
+checks: [at-least-once, at-most-once, ordered-delivery]
 metrics: [${METRICS.join(", ")}, stale-reads]`),
   );
   return {
@@ -158,7 +164,7 @@ metrics: [${metrics}]
 run: { until: 8s }`),
       ).metrics,
     );
-  const LOSSES = "updates lost, messages lost";
+  const LOSSES = "updates-undelivered, messages-lost";
   const QUEUE = "q: { program: queue, calls: w, acknowledges: before }";
 
   it("agree if a message expires while a stream retransmits it", () => {
@@ -191,7 +197,7 @@ run: { until: 8s }`),
     const stream = "q: { program: stream, partitions: 2, groups: { g: { calls: w, commit: before } } }";
     const services = `${stream}, w: { work: 5s, slots: 2, calls: db }`;
     // The consumer holds one message of each partition, and the next heartbeat is at 9 s.
-    expect(metricsOf(services, "{ at: 6500ms, crash: w, for: 500ms }", "updates lost")).toEqual([2]);
+    expect(metricsOf(services, "{ at: 6500ms, crash: w, for: 500ms }", "updates-undelivered")).toEqual([2]);
   });
 
   it.each(["1s", "7.5s"])(
@@ -214,7 +220,7 @@ run: { until: 8s }`),
   it("include late responses to an outbox", () => {
     const outbox =
       "q: { program: single-node, nodes: 1, options: { publishes: w } }, w: { work: 1ms, calls: db }";
-    expect(metricsOf(outbox, "", "late answers")).toEqual([0]);
-    expect(metricsOf(outbox, "{ at: 1s, pause: w, for: 5s }", "late answers")[0]).toBeGreaterThan(0);
+    expect(metricsOf(outbox, "", "late-responses")).toEqual([0]);
+    expect(metricsOf(outbox, "{ at: 1s, pause: w, for: 5s }", "late-responses")[0]).toBeGreaterThan(0);
   });
 });

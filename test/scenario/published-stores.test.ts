@@ -17,9 +17,9 @@ clients: { ${clients} }
 faults: [${faults}]
 run: { until: 20s, record: ${record} }
 checks: [convergence]
-metrics: [${record === "full" ? "discarded" : ""}]`),
+metrics: [${record === "full" ? "discarded-writes" : ""}]`),
   );
-  return [checks[0]!.verdict, metrics["discarded"]];
+  return [checks[0]!.verdict, metrics["discarded-writes"]];
 }
 
 describe("a store behind an outbox", () => {
@@ -115,8 +115,8 @@ services: { d: ${outbox("q")}, q: { program: queue, calls: v, durable: false, de
 clients: { ${WRITER} }
 faults: [${faults}]
 run: { until: 20s }
-checks: [delivered, delivered-once]
-metrics: [discarded, updates lost, updates lost of d]`),
+checks: [at-least-once, at-most-once]
+metrics: [discarded-writes, updates-undelivered, updates-undelivered of d]`),
     );
   const CRASH = "{ at: 5.5s, crash: q1, for: 1s }";
 
@@ -129,10 +129,18 @@ metrics: [discarded, updates lost, updates lost of d]`),
     const { checks, metrics } = run(program, CRASH);
     expect(checks.map(({ verdict }) => verdict)).toEqual(["unknown", "unknown"]);
     expect(checks[0]!.why).toContain('"v"');
-    expect(metrics).toEqual({ discarded, "updates lost": null, "updates lost of d": 0 });
+    expect(metrics).toEqual({
+      "discarded-writes": discarded,
+      "updates-undelivered": null,
+      "updates-undelivered of d": 0,
+    });
   });
 
   it("differs from a store with a log, which shows the loss", () => {
-    expect(run("raft", CRASH).metrics).toEqual({ discarded: 1, "updates lost": 1, "updates lost of d": 0 });
+    expect(run("raft", CRASH).metrics).toEqual({
+      "discarded-writes": 1,
+      "updates-undelivered": 1,
+      "updates-undelivered of d": 0,
+    });
   });
 });

@@ -82,7 +82,7 @@ run: { until: 2s }
 
 describe("run.record: metrics", () => {
   it("refuses a metric that only a history can tell", () => {
-    const parsed = parseScenario(`${SMALL}metrics: [throughput, staleness p99]\n`, "a.yaml", {
+    const parsed = parseScenario(`${SMALL}metrics: [goodput, staleness p99]\n`, "a.yaml", {
       set: COUNTED,
     });
     expect(parsed).toMatchObject({
@@ -144,9 +144,7 @@ describe("a run of which only the result counts", () => {
   };
 
   it("keeps no history where counters give exactly the same", () => {
-    expect(run("checks: [raft/*, convergence]\nmetrics: [throughput, elections, latency max]\n").length).toBe(
-      0,
-    );
+    expect(run("checks: [raft/*, convergence]\nmetrics: [goodput, elections, latency max]\n").length).toBe(0);
   });
 
   it("asks the nodes for their numbers only where a metric is made from them", () => {
@@ -163,7 +161,7 @@ run: { until: 2s }
       return sparing.cluster.samples.taken.length;
     };
     expect(samplesOf("metrics: [latency mean]\n")).toBe(0);
-    expect(samplesOf("metrics: [requests waited]\n")).toBeGreaterThan(0);
+    expect(samplesOf("metrics: [requests-queued]\n")).toBeGreaterThan(0);
     expect(samplesOf("claims: [{ say: a, expect: 'metric(utilization) < 1' }]\n")).toBeGreaterThan(0);
   });
 

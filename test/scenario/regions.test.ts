@@ -43,7 +43,7 @@ it.each([
 });
 
 it("a metric of a region counts its clients or its replicas", () => {
-  const names = ["operations ok of east", "requests of east", "operations ok of p1", "requests of web1 web2"];
+  const names = ["operations-ok of east", "requests of east", "operations-ok of p1", "requests of web1 web2"];
   const values = Object.values(resultOf(open(SOURCE, [["metrics", JSON.stringify(names)]])).metrics);
   expect(values.slice(0, 2)).toEqual(values.slice(2));
 });

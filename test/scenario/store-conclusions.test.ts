@@ -34,7 +34,7 @@ describe("claim expressions", () => {
   });
 
   it.each([
-    ["metric(time until waiting >= 9 <= 5) > 0s", "no value is both >= 9 and <= 5"],
+    ["metric(time-until queue-length >= 9 <= 5) > 0s", "no value is both >= 9 and <= 5"],
     ["leader(at=1ms, at=2ms) == n1", '"at" is given twice'],
   ])("rejects %s", (claim, problem) => {
     expect(() => expectVerdicts(RAFT, { [claim]: "valid" })).toThrow(problem);
@@ -45,7 +45,7 @@ describe("claim expressions", () => {
       `cluster: { program: single-node }
 workload: { kind: key-value, clients: 1, think: 1ms, mix: { read: 1 }, operations: 1 }
 run: { until: 10000s }`,
-      { "metric(throughput) == 0/s": "invalid" },
+      { "metric(goodput) == 0/s": "invalid" },
     );
     expect(claims[0]!.found).toContain("is 0.0001/s");
   });
@@ -76,8 +76,8 @@ run: { until: 3s }`,
 
   it.each([
     ["chain", "crash: leader", "time-to-leader"],
-    ["primary-backup", "crash: leader", "time-to-leader-heard"],
-    ["multi-paxos", "crash: leader", "time-to-leader-heard"],
+    ["primary-backup", "crash: leader", "time-to-leader-known"],
+    ["multi-paxos", "crash: leader", "time-to-leader-known"],
     ["primary-backup", "isolate: n3", "time-to-leader"],
     ["quorum", "crash: n1", "leaderless"],
   ])("does not claim that %s waits for a leader after %s (%s)", (program, fault, metric) => {
@@ -153,7 +153,7 @@ run: { until: 1s }`,
       `cluster: { program: redis, nodes: 2, down: [n2], options: { minReplicas: 1, maxLag: 0 } }
 workload: { clients: 1, rate: 50/s, mix: { write: 1 } }
 run: { until: 1s }`,
-      { "metric(answered) == 1": "valid" },
+      { "metric(availability) == 1": "valid" },
     );
   });
 

@@ -41,23 +41,23 @@ function errorsOf(source: string) {
 }
 
 it.each([
-  ["goodput", "throughput"],
-  ["availability", "answered"],
-  ["error rate", "answered"],
+  ["tps", "goodput"],
+  ["success rate", "availability"],
+  ["error rate", "availability"],
   ["p99", "latency p99"],
   ["p99.9", "latency p99.9"],
   ["p95", "latency p95"],
   ["p50", "latency p50"],
   ["p99 latency", "latency p99"],
   ["latency", "latency mean"],
-  ["queue_depth", "longest queue"],
+  ["queue_depth", "queue-length max"],
 ])("suggests for the metric %s: %s", (name, nearest) => {
   const source = `${SOURCE}metrics: [${name}]\nclaims: [{ say: S, expect: "metric(${name}) > 0" }]`;
   expect(errorsOf(source).map((error) => error.nearest)).toEqual([nearest, nearest]);
 });
 
 it("explains that the error rate is the complement of the suggested metric", () => {
-  expect(errorsOf(`${SOURCE}metrics: [error-rate]`)[0]!.problem).toContain('1 minus "answered"');
+  expect(errorsOf(`${SOURCE}metrics: [error-rate]`)[0]!.problem).toContain('1 minus "availability"');
 });
 
 it.each([

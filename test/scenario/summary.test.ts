@@ -182,7 +182,7 @@ checks: [linearizable]`);
     [
       "Duplicate delivery (1 more violation)",
       "failed",
-      { checks: [check("causal", "invalid", expected), check("delivered-once", "invalid")] },
+      { checks: [check("causal", "invalid", expected), check("at-most-once", "invalid")] },
     ],
     [
       "Linearizability unknown",
@@ -308,8 +308,8 @@ ${rest}`;
   };
 
   it("leads with the acknowledged updates that a split brain loses", () => {
-    const { summary, metrics } = judged("db", `${SPLIT}\nmetrics: [discarded, updates lost]`);
-    const title = `${metrics["discarded"]} acknowledged updates discarded`;
+    const { summary, metrics } = judged("db", `${SPLIT}\nmetrics: [discarded-writes, updates-undelivered]`);
+    const title = `${metrics["discarded-writes"]} acknowledged updates discarded`;
     expect(summary).toMatchObject({ status: "failed", title });
   });
 
@@ -552,10 +552,10 @@ it("counts the messages that expire between the last event and the end of the ru
   w: { work: 1min }
 clients: { a: { calls: q, rate: 100/s, arrivals: constant, until: 500ms, mix: { write: 100 } } }
 run: { until: 2500ms }
-metrics: [messages lost, writes ok]`);
+metrics: [messages-lost, writes-ok]`);
   // Only the message that the consumer is working on was delivered in time.
-  expect(metrics["messages lost"]).toBe(metrics["writes ok"]! - 1);
-  expect(summary.title).toBe(`${metrics["messages lost"]!} messages lost`);
+  expect(metrics["messages-lost"]).toBe(metrics["writes-ok"]! - 1);
+  expect(summary.title).toBe(`${metrics["messages-lost"]!} messages lost`);
 });
 
 it.each([

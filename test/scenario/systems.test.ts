@@ -31,15 +31,15 @@ describe("several systems in one run", () => {
   });
 
   it("are judged each by itself: the same key of two stores is two keys", () => {
-    const metrics = "metrics: [stale-reads, lost-updates, discarded, operations ok of people]";
+    const metrics = "metrics: [stale-reads, lost-updates, discarded-writes, operations-ok of people]";
     const result = resultOf(open(`${TWO_STORES}${metrics}\n`));
-    expect(result.metrics).toMatchObject({ "stale-reads": 0, "lost-updates": 0, discarded: 0 });
-    expect(result.metrics["operations ok of people"]).toBeGreaterThan(100);
-    expect(result.metrics["operations ok of people"]).toBeLessThan(result.operations.ok);
+    expect(result.metrics).toMatchObject({ "stale-reads": 0, "lost-updates": 0, "discarded-writes": 0 });
+    expect(result.metrics["operations-ok of people"]).toBeGreaterThan(100);
+    expect(result.metrics["operations-ok of people"]).toBeLessThan(result.operations.ok);
   });
 
   it("have elections of their own: a system beside the one that lost its leader changes nothing", () => {
-    const names = ["time-to-leader of store", "time-to-leader-heard of store", "leaderless of store"];
+    const names = ["time-to-leader of store", "time-to-leader-known of store", "leaderless of store"];
     const text = (systems: string, clients: string): string => `${HEAD}
 services: { store: { program: raft }${systems} }
 clients: { people: { calls: store, rate: 5/s }${clients} }
@@ -106,7 +106,7 @@ network: { latency: 5ms }
 faults:
   - { at: 290ms, cut: [n1, [n2, n3]] }
   - { at: 400ms, crash: n1, for: 800ms }
-checks: [primary-backup/acknowledged-survives]
+checks: [primary-backup/durability]
 `),
     );
     expect(result.checks[0]!.verdict).toBe("invalid");

@@ -20,7 +20,7 @@ it.each([
   ["faults", "[{ at: 1s, lossy: [pay1], probability: 1% }]", "two ends", undefined],
   ["faults", "[{ at: 1s, lossy: al, probability: 1% }]", "two ends", "all"],
   ["faults", "[{ at: 1s, partition: pay1 }]", "list the groups", undefined],
-  ["metrics", "[throughput of pay]", 'is a system; for a service, see "requests served of pay"', undefined],
+  ["metrics", "[goodput of pay]", 'is a system; for a service, see "requests-served of pay"', undefined],
   ["metrics", "[utilization of u]", '"u" is a client group', undefined],
 ])("explains %s: %s", (path, value, problem, nearest) => {
   const parsed = parse(path, value);

@@ -115,7 +115,7 @@ describe.each(files)("%s", (file) => {
 
   it("has no warnings and no fault without effect unless it claims so", () => {
     expect(warningsOf(scenario)).toEqual([]);
-    const isClaimed = scenario.claims.some((claim) => claim.expect.includes("missed-faults"));
+    const isClaimed = scenario.claims.some((claim) => claim.expect.includes("skipped-faults"));
     if (!isClaimed) expect(whole().result.missedFaults).toEqual([]);
   });
 

@@ -14,7 +14,7 @@ const BROKERS = [
   "program: stream, partitions: 2, retention: 1s, groups: { g: { calls: w, commit: before, session: 2s } }",
 ];
 
-/** Sends 60 messages. Returns the bounds of `messages lost`, and the true loss according to the consumer. */
+/** Sends 60 messages. Returns the bounds of `messages-lost`, and the true loss according to the consumer. */
 function lossesOf(broker: string, consumer: string, faults: readonly string[]) {
   const { metrics, metricBounds } = resultOf(
     open(`lightcone: 1
@@ -22,12 +22,12 @@ title: T
 services: { q: { ${broker} }, w: { ${consumer} } }
 clients: { c: { calls: q, rate: 10/s, arrivals: constant, operations: 60, keys: 500, mix: { write: 1 } } }
 faults: [${faults.join(", ")}]
-metrics: [messages lost, requests served of w, writes ok]
+metrics: [messages-lost, requests-served of w, writes-ok]
 run: { until: 150s }`),
   );
-  const value = metrics["messages lost"] as number | null;
-  const [low, high] = metricBounds?.["messages lost"] ?? [value ?? 0, value ?? Infinity];
-  return { low, high, actual: metrics["writes ok"]! - metrics["requests served of w"]! };
+  const value = metrics["messages-lost"] as number | null;
+  const [low, high] = metricBounds?.["messages-lost"] ?? [value ?? 0, value ?? Infinity];
+  return { low, high, actual: metrics["writes-ok"]! - metrics["requests-served of w"]! };
 }
 
 describe.each(BROKERS)("messages lost by { %s }", (broker) => {
@@ -106,10 +106,10 @@ services:
   w: { work: 200ms, slots: 10 }
 clients: { c: { calls: q, rate: 15/s, arrivals: constant, until: 10s, mix: { write: 1 } } }
 faults: [{ at: 5s, ask: q, to: replay }]
-metrics: [messages processed, requests served of w]
+metrics: [messages-processed, requests-served of w]
 run: { until: 30s }`),
   );
-  expect(metrics["messages processed"]).toBe(metrics["requests served of w"]);
+  expect(metrics["messages-processed"]).toBe(metrics["requests-served of w"]);
 });
 
 it("reports a loss of data only if the store lacks the writes of consumers that timed out", () => {
@@ -140,7 +140,7 @@ it("counts a message as lost although its retransmission to the crashed process 
   expect([low, high]).toEqual([actual, actual]);
 });
 
-it("names a store that `updates lost` leaves out", () => {
+it("names a store that `updates-undelivered` leaves out", () => {
   const { metrics, metricNotes, whyUnknown } = resultOf(
     open(`lightcone: 1
 title: T
@@ -149,13 +149,13 @@ services:
   sampled: { program: single-node, nodes: 1 }
   db: { program: single-node, nodes: 1 }
 clients: { c: { calls: w, rate: 10/s, keys: 100, mix: { write: 1 } } }
-metrics: [updates lost, updates lost of db, updates lost of sampled]
+metrics: [updates-undelivered, updates-undelivered of db, updates-undelivered of sampled]
 run: { until: 2s }`),
   );
-  expect(metrics["updates lost"]).toBe(0);
-  expect(whyUnknown?.["updates lost of sampled"]).toContain('can bypass "sampled"');
+  expect(metrics["updates-undelivered"]).toBe(0);
+  expect(whyUnknown?.["updates-undelivered of sampled"]).toContain('can bypass "sampled"');
   expect(metricNotes).toEqual({
-    "updates lost": 'not counting writes that can bypass "sampled" because of "share" or "only"',
+    "updates-undelivered": 'not counting writes that can bypass "sampled" because of "share" or "only"',
   });
 });
 

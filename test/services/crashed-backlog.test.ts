@@ -24,12 +24,12 @@ describe("a crashed broker", () => {
   const CRASH = "at: 3s, crash: b1";
 
   it.each([
-    [QUEUE, "longest queue of b1", "oldest message", "time until waiting <= 5 of b1"],
-    [STREAM, "lag max", "message age max", "time until lag <= 5"],
+    [QUEUE, "queue-length max of b1", "queue-age max", "time-until queue-length <= 5 of b1"],
+    [STREAM, "consumer-lag max", "message-age max", "time-until consumer-lag <= 5"],
   ])("keeps counting and aging the messages on its disk: %s", (broker, ...names) => {
     const [count, ageMs, drainedMs, lost] = metricsOf(broker, CRASH, [
       ...names.map((name) => `${name} from 4s`),
-      "messages lost",
+      "messages-lost",
     ]);
     expect([count, drainedMs, lost]).toEqual([10, null, 0]);
     expect(ageMs! / 1000).toBeCloseTo(9, 1);
@@ -38,18 +38,21 @@ describe("a crashed broker", () => {
   it.each([CRASH, `${CRASH}, for: 2s`])(
     "counts waiting messages in its memory as lost, once: %s",
     (fault) => {
-      const names = ["messages lost", "longest queue of b1 from 4s"];
+      const names = ["messages-lost", "queue-length max of b1 from 4s"];
       // The first message is with the consumer.
       expect(metricsOf(`${QUEUE}, durable: false, prefetch: 1`, fault, names)).toEqual([9, 0]);
     },
   );
 
   it.each([CRASH, `${CRASH}, for: 5s`])("counts messages that expire on its disk, once: %s", (fault) => {
-    const queue = metricsOf(`${QUEUE}, ttl: 4s`, fault, ["messages dropped", "longest queue of b1 from 7s"]);
+    const queue = metricsOf(`${QUEUE}, ttl: 4s`, fault, [
+      "messages-dropped",
+      "queue-length max of b1 from 7s",
+    ]);
     expect(queue).toEqual([10, 0]);
     const stream = metricsOf(`${STREAM}, retention: { for: 4s }`, fault, [
-      "messages lost",
-      "lag max from 7s",
+      "messages-lost",
+      "consumer-lag max from 7s",
     ]);
     // The consumer is still processing the first message, so it is only unconfirmed.
     expect(stream).toEqual([9, 0]);
@@ -59,7 +62,7 @@ describe("a crashed broker", () => {
     "counts unsynced messages as lost only if they were acknowledged: %s",
     (fault) => {
       const lostOf = (broker: string) =>
-        metricsOf(`${broker}, disk: { sync: 60s }`, fault, ["messages lost"])[0];
+        metricsOf(`${broker}, disk: { sync: 60s }`, fault, ["messages-lost"])[0];
       const stream = "program: stream, partitions: 1, groups: { g: { calls: w } }";
       expect(lostOf(`${stream}, durable: false`)).toBe(9);
       expect(lostOf(`${stream}, durable: true`)).toBe(0);
@@ -68,17 +71,19 @@ describe("a crashed broker", () => {
   );
 
   it("applies a retention by count to its disk", () => {
-    expect(metricsOf(`${STREAM}, retention: { messages: 4 }`, CRASH, ["lag max from 4s"])).toEqual([4]);
+    expect(metricsOf(`${STREAM}, retention: { messages: 4 }`, CRASH, ["consumer-lag max from 4s"])).toEqual([
+      4,
+    ]);
   });
 
   it("scores no better than one that restarts just before the end", () => {
     const brokers = fc.constantFrom(
-      [QUEUE, "longest queue of b1", "oldest message"],
-      [`${QUEUE}, delay: 2s`, "longest queue of b1", "oldest message"],
-      [`${QUEUE}, ttl: 5s`, "messages dropped", "oldest message"],
-      [`${QUEUE}, durable: false`, "longest queue of b1", "messages lost"],
-      [`${STREAM}, partitions: 3`, "lag max", "message age max"],
-      [`${STREAM}, retention: { for: 5s }`, "lag max", "messages lost"],
+      [QUEUE, "queue-length max of b1", "queue-age max"],
+      [`${QUEUE}, delay: 2s`, "queue-length max of b1", "queue-age max"],
+      [`${QUEUE}, ttl: 5s`, "messages-dropped", "queue-age max"],
+      [`${QUEUE}, durable: false`, "queue-length max of b1", "messages-lost"],
+      [`${STREAM}, partitions: 3`, "consumer-lag max", "message-age max"],
+      [`${STREAM}, retention: { for: 5s }`, "consumer-lag max", "messages-lost"],
     );
     const times = [fc.integer({ min: 1000, max: 8000 }), fc.integer({ min: 10, max: 400 })] as const;
     fc.assert(
@@ -95,14 +100,14 @@ describe("a crashed broker", () => {
 });
 
 it("ages the delayed messages of a paused queue", () => {
-  const names = ["oldest message to 5s", "oldest message"];
+  const names = ["queue-age max to 5s", "queue-age max"];
   const [early, late] = metricsOf(`${QUEUE}, delay: 5s`, "at: 3s, pause: b1", names);
   expect(early! / 1000).toBeCloseTo(4, 1);
   expect(late! / 1000).toBeCloseTo(9, 1);
 });
 
 it("does not take the crash of a service for the end of its backlog", () => {
-  const names = ["time until waiting <= 0 of w1 from 2500ms"];
+  const names = ["time-until queue-length <= 0 of w1 from 2500ms"];
   const broker = `${QUEUE}, durable: false, prefetch: 10`;
   expect(metricsOf(broker, "at: 3s, crash: w1", names)).toEqual([null]);
   expect(metricsOf(broker, "at: 3s, crash: w1, for: 2s", names)).toEqual([2500]);

@@ -38,19 +38,20 @@ describe.each(SERVERS)("requests that wait at a node of %s", (program) => {
   const settings = SETTINGS[program] ?? "nodes: 1";
   const back = settings.includes("back") ? ", back: { work: 1ms }" : "";
   const front = (extra = ""): string => `front: { program: ${program}, ${settings}${extra} }${back}`;
-  const metrics = "longest queue of front, requests waited of front to 8s, time until waiting >= 10 of front";
+  const metrics =
+    "queue-length max of front, requests-queued of front to 8s, time-until queue-length >= 10 of front";
 
   it("count during a pause", () => {
     // 20 requests per second for 5 s. The tolerance of 2 is one sampling interval.
     const result = run(front(), "{ at: 3s, pause: front, for: 5s }", metrics).metrics;
-    expect(Math.abs(result["longest queue of front"]! - 100)).toBeLessThanOrEqual(2);
-    expect(Math.abs(result["requests waited of front to 8s"]! - 100)).toBeLessThanOrEqual(2);
-    expect(Math.abs(result["time until waiting >= 10 of front"]! - 3500)).toBeLessThanOrEqual(100);
+    expect(Math.abs(result["queue-length max of front"]! - 100)).toBeLessThanOrEqual(2);
+    expect(Math.abs(result["requests-queued of front to 8s"]! - 100)).toBeLessThanOrEqual(2);
+    expect(Math.abs(result["time-until queue-length >= 10 of front"]! - 3500)).toBeLessThanOrEqual(100);
   });
 
   it("count while the CPU is busy", () => {
     // Of 200 requests, a CPU can handle at most 10. Clients spread them over both nodes of a chain until one redirects them.
-    const longest = run(front(", cpu: 1s"), "", metrics).metrics["longest queue of front"];
+    const longest = run(front(", cpu: 1s"), "", metrics).metrics["queue-length max of front"];
     expect(longest).toBeGreaterThanOrEqual(200 / (program === "chain" ? 2 : 1) - 12);
     expect(longest).toBeLessThanOrEqual(200);
   });
@@ -60,17 +61,17 @@ it("counts each request once when a node with a CPU backlog is paused", () => {
   const { metrics } = run(
     "front: { program: single-node, nodes: 1, cpu: 1s }",
     "{ at: 2500ms, pause: front, for: 3s }, { at: 9s, crash: front }",
-    "longest queue to 5s, longest queue from 9500ms, requests waited to 8s",
+    "queue-length max to 5s, queue-length max from 9500ms, requests-queued to 8s",
   );
   // By 5 s, 100 requests have arrived, and 2 were handled before the pause.
-  expect(Math.abs(metrics["longest queue to 5s"]! - 98)).toBeLessThanOrEqual(1);
-  expect(metrics["longest queue from 9500ms"]).toBe(0);
-  expect(Math.abs(metrics["requests waited to 8s"]! - 159)).toBeLessThanOrEqual(1);
+  expect(Math.abs(metrics["queue-length max to 5s"]! - 98)).toBeLessThanOrEqual(1);
+  expect(metrics["queue-length max from 9500ms"]).toBe(0);
+  expect(Math.abs(metrics["requests-queued to 8s"]! - 159)).toBeLessThanOrEqual(1);
 });
 
 it("reports censoring if a lost request blocks a closed-loop client", () => {
   const coverageWith = (faults: string) =>
-    run("front: { work: 10ms }", faults, "answered", "nodes: 1, think: 10ms").coverage["answered"];
+    run("front: { work: 10ms }", faults, "availability", "nodes: 1, think: 10ms").coverage["availability"];
   const blocked = coverageWith("{ at: 3s, crash: front, for: 100ms }");
   expect(blocked).toMatchObject({ inFlight: 1, overdue: 1 });
   expect([isCensored(blocked), isCensored(coverageWith(""))]).toEqual([true, false]);

@@ -37,10 +37,10 @@ const crash = "{ at: 10s, crash: workers }";
 describe("messages that expire while consumers are down", () => {
   it("are lost to a stream when they expire, and leave its lag", () => {
     const expected = {
-      "messages lost": 800,
-      "messages lost to 85s": 650,
-      "lag max": 100,
-      "longest queue": 100,
+      "messages-lost": 800,
+      "messages-lost to 85s": 650,
+      "consumer-lag max": 100,
+      "queue-length max": 100,
     };
     expectMetrics(stream("10s"), crash, expected, 2);
   });
@@ -50,23 +50,23 @@ describe("messages that expire while consumers are down", () => {
     expectMetrics(
       stream("10s"),
       faults,
-      { "messages lost to 35s": 150, "messages lost": 200, "lag max from 41s": 0 },
+      { "messages-lost to 35s": 150, "messages-lost": 200, "consumer-lag max from 41s": 0 },
       2,
     );
   });
 
   it("count once when the consumers return", () => {
     const faults = "{ at: 10s, crash: workers, for: 70s }, { at: 30s, load: api, to: 0/s }";
-    expectMetrics(stream("10s"), faults, { "messages lost to 70s": 200, "messages lost": 200 }, 2);
+    expectMetrics(stream("10s"), faults, { "messages-lost to 70s": 200, "messages-lost": 200 }, 2);
   });
 
   it("count once when the stream restarts", () => {
     const faults = `${crash}, { at: 30s, load: api, to: 0/s }, { at: 35s, crash: front, for: 1s }`;
-    expectMetrics(stream("10s"), faults, { "messages lost": 200 }, 2);
+    expectMetrics(stream("10s"), faults, { "messages-lost": 200 }, 2);
   });
 
   it("are dropped by a queue when their TTL passes", () => {
-    expectMetrics(queue, crash, { "messages dropped": 800, "longest queue": 100 }, 2);
+    expectMetrics(queue, crash, { "messages-dropped": 800, "queue-length max": 100 }, 2);
   });
 });
 
@@ -79,17 +79,22 @@ describe("requests that wait for a paused node", () => {
     ["queue", queue],
     ["stream", stream("60s")],
   ])("are in the queue of a %s", (_, services) => {
-    expectMetrics(services, pause, { "longest queue from 10s to 19s": 90, "longest queue from 30s": 0 }, 2);
+    expectMetrics(
+      services,
+      pause,
+      { "queue-length max from 10s to 19s": 90, "queue-length max from 30s": 0 },
+      2,
+    );
   });
 
   it("count toward the mean number inside, also after a resume or a crash", () => {
     // 100 requests wait 5 s on average: 500 request-seconds.
     const services = "front: { work: 1ms, slots: 100 }";
-    expectMetrics(services, pause, { "inside mean": 5, "inside mean from 30s": 0 }, 0.1);
+    expectMetrics(services, pause, { "in-flight mean": 5, "in-flight mean from 30s": 0 }, 0.1);
     expectMetrics(
       services,
       "{ at: 10s, pause: front }, { at: 20s, crash: front }",
-      { "inside mean": 5 },
+      { "in-flight mean": 5 },
       0.1,
     );
   });

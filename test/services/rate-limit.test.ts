@@ -52,8 +52,8 @@ it("tells callers when to ask again, and they do", () => {
 });
 
 it("counts what it turned away", () => {
-  const run = runOf("s: { work: 0, limit: 4/s }", bursts("a", "3s"), "metrics: [requests throttled]");
-  expect(run.result().metrics).toMatchObject({ "requests throttled": 12 });
+  const run = runOf("s: { work: 0, limit: 4/s }", bursts("a", "3s"), "metrics: [requests-throttled]");
+  expect(run.result().metrics).toMatchObject({ "requests-throttled": 12 });
 });
 
 it.each([

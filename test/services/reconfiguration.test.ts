@@ -59,7 +59,7 @@ it.each([
   "s: { program: balancer, calls: t, limit: 1000/s }\nt: { work: 0 }",
 ])("a new rate limit applies in %s", (entry) => {
   const clients = "p: { calls: s, rate: 100/s, arrivals: constant, mix: { read: 1 }, policy: {} }";
-  const names = ["requests throttled to 1s", "requests throttled from 2s"];
+  const names = ["requests-throttled to 1s", "requests-throttled from 2s"];
   const found = metricsOf(names, entry, clients, change("s", "limit: 10/s"), "4s");
   expect(found).toEqual([0, 180]);
 });
@@ -119,7 +119,7 @@ describe("a new policy", () => {
   it("sends no hedges if it has none", () => {
     const clients = burst("a", "{ hedge: { after: 700ms } }");
     expect(
-      metricsOf(["attempts", "operations ok"], "s: { work: 1s }", clients, change("p", "policy: {}")),
+      metricsOf(["attempts", "operations-ok"], "s: { work: 1s }", clients, change("p", "policy: {}")),
     ).toEqual([1, 1]);
   });
 

@@ -31,7 +31,7 @@ describe.each(WITH_SERVICE_TIME)("service time of %s", (services) => {
   });
 
   it("excludes the wait for a paused node, which is queue time", () => {
-    const parts = ["latency queue", "latency work", "latency network"];
+    const parts = ["queue-time", "service-time", "network-time"];
     const faults = "faults: [{ at: 500ms, pause: s, for: 800ms }]";
     expect(metricsOf(parts, services, ONE_READ, faults)).toEqual([300, 1000, 0]);
   });
@@ -79,7 +79,7 @@ describe.each(COMPONENTS)("%s }", (entry) => {
     const counted = sent.filter(({ timeUs }) => !entry.includes("cache") || !isDown(timeUs + 1000));
     expect(samples.at(-1)![arrived]).toBe(counted.length);
     columns.forEach(({ node, name }, column) => {
-      if (name === "queued" || cluster.nodes[node]!.program.measures?.[name]?.kind === "level") return;
+      if (name === "queued" || cluster.nodes[node]!.program.measures?.[name]?.kind === "gauge") return;
       const series = samples.map((values) => values[column]!);
       expect(series, name).toEqual(series.toSorted((a, b) => a - b));
     });
@@ -115,7 +115,7 @@ it("does not count the time of a pause toward the warm-up", () => {
 });
 
 describe("latency parts at a node with CPU time", () => {
-  const PARTS = ["latency queue", "latency work", "latency network", "latency store"];
+  const PARTS = ["queue-time", "service-time", "network-time", "store-time"];
   const readsAt = (...times: string[]): string => {
     const steps = times.map((at, index) => `{ at: ${at}, client: p${index + 1}, read: k${index} }`);
     return `p: { calls: s, nodes: ${times.length}, policy: {}, script: [${steps.join(", ")}] }`;
@@ -138,7 +138,7 @@ describe("latency parts at a node with CPU time", () => {
 
   it("count a request once if a pause begins while it has the CPU", () => {
     const faults = "faults: [{ at: 1050ms, pause: s, for: 1s }]";
-    const names = ["requests", "latency network"];
+    const names = ["requests", "network-time"];
     expect(metricsOf(names, "s: { work: 1s, cpu: 100ms }", readsAt("1s"), faults)).toEqual([1, 0]);
   });
 
@@ -199,7 +199,7 @@ describe("a CPU backlog", () => {
     // At 1250, 1650, 2050 and 2450 ms. The second request waits 250 ms.
     ["{ at: 1050ms, slow-node: s, factor: 4 }", [125, 1125, 0]],
   ])("is split into latency parts under %s", (fault, expected) => {
-    const parts = ["latency queue", "latency work", "latency network"];
+    const parts = ["queue-time", "service-time", "network-time"];
     const services = "s: { work: 0, slots: 2, cpu: 100ms }";
     expect(metricsOf(parts, services, readsAtMs(1000, 1000), `faults: [${fault}]`)).toEqual(expected);
   });
@@ -232,7 +232,7 @@ it.each([
   "policy: { hedge: { after: 200ms, attempts: 2 } }",
 ])("attributes a store's response to the attempt that was sent before it arrived, with %s", (repeats) => {
   // The response arrives at 1300 ms. When the client resumes at 2050 ms, it first handles the timer of 1200 ms and sends again.
-  const parts = ["latency store", "latency queue", "latency earlier attempts"];
+  const parts = ["store-time", "queue-time", "retry-time"];
   const store = "s: { program: single-node, nodes: 1, cpu: 300ms }";
   const client = `p: { calls: s, nodes: [c], ${repeats}, script: [{ at: 1s, client: c, read: x }] }`;
   expect(metricsOf(parts, store, client, "faults: [{ at: 1050ms, pause: c, for: 1s }]")).toEqual([

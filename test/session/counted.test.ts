@@ -12,7 +12,7 @@ clients:
 faults:
   - { at: 3s, crash: store.leader, for: 1s }
 run: { until: 6s, record: metrics }
-metrics: [operations ok, latency mean]
+metrics: [operations-ok, latency mean]
 `;
 
 async function finish(session: SessionApi): Promise<Progress[]> {

@@ -35,7 +35,7 @@ test("a stale read's story has the fault, both leaders, and where the missed wri
 });
 
 test("does not present the leaders of different systems as rivals", async () => {
-  const story = await storyOf("messages/outbox", "delivered-once", [["remembers", "1ms"]]);
+  const story = await storyOf("messages/outbox", "at-most-once", [["remembers", "1ms"]]);
   expect(story.filter((line) => line.includes("leads"))).toEqual(["0 warehouse1 leads", "6 database1 leads"]);
 });
 

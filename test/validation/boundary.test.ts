@@ -13,7 +13,7 @@ import {
 import { isThorough } from "../thorough.ts";
 
 const file = "scenarios/validation/metastability.yaml";
-const condition = readCondition("comes-back");
+const condition = readCondition("recovered");
 const source = { file, text: readFileSync(file, "utf8"), set: conditionSettings(condition) };
 const runner = new JobRunner();
 

@@ -21,7 +21,7 @@ export const measured: readonly Published[] = [
   }),
   sentinelFailover("crash: store1", "killed", 40, {
     "time-to-leader": 1389,
-    "time-to-leader-heard": 2297,
+    "time-to-leader-known": 2297,
   }),
   sentinelFailover("pause: store1, for: 4s", "stopped", 12, {
     "time-to-leader": 1778,
@@ -88,7 +88,7 @@ function etcdFailover(preVote: boolean, timesMs: readonly number[], secondTerms:
         name: "second terms",
         unit: "%",
         ...within((100 * secondTerms) / timesMs.length, preVote ? 1 : 3, preVote ? "1 point" : "3 points"),
-        measure: (rows) => 100 * mean(metric(rows, "term-rise").map((rise) => (rise > 1 ? 1 : 0))),
+        measure: (rows) => 100 * mean(metric(rows, "term-increase").map((rise) => (rise > 1 ? 1 : 0))),
       },
       {
         name: "distance",

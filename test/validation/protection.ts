@@ -9,7 +9,7 @@ const rows: readonly Row[] = [
     services: "s: { work: 0, limit: { rate: 1/s, burst: 5 } }",
     clients: people("0.8/s"),
     runs: 60,
-    figures: [share("requests throttled", "requests", 3.53, 0.1)],
+    figures: [share("requests-throttled", "requests", 3.53, 0.1)],
   },
   aroundTheEnd("window", 20),
   aroundTheEnd("log", 11),
@@ -24,7 +24,7 @@ const rows: readonly Row[] = [
     record: "full",
     figures: [
       ...[0, 100, 170.7, 228.4, 278.5, 323.2].map((ms, before) => shedAt(110.1 + ms, before)),
-      { metric: "requests shed", expected: 6, within: "0.1" },
+      { metric: "requests-shed", expected: 6, within: "0.1" },
     ],
   },
   {
@@ -88,7 +88,7 @@ function madeAnew(what: string, setting: string, perSecond: number): Row {
     clients: people("100/s", "keys: 1, policy: {}"),
     runs: 16,
     until: "1100s",
-    figures: [{ metric: "cache fetches from 100s", expected: perSecond, within: "2%", scale: 1 / 1000 }],
+    figures: [{ metric: "cache-fetches from 100s", expected: perSecond, within: "2%", scale: 1 / 1000 }],
   };
 }
 
@@ -104,7 +104,7 @@ function aroundTheEnd(by: string, expected: number): Row {
     clients: `people: { calls: s, nodes: [c], policy: {}, script: [${script}] }`,
     runs: 2,
     until: "3s",
-    figures: [{ metric: "requests served", expected, within: "0.1" }],
+    figures: [{ metric: "requests-served", expected, within: "0.1" }],
   };
 }
 
@@ -115,7 +115,7 @@ function aroundTheEnd(by: string, expected: number): Row {
 function shedAt(ms: number, before: number): Exact {
   const begunUs = Math.round((ms / 2) * 1000) + before * 100;
   return {
-    metric: `operations fail from ${begunUs - 200}us to ${begunUs + 200}us`,
+    metric: `operations-fail from ${begunUs - 200}us to ${begunUs + 200}us`,
     expected: 1,
     within: "0.1",
   };

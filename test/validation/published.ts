@@ -137,7 +137,7 @@ function figure16(
         name,
         unit: "ms",
         ...within(expected[name], (expected[name] * percent) / 100, `${percent}%`),
-        measure: (rows) => quantile(metric(rows, "time-to-leader-heard"), Number(name.slice(1)) / 100),
+        measure: (rows) => quantile(metric(rows, "time-to-leader-known"), Number(name.slice(1)) / 100),
       };
     }),
   };
@@ -173,7 +173,7 @@ function nobodyElected(): Published {
 
 /** Thesis, section 9.6. The smallest rise without PreVote, the largest with it. */
 function termRise(preVote: boolean): Published {
-  const rises = (rows: readonly SweepRow[]): number[] => metric(rows, "term-rise");
+  const rises = (rows: readonly SweepRow[]): number[] => metric(rows, "term-increase");
   return {
     what: `cut off and healed, ${preVote ? "with" : "without"} PreVote`,
     source: "thesis 9.6",
@@ -210,7 +210,7 @@ function commitLatency(): Published {
         name: "mean",
         unit: "s",
         ...within(1 / 4 + 1 / 3, 0.02 * (1 / 4 + 1 / 3), "2%"),
-        measure: (rows) => mean(metric(rows, "write latency mean")) / 1000,
+        measure: (rows) => mean(metric(rows, "write-latency mean")) / 1000,
       },
     ],
   };

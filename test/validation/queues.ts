@@ -51,7 +51,7 @@ export const inside = (expected: number, percent: number, of = ""): Exact => ({
 
 /** Mean time until there is a slot, s. */
 const wait = (expected: number, percent: number, of = ""): Exact => ({
-  metric: `latency queue${of} from 1000s to ${END}`,
+  metric: `queue-time${of} from 1000s to ${END}`,
   expected,
   within: `${percent}%`,
   scale: 1 / 1000,
@@ -103,7 +103,7 @@ const rows: readonly Row[] = [
     services: "s: { slots: 2, work: exponential(1s) }",
     clients: people("1.6/s"),
     runs: 56,
-    figures: [wait(1.77778, 2), share("requests waited", "requests", 71.111, 0.5)],
+    figures: [wait(1.77778, 2), share("requests-queued", "requests", 71.111, 0.5)],
   },
   {
     what: "M/M/10, a = 8",
@@ -111,7 +111,7 @@ const rows: readonly Row[] = [
     services: "s: { slots: 10, work: exponential(1s) }",
     clients: people("8/s"),
     runs: 36,
-    figures: [wait(0.20459, 2), share("requests waited", "requests", 40.918, 0.8)],
+    figures: [wait(0.20459, 2), share("requests-queued", "requests", 40.918, 0.8)],
   },
   ...anyLaw.map((work, index): Row => ({
     what: `M/G/5/5, a = 3, C² = ${squares[index]!}`,
@@ -119,7 +119,7 @@ const rows: readonly Row[] = [
     services: `s: { slots: 5, room: 5, work: "${work}" }`,
     clients: people("3/s"),
     runs: [10, 10, 24][index]!,
-    figures: [share("requests refused", "requests", 11.0054, 0.2)],
+    figures: [share("requests-rejected", "requests", 11.0054, 0.2)],
   })),
   {
     what: "M/M/1/5, ρ = 0.8",
@@ -127,7 +127,7 @@ const rows: readonly Row[] = [
     services: "s: { room: 5, work: exponential(1s) }",
     clients: people("0.8/s"),
     runs: 40,
-    figures: [share("requests refused", "requests", 8.8819, 0.17)],
+    figures: [share("requests-rejected", "requests", 8.8819, 0.17)],
   },
   {
     what: "M/D/1, ρ = 0.8",
@@ -177,7 +177,7 @@ const rows: readonly Row[] = [
     services: "s: { slots: 2, work: 1s }",
     clients: people("1.6/s"),
     runs: 28,
-    figures: [wait(0.9033, 2), share("requests waited", "requests", 70.19, 0.7)],
+    figures: [wait(0.9033, 2), share("requests-queued", "requests", 70.19, 0.7)],
   },
   {
     what: "a client leaves the queue after 5",
@@ -185,7 +185,7 @@ const rows: readonly Row[] = [
     services: "s: { work: exponential(1s), patience: 5s }",
     clients: people("0.8/s"),
     runs: 30,
-    figures: [share("requests expired", "requests", 7.7, 0.2)],
+    figures: [share("requests-expired", "requests", 7.7, 0.2)],
   },
   {
     what: "patience, exponential, 10 servers, a = 10",
@@ -194,8 +194,8 @@ const rows: readonly Row[] = [
     clients: people("10/s"),
     runs: 4,
     figures: [
-      share("requests waited", "requests", 54.21, 0.4),
-      share("requests expired", "requests", 12.51, 0.4),
+      share("requests-queued", "requests", 54.21, 0.4),
+      share("requests-expired", "requests", 12.51, 0.4),
     ],
   },
   {
@@ -264,7 +264,7 @@ const rows: readonly Row[] = [
     until: "500s",
     figures: [
       { metric: "attempts", of: "operations", expected: 190.27, within: "1", scale: 100 },
-      { metric: "operations ok", of: "operations", expected: 93.235, within: "0.5", scale: 100 },
+      { metric: "operations-ok", of: "operations", expected: 93.235, within: "0.5", scale: 100 },
     ],
   },
   {
@@ -330,10 +330,7 @@ const rows: readonly Row[] = [
     services: "s: { work: exponential(1s) }",
     clients: "people: { calls: s, nodes: 20, think: exponential(10s), mix: { read: 100 }, policy: {} }",
     runs: 8,
-    figures: [
-      inside(10.04, 2),
-      { metric: `throughput from 1000s to ${END}`, expected: 0.9981, within: "2%" },
-    ],
+    figures: [inside(10.04, 2), { metric: `goodput from 1000s to ${END}`, expected: 0.9981, within: "2%" }],
   },
   {
     what: "one hedge after p95",

@@ -40,7 +40,7 @@ function boundedStaleness(law: "ssd" | "disk", r: number, w: number, [read, writ
     name: `${f} p99.9`,
     unit: "ms",
     ...within(expected, 0.04 * expected, "4%"),
-    measure: (rows) => mean(metric(rows, `${f} latency p99.9`)),
+    measure: (rows) => mean(metric(rows, `${f}-latency p99.9`)),
   });
   const figures = [latency("read", read), latency("write", write)];
   const set: Sweep["set"] = [

@@ -19,7 +19,7 @@ const rows: readonly Row[] = [
       inside(9, 3),
       // Each of those who wait to retry does so once a second on average, so their mean number is the rate of retries.
       {
-        metric: "requests repeated from 1000s to 20000s",
+        metric: "requests-retried from 1000s to 20000s",
         expected: 6.4,
         within: "3%",
         scale: 1 / 19000,
@@ -55,7 +55,7 @@ const rows: readonly Row[] = [
 export const retries: readonly Published[] = [
   ...rows.map(toPublished),
   afterOutage("100/s", { name: "recovery-time", unit: "ms", ...within(20_000, 2_000, "10%") }),
-  afterOutage("155/s", { name: "comes-back", unit: "", ...within(0, 0, "none") }),
+  afterOutage("155/s", { name: "recovered", unit: "", ...within(0, 0, "none") }),
   backoff("full jitter", "wait: 10ms, jitter: 0%..100%", [796, 4955]),
   backoff("no jitter", "wait: 10ms, jitter: 100%", [1857, 63_616]),
   backoff("no backoff", "wait: 0ms, jitter: 100%", [2423, 2027]),
@@ -111,6 +111,6 @@ function backoff(
       ],
       seeds: 200,
     },
-    figures: [figure("cas", "", calls, 5), figure("time-to-finish", "ms", time, 8)],
+    figures: [figure("cas", "", calls, 5), figure("completion-time", "ms", time, 8)],
   };
 }

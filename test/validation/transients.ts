@@ -18,8 +18,8 @@ const rows: readonly Row[] = [
 export const transients: readonly Published[] = [
   ...rows.map(toPublished),
   // Full: 40 places. The time from full back to 5 begins with 40 requests at once, which have arrived by 100 ms.
-  hittingTime("empty to full", "time until busy >= 40", 278.68, { untilS: 1_200, begunWith: 0 }),
-  hittingTime("full to 5", "time until busy <= 5 from 100ms", 3405, { untilS: 3_000, begunWith: 40 }),
+  hittingTime("empty to full", "time-until active >= 40", 278.68, { untilS: 1_200, begunWith: 0 }),
+  hittingTime("full to 5", "time-until active <= 5 from 100ms", 3405, { untilS: 3_000, begunWith: 40 }),
 ];
 
 /** The time inside of one customer, from the mean wait, s. The tolerance is 3% of the wait. */

@@ -13,7 +13,7 @@ network: { latency: 1ms }
 workload: { clients: 2, think: 0s, operations: 1, mix: { update: 1 }, ${policy} }
 run: { until: 2s }
 checks: [linearizable]
-metrics: [time-to-finish]
+metrics: [completion-time]
 `),
   );
   run.advance();

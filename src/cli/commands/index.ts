@@ -87,7 +87,7 @@ export const COMMAND_GROUPS: readonly {
       {
         name: "rare-event",
         summary: "Estimate the time to a rare event by forward flux sampling",
-        examples: ["rare-event validation/service --gauge waiting --threshold 60"],
+        examples: ["rare-event validation/service --gauge queue-length --threshold 60"],
         load: async () => (await import("./rare-event.ts")).defineRareEvent,
       },
       {

@@ -46,7 +46,7 @@ export function defineRareEvent(command: Command, exit: (code: ExitCode) => void
     .addArgument(scenarioArgument())
     .requiredOption(
       "--gauge <expression>",
-      'Gauge or sum of gauges to observe, such as "waiting + busy of orders"',
+      'Gauge or sum of gauges to observe, such as "queue-length + active of orders"',
     )
     .requiredOption("--threshold <n>", "Gauge value that defines the rare event", wholeNumber(1_000_000_000))
     .addOption(

@@ -9,7 +9,7 @@ export const STUCK_CLAIM = "Long after the last fault, no operation succeeds.";
 
 /** The claim's expression, given the client that does nothing but ask once all faults are over. */
 export function progressBy(client: string): string {
-  return `metric(operations ok of ${client}) > 0`;
+  return `metric(operations-ok of ${client}) > 0`;
 }
 
 /** The document of a trial as a regression test: its run is valid as long as it violates the property. */

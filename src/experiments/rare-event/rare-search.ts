@@ -164,10 +164,10 @@ export class RareSearch {
       : "a few estimates dominate the mean; try a larger --splits, or allow more time or more --max-runs";
   }
 
-  /** The `time until` metrics read one measure at one node, so they cannot replace a sum. */
+  /** The `time-until` metrics read one measure at one node, so they cannot replace a sum. */
   #alternative(): string {
     const { measures, nodes } = this.#prepared.plan.watched;
-    const metric = `time until ${measures.join(" + ")}`;
+    const metric = `time-until ${measures.join(" + ")}`;
     return nodes.length === 1 && findMetric(metric) !== undefined
       ? `measure the time until a periodic sample shows the level instead, as in \`lightcone run FILE --precision 10% --metric "${metric} >= ${this.#prepared.plan.threshold} of ${nodes[0]!}"\``
       : "remove its scheduled changes";

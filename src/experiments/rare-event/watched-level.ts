@@ -11,7 +11,7 @@ export interface WatchedLevel {
 
 type Nodes = ClusterSpec["nodes"];
 
-/** Reads `waiting`, `waiting + busy of orders`: each measure is summed over the named system or node, or over all nodes that have it. An error is a sentence. */
+/** Reads `queue-length`, `queue-length + active of orders`: each measure is summed over the named system or node, or over all nodes that have it. An error is a sentence. */
 export function readWatchedLevel(text: string, nodes: Nodes): Result<WatchedLevel, string> {
   const [, wanted = "", owner] = /^(.*?)(?:\s+of\s+(\S+))?$/.exec(text.trim()) ?? [];
   const measures = wanted.split("+").map((name) => name.trim());
@@ -22,10 +22,10 @@ export function readWatchedLevel(text: string, nodes: Nodes): Result<WatchedLeve
     ({ name, group }) => owner === undefined || name === owner || group === owner,
   );
   const levelsOf = ({ program }: Nodes[number]): string[] =>
-    Object.entries(program.measures ?? {}).flatMap(([name, { kind }]) => (kind === "level" ? [name] : []));
+    Object.entries(program.measures ?? {}).flatMap(([name, { kind }]) => (kind === "gauge" ? [name] : []));
   const known = Array.from(new Set(named.flatMap(levelsOf)));
   const strange = measures.find((name) => !known.includes(name));
-  if (strange !== undefined) return err(unknown("level", strange, known));
+  if (strange !== undefined) return err(unknown("gauge", strange, known));
   const having = named.filter((node) => measures.some((name) => levelsOf(node).includes(name)));
   return ok({ measures, nodes: having.map(({ name }) => name) });
 }
@@ -43,7 +43,7 @@ export function levelReader(cluster: Cluster, { measures, nodes }: WatchedLevel)
     .map((node) => ({
       node,
       columns: measures.flatMap((name) =>
-        node.program.measures![name]?.kind === "level"
+        node.program.measures![name]?.kind === "gauge"
           ? [Object.keys(node.program.measures!).indexOf(name)]
           : [],
       ),

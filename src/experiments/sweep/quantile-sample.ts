@@ -1,6 +1,6 @@
 import { leastValuesFor } from "../statistics/quantile.ts";
 
-const PERCENTILE = /^(?:(?:read|write|cas) )?latency p([\d.]+)(?= |$)/;
+const PERCENTILE = /^(?:(?:read|write|cas)-)?latency p([\d.]+)(?= |$)/;
 
 /** The mean number of successful requests per run, and the larger number that a quantile requires. */
 export interface TooFew {

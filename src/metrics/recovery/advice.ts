@@ -12,7 +12,7 @@ export const KEEP_SENDING = changeScenario("Keep the clients sending after the f
 export const NO_LOAD_LEFT = changeScenario(
   "Keep the clients sending after the fault: a longer run alone adds no requests",
 );
-export const OWN_OBJECTIVE = changeScenario("Compare the metric `answered` with your own objective");
+export const OWN_OBJECTIVE = changeScenario("Compare the metric `availability` with your own objective");
 export const RUN_WITHOUT_FAULT = changeScenario(
   "Compare with a run without the fault to see whether the fault is the cause",
 );

@@ -11,7 +11,7 @@ import { checkOutcomes } from "./requests.ts";
 import { blockBounds, BLOCKS, formatSpan, isClearlyFewer, maximum, standardError } from "./trend.ts";
 
 const JUDGE_BY_STORE = changeScenario(
-  "State the acceptable loss in a claim about `updates lost`, which needs a store behind the consumers",
+  "State the acceptable loss in a claim about `updates-undelivered`, which needs a store behind the consumers",
 );
 const OWN_LOSS_OBJECTIVE = changeScenario("Compare this loss with your own objective");
 

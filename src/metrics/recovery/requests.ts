@@ -587,7 +587,7 @@ function formatFailureRate(rate: number): string {
 }
 
 /**
- * States the fraction of failed requests from `fromUs` on, as the metric `answered` counts it. If more are overdue than have failed,
+ * States the fraction of failed requests from `fromUs` on, as the metric `availability` counts it. If more are overdue than have failed,
  * it counts those too, and leaves out the requests that are too young to be overdue.
  */
 function describeFailures(stream: Stream, fromUs: number, endUs: number): string {
@@ -1426,7 +1426,7 @@ function checkClosedLoopRate(
     return {
       state: "unclear",
       description,
-      advice: changeScenario("Compare the `throughput` of these clients with your own objective"),
+      advice: changeScenario("Compare the `goodput` of these clients with your own objective"),
     };
   if (counts.at(-1)! >= limit && counts.at(-1)! > maximum(counts.slice(0, -1)))
     return { state: "unclear", description };

@@ -17,7 +17,7 @@ function changedCopies({ copies }: AbdState, seen: Seen[number]): Iterable<reado
 }
 
 const tagsRise: Invariant<AbdState, Seen> = {
-  name: "tags-rise",
+  name: "monotonic-tags",
   says: "The tag of a node's copy never goes back while the node is up.",
   source: "Attiya, Bar-Noy & Dolev 1995, §3; Lynch & Shvartsman 1997, Lemma 5.1",
   ghost: (nodes) => Array.from({ length: nodes }, () => new PersistentMap()),
@@ -42,7 +42,7 @@ interface Values {
 }
 
 const oneValueATag: Invariant<AbdState, Values> = {
-  name: "one-value-a-tag",
+  name: "unique-tags",
   says: "Whoever holds a tag of a key holds the same value under it.",
   source: "Lynch & Shvartsman 1997, §5: tags are unique",
   ghost: (nodes) => ({ byTag: new PersistentMap(), seen: tagsRise.ghost(nodes, nodes) }),

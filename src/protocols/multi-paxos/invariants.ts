@@ -12,7 +12,7 @@ interface Logs {
 }
 
 const oneCommandASlot: Invariant<PaxosState, Logs> = {
-  name: "one-command-a-slot",
+  name: "agreement",
   says: "Only a single command is chosen for a slot: whoever has learned of one has learned of the same.",
   source: "Lamport, Paxos Made Simple, §2.1",
   ghost: (nodes) => ({ first: createAppendList(), seen: new Array<number>(nodes).fill(0) }),
@@ -33,7 +33,7 @@ const oneCommandASlot: Invariant<PaxosState, Logs> = {
 
 /** The highest promise seen at each node, through crashes too: what was promised aloud is on the disk. */
 const promisesHold: Invariant<PaxosState, { readonly spoken: Ballot[] }> = {
-  name: "promises-hold",
+  name: "promise-durability",
   says: "What an acceptor has promised, to a proposer that heard of it, it has not forgotten.",
   source: "Lamport, Paxos Made Simple, §2.2, P1a",
   ghost: (nodes) => ({ spoken: new Array<Ballot>(nodes).fill(NO_BALLOT) }),
@@ -57,7 +57,7 @@ interface Votes {
 }
 
 const votesKeepWhatIsChosen: Invariant<PaxosState, Votes> = {
-  name: "votes-keep-what-is-chosen",
+  name: "chosen-value-stability",
   says: "If a command is chosen, every vote with a higher ballot is for the same command.",
   source: "Lamport, Paxos Made Simple, §2.2, P2a",
   ghost: (nodes, replicas) => ({

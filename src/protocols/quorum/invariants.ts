@@ -10,7 +10,7 @@ interface Held {
 
 /** Between two restarts: what was not on the disk is gone after one. */
 const versionsNeverGoBack: Invariant<QuorumState, Held> = {
-  name: "versions-never-go-back",
+  name: "monotonic-versions",
   says: "What a replica holds of a key is never replaced by something that does not know as much, but for a deletion that it forgets.",
   source: "DeCandia et al. 2007, §4.4",
   ghost: (nodes) => ({ byNode: Array.from({ length: nodes }, () => new PersistentMap<string, Copy>()) }),

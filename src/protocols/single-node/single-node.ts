@@ -125,12 +125,16 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   }),
   measures: {
     unpublished: {
-      kind: "level",
+      kind: "gauge",
       says: "unpublished changes, unless their round is on time",
       role: "backlog",
     },
-    timely: { kind: "total", says: "successful responses that it was waiting for", canChange: hasOutbox },
-    late: { kind: "total", says: "successful responses that it no longer waited for", canChange: hasOutbox },
+    timely: { kind: "counter", says: "successful responses that it was waiting for", canChange: hasOutbox },
+    late: {
+      kind: "counter",
+      says: "successful responses that it no longer waited for",
+      canChange: hasOutbox,
+    },
   },
   measure: ({ publisher, log }) => [
     publisher !== undefined && (publisher.everyUs === undefined || publisher.isOverdue)

@@ -80,7 +80,7 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
  * `level`: the current value.
  */
 export interface Measure {
-  readonly kind: "total" | "level";
+  readonly kind: "counter" | "gauge";
   readonly says: string;
   /**
    * How the recovery analysis reads the measure, if at all.

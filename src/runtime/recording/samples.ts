@@ -91,7 +91,7 @@ export class Samples {
   readonly #sampled: readonly (readonly number[])[];
   /** The nodes whose offered load is sampled, after the programs' columns. */
   readonly #offered: readonly NodeId[];
-  /** The nodes with a `queued` column, each with the column of its program's `waiting` measure, if any. */
+  /** The nodes with a `queued` column, each with the column of its program's `queue-length` measure, if any. */
   readonly #queued: readonly { readonly id: NodeId; readonly waiting: number | undefined }[];
   /** The nodes with a `delayed` column. */
   readonly #delayed: readonly NodeId[];
@@ -114,7 +114,7 @@ export class Samples {
         )
           return;
         indexes.push(index);
-        if (name === "waiting") waitingColumns.set(node, columns.length);
+        if (name === "queue-length") waitingColumns.set(node, columns.length);
         columns.push({ node, name });
       });
       return indexes;
@@ -216,7 +216,7 @@ export class Samples {
     }
     for (const { id, waiting } of this.#queued) {
       const node = nodes[id]!;
-      // A `waiting` measure already includes the requests that a pause holds.
+      // A `queue-length` measure already includes the requests that a pause holds.
       values[at++] =
         (waiting === undefined ? (node.held?.count ?? 0) : values[waiting]!) + cpuQueueLength(node);
     }
@@ -333,7 +333,8 @@ export function discountPause(node: Node, nowUs: number): void {
 function levelReader(node: Node, name: string): (nowUs: number) => number {
   const { measures = {} } = node.program;
   if (name === "queued") {
-    const waiting = "waiting" in measures ? levelReader(node, "waiting") : () => node.held?.count ?? 0;
+    const waiting =
+      "queue-length" in measures ? levelReader(node, "queue-length") : () => node.held?.count ?? 0;
     return (nowUs) => waiting(nowUs) + cpuQueueLength(node);
   }
   const measure = measures[name]!;
@@ -442,7 +443,9 @@ export function saveTotals(node: Node, nowUs: number): void {
   const { measures } = node.program;
   if (measures === undefined) return;
   const values = measureNode(node, nowUs);
-  node.pastTotals = Object.values(measures).map(({ kind }, index) => (kind === "total" ? values[index]! : 0));
+  node.pastTotals = Object.values(measures).map(({ kind }, index) =>
+    kind === "counter" ? values[index]! : 0,
+  );
 }
 
 /** Whether a replica reports its load, as services, caches and queues do. Stores report at most a backlog and the counters of an optional outbox. */

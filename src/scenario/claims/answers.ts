@@ -70,7 +70,7 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
       shortRun !== undefined &&
       metric!.toUs === undefined &&
       objective?.value !== Infinity &&
-      metric!.name !== "comes-back"
+      metric!.name !== "recovered"
     )
       return { unknown: shortRun };
     if (objective?.unknown !== undefined) return { unknown: objective.unknown };
@@ -130,7 +130,7 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     run.view.counted === undefined
       ? { value: operationOf(call, run)?.type ?? null }
       : { unknown: NO_HISTORY },
-  answer(call, run) {
+  result(call, run) {
     if (run.view.counted !== undefined) return { unknown: NO_HISTORY };
     const output = operationOf(call, run)?.output ?? null;
     return { value: typeof output === "object" && output !== null ? valueText(output) : output };

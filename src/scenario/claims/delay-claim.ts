@@ -92,7 +92,8 @@ const NEGATED: Readonly<Record<string, string>> = {
 };
 
 /** Metrics without a unit that are levels, and so do not accumulate. */
-const LEVEL = /^(inside mean|longest queue|lag max|operations in-flight|staleness-versions .*)$/;
+const LEVEL =
+  /^(in-flight mean|queue-length max|consumer-lag max|operations-in-flight|staleness-versions .*)$/;
 
 function isCount({ metric }: Call): boolean {
   if (metric === undefined || !isDelayed(metric)) return false;

@@ -55,7 +55,7 @@ const UNCERTAINTIES = {
   "in-flight": ["if the remaining requests complete,", "Use a longer run.until, or a client `deadline`"],
   unconfirmed: [
     "if the unconfirmed deliveries were processed,",
-    "Use `updates lost` with a store behind the consumers",
+    "Use `updates-undelivered` with a store behind the consumers",
   ],
   overlap: [
     "several systems or consumer groups may have discarded messages of the same request, so",

@@ -313,7 +313,7 @@ const CLAUSE_OF: Readonly<Record<string, string>> = {
   number: "number",
 };
 
-/** Converts `metric(answered, from=2s)` to `answered from 2s`. Other text is returned unchanged. */
+/** Converts `metric(availability, from=2s)` to `availability from 2s`. Other text is returned unchanged. */
 export function unwrapMetric(text: string): string {
   const inside = /^\s*metric\(([^()]*)\)\s*$/.exec(text)?.[1];
   if (inside === undefined) return text;
@@ -325,7 +325,7 @@ export function unwrapMetric(text: string): string {
     .trim();
 }
 
-/** `answered, client=c1` as `answered  of     c1`: every character keeps its place. */
+/** `availability, client=c1` as `availability  of     c1`: every character keeps its place. */
 function withClauses({ inside, insideOffset }: Extract<Token, { is: "call" }>): string {
   return inside.replaceAll(/["']/g, " ").replaceAll(/(,?\s*)(\w+)(\s*=)/g, (all, before, name, _, at) => {
     const clause = Object.hasOwn(CLAUSE_OF, name as string) ? CLAUSE_OF[name as string]! : undefined;

@@ -106,8 +106,8 @@ const all = {
     times: [],
     kindOf: () => "outcome",
   },
-  answer: {
-    form: "answer(c1, 2)",
+  result: {
+    form: "result(c1, 2)",
     says: "The value that a client's operation returned; none if it did not end ok or returned nothing.",
     args: ["client", "ordinal"],
     times: [],

@@ -15,7 +15,7 @@ import type { Scenario } from "../scenario.ts";
 const NEEDED_NOTES = ["role", "status", "elected", "leader-heard", "fault", "fault-end"];
 
 /** Questions about single operations. */
-const HISTORY_QUESTIONS: readonly string[] = ["outcome", "answer"];
+const HISTORY_QUESTIONS: readonly string[] = ["outcome", "result"];
 
 /**
  * What a run of a scenario that keeps no history records instead: the numbers that the scenario asks for, and with `hasSeries`

@@ -50,7 +50,7 @@ function viewOf({ cluster }: Run): RunView {
 }
 
 function momentOfMetric(request: MetricRequest, view: RunView): number | undefined {
-  const latency = /^(?:(read|write|cas) )?latency (?:mean|sd|max|p[\d.]+)$/.exec(request.name);
+  const latency = /^(?:(read|write|cas)-)?latency (?:mean|sd|max|p[\d.]+)$/.exec(request.name);
   if (latency !== null) return slowestUs(request, view, latency[1]);
   return SETTLING.has(request.name) ? lastChangeUs(request, view) : undefined;
 }

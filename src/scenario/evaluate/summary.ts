@@ -66,7 +66,7 @@ interface RunFacts {
   /** Acknowledged updates that the store no longer has. Undefined if they were not counted. */
   readonly lostUpdates?: number | undefined;
   /**
-   * What `lostUpdates` counts. `discarded` is that metric, which includes overwritten updates. The others are the metric `lost-updates`:
+   * What `lostUpdates` counts. `discarded` is the metric `discarded-writes`, which includes overwritten updates. The others are the metric `lost-updates`:
    * `updates`, or `amount` if it includes counter increments or insertions of a size other than 1.
    */
   readonly lossKind?: "discarded" | "updates" | "amount";
@@ -185,9 +185,9 @@ const COMPLETED: Conclusion = {
 /** The phrases for checks that are neither consistency levels nor invariants. */
 const PHRASES: ReadonlyMap<string, readonly [valid: string, invalid: string, subject: string]> = new Map([
   ["convergence", ["Replicas converged", "Replicas diverged", "Convergence"]],
-  ["delivered", ["No update lost", "Update lost", "At-least-once delivery"]],
-  ["delivered-once", ["No duplicate delivery", "Duplicate delivery", "At-most-once delivery"]],
-  ["delivered-in-order", ["Delivered in order", "Out-of-order delivery", "Ordered delivery"]],
+  ["at-least-once", ["No update lost", "Update lost", "At-least-once delivery"]],
+  ["at-most-once", ["No duplicate delivery", "Duplicate delivery", "At-most-once delivery"]],
+  ["ordered-delivery", ["Delivered in order", "Out-of-order delivery", "Ordered delivery"]],
 ]);
 
 const STATUSES: Readonly<Record<CheckVerdict, Conclusion["status"]>> = {

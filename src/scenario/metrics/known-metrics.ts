@@ -11,27 +11,27 @@ type KnownMetrics = readonly [
 /** Made from the metrics, like the scenario format's files: see test/scenario/generated.test.ts. */
 // prettier-ignore
 export const KNOWN_METRICS: readonly KnownMetrics[] = [
-  ["ms", true, "replicas", undefined, ["time-to-leader", "time-to-leader-heard", "leaderless", "split-brain"]],
+  ["ms", true, "replicas", undefined, ["time-to-leader", "time-to-leader-known", "leaderless", "split-brain"]],
   ["", true, "replicas", undefined, ["elections", "leaders", "terms", "max-term"]],
-  ["", true, undefined, undefined, ["split-votes", "term-rise", "missed-faults"]],
+  ["", true, undefined, undefined, ["split-votes", "term-increase", "skipped-faults"]],
   ["1 or 0", true, undefined, undefined, ["first-election-split"]],
-  ["ms", true, "clients", undefined, ["latency mean", "latency sd", "latency min", "latency p10", "latency p25", "latency p50", "latency p75", "latency p90", "latency p95", "latency p99", "latency p99.9", "latency max", "read latency mean", "read latency sd", "read latency min", "read latency p10", "read latency p25", "read latency p50", "read latency p75", "read latency p90", "read latency p95", "read latency p99", "read latency p99.9", "read latency max", "write latency mean", "write latency sd", "write latency min", "write latency p10", "write latency p25", "write latency p50", "write latency p75", "write latency p90", "write latency p95", "write latency p99", "write latency p99.9", "write latency max", "cas latency mean", "cas latency sd", "cas latency min", "cas latency p10", "cas latency p25", "cas latency p50", "cas latency p75", "cas latency p90", "cas latency p95", "cas latency p99", "cas latency p99.9", "cas latency max", "latency queue", "latency work", "latency network", "latency backoff", "latency pool", "latency store", "latency earlier attempts"]],
-  ["per s", true, "clients", undefined, ["throughput"]],
-  ["", true, "clients", undefined, ["answered", "operations in-flight", "operations", "operations ok", "operations fail", "operations info", "reads", "reads ok", "reads fail", "reads info", "writes", "writes ok", "writes fail", "writes info", "cas", "cas ok", "cas fail", "cas info"]],
-  ["ms", true, "clients", "history", ["time-to-finish", "staleness mean", "staleness p50", "staleness p90", "staleness p95", "staleness p99", "staleness p99.9", "staleness max"]],
-  ["", true, "clients", "history", ["stale-reads", "fresh-reads", "staleness-versions mean", "staleness-versions p50", "staleness-versions p90", "staleness-versions p95", "staleness-versions p99", "staleness-versions p99.9", "staleness-versions max", "returned-keys", "discarded"]],
+  ["ms", true, "clients", undefined, ["latency mean", "latency sd", "latency min", "latency p10", "latency p25", "latency p50", "latency p75", "latency p90", "latency p95", "latency p99", "latency p99.9", "latency max", "read-latency mean", "read-latency sd", "read-latency min", "read-latency p10", "read-latency p25", "read-latency p50", "read-latency p75", "read-latency p90", "read-latency p95", "read-latency p99", "read-latency p99.9", "read-latency max", "write-latency mean", "write-latency sd", "write-latency min", "write-latency p10", "write-latency p25", "write-latency p50", "write-latency p75", "write-latency p90", "write-latency p95", "write-latency p99", "write-latency p99.9", "write-latency max", "cas-latency mean", "cas-latency sd", "cas-latency min", "cas-latency p10", "cas-latency p25", "cas-latency p50", "cas-latency p75", "cas-latency p90", "cas-latency p95", "cas-latency p99", "cas-latency p99.9", "cas-latency max", "queue-time", "service-time", "network-time", "backoff-time", "pool-wait-time", "store-time", "retry-time"]],
+  ["per s", true, "clients", undefined, ["goodput"]],
+  ["", true, "clients", undefined, ["availability", "operations-in-flight", "operations", "operations-ok", "operations-fail", "operations-info", "reads", "reads-ok", "reads-fail", "reads-info", "writes", "writes-ok", "writes-fail", "writes-info", "cas", "cas-ok", "cas-fail", "cas-info"]],
+  ["ms", true, "clients", "history", ["completion-time", "staleness mean", "staleness p50", "staleness p90", "staleness p95", "staleness p99", "staleness p99.9", "staleness max"]],
+  ["", true, "clients", "history", ["stale-reads", "fresh-reads", "staleness-versions mean", "staleness-versions p50", "staleness-versions p90", "staleness-versions p95", "staleness-versions p99", "staleness-versions p99.9", "staleness-versions max", "resurrected-keys", "discarded-writes"]],
   ["", false, undefined, "history", ["lost-updates"]],
-  ["", false, "replicas", "history", ["updates lost", "updates doubled", "updates reordered"]],
+  ["", false, "replicas", "history", ["updates-undelivered", "updates-duplicated", "updates-reordered"]],
   ["ms", true, undefined, "recovery", ["recovery-time"]],
-  ["1 or 0", true, undefined, "recovery", ["comes-back"]],
-  ["", true, "replicas", "samples", ["requests", "requests repeated", "requests waited", "requests expired", "requests refused", "requests throttled", "requests shed", "requests served", "ejections", "cache hits", "cache misses", "cache fetches", "cache evictions", "hit-ratio", "utilization", "cpu utilization", "inside mean", "messages dropped", "dead letters", "longest queue", "messages processed", "messages redelivered", "messages lost", "rebalances", "lag max"]],
-  ["", true, undefined, "samples", ["attempts", "late answers", "wasted-work"]],
-  ["ms", true, "replicas", "samples", ["oldest message", "message age max"]],
-  ["ms", true, "replicas", "level", ["time until busy", "time until waiting", "time until lag"]],
+  ["1 or 0", true, undefined, "recovery", ["recovered"]],
+  ["", true, "replicas", "samples", ["requests", "requests-retried", "requests-queued", "requests-expired", "requests-rejected", "requests-throttled", "requests-shed", "requests-served", "ejections", "cache-hits", "cache-misses", "cache-fetches", "cache-evictions", "hit-ratio", "utilization", "cpu-utilization", "in-flight mean", "messages-dropped", "dead-letters", "queue-length max", "messages-processed", "messages-redelivered", "messages-lost", "rebalances", "consumer-lag max"]],
+  ["", true, undefined, "samples", ["attempts", "late-responses", "wasted-work"]],
+  ["ms", true, "replicas", "samples", ["queue-age max", "message-age max"]],
+  ["ms", true, "replicas", "level", ["time-until active", "time-until queue-length", "time-until consumer-lag"]],
   ["", false, undefined, "samples", ["error-budget"]],
   ["ms", false, undefined, "samples", ["time-to-detect 1h", "time-to-detect 6h", "time-to-detect 3d"]],
-  ["", false, undefined, undefined, ["messages", "delivered", "dropped", "dropped lost", "dropped cut", "dropped down", "dropped overflow", "dropped closed", "dropped by fault", "events"]],
+  ["", false, undefined, undefined, ["messages", "network-delivered", "network-dropped", "network-dropped loss", "network-dropped partition", "network-dropped down", "network-dropped overflow", "network-dropped closed", "network-dropped fault", "events"]],
 ];
 
 // prettier-ignore
-export const FRACTION_METRICS: readonly string[] = ["answered", "fresh-reads", "hit-ratio", "wasted-work", "utilization", "cpu utilization"];
+export const FRACTION_METRICS: readonly string[] = ["availability", "fresh-reads", "hit-ratio", "wasted-work", "utilization", "cpu-utilization"];

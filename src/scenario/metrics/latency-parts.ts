@@ -5,21 +5,22 @@ import { requestsOf } from "./requests.ts";
 
 const SAYS: Readonly<Record<keyof typeof TIME_PART, string>> = {
   queue:
-    "waiting for a slot of a service, for a cache's fetch on behalf of another request, or for a busy (`cpu`) or paused service, cache, balancer or client to take the request or its response. Waits at stores are in `latency store`",
-  work: "in service at services, caches and balancers, without the calls that they make: `work`, and the `cpu` time of the request and its response. Delays after `work` has begun are included: shared `cores`, pauses, cold starts, and the wait for a busy `cpu` to handle its completion",
+    "waiting for a slot of a service, for a cache's fetch on behalf of another request, or for a busy (`cpu`) or paused service, cache, balancer or client to take the request or its response. Waits at stores are in `store-time`",
+  service:
+    "in service at services, caches and balancers, without the calls that they make: `work`, and the `cpu` time of the request and its response. Delays after `work` has begun are included: shared `cores`, pauses, cold starts, and the wait for a busy `cpu` to handle its completion",
   network:
     "in the network between clients, balancers, caches and services, in both directions, including waits for bandwidth and retransmissions",
   backoff: "in pauses before an attempt was repeated",
-  pool: "waiting in a caller's bulkhead (`room`), or at a balancer for a connection",
+  "pool-wait": "waiting in a caller's bulkhead (`room`), or at a balancer for a connection",
   store:
     "in calls to stores, queues and streams: the network in both directions, and every wait there, such as for the CPU, a pause, a disk, a lock or replication",
-  "earlier attempts":
+  retry:
     "before the attempt that was answered was made: on others that failed, timed out, were redirected or were overtaken",
 };
 
 /** Why answers take as long as they do. */
 export const latencyParts: readonly Metric[] = (Object.keys(SAYS) as (keyof typeof SAYS)[]).map((part) => ({
-  name: `latency ${part}`,
+  name: `${part}-time`,
   unit: "ms",
   says: `The mean time that successful requests spent ${SAYS[part]}. The seven parts cover the same requests as \`latency mean\` and add up to it; of parallel calls, the slowest one counts.`,
   hasWindow: true,

@@ -23,7 +23,7 @@ export function highest(name: string, unit: "" | "ms", says: string): Metric {
 }
 
 export function timeUntil(level: string, says: string): Metric {
-  const name = `time until ${level}`;
+  const name = `time-until ${level}`;
   const measure = TRACKED_MEASURES[name]!;
   return {
     ...sampled(

@@ -2,12 +2,12 @@ import { EventKind, type Cluster } from "../../runtime/index.ts";
 import type { Metric } from "./metric.ts";
 
 const DROPS: readonly (readonly [name: string, kind: EventKind, says: string])[] = [
-  ["lost", EventKind.dropLoss, "by chance"],
-  ["cut", EventKind.dropCut, "across a partition or cut"],
+  ["loss", EventKind.dropLoss, "by chance"],
+  ["partition", EventKind.dropCut, "across a partition or cut"],
   ["down", EventKind.dropDown, "at a node that was down"],
   ["overflow", EventKind.dropOverflow, "for want of buffer space"],
   ["closed", EventKind.dropClosed, "with the connection that they were sent over"],
-  ["by fault", EventKind.dropFault, "by a fault that was meant for that one message"],
+  ["fault", EventKind.dropFault, "by a fault that was meant for that one message"],
 ];
 
 /** Messages by their fate. Those still on their way are not counted. */
@@ -18,13 +18,13 @@ export const messageMetrics: readonly Metric[] = [
     (cluster) => delivered(cluster) + dropped(cluster),
   ),
   counter(
-    "delivered",
+    "network-delivered",
     "Messages that their receiver has handled. Those that wait for its CPU or for a pause to end are not counted yet.",
     delivered,
   ),
-  counter("dropped", "Messages that did not arrive, for whatever reason.", dropped),
+  counter("network-dropped", "Messages that did not arrive, for whatever reason.", dropped),
   ...DROPS.map(([name, kind, says]) =>
-    counter(`dropped ${name}`, `Messages dropped ${says}.`, ({ arrivals }) => arrivals[kind]!),
+    counter(`network-dropped ${name}`, `Messages dropped ${says}.`, ({ arrivals }) => arrivals[kind]!),
   ),
   counter("events", "Events of the run.", (cluster) => cluster.events),
 ];

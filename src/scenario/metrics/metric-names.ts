@@ -40,14 +40,14 @@ export function knownMetric(name: string): KnownMetric | undefined {
 
 /** The measure behind each metric that is a maximum or a first-crossing time. A run tracks it only if such a metric is requested. */
 export const TRACKED_MEASURES: Readonly<Record<string, string>> = {
-  "dead letters": "dead letters",
-  "longest queue": "queued",
-  "oldest message": "age",
-  "lag max": "lag",
-  "message age max": "age",
-  "time until busy": "busy",
-  "time until waiting": "queued",
-  "time until lag": "lag",
+  "dead-letters": "dead-letters",
+  "queue-length max": "queued",
+  "queue-age max": "age",
+  "consumer-lag max": "consumer-lag",
+  "message-age max": "age",
+  "time-until active": "active",
+  "time-until queue-length": "queued",
+  "time-until consumer-lag": "consumer-lag",
 };
 
 /** Returns the range of levels that a request waits for; undefined unless its metric is a first-crossing time. */

@@ -38,7 +38,7 @@ export interface MetricNames extends Readonly<Record<Scope, readonly string[]>> 
 
 /** The clauses of a metric, for the reference. */
 export const METRIC_CLAUSES =
-  "a metric of some clients or replicas, in a span of time, or of one operation: latency p99 of c1 c2 from 2s to 6s, latency mean number 100; or the level that a time is counted to: time until waiting >= 100";
+  "a metric of some clients or replicas, in a span of time, or of one operation: latency p99 of c1 c2 from 2s to 6s, latency mean number 100; or the level that a time is counted to: time-until queue-length >= 100";
 
 /** Words that begin a clause, with the key of a request that each sets. */
 const KEYS = {
@@ -83,7 +83,8 @@ function unknownMetric(name: string): TextProblem {
   const nearest =
     findMeant(name, (known) => knownMetric(known) !== undefined) ?? nearestName(name, metricNames);
   // A claim about an error rate would mean the opposite if only the name were replaced.
-  const note = nearest === "answered" && /^(error|failure)/i.test(name) ? ': it is 1 minus "answered"' : "";
+  const note =
+    nearest === "availability" && /^(error|failure)/i.test(name) ? ': it is 1 minus "availability"' : "";
   return {
     problem: `unknown metric "${name}"${note}${nearest === undefined ? ": see the list of metrics in docs/scenario-format.md" : ""}`,
     offset: 0,
@@ -169,7 +170,7 @@ function checkLevel(name: string, { text, offset }: Word): TextProblem | undefin
 
 /** Metrics of clients, each with the closest metric of a service. */
 const COUNTERPARTS = [
-  [/^(throughput|answered|operations ok)$/, "requests served"],
+  [/^(goodput|availability|operations-ok)$/, "requests-served"],
   [/^operations$/, "requests"],
 ] as const;
 

@@ -18,6 +18,7 @@ import {
 } from "./compute-metric.ts";
 import { drain, followUp } from "./recovery/follow-up.ts";
 import { discardsOf, fillingCache, spentReserve, type Discards } from "./recovery/recovery-evidence.ts";
+import { latencyParts } from "./latency-parts.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { Bounds, RunView } from "./metric.ts";
 import { errorBudgetAt, groupsOf } from "./objective-metrics.ts";
@@ -27,8 +28,10 @@ import { requestLog } from "./request-log.ts";
 import { hasCacheMisses, measureAt } from "./service-metrics.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
-const LATENCY = /^((?:\w+ )?latency) (.+)$/;
-const AVAILABILITY = "answered";
+const LATENCY = /^((?:\w+-)?latency) (.+)$/;
+/** The parts of the mean latency, such as `queue-time`. */
+const LATENCY_PARTS: ReadonlySet<string> = new Set(latencyParts.map(({ name }) => name));
+const AVAILABILITY = "availability";
 
 interface ObjectiveValue {
   /** In the metric's unit. */
@@ -46,17 +49,25 @@ interface ObjectiveValue {
 }
 
 /** The latencies of asynchronous work. They are maxima, so one discarded message misses any limit. */
-const BACKLOG_METRICS: ReadonlySet<string> = new Set(["oldest message", "message age max"]);
+const BACKLOG_METRICS: ReadonlySet<string> = new Set(["queue-age max", "message-age max"]);
 const ERROR_BUDGET = "error-budget";
 /** The metrics other than latencies that have no limit while a backlog grows. */
 const UNBOUNDED_METRICS: ReadonlySet<string> = new Set([
   ...BACKLOG_METRICS,
-  "longest queue",
-  "lag max",
-  "inside mean",
+  "queue-length max",
+  "consumer-lag max",
+  "in-flight mean",
 ]);
 /** The metrics that only describe the requests of clients. A backlog changes them only through those requests. */
-const CLIENT_METRIC = /^((\w+ )?latency .+|answered|error-budget|throughput|operations( .+)?)$/;
+const CLIENT_METRIC = /^(availability|error-budget|goodput|operations(-.+)?)$/;
+
+function isLatencyMetric(name: string): boolean {
+  return LATENCY.test(name) || LATENCY_PARTS.has(name);
+}
+
+function isClientMetric(name: string): boolean {
+  return isLatencyMetric(name) || CLIENT_METRIC.test(name);
+}
 
 /**
  * Returns the value of a metric in the condition or cost of a search. A latency statistic or an availability normally leaves some requests
@@ -86,7 +97,7 @@ export function objectiveValue(
       bestCase: computeMetric(request, run),
     };
   if (request.name === ERROR_BUDGET) return worstErrorBudget(bounded, run);
-  if (!LATENCY.test(request.name) && request.name !== AVAILABILITY)
+  if (!isLatencyMetric(request.name) && request.name !== AVAILABILITY)
     return { value: computeMetric(request, run) };
   const { min, max } = countDiscarded(request, run);
   const worst = valueOfRequests(request, bounded, run, max, min < max);
@@ -128,8 +139,8 @@ function valueOfRequests(
   discards: number,
   isUpperBound = false,
 ): ObjectiveValue {
-  const [, family = "latency", statistic] = LATENCY.exec(request.name) ?? [];
-  const isLatency = statistic !== undefined;
+  const [, family = "latency", statistic = "mean"] = LATENCY.exec(request.name) ?? [];
+  const isLatency = isLatencyMetric(request.name);
   const { view, endUs } = followUp(run, request);
 
   // A history continues past the end of the run, whereas the tallies of a follow-up leave later requests out by themselves.
@@ -216,7 +227,7 @@ export function findTransient(
     followUp(run, request).trend ??
     spentReserve(run.cluster, 0, new Set(suspects.map(({ spec }) => spec.group ?? ""))) ??
     // The contents of a cache matter to clients only if they look up entries.
-    (CLIENT_METRIC.test(request.name) && !hasCacheMisses(run) ? undefined : fillingCache(run.cluster))
+    (isClientMetric(request.name) && !hasCacheMisses(run) ? undefined : fillingCache(run.cluster))
   );
 }
 
@@ -228,7 +239,7 @@ export function findBacklog(
   if (!canChange(request)) return {};
   const { backlog, isAffected } = followUp(run, request);
   if (backlog === undefined) return {};
-  const isScoped = request.of !== undefined || CLIENT_METRIC.test(request.name);
+  const isScoped = request.of !== undefined || isClientMetric(request.name);
   return isScoped && isAffected !== true ? { unmeasured: backlog } : { measured: backlog };
 }
 
@@ -252,7 +263,7 @@ export function costValue(
       ? { ...objective, bounds: computeBounds(request, objective.value, run) }
       : { ...objective, value: null };
   }
-  const hasNoLimit = LATENCY.test(request.name) || UNBOUNDED_METRICS.has(request.name);
+  const hasNoLimit = isLatencyMetric(request.name) || UNBOUNDED_METRICS.has(request.name);
   const note = hasNoLimit ? findBacklog(request, run).measured : undefined;
   return note === undefined ? { ...objective, value: null } : { ...objective, value: Infinity, note };
 }
@@ -281,7 +292,7 @@ function describeDiscards(
   ]);
   if (allowsDiscards(request, bounded) || counts.length === 0) return undefined;
   const span = request.fromUs === undefined && request.toUs === undefined ? "" : " with the same time span";
-  return `counted as over any limit: ${counts.join(" and ")}, and each one is a miss for a maximum. To allow some, add "and metric(answered) > 0.99"${span}`;
+  return `counted as over any limit: ${counts.join(" and ")}, and each one is a miss for a maximum. To allow some, add "and metric(availability) > 0.99"${span}`;
 }
 
 /**
@@ -325,7 +336,7 @@ export function findUncertainDiscards(
   const { name, fromUs, toUs } = request;
   const hasUnconfirmed = brokerDiscards(view).some(({ unconfirmed }) => unconfirmed > 0);
   if (BACKLOG_METRICS.has(name)) return hasUnconfirmed ? "unconfirmed" : undefined;
-  if (!LATENCY.test(name) && name !== AVAILABILITY && name !== ERROR_BUDGET) return undefined;
+  if (!isLatencyMetric(name) && name !== AVAILABILITY && name !== ERROR_BUDGET) return undefined;
   const { min, max } = countDiscarded(request, view);
   if (min === max) return undefined;
   return hasUnconfirmed ? "unconfirmed" : fromUs === undefined && toUs === undefined ? "overlap" : "span";
@@ -380,7 +391,7 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
     const valueOf = (): number =>
       isEnd ? measureAt(node, name, untilUs) : valueAt(taken, samples - 1)!.before[column]!;
     // The backlog of a queue leaves out the messages whose `delay` is not over.
-    const isWaiting = node.program.answersFirst ? name === "waiting" : role === "backlog";
+    const isWaiting = node.program.answersFirst ? name === "queue-length" : role === "backlog";
     if (feeding.has(node.spec.group) && (isWaiting || role === "in-flight")) counts.queued += valueOf();
     if ((node.spec.group ?? node.name) !== system || fate === "refused") return;
     if (role === "dropped") counts.total += valueOf();

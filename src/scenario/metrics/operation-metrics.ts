@@ -35,9 +35,9 @@ const ENDED = {
 export const operationMetrics: readonly Metric[] = [
   ...[undefined, ...NAMES].flatMap((f) => Object.keys(STATISTICS).map((statistic) => latency(f, statistic))),
   {
-    name: "throughput",
+    name: "goodput",
     unit: "per s",
-    says: "Successful requests per second of virtual time (goodput). A request counts when it completes. An `update` is one request.",
+    says: "Successful requests per second of virtual time. A request counts when it completes. An `update` is one request.",
     hasWindow: true,
     scope: "clients",
     compute: (view) =>
@@ -48,11 +48,11 @@ export const operationMetrics: readonly Metric[] = [
     fromCounts: ({ requests }, spanUs) => perSecond(requests.completed, spanUs),
   },
   {
-    name: "answered",
+    name: "availability",
     unit: "",
     isFraction: true,
     says:
-      "Availability: the fraction of requests that succeeded. A cas that found another value is a success, and an `update` is one " +
+      "The fraction of requests that succeeded. A cas that found another value is a success, and an `update` is one " +
       "request. Requests in flight at the end of the run are left out, and their number is reported. A claim about it is unknown if more requests are overdue than have failed. None if no request completed.",
     hasWindow: true,
     scope: "clients",
@@ -74,9 +74,9 @@ export const operationMetrics: readonly Metric[] = [
     },
   },
   {
-    name: "operations in-flight",
+    name: "operations-in-flight",
     unit: "",
-    says: "Operations that were still in flight at the end of the run. They are `info` in the history, and `operations info` includes them.",
+    says: "Operations that were still in flight at the end of the run. They are `info` in the history, and `operations-info` includes them.",
     hasWindow: true,
     scope: "clients",
     compute: ({ operations }) => operations.filter(({ completeEntry }) => completeEntry < 0).length,
@@ -86,7 +86,7 @@ export const operationMetrics: readonly Metric[] = [
     },
   },
   {
-    name: "time-to-finish",
+    name: "completion-time",
     unit: "ms",
     says: "Time from the start of the run or time span until every operation that started in it has a response. None if one is still in flight, timed out or was rejected.",
     hasWindow: true,
@@ -110,7 +110,7 @@ export const operationMetrics: readonly Metric[] = [
   count("operations", "Operations begun.", () => true, begunOf),
   ...TYPES.map((type) =>
     count(
-      `operations ${type}`,
+      `operations-${type}`,
       `Operations that ended ${type}${type === "info" ? " or not at all" : ""}.`,
       (one) => one.type === type,
       ENDED[type],
@@ -120,7 +120,7 @@ export const operationMetrics: readonly Metric[] = [
     count(plural, `Operations ${f} begun.`, (one) => one.f === f, begunOf, f),
     ...TYPES.map((type) =>
       count(
-        `${plural} ${type}`,
+        `${plural}-${type}`,
         `Operations ${f} that ended ${type}${type === "info" ? " or not at all" : ""}.`,
         (one) => one.f === f && one.type === type,
         ENDED[type],
@@ -177,7 +177,7 @@ function latency(f: string | undefined, statistic: string): Metric {
       ? quantile(fraction).of(latenciesMs(view, f).sort((a, b) => a - b))
       : quantile(fraction).ofHistogram(histogramOf(tally)) / 1000;
   return {
-    name: `${f === undefined ? "" : `${f} `}latency ${statistic}`,
+    name: `${f === undefined ? "" : `${f}-`}latency ${statistic}`,
     unit: "ms",
     says: `Time from invocation to response of successful ${f === undefined ? "requests" : `${f} operations`}: ${statistic}. It is reported with the fraction of requests that it covers.`,
     hasWindow: true,

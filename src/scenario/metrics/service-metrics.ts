@@ -11,13 +11,13 @@ export const serviceMetrics: readonly Metric[] = [
     "Requests that arrived at services, balancers, queues and streams, paused or not, including retries but not health checks or heartbeats. A request counts at each node on its way; select one system with `of`. Caches count hits and misses instead. One that waits for the node's `cpu` counts when its turn comes, unless it arrived during a pause.",
   ),
   count(
-    "requests repeated",
+    "requests-retried",
     "repeated",
     "The `requests` that were retries, hedges or redeliveries of their caller or of a balancer on their way. The calls that a service or cache makes for such a request are new requests, and so is a change that an outbox publishes again after its own restart. Duplicates made by the network are not retries.",
   ),
   {
     ...sampled(
-      "requests waited",
+      "requests-queued",
       "Requests that had to wait for a slot or for a paused node to resume, or for the CPU of a node without slots. Waits for `cores`, bulkheads, balancer connections, cache fetches, disks and locks are not counted.",
     ),
     compute(view) {
@@ -26,19 +26,19 @@ export const serviceMetrics: readonly Metric[] = [
     },
   },
   count(
-    "requests expired",
+    "requests-expired",
     "expired",
     "Requests that a service dropped because their `patience` ran out, their propagated deadline passed or their caller canceled them, whether they were queued or had started.",
   ),
-  count("requests refused", "refused", "Requests that a service or a queue rejected because it was full."),
-  count("requests throttled", "throttled", "Requests over the rate limit of a service or a balancer."),
+  count("requests-rejected", "refused", "Requests that a service or a queue rejected because it was full."),
+  count("requests-throttled", "throttled", "Requests over the rate limit of a service or a balancer."),
   count(
-    "requests shed",
+    "requests-shed",
     "shed",
     "Requests that a service turned away from its queue so that others wait less.",
   ),
   count(
-    "requests served",
+    "requests-served",
     "served",
     "Requests that services answered with success, whether or not the caller still waited, including a cas that found another value.",
   ),
@@ -48,16 +48,16 @@ export const serviceMetrics: readonly Metric[] = [
     "Times that a balancer took a backend out of rotation because its health `checks` failed or `ejects` applied. Each balancer replica and each of the two mechanisms counts separately. Draining is not counted.",
   ),
   {
-    ...sampled("cache hits", "Reads that caches served from memory, with a fresh or a stale value."),
+    ...sampled("cache-hits", "Reads that caches served from memory, with a fresh or a stale value."),
     compute: cacheHits,
   },
-  count("cache misses", "misses", "Reads for which a cache needed the system behind it."),
+  count("cache-misses", "misses", "Reads for which a cache needed the system behind it."),
   count(
-    "cache fetches",
+    "cache-fetches",
     "fetched",
     "Reads that caches sent to the system behind them, ahead of time or for a miss, including retries and hedges.",
   ),
-  count("cache evictions", "evicted", "Entries of caches that made room for others."),
+  count("cache-evictions", "evicted", "Entries of caches that made room for others."),
   {
     ...sampled("hit-ratio", "The share of reads that caches answered from memory, 0 to 1."),
     isFraction: true,
@@ -68,15 +68,15 @@ export const serviceMetrics: readonly Metric[] = [
   },
   ofAllNodes("attempts", "attempts", "Requests that clients sent, repeated ones included."),
   ofAllNodes(
-    "late answers",
+    "late-responses",
     "late",
-    "Successful responses that reached a client, service, cache, balancer or outbox that no longer waited for them, as after a timeout or a faster hedge. Responses to health checks and heartbeats are not counted. For queues and streams, see `messages redelivered`.",
+    "Successful responses that reached a client, service, cache, balancer or outbox that no longer waited for them, as after a timeout or a faster hedge. Responses to health checks and heartbeats are not counted. For queues and streams, see `messages-redelivered`.",
   ),
   {
     ...ofAllNodes(
       "wasted-work",
       "late",
-      "The fraction of successful responses that were `late answers`. It is computed for all clients together and for each service, cache, balancer or store with an outbox, and the greatest is reported.",
+      "The fraction of successful responses that were `late-responses`. It is computed for all clients together and for each service, cache, balancer or store with an outbox, and the greatest is reported.",
     ),
     isFraction: true,
     compute(view) {
@@ -90,19 +90,19 @@ export const serviceMetrics: readonly Metric[] = [
   {
     ...sampled(
       "utilization",
-      "The mean fraction of slots in use, while their replicas were not down. The slots of a paused replica stay as they were. It is weighted by slot time, so a service with many slots can hide a saturated one with few. It ignores `cores`; see `cpu utilization`.",
+      "The mean fraction of slots in use, while their replicas were not down. The slots of a paused replica stay as they were. It is weighted by slot time, so a service with many slots can hide a saturated one with few. It ignores `cores`; see `cpu-utilization`.",
     ),
     isFraction: true,
     compute: (view) => fractionInUse(view, "slots"),
     note: describeBusierCores,
     whyUnknown: (view) =>
       growth(view, "time of slots") === null
-        ? 'it measures the slots of services, and none of these nodes has slots; "longest queue" shows the requests that wait for a CPU'
+        ? 'it measures the slots of services, and none of these nodes has slots; "queue-length max" shows the requests that wait for a CPU'
         : whyUnavailable(view, "slots"),
   },
   {
     ...sampled(
-      "cpu utilization",
+      "cpu-utilization",
       "The mean fraction of the `cores` of services in use, while their replicas were not down. A request uses a core for its `work`, including the time that `slow-node` with a `factor`, `contention`, `warmUp`, `start` and `pauses` add to it, but not while it waits for a call. A paused replica uses none. Without `cores`, each slot has a core. It is weighted by core time. CPU time per event is not measured: the metric is unknown for nodes with `cpu`, and leaves out the `add` of `slow-node`.",
     ),
     isFraction: true,
@@ -116,7 +116,7 @@ export const serviceMetrics: readonly Metric[] = [
   },
   {
     ...sampled(
-      "inside mean",
+      "in-flight mean",
       "The mean number of requests inside services: running, queued, waiting for a call, or waiting for a pause to end. A request that waits for the node's `cpu` has not entered yet.",
     ),
     compute(view) {
@@ -125,23 +125,23 @@ export const serviceMetrics: readonly Metric[] = [
     },
   },
   count(
-    "messages dropped",
+    "messages-dropped",
     "dropped",
-    "Messages that queues dropped because they were full or the messages had expired. For streams, see `messages lost`.",
+    "Messages that queues dropped because they were full or the messages had expired. For streams, see `messages-lost`.",
   ),
-  highest("dead letters", "", "The most messages that one queue node had given up and kept."),
+  highest("dead-letters", "", "The most messages that one queue node had given up and kept."),
   highest(
-    "longest queue",
+    "queue-length max",
     "",
     "The greatest number of requests or messages that waited at one node of any program, including requests that waited for its CPU or for it to resume from a pause. Requests that have started are not included: those that share `cores` or wait for a bulkhead, a cache's fetch, a disk or a lock. Neither are senders that a full queue holds back, or unpublished changes in an outbox.",
   ),
   highest(
-    "oldest message",
+    "queue-age max",
     "ms",
-    "The greatest age of a message in a queue, from when it was stored until it was acknowledged, dropped or dead-lettered. It includes messages that wait for their `delay`, for a redelivery or behind their key, and those that are delivered or prefetched but not acknowledged. For a stream it equals `message age max`.",
+    "The greatest age of a message in a queue, from when it was stored until it was acknowledged, dropped or dead-lettered. It includes messages that wait for their `delay`, for a redelivery or behind their key, and those that are delivered or prefetched but not acknowledged. For a stream it equals `message-age max`.",
   ),
-  timeUntil("busy", "so many slots are in use"),
-  timeUntil("waiting", "so many requests wait for a slot, the CPU or the end of a pause"),
+  timeUntil("active", "so many slots are in use"),
+  timeUntil("queue-length", "so many requests wait for a slot, the CPU or the end of a pause"),
 ];
 
 function fractionInUse(view: RunView, resource: "slots" | "cores", counted = view.replicas): number | null {
@@ -172,7 +172,7 @@ function describeBusierCores(view: RunView): string {
     const { spec, name } = view.cluster.nodes[Array.from(ids)[0]!]!;
     return `the cores of "${spec.group ?? name}" are ${formatPercent(cores)} busy`;
   });
-  return notes.length === 0 ? "" : `slots only; ${notes.join(", ")}: see "cpu utilization"`;
+  return notes.length === 0 ? "" : `slots only; ${notes.join(", ")}: see "cpu-utilization"`;
 }
 
 function cacheHits(view: RunView): number | null {

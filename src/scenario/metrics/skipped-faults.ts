@@ -33,7 +33,7 @@ export function missedReasons(cluster: Cluster): Map<number, string> {
 }
 
 export const missedFaultsMetric: Metric = {
-  name: "missed-faults",
+  name: "skipped-faults",
   unit: "",
   says:
     "Faults that had no effect, such as a crash of the leader while there is none, a partition of links without traffic, " +

@@ -16,39 +16,39 @@ import { count, measureAt } from "./service-metrics.ts";
 /** Numbers of queues and streams, from their samples. Where a stream has several groups of consumers, each message counts once for each. */
 export const streamMetrics: readonly Metric[] = [
   count(
-    "messages processed",
+    "messages-processed",
     "processed",
     "Messages of queues and streams that consumers have processed, including redeliveries, once for each consumer group. A message counts when the response reaches the process that sent it, so not if the response is lost or that process has crashed. A stream does not count the results of a consumer that has left its group, or of redeliveries that a `replay` interrupts. With `commit: before`, the first result of a message counts even then, or after a restart of the stream. A cas that finds another value is a failed delivery, not a processed message.",
   ),
   count(
-    "messages redelivered",
+    "messages-redelivered",
     "redelivered",
     "Messages that were sent to a consumer, and had been sent to one before.",
   ),
   messagesLost(),
   count("rebalances", "rebalances", "Times that consumers came into a group or left it."),
   highest(
-    "lag max",
+    "consumer-lag max",
     "",
     "The greatest consumer lag of a group: the retained messages from the first unprocessed one of each partition on. With `inFlight` above 1, this can include processed messages.",
   ),
   highest(
-    "message age max",
+    "message-age max",
     "ms",
-    "The greatest age of a retained message that a group had not processed. A message that must be processed again, because its offset was not committed, counts as unprocessed. For a queue it equals `oldest message`.",
+    "The greatest age of a retained message that a group had not processed. A message that must be processed again, because its offset was not committed, counts as unprocessed. For a queue it equals `queue-age max`.",
   ),
-  timeUntil("lag", "so many messages are not processed"),
+  timeUntil("consumer-lag", "so many messages are not processed"),
 ];
 
 function messagesLost(): Metric {
   const metric = count(
-    "messages lost",
+    "messages-lost",
     "lost",
-    "Messages that expired in a stream before a consumer group finished them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed or restarted. A consumer that crashed or timed out may already have made its calls, and these can still take effect; `updates lost` counts what a store lacks. A message counts once for each consumer group that lost it. " +
+    "Messages that expired in a stream before a consumer group finished them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed or restarted. A consumer that crashed or timed out may already have made its calls, and these can still take effect; `updates-undelivered` counts what a store lacks. A message counts once for each consumer group that lost it. " +
       "It is a lower bound, and unknown instead of 0, while a delivery is unconfirmed: it has had no response, its message is no longer queued, and its consumer is not known to hold it. A delivery whose successful response was dropped stays unconfirmed.",
   );
   const reason =
-    "some deliveries have had no response and their messages are no longer queued, so they may or may not be processed. Use `updates lost` with a store behind the consumers";
+    "some deliveries have had no response and their messages are no longer queued, so they may or may not be processed. Use `updates-undelivered` with a store behind the consumers";
   const isUnknown = (view: RunView): boolean => metric.compute(view) === 0 && countUnconfirmed(view) > 0;
   return {
     ...metric,

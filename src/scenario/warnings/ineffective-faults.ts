@@ -40,7 +40,7 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
   if ("disk-slow" in fault) return all(fault["disk-slow"], noDisk);
   if ("clock-step" in fault) {
     // The run reports an unread step as a missed fault, which a scenario may demonstrate on purpose.
-    const isClaimed = topology.scenario.claims.some(({ expect }) => expect.includes("missed-faults"));
+    const isClaimed = topology.scenario.claims.some(({ expect }) => expect.includes("skipped-faults"));
     return all(fault["clock-step"], (owner) => (isClaimed ? whyNoClock(owner) : whyNoStep(owner, topology)));
   }
   if ("clock-drift" in fault) return all(fault["clock-drift"], whyNoClock);

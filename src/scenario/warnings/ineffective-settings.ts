@@ -109,7 +109,7 @@ function ofSystem(
   const isMeasured = (option: string): boolean =>
     isService(system) &&
     metricsAskedFor(topology.scenario).some(({ name }) =>
-      name === "cpu utilization"
+      name === "cpu-utilization"
         ? option === "cores" || option === "slots"
         : name === "utilization" && option === "slots",
     );

@@ -21,6 +21,6 @@ function ignoredCores(system: System, topology: Topology): string[] {
   const options = topology.optionsOf(system) as readonly { slots?: number; cores?: number }[];
   if (options.every(({ slots = 0, cores = Infinity }) => cores >= Math.max(slots, ...changed))) return [];
   return [
-    `The metric "utilization" counts slots, but "${system.name ?? "cluster"}" has fewer \`cores\` than \`slots\`, so its CPU can be saturated while slots are free. See "cpu utilization".`,
+    `The metric "utilization" counts slots, but "${system.name ?? "cluster"}" has fewer \`cores\` than \`slots\`, so its CPU can be saturated while slots are free. See "cpu-utilization".`,
   ];
 }

@@ -79,29 +79,29 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   reactions: ({ limiter, options }) => limitReactions(limiter.values(), options.limit),
   countdowns: (state, _, nowUs) => healthCountdowns(state, nowUs),
   measures: {
-    arrived: { ...total("requests that arrived"), whilePaused: "arrivals" },
-    repeated: { ...total("of these, the ones that were repeated"), whilePaused: "retries" },
-    throttled: total("requests over the rate limit"),
-    retried: total("attempts at a second node, or the same again"),
-    failed: total("requests that no node answered"),
-    answered: total("requests that were answered"),
-    timely: total("successful responses that it was waiting for"),
-    late: total("successful responses that it no longer waited for"),
-    ejections: total("backends taken out by an active or a passive health check"),
-    waiting: {
-      kind: "level",
+    arrived: { ...counter("requests that arrived"), whilePaused: "arrivals" },
+    repeated: { ...counter("of these, the ones that were repeated"), whilePaused: "retries" },
+    throttled: counter("requests over the rate limit"),
+    retried: counter("attempts at a second node, or the same again"),
+    failed: counter("requests that no node answered"),
+    answered: counter("requests that were answered"),
+    timely: counter("successful responses that it was waiting for"),
+    late: counter("successful responses that it no longer waited for"),
+    ejections: counter("backends taken out by an active or a passive health check"),
+    "queue-length": {
+      kind: "gauge",
       says: "requests that wait for a connection to a node",
       role: "backlog",
       whilePaused: "requests",
       of: ({ waitingLoad }: BalancerState) => waitingLoad,
     },
     "in flight": {
-      kind: "level",
+      kind: "gauge",
       says: "requests in flight at nodes, or waiting to be retried at the same node",
     },
-    alive: { kind: "level", says: "nodes that get requests" },
+    healthy: { kind: "gauge", says: "nodes that get requests" },
     "burst in use": {
-      kind: "level",
+      kind: "gauge",
       says: "requests admitted in excess of the sustained rate limit",
       role: "burst",
     },
@@ -142,8 +142,8 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   ineffectiveOptions: ineffectiveBalancerOptions,
 };
 
-function total(says: string): Measure {
-  return { kind: "total", says };
+function counter(says: string): Measure {
+  return { kind: "counter", says };
 }
 
 function describe(

@@ -65,7 +65,7 @@ export function onCancel(state: BalancerState, message: Cancel, ctx: Context): v
 
 /** The balancer's own work on a request is done. */
 export function onWorkDone(state: BalancerState, place: number, ctx: Context): void {
-  tellTime(state.pending[place]!, TIME_PART.work, ctx);
+  tellTime(state.pending[place]!, TIME_PART.service, ctx);
   forward(state, place, ctx);
 }
 
@@ -121,7 +121,7 @@ export function admit(state: BalancerState, ctx: Context): void {
         if (typeof server !== "number" || isFull(state, server)) break;
         changeWaiting(state, pending, -1);
         pending.waits = undefined;
-        tellTime(pending, TIME_PART.pool, ctx);
+        tellTime(pending, TIME_PART["pool-wait"], ctx);
         sendTo(state, place, server, ctx);
       }
       dequeue(queue);
@@ -286,7 +286,7 @@ function retry(state: BalancerState, place: number, failure: Failure, ctx: Conte
   pending.retries++;
   state.triggered.retries = true;
   if (isLoad(pending.request)) state.retried++;
-  tellTime(pending, TIME_PART["earlier attempts"], ctx);
+  tellTime(pending, TIME_PART.retry, ctx);
   ctx.cancelTimer("timeout", place);
   if (to === "same" || (to === "same-then-rule" && pending.retries < most)) {
     // As in HAProxy, the request keeps counting against its node. Otherwise, a dead node would always be the least loaded.

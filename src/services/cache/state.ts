@@ -109,7 +109,7 @@ export interface Unwritten extends WrittenValue {
 /** Returns a latency breakdown that holds the cache's own service time for a request. */
 export function ownTime({ arrivedUs, readyUs }: Asker): TimeParts {
   const time = createTimeParts();
-  time[TIME_PART.work] = readyUs - arrivedUs;
+  time[TIME_PART.service] = readyUs - arrivedUs;
   return time;
 }
 

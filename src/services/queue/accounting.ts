@@ -81,10 +81,10 @@ export function measureDownQueue(accounting: QueueAccounting, nowUs: number): re
     lost,
     unconfirmed,
     interrupted,
-    waiting: storedUs.length - dropped,
+    "queue-length": storedUs.length - dropped,
     due,
     room: options.room === Infinity ? 0 : options.room,
-    "dead letters": deadLetters,
+    "dead-letters": deadLetters,
     age,
     "unacknowledged age": Math.max(0, age - options.delay),
   } satisfies Partial<Record<keyof typeof queueMeasures, number>>;

@@ -4,48 +4,49 @@ import type { QueueState } from "./state.ts";
 
 type Measured = Omit<Measure, "of"> & { of(state: QueueState, nowUs: number): number };
 
-const total = (says: string, of: Measured["of"]): Measured => ({ kind: "total", says, of });
-const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", says, of });
+const counter = (says: string, of: Measured["of"]): Measured => ({ kind: "counter", says, of });
+const gauge = (says: string, of: Measured["of"]): Measured => ({ kind: "gauge", says, of });
 
 /** The numbers of a queue over time. */
 export const queueMeasures = {
   arrived: {
-    ...total("requests that arrived, repeated ones too", ({ counts }) => counts.arrived),
+    ...counter("requests that arrived, repeated ones too", ({ counts }) => counts.arrived),
     whilePaused: "arrivals",
   },
   repeated: {
-    ...total("of these, the ones that were repeated", ({ counts }) => counts.repeated),
+    ...counter("of these, the ones that were repeated", ({ counts }) => counts.repeated),
     whilePaused: "retries",
   },
-  acknowledged: total("messages that a consumer has acknowledged", ({ counts }) => counts.acknowledged),
-  processed: total(
+  acknowledged: counter("messages that a consumer has acknowledged", ({ counts }) => counts.acknowledged),
+  processed: counter(
     "deliveries that a consumer completed, including late ones",
     ({ counts }) => counts.processed,
   ),
   finished: {
-    ...total("messages that were both processed and acknowledged, each counted once", ({ options, counts }) =>
-      options.acknowledges === "before" ? counts.processed : counts.acknowledged,
+    ...counter(
+      "messages that were both processed and acknowledged, each counted once",
+      ({ options, counts }) => (options.acknowledges === "before" ? counts.processed : counts.acknowledged),
     ),
     role: "completed",
   },
-  redelivered: total(
+  redelivered: counter(
     "deliveries of messages that had been delivered before",
     ({ counts }) => counts.redelivered,
   ),
-  rejected: total("deliveries that ended with an error", ({ counts }) => counts.rejected),
-  unanswered: total("deliveries without an answer in time", ({ counts }) => counts.expired),
+  rejected: counter("deliveries that ended with an error", ({ counts }) => counts.rejected),
+  unanswered: counter("deliveries without an answer in time", ({ counts }) => counts.expired),
   refused: {
-    ...total("messages rejected because the queue was full", ({ counts }) => counts.refused),
+    ...counter("messages rejected because the queue was full", ({ counts }) => counts.refused),
     role: "dropped",
     fate: "refused",
   },
   dropped: {
-    ...total("messages dropped: no room, or too old", ({ counts }) => counts.dropped),
+    ...counter("messages dropped: no room, or too old", ({ counts }) => counts.dropped),
     role: "dropped",
     fate: "dropped",
   },
   lost: {
-    ...total(
+    ...counter(
       "messages acknowledged before delivery whose consumer failed or restarted, and waiting messages lost in a crash",
       ({ counts }) => counts.lost,
     ),
@@ -53,7 +54,7 @@ export const queueMeasures = {
     fate: "lost",
   },
   unconfirmed: {
-    ...level(
+    ...gauge(
       "messages acknowledged before delivery that had no response when their lease expired or the queue crashed",
       ({ options, unanswered, counts }) =>
         counts.unconfirmed + (options.acknowledges === "before" ? unanswered.size : 0),
@@ -61,28 +62,28 @@ export const queueMeasures = {
     fate: "unconfirmed",
   },
   interrupted: {
-    ...total(
+    ...counter(
       "messages that a consumer had at a crash, and that were not on disk",
       ({ counts }) => counts.interrupted,
     ),
     fate: "unconfirmed",
   },
-  deduplicated: total("messages that had come before", ({ counts }) => counts.deduplicated),
-  waiting: { ...level("messages that wait", ({ waiting }) => waiting), whilePaused: "requests" },
+  deduplicated: counter("messages that had come before", ({ counts }) => counts.deduplicated),
+  "queue-length": { ...gauge("messages that wait", ({ waiting }) => waiting), whilePaused: "requests" },
   due: {
-    ...level("waiting messages whose delivery delay is over", ({ waiting, delayed }) => waiting - delayed),
+    ...gauge("waiting messages whose delivery delay is over", ({ waiting, delayed }) => waiting - delayed),
     role: "backlog",
     whilePaused: "requests",
   },
-  room: level("messages that may wait, 0 where there is no bound", ({ options: { room } }) =>
+  room: gauge("messages that may wait, 0 where there is no bound", ({ options: { room } }) =>
     room === Infinity ? 0 : room,
   ),
-  out: level(
+  out: gauge(
     "messages in the hands of consumers",
     ({ deliveries }) => deliveries.at.length - deliveries.free.length,
   ),
   unacknowledged: {
-    ...level(
+    ...gauge(
       "delivered messages that have had no response and whose lease has not expired",
       ({ options, held, waiting, awaited }) =>
         options.acknowledges === "before" ? awaited.size : held.size - waiting,
@@ -90,19 +91,19 @@ export const queueMeasures = {
     role: "in-flight",
   },
   blocked: {
-    ...level("senders that wait for room", ({ blocked }) => fifoLength(blocked)),
+    ...gauge("senders that wait for room", ({ blocked }) => fifoLength(blocked)),
     role: "backlog",
   },
-  "dead letters": {
-    ...level("messages that were dead-lettered", ({ dead }) => dead.length),
+  "dead-letters": {
+    ...gauge("messages that were dead-lettered", ({ dead }) => dead.length),
     role: "dropped",
     fate: "dead-lettered",
   },
-  age: level("age of the oldest message that is waiting or unacknowledged, µs", ({ held }, nowUs) =>
+  age: gauge("age of the oldest message that is waiting or unacknowledged, µs", ({ held }, nowUs) =>
     ageOfFirst(held, nowUs),
   ),
   "unacknowledged age": {
-    ...level(
+    ...gauge(
       "time for which the oldest message, waiting or delivered, has been due, µs",
       ({ held, awaited, options }, nowUs) =>
         Math.max(ageOfFirst(held, nowUs) - options.delay, ageOfFirst(awaited, nowUs)),

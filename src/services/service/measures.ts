@@ -6,58 +6,58 @@ import { roomOf, type ServiceState } from "./state.ts";
 
 type Measured = Omit<Measure, "of"> & { of(state: ServiceState, nowUs: number): number };
 
-const total = (says: string, of: Measured["of"]): Measured => ({ kind: "total", says, of });
-const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", says, of });
+const counter = (says: string, of: Measured["of"]): Measured => ({ kind: "counter", says, of });
+const gauge = (says: string, of: Measured["of"]): Measured => ({ kind: "gauge", says, of });
 
 /** The numbers of a service over time. */
 export const serviceMeasures = {
   arrived: {
-    ...total("requests that arrived, repeated ones too", ({ arrived }) => arrived),
+    ...counter("requests that arrived, repeated ones too", ({ arrived }) => arrived),
     whilePaused: "arrivals",
   },
   repeated: {
-    ...total("of these, the ones that were repeated", ({ repeated }) => repeated),
+    ...counter("of these, the ones that were repeated", ({ repeated }) => repeated),
     whilePaused: "retries",
   },
   waited: {
-    ...total("requests that had to wait for a slot or for a pause to end", ({ waited }) => waited),
+    ...counter("requests that had to wait for a slot or for a pause to end", ({ waited }) => waited),
     whilePaused: "arrivals",
   },
   refused: {
-    ...total("requests rejected because the queue was full", ({ refused }) => refused),
+    ...counter("requests rejected because the queue was full", ({ refused }) => refused),
     role: "dropped",
   },
-  throttled: total("requests over the rate limit", ({ throttled }) => throttled),
+  throttled: counter("requests over the rate limit", ({ throttled }) => throttled),
   shed: {
-    ...total("requests turned away from the queue so that others wait less", ({ shed }) => shed),
+    ...counter("requests turned away from the queue so that others wait less", ({ shed }) => shed),
     role: "dropped",
   },
   expired: {
-    ...total("requests that left the queue without an answer of use", ({ expired }) => expired),
+    ...counter("requests that left the queue without an answer of use", ({ expired }) => expired),
     role: "dropped",
   },
-  failed: total("requests that failed because a call did", ({ failed }) => failed),
-  served: { ...total("requests completed without an error", ({ served }) => served), role: "completed" },
-  checked: total("health checks completed", ({ checks }) => checks.served),
-  sent: total("requests sent", ({ downstream }) =>
+  failed: counter("requests that failed because a call did", ({ failed }) => failed),
+  served: { ...counter("requests completed without an error", ({ served }) => served), role: "completed" },
+  checked: counter("health checks completed", ({ checks }) => checks.served),
+  sent: counter("requests sent", ({ downstream }) =>
     downstream.reduce(
       (sum, { caller }) => sum + (caller.layers?.counts.attempts ?? caller.begun + caller.resent),
       0,
     ),
   ),
-  timely: total("successful responses that it was waiting for", ({ downstream }) =>
+  timely: counter("successful responses that it was waiting for", ({ downstream }) =>
     downstream.reduce((sum, { caller }) => sum + caller.timely, 0),
   ),
-  late: total("successful responses that it no longer waited for", ({ downstream }) =>
+  late: counter("successful responses that it no longer waited for", ({ downstream }) =>
     downstream.reduce((sum, { caller }) => sum + caller.late, 0),
   ),
-  waiting: {
-    ...level("requests that wait for a slot", ({ queue }) => queue.length - queue.checks),
+  "queue-length": {
+    ...gauge("requests that wait for a slot", ({ queue }) => queue.length - queue.checks),
     role: "backlog",
     whilePaused: "requests",
   },
   "in flight": {
-    ...level(
+    ...gauge(
       "requests in the service: queued, running, or waiting for a call",
       ({ occupancy }) => occupancy.present,
     ),
@@ -65,20 +65,20 @@ export const serviceMeasures = {
     whilePaused: "requests",
   },
   "waiting for cpu": {
-    ...level("running requests beyond the number of cores", ({ progress, options, checks }) => {
+    ...gauge("running requests beyond the number of cores", ({ progress, options, checks }) => {
       const running = (progress?.shares ?? []).reduce((sum, { count }) => sum + count, 0);
       return Math.max(0, running - Math.max(options.cores ?? Infinity, checks.inUse.present));
     }),
     role: "backlog",
   },
   "waiting for pool": {
-    ...level("calls that wait in the queue of a bulkhead", ({ downstream }) =>
+    ...gauge("calls that wait in the queue of a bulkhead", ({ downstream }) =>
       downstream.reduce((sum, { caller }) => sum + (caller.layers?.waiting ?? 0), 0),
     ),
     role: "backlog",
   },
   "burst in use": {
-    ...level(
+    ...gauge(
       "requests admitted in excess of the sustained rate limit",
       ({ limiter, options, downstream }, nowUs) =>
         downstream.reduce(
@@ -88,31 +88,31 @@ export const serviceMeasures = {
     ),
     role: "burst",
   },
-  busy: level("slots in use", ({ inUse }) => inUse.present),
-  slots: level("slots", ({ capacity }) => capacity.present),
-  room: level("requests that may be inside, 0 where there is no bound", (state) => roomOf(state) ?? 0),
+  active: gauge("slots in use", ({ inUse }) => inUse.present),
+  slots: gauge("slots", ({ capacity }) => capacity.present),
+  room: gauge("requests that may be inside, 0 where there is no bound", (state) => roomOf(state) ?? 0),
   "time inside": {
-    ...total("time that requests have spent inside, µs", ({ occupancy }, nowUs) =>
+    ...counter("time that requests have spent inside, µs", ({ occupancy }, nowUs) =>
       areaUntil(occupancy, nowUs),
     ),
     whilePaused: "time",
   },
-  departed: total("requests that were inside and have left", ({ sojourn }) => sojourn.count),
-  "time of departed": total("time that these requests spent inside, µs", ({ sojourn }) => sojourn.sum),
-  "time of slots": total("time that all slots together were there, µs", ({ capacity }, nowUs) =>
+  departed: counter("requests that were inside and have left", ({ sojourn }) => sojourn.count),
+  "time of departed": counter("time that these requests spent inside, µs", ({ sojourn }) => sojourn.sum),
+  "time of slots": counter("time that all slots together were there, µs", ({ capacity }, nowUs) =>
     areaUntil(capacity, nowUs),
   ),
-  "time in slots": total("time for which slots were in use, µs", ({ inUse }, nowUs) =>
+  "time in slots": counter("time for which slots were in use, µs", ({ inUse }, nowUs) =>
     areaUntil(inUse, nowUs),
   ),
-  "time in checks": total("the part of that time that health checks used, µs", ({ checks }, nowUs) =>
+  "time in checks": counter("the part of that time that health checks used, µs", ({ checks }, nowUs) =>
     areaUntil(checks.inUse, nowUs),
   ),
-  "time of cores": total("available core time, µs", ({ options: { cores }, capacity }, nowUs) =>
+  "time of cores": counter("available core time, µs", ({ options: { cores }, capacity }, nowUs) =>
     cores === undefined ? areaUntil(capacity, nowUs) : cores * (nowUs - capacity.startUs),
   ),
   "time in cores": {
-    ...total("core time in use, µs", ({ busyCores }, nowUs) => areaUntil(busyCores, nowUs)),
+    ...counter("core time in use, µs", ({ busyCores }, nowUs) => areaUntil(busyCores, nowUs)),
     stopsWhilePaused: true,
   },
 } satisfies Readonly<Record<string, Measured>>;

@@ -194,7 +194,7 @@ export function onWorkDone(state: ServiceState, place: number, ctx: Context): vo
   const time = job.time!;
   const nowUs = ctx.monotonicTime();
   changeRunning(state, -1, nowUs);
-  time[TIME_PART.work] = nowUs - arrivedUs - time[TIME_PART.queue]!;
+  time[TIME_PART.service] = nowUs - arrivedUs - time[TIME_PART.queue]!;
   if (!state.options.holds && state.options.calls.length > 0) freeSlot(state, nowUs, ctx);
   nextStep(state, place, job, nowUs, ctx);
 }

@@ -14,20 +14,22 @@ const measured = (kind: Measure["kind"], says: string, compute: Compute): Measur
   says,
   of: (state, nowUs, firsts = retainedOffsets(state, nowUs)) => compute(state, firsts, nowUs),
 });
-const level = (says: string, compute: Compute): Measured => measured("level", says, compute);
+const gauge = (says: string, compute: Compute): Measured => measured("gauge", says, compute);
 const ofGroups = (says: string, of: (group: ConsumerGroup, firsts: readonly number[]) => number): Measured =>
-  measured("total", says, ({ groups }, firsts) => groups.reduce((sum, group) => sum + of(group, firsts), 0));
+  measured("counter", says, ({ groups }, firsts) =>
+    groups.reduce((sum, group) => sum + of(group, firsts), 0),
+  );
 
 /** The numbers of a stream over time, over all its groups. */
 export const streamMeasures = {
   arrived: {
-    kind: "total",
+    kind: "counter",
     says: "requests that arrived, repeated ones too",
     whilePaused: "arrivals",
     of: ({ arrived }) => arrived,
   },
   repeated: {
-    kind: "total",
+    kind: "counter",
     says: "of these, the ones that were repeated",
     whilePaused: "retries",
     of: ({ repeated }) => repeated,
@@ -47,43 +49,43 @@ export const streamMeasures = {
     role: "dropped",
   },
   "most lost": {
-    ...measured("total", "of these, the ones of the group that lost the most", ({ groups }, firsts) =>
+    ...measured("counter", "of these, the ones of the group that lost the most", ({ groups }, firsts) =>
       Math.max(0, ...groups.map((group) => countLost(group, firsts))),
     ),
     fate: "lost",
   },
   unconfirmed: {
-    ...level(
+    ...gauge(
       "deliveries that were given up without a response, and whose message was committed before or has expired",
       ({ groups }, firsts) => groups.reduce((sum, group) => sum + countAbandoned(group, firsts), 0),
     ),
     fate: "unconfirmed",
   },
   rebalances: ofGroups("times that consumers came or went", ({ rebalances }) => rebalances),
-  lag: level(
+  "consumer-lag": gauge(
     "retained messages that a group has not processed, of the group that is furthest behind",
     (state, firsts) => Math.max(0, ...state.groups.map((group) => countFrom(state, group.done, firsts))),
   ),
   age: {
-    ...level("age of the oldest of these, µs", (state, firsts, nowUs) =>
+    ...gauge("age of the oldest of these, µs", (state, firsts, nowUs) =>
       Math.max(0, ...state.groups.map((group) => oldestUs(state, group, firsts, nowUs))),
     ),
     role: "lag",
   },
-  waiting: {
-    ...level("messages that have yet to be sent to a consumer", (state, firsts) =>
+  "queue-length": {
+    ...gauge("messages that have yet to be sent to a consumer", (state, firsts) =>
       state.groups.reduce((sum, { next }) => sum + countFrom(state, next, firsts), 0),
     ),
     role: "backlog",
     whilePaused: "requests",
   },
-  busy: {
-    ...level("messages that consumers work on", ({ groups }) =>
+  active: {
+    ...gauge("messages that consumers work on", ({ groups }) =>
       groups.reduce((sum, group) => sum + busyIn(group), 0),
     ),
     role: "in-flight",
   },
-  slots: level("messages that consumers may have at once", ({ groups, logs }) =>
+  slots: gauge("messages that consumers may have at once", ({ groups, logs }) =>
     groups.reduce((sum, { options }) => sum + options.inFlight * logs.length, 0),
   ),
 } satisfies Readonly<Record<string, Measured>>;

@@ -21,7 +21,7 @@ const source: SweepSource = {
   set: [["clients.people.rate", "0.5/s"]],
 };
 const splits = isThorough ? 100 : 25;
-const question: RareQuestion = { gauge: "waiting + busy of s", baseline: 0, threshold: 12, splits };
+const question: RareQuestion = { gauge: "queue-length + active of s", baseline: 0, threshold: 12, splits };
 
 const NO_HITS = {
   durationUs: 4e10,
@@ -243,9 +243,9 @@ describe("rare events", () => {
   });
 
   it.each([
-    ["waitin of s", 'no level "waitin"; did you mean waiting?'],
-    ["arrived of s", 'no level "arrived"'],
-    ["busy of t", 'no system or node "t"'],
+    ["queue-lenght of s", 'no gauge "queue-lenght"; did you mean queue-length?'],
+    ["arrived of s", 'no gauge "arrived"'],
+    ["active of t", 'no system or node "t"'],
   ])("refuses %s", (gauge, problem) => {
     const prepared = prepareRare(source, { ...question, gauge });
     expect(prepared.ok ? "" : prepared.error[0]!.problem).toContain(problem);
@@ -283,5 +283,5 @@ it("sums each watched measure over all nodes that have it", () => {
   const text = readFileSync("scenarios/messages/backpressure.yaml", "utf8");
   const nodesOf = (gauge: string): readonly string[] =>
     prepare({ file: "backpressure.yaml", text, set: [] }, { ...question, gauge }).plan.watched.nodes;
-  expect(new Set(nodesOf("age + busy"))).toEqual(new Set([...nodesOf("age"), ...nodesOf("busy")]));
+  expect(new Set(nodesOf("age + active"))).toEqual(new Set([...nodesOf("age"), ...nodesOf("active")]));
 });

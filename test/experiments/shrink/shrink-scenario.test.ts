@@ -45,7 +45,7 @@ it("has another client ask elsewhere in place of a fault", () => {
     },
     faults: [{ at: "0s", reorder: "all", probability: 0.1, for: "20ms" }],
     run: { until: "20ms" },
-    checks: [{ "quorum/versions-never-go-back": "invalid" }],
+    checks: [{ "quorum/monotonic-versions": "invalid" }],
   };
   expect(runner.run(reordered)!.result.verdict).toBe("valid");
   const { value } = shrinkScenario(reordered, runner);

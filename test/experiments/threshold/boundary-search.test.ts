@@ -14,7 +14,7 @@ const plan: BoundaryPlan = {
   parameter: "rate",
   range: { low: 100, high: 900, unit: "/s" },
   isWhole: false,
-  condition: readCondition("comes-back"),
+  condition: readCondition("recovered"),
   share: 0.5,
   confidence: 0.95,
   precision: 0.02,
@@ -32,7 +32,7 @@ function search(share: Share, seed = "1", changes: Partial<BoundaryPlan> = {}): 
       jobs.map(({ set }) => {
         const passed = share(Number.parseFloat(set[0]![1]));
         const value = passed === undefined ? null : random() < passed ? 1 : 0;
-        return { metrics: { "comes-back": value } } as unknown as SweepRow;
+        return { metrics: { recovered: value } } as unknown as SweepRow;
       }),
     );
   return experiment.result();
@@ -239,7 +239,7 @@ it("gives each run a seed of its own", () => {
       expect(seeds.has(seed)).toBe(false);
       seeds.add(seed);
     }
-    experiment.take(jobs.map((_, at) => ({ metrics: { "comes-back": at % 2 } }) as unknown as SweepRow));
+    experiment.take(jobs.map((_, at) => ({ metrics: { recovered: at % 2 } }) as unknown as SweepRow));
   }
   expect(seeds.size).toBeGreaterThan(50);
 });

@@ -8,7 +8,7 @@ const plan: BoundaryPlan = {
   parameter: "rate",
   range: { low: 0, high: 1000, unit: "/s" },
   isWhole: false,
-  condition: readCondition("comes-back"),
+  condition: readCondition("recovered"),
   share: 0.5,
   confidence: 0.95,
   precision: 0.05,

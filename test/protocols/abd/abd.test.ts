@@ -28,7 +28,7 @@ const verdictOf = (run: Run): string =>
     .checks.map(({ name, verdict }) => `${name} ${verdict}`)
     .join(", ");
 
-const HELD = "linearizable valid, abd/tags-rise valid, abd/one-value-a-tag valid";
+const HELD = "linearizable valid, abd/monotonic-tags valid, abd/unique-tags valid";
 
 const nemesis = `
 network: { latency: "lognormal(5ms, 0.6)", loss: 0.02, duplicate: 0.02 }

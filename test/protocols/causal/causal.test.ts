@@ -235,7 +235,7 @@ describe("the invariants", () => {
         ],
       },
     });
-    expect(run.violations.map(({ invariant }) => invariant)).toEqual(["causal/same-write"]);
+    expect(run.violations.map(({ invariant }) => invariant)).toEqual(["causal/log-matching"]);
   });
 });
 

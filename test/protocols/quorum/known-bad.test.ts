@@ -47,7 +47,7 @@ describe("known-bad variants", () => {
       ...setup,
       options: { ...options, readRepair: false, bug: "newest-by-arrival" },
     });
-    expect(bad.violations.map(({ invariant }) => invariant)).toEqual(["quorum/versions-never-go-back"]);
+    expect(bad.violations.map(({ invariant }) => invariant)).toEqual(["quorum/monotonic-versions"]);
 
     const good = runStore("quorum", { ...setup, options });
     expect(good.violations).toEqual([]);

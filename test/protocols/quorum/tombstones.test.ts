@@ -134,7 +134,7 @@ workload: { clients: 3, rate: 60/s, keys: 10, mix: { read: 50, write: 25, delete
 nemesis: { kinds: [crash, pause, isolate, partition, cut, slow, lossy], every: 1s, for: 1s, quiet: 2s }
 run: { until: 10s }
 checks: [quorum/*]
-metrics: [returned-keys]
+metrics: [resurrected-keys]
 `),
       { seed: String(seed) },
     );
@@ -144,7 +144,7 @@ metrics: [returned-keys]
   }
   const seeds = Array.from({ length: tries(12) }, (_, seed) => seed);
   const returned = (tombstones: string): number =>
-    seeds.reduce((sum, seed) => sum + resultOf(tombstones, seed).metrics["returned-keys"]!, 0);
+    seeds.reduce((sum, seed) => sum + resultOf(tombstones, seed).metrics["resurrected-keys"]!, 0);
 
   it("no deleted value returns while deletions are remembered, and some do if they are soon forgotten", () => {
     expect(returned("")).toBe(0);

@@ -18,8 +18,8 @@ services: { d: ${system}, s: { work: 10ms, slots: 100 } }
 clients: { c: { calls: d, rate: 0.1/s, arrivals: constant, operations: ${writes}, keys: 1, mix: { write: 1 } } }
 faults: [{ at: 0s, pause: s1, for: 30s }]
 run: { until: 40s }
-metrics: [requests of s, requests repeated of s]`),
+metrics: [requests of s, requests-retried of s]`),
   );
   expect(metrics["requests of s"]).toBeGreaterThan(20);
-  expect(metrics["requests repeated of s"]).toBe(metrics["requests of s"]! - writes);
+  expect(metrics["requests-retried of s"]).toBe(metrics["requests of s"]! - writes);
 });

@@ -12,7 +12,7 @@ function resultOf(service: string, more: string, others = "") {
 }
 
 function measure(service: string, faults = "", span = "", others = "") {
-  const name = `cpu utilization of s ${span}`.trim();
+  const name = `cpu-utilization of s ${span}`.trim();
   return resultOf(service, `metrics: [${name}]\nfaults: [${faults}]`, others).metrics[name];
 }
 
@@ -44,16 +44,16 @@ it("stops counting a canceled request", () => {
   const { metrics } = runOf(
     "s: { slots: 100, cores: 2, work: 1s, cancels: true }",
     "p: { calls: s, mix: { read: 1 }, rate: 100/s, arrivals: constant, policy: { timeout: 4ms, cancels: true } }",
-    "metrics: [cpu utilization]",
+    "metrics: [cpu-utilization]",
     "10s",
   ).result();
-  expect(metrics["cpu utilization"]).toBeCloseTo(0.2, 2);
+  expect(metrics["cpu-utilization"]).toBeCloseTo(0.2, 2);
 });
 
 it("is unknown for a node that spends CPU time on each event", () => {
-  const { metrics, whyUnknown } = resultOf(`${SERVICE}, cpu: 1ms`, "metrics: [cpu utilization]");
-  expect(metrics["cpu utilization"]).toBeNull();
-  expect(whyUnknown?.["cpu utilization"]).toContain("`cpu`");
+  const { metrics, whyUnknown } = resultOf(`${SERVICE}, cpu: 1ms`, "metrics: [cpu-utilization]");
+  expect(metrics["cpu-utilization"]).toBeNull();
+  expect(whyUnknown?.["cpu-utilization"]).toContain("`cpu`");
 });
 
 it.each([
@@ -62,22 +62,22 @@ it.each([
   ["slots: 100, work: 10ms", false],
 ])("tells users of `utilization` whether the cores of { %s } are the tighter limit", (service, isTold) => {
   const { claims } = resultOf(service, 'claims: [{ say: S, expect: "metric(utilization) < 0.6" }]');
-  expect(JSON.stringify(claims).includes("cpu utilization")).toBe(isTold);
+  expect(JSON.stringify(claims).includes("cpu-utilization")).toBe(isTold);
   const scenario = open(`lightcone: 1
 title: T
 services: { s: { ${service} } }
 clients: { p: { calls: s, rate: 1/s } }
 metrics: [utilization of s]
 run: { until: 1s }`);
-  expect(warningsOf(scenario).join().includes("cpu utilization")).toBe(isTold);
+  expect(warningsOf(scenario).join().includes("cpu-utilization")).toBe(isTold);
 });
 
 it.each([
-  ["cores", "cpu utilization", false],
+  ["cores", "cpu-utilization", false],
   ["cores", "utilization", true],
   ["slots", "utilization", false],
-  ["slots", "cpu utilization", false],
-  ["slots", "answered", true],
+  ["slots", "cpu-utilization", false],
+  ["slots", "availability", true],
 ])("says whether unused `%s` have no effect on a claim about %s", (option, metric, isWarned) => {
   const scenario = open(`lightcone: 1
 title: T
@@ -89,13 +89,13 @@ run: { until: 1s }`);
 });
 
 it("explains that it has no value while all replicas are down", () => {
-  const name = "cpu utilization from 3s to 5s";
+  const name = "cpu-utilization from 3s to 5s";
   const { whyUnknown } = resultOf(SERVICE, `metrics: [${name}]\nfaults: [{ at: 2s, crash: s, for: 5s }]`);
   expect(whyUnknown?.[name]).toContain("were down");
 });
 
 it("explains that a time span has no value if the run stops before it", () => {
-  const name = "cpu utilization from 8s";
+  const name = "cpu-utilization from 8s";
   const text = `lightcone: 1\ntitle: T\nservices: { s: { ${SERVICE}, down: [] } }\nclients: { p: { calls: s, rate: 1/s } }\nmetrics: [${name}]\nrun: { until: 10s }`;
   const run = createRun(open(text), { untilUs: 5e6 });
   run.advance();

@@ -17,7 +17,7 @@ network: { latency: 5ms }
 workload: { clients: 2, rate: 100/s, mix: { write: 1 }, keys: 1000000 }
 nemesis: { kinds: [crash-leader, partition, isolate-leader], every: 1s, for: 700ms, quiet: 2s }
 run: { until: 8s }
-metrics: [discarded, lost-updates]
+metrics: [discarded-writes, lost-updates]
 `;
 
 describe("updates that a later leader discards", () => {
@@ -32,7 +32,7 @@ describe("updates that a later leader discards", () => {
     );
     const store = latest!.program.contents!(latest!.state)!;
     const missing = acknowledged(run).filter(({ key, input }) => store.get(key!) !== input);
-    expect(run.result().metrics["discarded"]).toBe(missing.length);
+    expect(run.result().metrics["discarded-writes"]).toBe(missing.length);
   });
 
   it("are counted though they were overwritten since", () => {
@@ -43,15 +43,15 @@ cluster: { nodes: [a, b], program: primary-backup, options: { mode: async, failo
 workload: { clients: 1, rate: 20/s, mix: { write: 1 } }
 faults: [{ at: 1s, cut: [b, a], for: 4s }, { at: 1s, ask: b, to: promote }]
 run: { until: 7s }
-metrics: [discarded, discarded to 1s, lost-updates]
+metrics: [discarded-writes, discarded-writes to 1s, lost-updates]
 `),
     );
     run.advance();
     const between = acknowledged(run).filter(({ completeUs }) => completeUs! > 1.01e6 && completeUs! < 5e6);
     const { metrics } = run.result();
     expect(between.length).toBeGreaterThan(50);
-    expect(Math.abs(metrics["discarded"]! - between.length)).toBeLessThan(3);
-    expect(metrics).toMatchObject({ "discarded to 1s": 0, "lost-updates": 0 });
+    expect(Math.abs(metrics["discarded-writes"]! - between.length)).toBeLessThan(3);
+    expect(metrics).toMatchObject({ "discarded-writes to 1s": 0, "lost-updates": 0 });
   });
 
   it("are none where a majority acknowledges, and all where no disk kept them", () => {
@@ -61,14 +61,14 @@ cluster: { nodes: 3, program: raft, disk: { sync: 10s }, options: { initialLeade
 workload: { clients: 1, rate: 20/s, mix: { write: 1 }, until: 1s }
 faults: [{ at: 2s, crash: all, for: 100ms }]
 run: { until: 5s }
-metrics: [discarded, writes ok]
+metrics: [discarded-writes, writes-ok]
 `;
     for (const bug of ["none", "ack-before-sync"]) {
       const run = createRun(open(raft(bug)));
       run.advance();
       const { metrics } = run.result();
-      expect(metrics["discarded"]).toBe(metrics["writes ok"]);
-      expect(metrics["writes ok"]! > 0).toBe(bug === "ack-before-sync");
+      expect(metrics["discarded-writes"]).toBe(metrics["writes-ok"]);
+      expect(metrics["writes-ok"]! > 0).toBe(bug === "ack-before-sync");
     }
   });
 });
@@ -82,7 +82,7 @@ services:
   store: { program: single-node, nodes: 1 }
 clients: { people: { calls: orders, nodes: 1, rate: 20/s, until: 2s, keys: 10, mix: { write: 1 } } }
 run: { until: 3s }
-checks: [delivered]
+checks: [at-least-once]
 `;
 
 describe("updates that a queue has acknowledged", () => {
@@ -112,10 +112,10 @@ run: { until: 4s }
       run.advance();
       return run.result({ countsDiscarded: true });
     };
-    const { metrics } = resultOf(`${source}metrics: [discarded]\n`);
-    expect(metrics["discarded"]).toBeGreaterThan(20);
-    expect(resultOf(source).discarded).toBe(metrics["discarded"]);
-    expect(resultOf(`${source}metrics: [discarded]\n`).discarded).toBeUndefined();
+    const { metrics } = resultOf(`${source}metrics: [discarded-writes]\n`);
+    expect(metrics["discarded-writes"]).toBeGreaterThan(20);
+    expect(resultOf(source).discarded).toBe(metrics["discarded-writes"]);
+    expect(resultOf(`${source}metrics: [discarded-writes]\n`).discarded).toBeUndefined();
   });
 });
 
@@ -126,7 +126,7 @@ cluster: { nodes: 3, program: PROGRAM, clocks: { n2: { offset: 150ms }, n3: { of
 network: { NETWORK }
 workload: { clients: 1, think: 30ms, mix: { write: 1 }, keys: 3, target: random }
 run: { until: 5s }
-metrics: [discarded]
+metrics: [discarded-writes]
 `;
 
 /** The timestamp of every version that any replica ever held, by key and value; a write that none held lost at once. */
@@ -175,7 +175,7 @@ describe("writes that lose by their timestamps", () => {
         ),
       );
       expect(losers.length).toBeGreaterThan(5);
-      const found = run.result().metrics["discarded"]!;
+      const found = run.result().metrics["discarded-writes"]!;
       expect(found).toBeLessThanOrEqual(losers.length);
       // Where news of a write travels longer than the next one takes, a few are dropped for one that is newer still.
       expect(found).toBeGreaterThanOrEqual(program === "causal" ? losers.length * 0.9 : losers.length);
@@ -197,11 +197,11 @@ workload:
     - { at: 3s, client: c1, delete: x }
 faults: [{ at: 0, clock-step: n2, by: -1500ms }]
 run: { until: 4s }
-metrics: [discarded, stale-reads]
+metrics: [discarded-writes, stale-reads]
 `),
   );
   run.advance();
-  expect(run.result().metrics).toEqual({ discarded: 1, "stale-reads": 0 });
+  expect(run.result().metrics).toEqual({ "discarded-writes": 1, "stale-reads": 0 });
 });
 
 it.each([
@@ -218,7 +218,7 @@ clients:
   direct: { calls: db, rate: 10/s, mix: { write: 1 } }
 run: { until: 1s }
 checks: []
-metrics: [discarded, lost-updates, discarded of direct]
+metrics: [discarded-writes, lost-updates, discarded-writes of direct]
 `),
   );
   run.advance();

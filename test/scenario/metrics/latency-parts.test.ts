@@ -14,7 +14,7 @@ title: Parts of a latency
 network: { latency: 5ms }
 services: { ${services} }
 clients: { people: { calls: front, mix: { ${f}: 100 }, ${clients} } }
-metrics: [latency mean, ${PARTS.map((part) => `latency ${part}`).join(", ")}]
+metrics: [latency mean, ${PARTS.map((part) => `${part}-time`).join(", ")}]
 run: { until: 10s, record: ${record} }
 ${more}`),
     );
@@ -27,7 +27,7 @@ ${more}`),
   expect(Object.values(parts).every((ms) => ms! >= 0)).toBe(true);
   expect(metricsOf("metrics")).toEqual({ "latency mean": expect.closeTo(whole!, 6), ...parts });
   return Object.fromEntries(
-    Object.entries(parts).flatMap(([name, ms]) => (ms! > 0 ? [[name.slice("latency ".length), ms!]] : [])),
+    Object.entries(parts).flatMap(([name, ms]) => (ms! > 0 ? [[name.slice(0, -"-time".length), ms!]] : [])),
   );
 }
 
@@ -37,13 +37,13 @@ const BUSY = "nodes: 3, rate: 60/s";
 describe("the parts of the mean latency are exact where every time is given:", () => {
   it("calls one after the other all count", () => {
     const services = "front: { work: 10ms, calls: [a, b] }, a: { work: 20ms }, b: { work: 30ms }";
-    expect(partsOf(services, SELDOM)).toEqual({ work: 60, network: 30 });
+    expect(partsOf(services, SELDOM)).toEqual({ service: 60, network: 30 });
   });
 
   it.each([
-    ["a miss", "read", "ttl: 1ms", { work: 30, network: 20 }],
-    ["a write", "write", "writes: update", { work: 30, network: 20 }],
-    ["a write-behind", "write", "writes: behind", { work: 20, network: 10 }],
+    ["a miss", "read", "ttl: 1ms", { service: 30, network: 20 }],
+    ["a write", "write", "writes: update", { service: 30, network: 20 }],
+    ["a write-behind", "write", "writes: behind", { service: 20, network: 10 }],
   ])("a cache's own work counts as work on %s", (_, f, options, parts) => {
     const services = `front: { program: cache, work: 20ms, ${options}, calls: a }, a: { work: 10ms }`;
     expect(partsOf(services, SELDOM, "", f)).toEqual(parts);
@@ -59,7 +59,7 @@ describe("the parts of the mean latency are exact where every time is given:", (
 
   it("of calls side by side the last one counts", () => {
     const services = "front: { work: 10ms, calls: [[a, b]] }, a: { work: 20ms }, b: { work: 30ms }";
-    expect(partsOf(services, SELDOM)).toEqual({ work: 40, network: 20 });
+    expect(partsOf(services, SELDOM)).toEqual({ service: 40, network: 20 });
   });
 
   it("a time-out and the pause after it come before the attempt that is answered", () => {
@@ -68,26 +68,26 @@ describe("the parts of the mean latency are exact where every time is given:", (
     expect(
       partsOf("front: { work: 10ms }", `rate: 1/s, arrivals: constant, operations: 1, ${policy}`, crash),
     ).toEqual({
-      work: 10,
+      service: 10,
       network: 10,
       backoff: 50,
-      "earlier attempts": 100,
+      retry: 100,
     });
   });
 
   it("an answer to an attempt that was repeated has the times of that attempt", () => {
     const clients = `${SELDOM}, timeout: 100ms`;
-    expect(partsOf("front: { work: 250ms, slots: 9 }", clients)).toEqual({ work: 250, network: 10 });
+    expect(partsOf("front: { work: 250ms, slots: 9 }", clients)).toEqual({ service: 250, network: 10 });
   });
 
   it("a hedge that overtakes comes after the wait for it", () => {
     const services = "front: { replicas: 2, slots: 9, work: 10ms, nodeOptions: { front1: { work: 300ms } } }";
     const {
       network,
-      work,
-      "earlier attempts": earlier,
+      service,
+      retry: earlier,
     } = partsOf(services, `${SELDOM}, target: random, policy: { hedge: { after: 40ms } }`);
-    expect([network, work]).toEqual([10, 10]);
+    expect([network, service]).toEqual([10, 10]);
     expect(earlier).toBeGreaterThan(0);
     expect(earlier).toBeLessThan(40);
   });
@@ -98,7 +98,7 @@ describe("the parts of the mean latency add up", () => {
     const services = `front: { slots: 4, work: exponential(15ms), policy: { room: { calls: 1, queue: 99 } }, calls: back },
       back: { work: exponential(10ms) }`;
     const found = partsOf(services, BUSY);
-    expect(Object.keys(found)).toEqual(["queue", "work", "network", "pool"]);
+    expect(Object.keys(found)).toEqual(["queue", "service", "network", "pool-wait"]);
     expect(found["network"]).toBeCloseTo(20, 6);
   });
 
@@ -107,17 +107,17 @@ describe("the parts of the mean latency add up", () => {
       back: { replicas: 3, work: exponential(20ms) }`;
     expect(Object.keys(partsOf(services, BUSY))).toEqual([
       "queue",
-      "work",
+      "service",
       "network",
-      "pool",
-      "earlier attempts",
+      "pool-wait",
+      "retry",
     ]);
   });
 
   it("where a store loses its leader, and callers ask again", () => {
     const services = "front: { slots: 50, work: 5ms, calls: store }, store: { program: raft, nodes: 3 }";
     const found = partsOf(services, BUSY, "faults: [{ at: 5s, crash: store.leader, for: 1s }]");
-    expect(Object.keys(found)).toEqual(["work", "network", "backoff", "store", "earlier attempts"]);
+    expect(Object.keys(found)).toEqual(["service", "network", "backoff", "store", "retry"]);
     expect(found["network"]).toBeCloseTo(10, 6);
   });
 });

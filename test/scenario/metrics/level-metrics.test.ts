@@ -21,18 +21,18 @@ describe("a pause between two samples", () => {
 services: { s: { slots: 1, work: 100us } }
 clients: { p: { calls: s, rate: 1000/s, arrivals: constant, policy: { timeout: 10s } } }
 faults: [{ at: ${at}, pause: s1, for: 70ms }]
-claims: [{ say: The queue is short., expect: "metric(longest queue) < 20" }]`;
+claims: [{ say: The queue is short., expect: "metric(queue-length max) < 20" }]`;
 
   it.each([200, 205, 229, 260])("queues one request per millisecond from %i ms", (atMs) => {
-    const crossing = "time until waiting >= 20";
-    const { metrics, claims } = resultOf(scenarioOf(paused(`${atMs}ms`), ["longest queue", crossing]));
-    expect(metrics["longest queue"]).toBe(70);
+    const crossing = "time-until queue-length >= 20";
+    const { metrics, claims } = resultOf(scenarioOf(paused(`${atMs}ms`), ["queue-length max", crossing]));
+    expect(metrics["queue-length max"]).toBe(70);
     expect(Math.floor(metrics[crossing]!)).toBeOneOf([atMs + 19, atMs + 20]);
     expect(claims.map(({ verdict }) => verdict)).toEqual(["invalid"]);
   });
 
   it("explains why a level that is never reached has no time", () => {
-    const name = "time until waiting >= 71 from 100ms";
+    const name = "time-until queue-length >= 71 from 100ms";
     const { metrics, whyUnknown } = resultOf(scenarioOf(paused("200ms"), [name]));
     expect(metrics[name]).toBeNull();
     expect(whyUnknown?.[name]).toBe("did not happen within 900 ms");
@@ -40,7 +40,7 @@ claims: [{ say: The queue is short., expect: "metric(longest queue) < 20" }]`;
 
   it("is computed again in a branch that asks for another level", () => {
     const [one, other] = [20, 30].map((level) => ({
-      scenario: scenarioOf(paused("200ms"), [`time until waiting >= ${level}`]),
+      scenario: scenarioOf(paused("200ms"), [`time-until queue-length >= ${level}`]),
       seed: "1",
     }));
     expect(divergeUs(one!, other!)).toBe(0);
@@ -48,7 +48,7 @@ claims: [{ say: The queue is short., expect: "metric(longest queue) < 20" }]`;
 
   it("does not empty the queue when the node resumes", () => {
     // From 350 ms, 70 requests take 0.1 ms each, and one more arrives every millisecond.
-    const name = "time until waiting <= 5 from 300ms";
+    const name = "time-until queue-length <= 5 from 300ms";
     const timeMs = resultOf(scenarioOf(paused("280ms"), [name])).metrics[name]!;
     expect(Math.abs(timeMs - (50 + 64 / 9))).toBeLessThan(0.2);
   });
@@ -72,7 +72,7 @@ function levelsOf(node: Node, timeUs: number): Record<string, number> {
     Object.keys(node.program.measures ?? {}).map((name, at) => [name, values[at]!]),
   );
   const forCpu = node.status === "paused" ? node.cpuRequests : Math.max(0, node.cpuRequests - 1);
-  return { ...levels, queued: (levels["waiting"] ?? node.held?.count ?? 0) + forCpu };
+  return { ...levels, queued: (levels["queue-length"] ?? node.held?.count ?? 0) + forCpu };
 }
 
 function observe(body: string): Observation[] {
@@ -91,12 +91,16 @@ function observe(body: string): Observation[] {
 }
 
 const MAXIMA = {
-  "longest queue": "queued",
-  "dead letters": "dead letters",
-  "oldest message": "age",
-  "lag max": "lag",
+  "queue-length max": "queued",
+  "dead-letters": "dead-letters",
+  "queue-age max": "age",
+  "consumer-lag max": "consumer-lag",
 };
-const CROSSINGS = { "time until waiting": "queued", "time until busy": "busy", "time until lag": "lag" };
+const CROSSINGS = {
+  "time-until queue-length": "queued",
+  "time-until active": "active",
+  "time-until consumer-lag": "consumer-lag",
+};
 const RANGES = { ">= 2": [2, Infinity], ">= 9": [9, Infinity], "<= 3": [0, 3], ">= 4 <= 6": [4, 6] } as const;
 const SPANS = {
   "": [0, Infinity],
@@ -167,7 +171,7 @@ it("follows the messages of a stream that expire between events", () => {
 network: { latency: 1ms }
 services: { s: { program: stream, retention: { for: 130ms }, groups: { g: { calls: w } } }, w: { work: 10s } }
 clients: { p: { calls: s, nodes: [c], operations: 0, script: [{ at: 90ms, client: c, write: [x, 1] }] } }`;
-  const names = ["message age max", "time until lag", "time until lag <= 0 from 100ms"];
+  const names = ["message-age max", "time-until consumer-lag", "time-until consumer-lag <= 0 from 100ms"];
   const { metrics } = resultOf(scenarioOf(body, names));
   // The message is stored at 91 ms, and is retained through 221 ms.
   expect(names.map((name) => metrics[name])).toEqual([130, 91, 121.001]);

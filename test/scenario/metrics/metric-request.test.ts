@@ -9,11 +9,11 @@ describe("a metric as a document asks for it", () => {
   it.each([
     ["latency p99", { name: "latency p99" }],
     ["latency p99 of c1 from 2s to 6s", { name: "latency p99", of: ["c1"], fromUs: 2e6, toUs: 6e6 }],
-    ["answered to 6s  of c1 c2", { name: "answered", of: ["c1", "c2"], toUs: 6e6 }],
+    ["availability to 6s  of c1 c2", { name: "availability", of: ["c1", "c2"], toUs: 6e6 }],
     ["latency mean number 100 of c1", { name: "latency mean", of: ["c1"], number: 100 }],
     [
-      "time until waiting >= 40 of n1 from 1s",
-      { name: "time until waiting", atLeast: 40, of: ["n1"], fromUs: 1e6 },
+      "time-until queue-length >= 40 of n1 from 1s",
+      { name: "time-until queue-length", atLeast: 40, of: ["n1"], fromUs: 1e6 },
     ],
     ["leaders of to", { name: "leaders", of: ["to"] }],
   ])("%s", (text, request) => {
@@ -23,36 +23,36 @@ describe("a metric as a document asks for it", () => {
   it.each([
     ["latency p98 of c1", '0: unknown metric "latency p98"'],
     ["", '0: unknown metric "": see the list of metrics in docs/scenario-format.md'],
-    ["answered of c3", '12: unknown client "c3"'],
+    ["availability of c3", '16: unknown client "c3"'],
     [
-      "answered of c1 n1",
-      '15: answered is measured at clients, but "n1" is a replica; for a service, see "requests served of n1"',
+      "availability of c1 n1",
+      '19: availability is measured at clients, but "n1" is a replica; for a service, see "requests-served of n1"',
     ],
     ["leaders of c1", '11: leaders is measured at replicas, but "c1" is a client'],
     ["messages of n1", "12: messages is counted over all nodes together"],
     ["messages from 2s", "0: messages can only be taken over the whole run"],
-    ["answered of", '9: "of" is followed by a node'],
-    ["answered from 2s from 3s", '17: "from" is given twice'],
-    ["answered from 2", "14: the duration 2 has no unit"],
-    ["answered from 2s 3s", '17: "3s" is not expected here'],
-    ["answered from -2s", "14: the time -2s is negative"],
-    ["answered number 0", '16: "0" is not the number of an operation'],
+    ["availability of", '13: "of" is followed by a node'],
+    ["availability from 2s from 3s", '21: "from" is given twice'],
+    ["availability from 2", "18: the duration 2 has no unit"],
+    ["availability from 2s 3s", '21: "3s" is not expected here'],
+    ["availability from -2s", "18: the time -2s is negative"],
+    ["availability number 0", '20: "0" is not the number of an operation'],
     ["leaders number 2", "15: leaders is not about operations, of which one could be meant"],
-    ["answered >= 2", "12: answered is not a time until something is reached"],
-    ["time until busy <= few", '19: "few" is not a number'],
-    ["answered from 6s to 2s", "0: the span from 6s to 2s is empty"],
-    ["answered to 11s", "0: 11s is after the end of the run at 10s"],
-    ["answered from 10s", "0: 10s is after the end of the run at 10s"],
+    ["availability >= 2", "16: availability is not a time until something is reached"],
+    ["time-until active <= few", '21: "few" is not a number'],
+    ["availability from 6s to 2s", "0: the span from 6s to 2s is empty"],
+    ["availability to 11s", "0: 11s is after the end of the run at 10s"],
+    ["availability from 10s", "0: 10s is after the end of the run at 10s"],
   ])("%s is refused", (text, problem) => {
     const parsed = parseMetric(text, names);
     expect(parsed.ok ? "fine" : `${parsed.error.offset}: ${parsed.error.problem}`).toBe(problem);
   });
 
   it("is an error of the document with its place and the nearest name", () => {
-    const text = `lightcone: 1\ntitle: T\ncluster: { program: raft }\nworkload: { clients: [ann, ben], rate: 1/s }\nrun: { until: 1s }\nmetrics: [answered of bne]\n`;
+    const text = `lightcone: 1\ntitle: T\ncluster: { program: raft }\nworkload: { clients: [ann, ben], rate: 1/s }\nrun: { until: 1s }\nmetrics: [availability of bne]\n`;
     const parsed = parseScenario(text, "f.yaml");
     expect(parsed.ok ? [] : parsed.error).toMatchObject([
-      { line: 6, column: 23, problem: 'unknown client "bne"', nearest: "ben" },
+      { line: 6, column: 27, problem: 'unknown client "bne"', nearest: "ben" },
     ]);
   });
 });
@@ -77,7 +77,9 @@ describe("metrics of a part of a run", () => {
   it("count the operations of some clients, in a span of time", () => {
     const [all, one, other] = metricsOf("operations", "operations of c1", "operations of c2");
     expect(one! + other!).toBe(all);
-    expect(metricsOf("answered of c1 from 2s to 2.9s", "answered of c2 from 2s to 2.9s")).toEqual([0, 1]);
+    expect(metricsOf("availability of c1 from 2s to 2.9s", "availability of c2 from 2s to 2.9s")).toEqual([
+      0, 1,
+    ]);
   });
 
   it("are about one operation, counted in order of invocation", () => {

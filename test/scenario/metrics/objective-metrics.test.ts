@@ -110,7 +110,7 @@ it.each([
 ])("assumes the normal traffic before the run, despite %s", (_, load, more, prior, failures) => {
   const arrivals = load.startsWith("rate") ? ", arrivals: constant" : "";
   const clients = `p: { calls: s, ${load}${arrivals}, mix: { read: 100 }, objective: 99.99%, policy: { timeout: 50ms } }`;
-  const names = ["time-to-detect 1h", "error-budget", "operations fail", "operations ok"];
+  const names = ["time-to-detect 1h", "error-budget", "operations-fail", "operations-ok"];
   const faults = `faults: [{ at: 10s, pause: s }${more}]`;
   const [ms, budget, failed, ok] = metricsOf(names, "s: { slots: 9, work: 5ms }", clients, faults, "30s");
   const expectedMs = (1000 * 0.00144 * 3600 * prior) / failures;
@@ -172,7 +172,7 @@ it.each([
   ["100ms", null],
 ])("has a time to finish only if every operation had a response: timeout %s", (timeout, expected) => {
   const clients = script(["read: x"], `policy: { timeout: ${timeout} }`);
-  expect(metricsOf(["time-to-finish"], "s: { work: 500ms }", clients)).toEqual([expected]);
+  expect(metricsOf(["completion-time"], "s: { work: 500ms }", clients)).toEqual([expected]);
 });
 
 it.each([101, 6101, 60_101])(

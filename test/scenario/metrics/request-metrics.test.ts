@@ -12,8 +12,8 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
     );
   const STEADY = "rate: 10/s, arrivals: constant, mix: { read: 1 }";
 
-  it("counts a request toward throughput when it completes", () => {
-    const spans = "throughput from 6s to 10s, throughput from 10s to 11s";
+  it("counts a request toward goodput when it completes", () => {
+    const spans = "goodput from 6s to 10s, goodput from 10s to 11s";
     const { metrics } = run(
       "slots: 100, work: 5ms",
       `${STEADY}, policy: {}`,
@@ -31,8 +31,8 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
   ])("leaves an outage without timeouts undecided: %s, from %s", (load, at) => {
     const claims = [
       "metric(error-budget) < 0.000001",
-      "metric(answered) > 0.99",
-      "metric(answered, to=4s) > 0.99",
+      "metric(availability) > 0.99",
+      "metric(availability, to=4s) > 0.99",
     ];
     const rest = `faults: [{ at: ${at}, pause: s }]\nclaims: ${JSON.stringify(claims.map((claim) => ({ say: "S", expect: claim })))}`;
     const result = run("work: 5ms", `${load}, policy: {}`, "error-budget", rest);
@@ -51,11 +51,11 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
   });
 
   it("censors requests in flight at the end", () => {
-    const names = "answered, operations info, operations in-flight, latency p99";
+    const names = "availability, operations-info, operations-in-flight, latency p99";
     const { metrics, coverage } = run("slots: 100, work: 3s", `${STEADY}, policy: { timeout: 10s }`, names);
-    expect(metrics).toMatchObject({ answered: 1, "operations info": 30, "operations in-flight": 30 });
+    expect(metrics).toMatchObject({ availability: 1, "operations-info": 30, "operations-in-flight": 30 });
     const covered = { requests: 200, covered: 170, inFlight: 30 };
-    expect(coverage).toEqual({ answered: covered, "latency p99": covered });
+    expect(coverage).toEqual({ availability: covered, "latency p99": covered });
     expect(formatCoverage(covered)).toBe("covers 85% of 200 requests; 30 in flight");
   });
 
@@ -69,11 +69,11 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
     const { metrics, coverage, claims } = run(
       "work: 150ms, room: 1",
       `${STEADY}, until: 10050ms, policy: {}`,
-      "answered, read latency p50",
+      "availability, read-latency p50",
       claim,
     );
-    expect(metrics["answered"]).toBe(0.5);
-    expect(coverage["read latency p50"]).toEqual({ requests: 100, covered: 50, inFlight: 0 });
+    expect(metrics["availability"]).toBe(0.5);
+    expect(coverage["read-latency p50"]).toEqual({ requests: 100, covered: 50, inFlight: 0 });
     expect(claims[0]!.found).toBe("metric(latency max) is 152ms (covers 50% of 100 requests)");
   });
 
@@ -83,16 +83,16 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
     const { metrics } = run(
       store,
       clients,
-      "operations, throughput from 1s to 5s, latency max, read latency max, latency store",
+      "operations, goodput from 1s to 5s, latency max, read-latency max, store-time",
     );
     expect(Object.values(metrics)).toEqual([200, 10, 4, 2, 4]);
   });
 
   it("counts an update that gives up after a conflict as failed", () => {
     const clients = "nodes: 5, rate: 500/s, until: 2s, keys: 1, mix: { update: 1 }, policy: {}";
-    const { metrics } = run("program: single-node, nodes: 1", clients, "answered, cas ok, cas");
-    expect(metrics["cas ok"]).toBeLessThan(0.9 * metrics["cas"]!);
-    expect(metrics["answered"]).toBe(metrics["cas ok"]! / metrics["cas"]!);
+    const { metrics } = run("program: single-node, nodes: 1", clients, "availability, cas-ok, cas");
+    expect(metrics["cas-ok"]).toBeLessThan(0.9 * metrics["cas"]!);
+    expect(metrics["availability"]).toBe(metrics["cas-ok"]! / metrics["cas"]!);
   });
 
   it("alerts on a store exactly as on a service", () => {

@@ -13,7 +13,7 @@ workload:
   script: [${script}]
 faults: [{ at: 1s, cut: [n1, n2] }]
 run: { until: 5s }
-metrics: [returned-keys, returned-keys to 3s, stale-reads]
+metrics: [resurrected-keys, resurrected-keys to 3s, stale-reads]
 `),
   ).metrics;
 
@@ -22,7 +22,7 @@ const read = "{ at: 4s, client: c2, read: x }";
 
 it("a key counts once if its old value is read after the deletion", () => {
   const reads = `${read}, { at: 4.5s, client: c2, read: x }`;
-  const metrics = { "returned-keys": 1, "returned-keys to 3s": 0, "stale-reads": 2 };
+  const metrics = { "resurrected-keys": 1, "resurrected-keys to 3s": 0, "stale-reads": 2 };
   expect(metricsOf(`${write}, { at: 2s, client: c1, delete: x }, ${reads}`)).toEqual(metrics);
 });
 
@@ -30,6 +30,6 @@ it.each([
   ["was overwritten, not deleted", "{ at: 2s, client: c1, write: [x, 2] }", 1],
   ["was written again", "{ at: 2s, client: c1, delete: x }, { at: 3s, client: c2, write: [x, 3] }", 0],
 ])("a key does not count whose value %s", (_what, steps, stale) => {
-  const metrics = { "returned-keys": 0, "returned-keys to 3s": 0, "stale-reads": stale };
+  const metrics = { "resurrected-keys": 0, "resurrected-keys to 3s": 0, "stale-reads": stale };
   expect(metricsOf(`${write}, ${steps}, ${read}`)).toEqual(metrics);
 });

@@ -38,8 +38,8 @@ it("a storm that a burst of load began is judged as one after a fault", () => {
   const policy = "policy: { timeout: 500ms, retry: { attempts: 3 } }";
   const burst = (to: string): string =>
     `rate: [[0s, 50/s], [5s, 50/s], [5s, ${to}], [9s, ${to}], [9s, 50/s]], ${policy}`;
-  expect(metricsOf("work: 10ms", burst("400/s"), "comes-back")["comes-back"]).toBe(0);
-  expect(metricsOf("work: 10ms", burst("80/s"), "comes-back")["comes-back"]).toBe(1);
+  expect(metricsOf("work: 10ms", burst("400/s"), "recovered")["recovered"]).toBe(0);
+  expect(metricsOf("work: 10ms", burst("80/s"), "recovered")["recovered"]).toBe(1);
 });
 
 it("recovery is counted from the fault, not from its remedy", () => {
@@ -55,8 +55,8 @@ it("recovery is counted from the fault, not from its remedy", () => {
 it("a level is reached at the event that changes it", () => {
   const script =
     "policy: {}, script: [{ at: 0s, client: p1, read: x }, { at: 1s, client: p1, read: x }, { at: 1s, client: p1, read: x }]";
-  const asked = ["busy", "waiting", "waiting >= 2", "waiting >= 3", "busy <= 0 from 1s"];
-  const times = metricsOf("work: 2s", script, asked.map((one) => `time until ${one}`).join(", "));
+  const asked = ["active", "queue-length", "queue-length >= 2", "queue-length >= 3", "active <= 0 from 1s"];
+  const times = metricsOf("work: 2s", script, asked.map((one) => `time-until ${one}`).join(", "));
   expect(Object.values(times)).toEqual([0, 1000, 1000, null, 5000]);
 });
 
@@ -79,7 +79,7 @@ it.each(["", "faults: [{ at: 0s, pause: back, for: 15s }]"])(
       "front: { program: balancer, calls: back, timeout: 20ms, retries: { most: 2, to: another, on: [timeout] } }";
     const back = "back: { replicas: 3, work: 50ms }";
     const names =
-      "requests of back, requests repeated of back, requests repeated of front, late answers, wasted-work";
+      "requests of back, requests-retried of back, requests-retried of front, late-responses, wasted-work";
     expect(countsOf([front, back], READS, names, faults)).toEqual([30, 20, 0, 30, 1]);
   },
 );
@@ -92,7 +92,7 @@ it.each([
   // The response to every attempt is lost.
   const faults = "faults: [{ at: 0s, cut: [front1, p1] }]";
   const client = `mix: { write: 100 }, ${THREE_ATTEMPTS}`;
-  const names = "requests of front, requests repeated of front";
+  const names = "requests of front, requests-retried of front";
   expect(countsOf([`front: { ${front} }`, SLOW], client, names, faults)).toEqual([30, 20]);
 });
 
@@ -108,7 +108,7 @@ it("does not count the heartbeats that a balancer forwards", () => {
 it("does not count a stream's retransmissions to a paused consumer", () => {
   const services = ["front: { program: stream, partitions: 1, groups: { g: { calls: back } } }", SLOW];
   const faults = "faults: [{ at: 500ms, pause: back, for: 9s }]";
-  const names = "requests of back, requests waited of back, longest queue of back";
+  const names = "requests of back, requests-queued of back, queue-length max of back";
   expect(countsOf(services, "mix: { write: 100 }", names, faults)).toEqual([10, 1, 1]);
 });
 
@@ -117,7 +117,7 @@ it("counts the reads that a cache sends, not those that it wants to send", () =>
     countsOf(
       [`front: { program: cache, calls: back, ttl: 1ms, ${policy} }`, SLOW],
       READS,
-      "cache misses, cache fetches, requests of back",
+      "cache-misses, cache-fetches, requests of back",
     );
   expect(fetches(THREE_ATTEMPTS)).toEqual([10, 30, 30]);
   expect(fetches("policy: { limit: 1/min }")).toEqual([10, 1, 1]);
@@ -125,32 +125,34 @@ it("counts the reads that a cache sends, not those that it wants to send", () =>
 
 it.each(["work: 1ms", "program: cache"])("counts responses that are too late for { %s }", (front) => {
   const services = [`front: { ${front}, calls: back, ${THREE_ATTEMPTS} }`, SLOW];
-  expect(countsOf(services, READS, "late answers, wasted-work")).toEqual([30, 1]);
+  expect(countsOf(services, READS, "late-responses, wasted-work")).toEqual([30, 1]);
 });
 
 it("does not dilute wasted work with the hops that wait long enough", () => {
   const services = ["front: { program: balancer, calls: back }", SLOW];
   for (const client of ["policy: { timeout: 20ms }", "timeout: 20ms, retry: false"])
-    expect(countsOf(services, client, "late answers, wasted-work")).toEqual([10, 1]);
+    expect(countsOf(services, client, "late-responses, wasted-work")).toEqual([10, 1]);
 });
 
 it("does not mistake the age of a cache's unwritten keys for consumer lag", () => {
   const services = ["front: { program: cache, calls: back, writes: behind }", SLOW];
   const faults = "faults: [{ at: 0s, pause: back }]";
-  expect(countsOf(services, "mix: { write: 100 }", "lag max, time until lag", faults)).toEqual([null, null]);
+  expect(
+    countsOf(services, "mix: { write: 100 }", "consumer-lag max, time-until consumer-lag", faults),
+  ).toEqual([null, null]);
 });
 
 it("gives the longest queue of a run that ends before the first sample", () => {
   const run = runOf(
     "s: { slots: 1, work: 1s }",
     "p: { calls: s, rate: 1000/s }",
-    "metrics: [longest queue, requests]",
+    "metrics: [queue-length max, requests]",
     "90ms",
   );
   // All requests but the first are still waiting.
   const { metrics } = run.result();
   expect(metrics["requests"]).toBeGreaterThan(50);
-  expect(metrics["longest queue"]).toBe(metrics["requests"]! - 1);
+  expect(metrics["queue-length max"]).toBe(metrics["requests"]! - 1);
 });
 
 it.each([

@@ -18,7 +18,7 @@ workload:
     - { at: 2600ms, client: c1, write: [x, 3] }
 faults: [{ at: 500ms, partition: [[n1, c1], [n2, n3, c2]] }]
 run: { until: 3s }
-metrics: [staleness p50, staleness max, staleness-versions max, stale-reads, answered]
+metrics: [staleness p50, staleness max, staleness-versions max, stale-reads, availability]
 claims:
   - { say: Fresh at first, expect: "metric(staleness max, to=1s) == 0ms" }
   - { say: Stale later, expect: "metric(staleness p50, from=1s) > 400ms" }
@@ -33,7 +33,7 @@ it("tells how old reads were, over the whole run or a part of it, and how much w
     "staleness-versions max": 1,
     "stale-reads": 1,
     // The last write is still in flight.
-    answered: 1,
+    availability: 1,
   });
   expect(metrics["staleness max"]).toBeGreaterThan(400);
   expect(metrics["staleness max"]).toBeLessThan(1000);

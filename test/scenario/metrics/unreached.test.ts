@@ -109,10 +109,10 @@ services: { s: { work: 5ms, slots: 4 } }
 clients: { u: { calls: s, rate: 100/s, policy: { timeout: 200ms } } }
 faults: [{ at: 3s, pause: s, for: 200ms }, { at: 30s, crash: s }]
 run: { until: 60s }
-metrics: [comes-back, recovery-time, comes-back to 15s]`),
+metrics: [recovered, recovery-time, recovered to 15s]`),
   );
   run.advance({ untilUs: 20e6 });
-  expect(run.result().metrics).toEqual({ "comes-back": null, "recovery-time": null, "comes-back to 15s": 1 });
+  expect(run.result().metrics).toEqual({ recovered: null, "recovery-time": null, "recovered to 15s": 1 });
   run.advance();
-  expect(run.result().metrics).toEqual({ "comes-back": 0, "recovery-time": null, "comes-back to 15s": 1 });
+  expect(run.result().metrics).toEqual({ recovered: 0, "recovery-time": null, "recovered to 15s": 1 });
 });

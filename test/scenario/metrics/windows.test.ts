@@ -59,11 +59,11 @@ const spans = fc
   .map((cuts) => cuts.toSorted((a, b) => a - b))
   .map(([a, b]) => [`from 0s to ${a}ms`, `from ${a}ms to ${b}ms`, `from ${b}ms to 4s`]);
 
-const PARTS = Object.keys(TIME_PART).map((part) => `latency ${part}`);
+const PARTS = Object.keys(TIME_PART).map((part) => `${part}-time`);
 const COUNTS = metrics
   .map(({ name }) => name)
   .filter((name) =>
-    /^(operations|reads|writes|requests|cache |messages |attempts|late answers|rebalances|missed-faults)/.test(
+    /^(operations|reads|writes|requests|cache-|messages-|attempts|late-responses|rebalances|skipped-faults)/.test(
       name,
     ),
   );
@@ -112,7 +112,7 @@ describe.each(["full", "metrics"])("during a pause from 1 s to 3 s, with record:
 
   it("the wait belongs to the span in which a request started", () => {
     // The requests that arrive from 1.1 s to 2 s wait from 1.9 s to 1 s.
-    expectMetrics({}, { "latency queue from 1s to 2s": 1450, "latency queue from 3s": 0 });
+    expectMetrics({}, { "queue-time from 1s to 2s": 1450, "queue-time from 3s": 0 });
   });
 
   it.each([
@@ -135,7 +135,7 @@ describe.each(["full", "metrics"])("during a pause from 1 s to 3 s, with record:
       ["{ at: 1s, pause: front, for: 1s }", "{ at: 2s, pause: front, for: 1s }"],
     ],
   ])("each request waits once if the pause %s", (_, faults) => {
-    expectMetrics({ faults }, { "requests waited from 1100ms to 3s": 19, "requests from 1100ms to 3s": 19 });
+    expectMetrics({ faults }, { "requests-queued from 1100ms to 3s": 19, "requests from 1100ms to 3s": 19 });
   });
 
   it("a request that waits for the pause and then for a slot counts once", () => {
@@ -143,9 +143,9 @@ describe.each(["full", "metrics"])("during a pause from 1 s to 3 s, with record:
     expectMetrics(
       { services: "front: { work: 1ms }" },
       {
-        "requests waited from 1100ms to 3s": 19,
-        "requests waited from 3s": 1,
-        "latency queue from 2900ms to 3s": 20,
+        "requests-queued from 1100ms to 3s": 19,
+        "requests-queued from 3s": 1,
+        "queue-time from 2900ms to 3s": 20,
       },
     );
   });
@@ -153,7 +153,7 @@ describe.each(["full", "metrics"])("during a pause from 1 s to 3 s, with record:
   it("a retry counts when it arrives", () => {
     const clients =
       "mix: { write: 1 }, rate: 1/s, arrivals: constant, operations: 1, policy: { timeout: 1s, retry: { attempts: 2, wait: 100ms, jitter: 100% } }";
-    expectMetrics({ clients }, { "requests repeated to 3s": 1, "requests repeated from 3s": 0 });
+    expectMetrics({ clients }, { "requests-retried to 3s": 1, "requests-retried from 3s": 0 });
   });
 
   it("events at a boundary belong to the later span", () => {

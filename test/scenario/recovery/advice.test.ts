@@ -24,13 +24,13 @@ it("advises a later end for a time span that ends too early", () => {
     scenario(
       "s: { slots: 1, work: 10ms }",
       `p: { ${READS}, policy: { timeout: 1s } }`,
-      "faults: [{ at: 10s, pause: s1, for: 5s }]\nrun: { until: 30s }\nmetrics: [comes-back to 9s, comes-back to 12s, comes-back to 17s, comes-back to 28s]",
+      "faults: [{ at: 10s, pause: s1, for: 5s }]\nrun: { until: 30s }\nmetrics: [recovered to 9s, recovered to 12s, recovered to 17s, recovered to 28s]",
     ),
   );
-  expect(whyUnknown!["comes-back to 9s"]).toBe("no fault or load change starts before 9 s");
-  expect(whyUnknown!["comes-back to 12s"]).toMatch(/Increase "to"$/);
-  expect(whyUnknown!["comes-back to 17s"]).toMatch(/Increase "to"$/);
-  expect(metrics["comes-back to 28s"]).toBe(1);
+  expect(whyUnknown!["recovered to 9s"]).toBe("no fault or load change starts before 9 s");
+  expect(whyUnknown!["recovered to 12s"]).toMatch(/Increase "to"$/);
+  expect(whyUnknown!["recovered to 17s"]).toMatch(/Increase "to"$/);
+  expect(metrics["recovered to 28s"]).toBe(1);
 });
 
 it("does not advise a longer run if the time before a harmless fault is too short", () => {
@@ -38,11 +38,11 @@ it("does not advise a longer run if the time before a harmless fault is too shor
     scenario(
       "s: { slots: 4, work: 10ms }",
       `p: { ${READS} }`,
-      "faults: [{ at: 10s, pause: s1, for: 1ms }]\nrun: { until: 20s }\nmetrics: [comes-back from 9s, comes-back from 10s]",
+      "faults: [{ at: 10s, pause: s1, for: 1ms }]\nrun: { until: 20s }\nmetrics: [recovered from 9s, recovered from 10s]",
     ),
   );
-  expect(whyUnknown!["comes-back from 9s"]).toMatch(/at 10 s .*Set "from" to that time$/);
-  expect(metrics["comes-back from 10s"]).toBe(1);
+  expect(whyUnknown!["recovered from 9s"]).toMatch(/at 10 s .*Set "from" to that time$/);
+  expect(metrics["recovered from 10s"]).toBe(1);
 });
 
 it("states the failures, and advises no longer run, if a fraction of the calls go to a down system", () => {
@@ -105,7 +105,7 @@ it.each([
   const valuesOf = (suffix: string, until: number): unknown[] => {
     const opened = open(
       `lightcone: 1\ntitle: T\nservices: { s: { work: 10ms } }\nclients: { p: { calls: s, rate: 20/s, policy: { timeout: 1s } } }
-faults: [${faults}]\nchecks: []\nmetrics: [comes-back${suffix}, recovery-time${suffix}]\nrun: { until: 30s }`,
+faults: [${faults}]\nchecks: []\nmetrics: [recovered${suffix}, recovery-time${suffix}]\nrun: { until: 30s }`,
     );
     const run = createRun(opened, { untilUs: until * 1e6 });
     run.advance();
@@ -124,8 +124,8 @@ it.each([
 ])("explains why a run with { %s } and the faults %s has no recovery metrics", (load, faults, reason) => {
   const { whyUnknown } = resultOf(
     open(
-      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, ${load} } }\nfaults: ${faults}\nmetrics: [comes-back, recovery-time]\nrun: { until: 2s }`,
+      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, ${load} } }\nfaults: ${faults}\nmetrics: [recovered, recovery-time]\nrun: { until: 2s }`,
     ),
   );
-  expect(whyUnknown).toEqual({ "comes-back": reason, "recovery-time": reason });
+  expect(whyUnknown).toEqual({ recovered: reason, "recovery-time": reason });
 });

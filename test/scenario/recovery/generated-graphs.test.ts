@@ -22,7 +22,7 @@ function contradiction(graph: object, kind: "recovered" | "not-recovered"): stri
     `from ${RUN_SECONDS}s to ${2 * RUN_SECONDS}s`,
     `from ${LONG_SECONDS - RUN_SECONDS}s`,
   ];
-  const names = [early, late].flatMap((span) => [`answered ${span}`, `longest queue ${span}`]);
+  const names = [early, late].flatMap((span) => [`availability ${span}`, `queue-length max ${span}`]);
   const run = runOf(graph, LONG_SECONDS, { metrics: names, analyzesRecovery: kind === "not-recovered" });
   expect(run.advance()).toBe("done");
   if (kind === "not-recovered") {

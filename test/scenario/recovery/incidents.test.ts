@@ -12,7 +12,7 @@ const TINY = "slow-node: s, factor: 1.0001";
 function resultWith(faults: string, seconds: number, rest = "", services = SERVICE, clients = CLIENTS) {
   return resultOf(
     open(
-      `lightcone: 1\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, comes-back]\nrun: { until: ${seconds}s }\n${rest}`,
+      `lightcone: 1\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, recovered]\nrun: { until: ${seconds}s }\n${rest}`,
     ),
   );
 }
@@ -104,7 +104,7 @@ it("gives no recovery time for too many faults", () => {
     40,
     'claims: [{ say: C, expect: "metric(recovery-time) < 1s" }]',
   );
-  expect(metrics).toEqual({ "recovery-time": null, "comes-back": 1 });
+  expect(metrics).toEqual({ "recovery-time": null, recovered: 1 });
   expect(claims[0]!.verdict).toBe("unknown");
   expect(summary.title).toBe("Recovered after the last fault");
 });

@@ -70,12 +70,12 @@ services:
 clients: { p: { calls: q, rate: 50/s, operations: 200, mix: { write: 1 }, keys: 100 } }
 faults: [{ at: 3s, ${fault} }]
 checks: []
-metrics: [messages processed]
+metrics: [messages-processed]
 run: { until: 20s }`),
   );
   run.advance();
   const { completed, dropped } = sampledSystems(run.cluster).find(({ name }) => name === "q")!;
-  expect(run.result().metrics["messages processed"]).toBeGreaterThan(300);
+  expect(run.result().metrics["messages-processed"]).toBeGreaterThan(300);
   expect([completed.at(-1), dropped.at(-1)]).toEqual([200, 0]);
 });
 
@@ -90,12 +90,12 @@ services:
 clients: { p: { calls: q, rate: 50/s, operations: 200, mix: { write: 1 }, keys: 100 } }
 faults: [${faults}]
 checks: []
-metrics: [messages processed]
+metrics: [messages-processed]
 run: { until: ${seconds}s }`),
   );
   run.advance();
   const { completed, dropped } = sampledSystems(run.cluster).find(({ name }) => name === "q")!;
-  const processed = run.result().metrics["messages processed"];
+  const processed = run.result().metrics["messages-processed"];
   return { processed, finished: completed.at(-1)!, lost: dropped.at(-1)! };
 }
 

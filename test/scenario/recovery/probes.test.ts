@@ -38,7 +38,7 @@ services: { ${balanced(", checks: {}", "slots: 1, work: 10ms")} }
 clients: { ${CLIENT} }
 faults: [{ at: 8s, ${fault} }]
 run: { until: 30s }
-metrics: [requests of lb, requests of s, longest queue of s1 from 18s to 20s, longest queue of s1 from 28s to 30s]`),
+metrics: [requests of lb, requests of s, queue-length max of s1 from 18s to 20s, queue-length max of s1 from 28s to 30s]`),
       );
       const [atBalancer, atService, earlier, later] = Object.values(metrics);
       expect(atService).toBe(atBalancer);
@@ -55,9 +55,9 @@ services: { ${balanced(", checks: { every: 5s }")} }
 clients: { ${CLIENT.replace("10/s", "20/s")} }
 faults: [{ at: 8s, pause: s1 }]
 run: { until: 40s }
-metrics: [longest queue of s1]`),
+metrics: [queue-length max of s1]`),
     );
-    expect(result.metrics["longest queue of s1"]).toBeGreaterThan(50);
+    expect(result.metrics["queue-length max of s1"]).toBeGreaterThan(50);
     expect(result.summary.title).toMatch(/^Recovered after/);
   });
 });

@@ -390,9 +390,9 @@ describe("inconclusive until the run is longer", () => {
 
   it("makes a claim about recovery unknown instead of false", () => {
     const rest =
-      'run: { until: 8s }\nmetrics: [comes-back]\nclaims: [{ say: S, expect: "metric(comes-back) == 1" }]';
+      'run: { until: 8s }\nmetrics: [recovered]\nclaims: [{ say: S, expect: "metric(recovered) == 1" }]';
     const { metrics, verdict } = run("s: { work: 1ms }", reads("rate: 50/s"), PAUSE, rest);
-    expect([metrics["comes-back"], verdict]).toEqual([null, "unknown"]);
+    expect([metrics["recovered"], verdict]).toEqual([null, "unknown"]);
   });
 });
 
@@ -552,11 +552,11 @@ it("leads with the messages that a queue discarded before it recovered", () => {
     services,
     writes("rate: 50/s"),
     PAUSE,
-    "run: { until: 20s }\nmetrics: [messages dropped]",
+    "run: { until: 20s }\nmetrics: [messages-dropped]",
   );
   expect(summary).toMatchObject({
     status: "degraded",
-    title: `${metrics["messages dropped"]} messages dropped`,
+    title: `${metrics["messages-dropped"]} messages dropped`,
   });
   expect(summary.others[0]!.title).toMatch(/^Recovered/);
 });
@@ -944,11 +944,11 @@ describe("an explicit start of the time span", () => {
 
   it("counts the first fault of the run, however late it starts", () => {
     const rest =
-      "run: { until: 40s }\nmetrics: [recovery-time from 0s, recovery-time from 5s, comes-back from 5s]";
+      "run: { until: 40s }\nmetrics: [recovery-time from 0s, recovery-time from 5s, recovered from 5s]";
     expect(run(...parts, "{ at: 10s, crash: s, for: 5s }", rest).metrics).toEqual({
       "recovery-time from 0s": 15_000,
       "recovery-time from 5s": 10_000,
-      "comes-back from 5s": 1,
+      "recovered from 5s": 1,
     });
   });
 
@@ -968,10 +968,10 @@ describe("an explicit start of the time span", () => {
     expect(metricsAt(80, 6)).toMatchObject({ "recovery-time from 0s": null });
   });
 
-  it.each(["recovery-time from 0s", "comes-back from 0s", "recovery-time from 5s", "recovery-time from 8s"])(
+  it.each(["recovery-time from 0s", "recovered from 0s", "recovery-time from 5s", "recovery-time from 8s"])(
     "names a second incident that follows it: %s",
     (metric) => {
-      const rest = `run: { until: 40s }\nclaims: [{ say: C, expect: "metric(${metric}) > ${metric.startsWith("comes") ? "0" : "1s"}" }]`;
+      const rest = `run: { until: 40s }\nclaims: [{ say: C, expect: "metric(${metric}) > ${metric.startsWith("recovered") ? "0" : "1s"}" }]`;
       const faults = "{ at: 3s, crash: s, for: 1s }, { at: 10s, crash: s, for: 5s }";
       const claims = JSON.stringify(run(...parts, faults, rest).claims);
       expect(claims).toMatch(/later degraded (again )?until 15 s\. A fault starts at 10 s/);

@@ -26,7 +26,7 @@ it.each([
   [13, 42, 150],
   [3, 80, 89],
 ])("does not report no recovery if seed %i is healthy from %i s to %i s", (seed, fromS, toS) => {
-  const longer = resultOf(seed, 160, `metric(answered from ${fromS}s to ${toS}s) == 1`);
+  const longer = resultOf(seed, 160, `metric(availability from ${fromS}s to ${toS}s) == 1`);
   expect(longer.claims[0]!.verdict).toBe("valid");
   expect(resultOf(seed, 40, "true").recovery).toMatchObject({
     kind: "inconclusive",
@@ -42,7 +42,7 @@ it("does not report no recovery for a run that ends in an unrelated outage", () 
 });
 
 it("does not take an outage for a random peak", () => {
-  const { claims, recovery } = resultOf(2, 300, "metric(answered from 12s to 72s) < 0.1");
+  const { claims, recovery } = resultOf(2, 300, "metric(availability from 12s to 72s) < 0.1");
   expect(claims[0]!.verdict).toBe("valid");
   expect(recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: 61_100_000 });
   expect(recovery).not.toHaveProperty("busyPeriod");

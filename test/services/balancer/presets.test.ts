@@ -132,7 +132,7 @@ describe("dead servers without health checks", () => {
     const run = runOf(
       `front: { program: balancer, calls: s, like: ${front} }\ns: { replicas: 3, slots: 100, work: 200ms }`,
       "people: { calls: front, rate: 40/s, keys: 10000, mix: { read: 100 }, policy: { timeout: 50s } }",
-      `faults: [{ at: 1s, crash: [${dead}] }]\nmetrics: [answered from 6s to 36s]\n${WITH_CONNECTIONS}`,
+      `faults: [{ at: 1s, crash: [${dead}] }]\nmetrics: [availability from 6s to 36s]\n${WITH_CONNECTIONS}`,
       "45s",
     );
     expectServed(run, measured);
@@ -153,7 +153,7 @@ services:
 clients:
   people: { calls: front, rate: 40/s, mix: { read: 100 }, policy: { timeout: 50s } }
 faults: [{ at: 1s, crash: [s2, s3] }]
-metrics: [answered from 6s to 36s]
+metrics: [availability from 6s to 36s]
 run: { until: 45s }`),
     );
     run.advance();
@@ -249,7 +249,7 @@ it("drains a node: requests under way go on, and no others come until it is read
   const run = runOf(
     "front: { program: balancer, calls: s }\ns: { replicas: 2, slots: 100, work: 1s }",
     "people: { calls: front, rate: 50/s, timeout: 50s, deadline: 50s }",
-    `${asks}\nmetrics: [requests of s1 from 10s to 20s, requests served of s1 from 10s to 20s, requests of s1 from 20s to 30s]`,
+    `${asks}\nmetrics: [requests of s1 from 10s to 20s, requests-served of s1 from 10s to 20s, requests of s1 from 20s to 30s]`,
     "32s",
   );
   const { metrics, operations } = run.result();

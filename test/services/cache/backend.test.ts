@@ -3,7 +3,7 @@ import { metricsOf, outcomesOf, script } from "../answers-of.ts";
 
 it.each(["delete", "update", "behind"])("answers health checks without its backend, writes: %s", (writes) => {
   const metrics = metricsOf(
-    ["requests of db", "cache evictions", "answered"],
+    ["requests of db", "cache-evictions", "availability"],
     `front: { program: balancer, calls: c, checks: {} }
 c: { program: cache, calls: db, entries: 1, writes: ${writes} }
 db: { work: 1ms }`,
@@ -29,7 +29,7 @@ ads: { work: 1ms }`,
 
 it("reports its own restart to a queue that it consumes", () => {
   const [longest] = metricsOf(
-    ["longest queue from 10s"],
+    ["queue-length max from 10s"],
     "q: { program: queue, calls: c, lease: 3s }\nc: { program: cache, calls: db }\ndb: { slots: 9, work: 100ms }",
     "people: { calls: q, rate: 5/s, arrivals: constant, mix: { write: 1 } }",
     "faults: [{ at: 3050ms, crash: c, for: 1s }]",

@@ -141,7 +141,7 @@ services:
 clients: { people: { calls: s, nodes: 2, rate: 40/s, until: 5s, keys: 1000, mix: { read: 0, write: 100 } } }
 faults: [{ at: 5s, crash: s, for: 1s }]
 run: { until: 8s }
-checks: [delivered, delivered-once]
+checks: [at-least-once, at-most-once]
 `),
       );
       run.advance();
@@ -165,7 +165,7 @@ it("settings without effect are refused, with what they need", () => {
 it("counts stale responses as cache hits", () => {
   const services = "s: { program: cache, calls: t, ttl: 500ms, stale: 1h }\nt: { work: 10ms }";
   const found = metricsOf(
-    ["cache hits", "cache misses", "hit-ratio"],
+    ["cache-hits", "cache-misses", "hit-ratio"],
     services,
     people([1000, "read: x"], [2000, "read: x"], [3000, "read: x"], [4000, "read: x"]),
   );

@@ -25,7 +25,7 @@ services: { q: ${broker}, ${system} }
 clients: { p: { calls: q, rate: 10/s, arrivals: constant, until: 9950ms, keys: 1000, mix: { write: 1 } } }
 faults: [${faults}]
 checks: []
-metrics: [messages processed of q to 3s, messages processed of q from 3s to 7s, messages processed of q to 20s, messages processed of q]
+metrics: [messages-processed of q to 3s, messages-processed of q from 3s to 7s, messages-processed of q to 20s, messages-processed of q]
 run: { until: 40s }`;
 }
 
@@ -43,7 +43,7 @@ function expectRecovery(system: string, faults: string, inFlight = 1): void {
 function outage(system: string, faults: string, network = ""): number[] {
   const source = scenarioOf(system, faults, "{ program: queue, calls: w, deliveries: 1, lease: 2s }").replace(
     /metrics: .*/,
-    `metrics: [dead letters of q, messages processed of q]\n${network}`,
+    `metrics: [dead-letters of q, messages-processed of q]\n${network}`,
   );
   return Object.values(resultOf(open(source)).metrics) as number[];
 }
@@ -133,7 +133,7 @@ it("does not wait for a Paxos proposer as if it were the leader", () => {
     paxos,
     "{ at: 10s, crash: w, for: 10s }",
     "{ program: queue, calls: w, lease: 3s }",
-  ).replace(/metrics: .*/, "metrics: [messages processed of q from 25s]\nnetwork: { latency: 300ms }");
+  ).replace(/metrics: .*/, "metrics: [messages-processed of q from 25s]\nnetwork: { latency: 300ms }");
   // A message takes three round trips, or 1.8 s.
   expect(Object.values(resultOf(open(source)).metrics)[0]).toBeGreaterThanOrEqual(8);
 });
@@ -188,7 +188,9 @@ it.each([
     `{ at: 3050ms, ${fault} }`,
     "{ program: queue, calls: w, lease: 15s }",
   );
-  const { metrics } = resultOf(open(source.replace(/metrics: .*/, "metrics: [longest queue of q to 12s]")));
+  const { metrics } = resultOf(
+    open(source.replace(/metrics: .*/, "metrics: [queue-length max of q to 12s]")),
+  );
   // 69 messages arrive after the fault, and one of them is in flight.
   expect(Object.values(metrics)).toEqual([68]);
 });
@@ -201,7 +203,7 @@ it.each(["crash", "isolate"])("gives up only one message of a chain after a %s o
     "{ program: queue, calls: w, deliveries: 1, lease: 15s }",
   );
   const { metrics } = resultOf(
-    open(source.replace(/metrics: .*/, "metrics: [dead letters of q, messages processed of q]")),
+    open(source.replace(/metrics: .*/, "metrics: [dead-letters of q, messages-processed of q]")),
   );
   expect(Object.values(metrics)).toEqual([1, 98]);
 });
@@ -216,7 +218,7 @@ it.each([2, 4])(
       `{ program: queue, calls: w, prefetch: ${prefetch}, deliveries: 1, lease: 15s }`,
     ).replace(
       /metrics: .*/,
-      "metrics: [dead letters of q, messages processed of q]\nnetwork: { latency: 100ms }",
+      "metrics: [dead-letters of q, messages-processed of q]\nnetwork: { latency: 100ms }",
     );
     // Each prefetch slot loses one message to the crashed master.
     expect(Object.values(resultOf(open(source)).metrics)).toEqual([prefetch, 99 - prefetch]);
@@ -239,7 +241,7 @@ faults:
   - { at: 20050ms, crash: w2 }
   - { at: 20050ms, crash: w1, for: 500ms }
 checks: []
-metrics: [messages processed of q to 25s, messages processed of q]
+metrics: [messages-processed of q to 25s, messages-processed of q]
 run: { until: 40s }`;
   // Of 249 messages, only the one that was sent to w2 waits for its lease.
   expect(Object.values(resultOf(open(source)).metrics)).toEqual([248, 249]);

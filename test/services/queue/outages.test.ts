@@ -29,7 +29,7 @@ describe.each(Object.entries(BROKERS))("counters of a %s", (_, broker) => {
 ${producer}
 faults: [${faults}]
 run: { until: 20s }`,
-      ["messages redelivered", "requests of w"],
+      ["messages-redelivered", "requests of w"],
     );
     // 100 messages: every further request at the consumer is a redelivery.
     expect(redelivered).toBe(requests! - 100);
@@ -41,7 +41,7 @@ run: { until: 20s }`,
 ${producer}
 faults: [{ at: 1015ms, crash: w }]
 run: { until: 10s }`,
-      ["messages processed", "requests served of w", "longest queue of q"],
+      ["messages-processed", "requests-served of w", "queue-length max of q"],
     );
     // 50 messages arrive before the crash, and one more is sent to the dead consumer.
     expect([processed, served, backlog]).toEqual([50, 50, 49]);
@@ -55,7 +55,7 @@ run: { until: 10s }`,
   db: { program: raft, options: { electionTimeout: 6s..7s } }
 clients: { p: { calls: q, rate: 5/s, arrivals: constant, mix: { write: 1 } } }
 run: { until: 5s }`,
-      ["delivered"],
+      ["network-delivered"],
     );
     // The backoff is at least 20 ms, so there are at most 250 round trips, plus 25 from the producer.
     expect(attempts).toBeLessThan(2 * (250 + 25));
@@ -70,14 +70,14 @@ title: Messaging
 services: { q: { program: queue, calls: w, lease: 1s, deliveries: 3 }, w: { replicas: ${replicas}, work: 5ms, calls: db }, ${DB} }
 ${ONE_MESSAGE}
 faults: [{ at: 500ms, cut: [w1, q1]${cut} }]
-checks: [delivered-once]
-metrics: [messages redelivered, dead letters]
+checks: [at-most-once]
+metrics: [messages-redelivered, dead-letters]
 run: { until: 20s }`),
     );
 
   it("gets no redelivery, and the summary reports the waiting message", () => {
     const { metrics, summary } = run("");
-    expect(metrics).toMatchObject({ "messages redelivered": 0, "dead letters": 0 });
+    expect(metrics).toMatchObject({ "messages-redelivered": 0, "dead-letters": 0 });
     expect(summary).toMatchObject({
       status: "degraded",
       title: "1 message pending at the end",
@@ -89,7 +89,7 @@ run: { until: 20s }`),
     ["another consumer responds", "", 2],
   ])("does not strand the message if %s", (_, cut, replicas) => {
     const { metrics, summary } = run(cut, replicas);
-    expect(metrics["messages redelivered"]).toBe(1);
+    expect(metrics["messages-redelivered"]).toBe(1);
     expect(JSON.stringify(summary)).not.toContain("pending");
   });
 });
@@ -100,7 +100,7 @@ describe("a late acknowledgment", () => {
       `services: { q: { program: queue, calls: w, lease: 10s, late: ${late} }, w: { replicas: 20, work: ${workSeconds}s } }
 ${ONE_MESSAGE}
 run: { until: 120s }`,
-      ["requests of w", "messages redelivered", "messages processed"],
+      ["requests of w", "messages-redelivered", "messages-processed"],
     );
 
   it.each([5, 15, 25, 55])("ends the redeliveries of a job that takes %i s", (seconds) => {
@@ -142,8 +142,8 @@ title: Chained
 services: { q: { program: queue, calls: b, prefetch: 4 }, ${services} }
 clients: { p: { calls: q, rate: 25/s, operations: 50, mix: { write: 1 } } }
 run: { until: 10s }
-checks: [delivered, delivered-once]
-metrics: [messages processed of q, messages redelivered of q]`),
+checks: [at-least-once, at-most-once]
+metrics: [messages-processed of q, messages-redelivered of q]`),
     );
     expect(checks.map(({ why }) => why)).toEqual(
       checks.map(() => expect.stringMatching(/^it holds for \w+$/)),
@@ -169,8 +169,8 @@ run: { until: 40s }`,
   it.each([1, 3])("gets the %i messages that it lost only after their lease", (prefetch) => {
     expect(
       restart(`{ program: queue, calls: w, prefetch: ${prefetch} }`, [
-        "messages redelivered to 32s",
-        "messages redelivered",
+        "messages-redelivered to 32s",
+        "messages-redelivered",
       ]),
     ).toEqual([0, prefetch]);
   });
@@ -195,7 +195,7 @@ it("oldest message covers unacknowledged messages, whether or not they are prefe
 clients: { p: { calls: q, script: [{ at: 1s, client: p1, write: [x, 1] }, { at: 2s, client: p1, write: [y, 1] }] } }
 faults: [{ at: 500ms, pause: w, for: 4500ms }]
 run: { until: 10s }`,
-      ["oldest message"],
+      ["queue-age max"],
     )[0];
   // The first message is unacknowledged from 1 s to 5 s.
   expect([1, 2].map((prefetch) => Math.round(oldestMs(prefetch)! / 1000))).toEqual([4, 4]);
@@ -234,13 +234,13 @@ run: { until: 60s }`,
     "program: queue, calls: w, acknowledges: before",
     "program: stream, partitions: 1, durable: true, groups: { g: { calls: w, commit: before } }",
   ])("do not repeat an at-most-once delivery: %s", (broker) => {
-    expect(run(broker, ["updates doubled", "messages redelivered"])).toEqual([0, 0]);
+    expect(run(broker, ["updates-duplicated", "messages-redelivered"])).toEqual([0, 0]);
   });
 
   it.each(["after", "before"])("do not count a message as dropped again: acknowledges %s", (mode) => {
     const [dropped, delivered, redelivered] = run(
       `program: queue, calls: w, ttl: 1500ms, acknowledges: ${mode}`,
-      ["messages dropped", "requests of w", "messages redelivered"],
+      ["messages-dropped", "requests of w", "messages-redelivered"],
     );
     // The delivery in flight at a crash has no outcome, so its message can also expire.
     const excess = dropped! + delivered! - redelivered! - 100;
@@ -253,7 +253,7 @@ it("counts a message as dropped if a crash undoes its dead-lettering and it then
 ${ONE_MESSAGE}
 faults: [{ at: 1200ms, crash: q, for: 2s }]
 run: { until: 10s }`;
-  expect(metricsOf(body, ["messages dropped"])).toEqual([1]);
+  expect(metricsOf(body, ["messages-dropped"])).toEqual([1]);
 });
 
 it.each([
@@ -276,7 +276,7 @@ it.each([
 clients: { p: { calls: q, rate: 200/s, keys: 5, arrivals: constant, until: 502ms, mix: { write: 1 } } }
 faults: [${faults}]
 run: { until: 90s }`,
-      ["messages lost", "updates lost"],
+      ["messages-lost", "updates-undelivered"],
     );
     expect(updates).toBeGreaterThan(0);
     expect(lost).toBe(updates);
@@ -288,7 +288,7 @@ it("has no count of lost messages if an interrupted delivery expires after the l
 ${ONE_MESSAGE}
 faults: [{ at: 1500ms, crash: [q, w] }]
 run: { until: 30s }`;
-  expect(metricsOf(body, ["messages lost"])).toEqual([null]);
+  expect(metricsOf(body, ["messages-lost"])).toEqual([null]);
 });
 
 describe("an at-most-once stream", () => {
@@ -298,7 +298,7 @@ describe("an at-most-once stream", () => {
 ${ONE_MESSAGE}
 faults: [{ at: 500ms, crash: w${fault} }]
 run: { until: 10s }`,
-      ["messages lost", "updates lost", "requests served of w"],
+      ["messages-lost", "updates-undelivered", "requests-served of w"],
     );
 
   it("delivers a message that it sent after its consumer had restarted", () => {
@@ -312,7 +312,7 @@ run: { until: 10s }`,
 ${ONE_MESSAGE}
 faults: [{ at: 900ms, isolate: w1, for: 1500ms }]
 run: { until: ${until} }`;
-      expect(metricsOf(body, ["updates lost"])).toEqual([0]);
+      expect(metricsOf(body, ["updates-undelivered"])).toEqual([0]);
     },
   );
 
@@ -331,10 +331,10 @@ title: T
 services: { q: { ${broker} }, w: { work: 10ms } }
 ${ONE_MESSAGE}
 faults: [{ at: 900ms, cut: [w1, q1], for: 1500ms }, { at: 2300ms, crash: w1, for: 1s }]
-metrics: [messages lost]
+metrics: [messages-lost]
 run: { until: 10s }`),
   );
-  expect(metrics["messages lost"]).toBeNull();
+  expect(metrics["messages-lost"]).toBeNull();
   expect(summary.title).toBe("1 delivery unconfirmed");
 });
 
@@ -350,13 +350,13 @@ services:
 clients: { c: { calls: q, rate: 20/s, keys: 1000, mix: { write: 1 } }, d: { calls: db, rate: 1/s } }
 faults: [{ at: 4s, crash: w, for: 5s }, ${fault}]
 checks: []
-metrics: [messages lost]
+metrics: [messages-lost]
 run: { until: 25s }`),
     );
 
   it("are certain losses despite dropped messages in another system", () => {
     const [alone, withCut] = ["", "{ at: 15s, cut: [db1, db2], for: 1s }"].map(resultWith);
-    expect(alone!.summary.title).toBe(`${alone!.metrics["messages lost"]} messages lost`);
+    expect(alone!.summary.title).toBe(`${alone!.metrics["messages-lost"]} messages lost`);
     expect([withCut!.summary.title, withCut!.metricBounds]).toEqual([alone!.summary.title, undefined]);
   });
 
@@ -364,9 +364,9 @@ run: { until: 25s }`),
     const { metrics, metricBounds, metricNotes, summary } = resultWith(
       "{ at: 3500ms, cut: [w1, q1], for: 500ms }",
     );
-    const lost = metrics["messages lost"]!;
-    expect(metricBounds).toEqual({ "messages lost": [lost, lost + 1] });
-    expect(metricNotes).toEqual({ "messages lost": "a lower bound: 1 delivery unconfirmed" });
+    const lost = metrics["messages-lost"]!;
+    expect(metricBounds).toEqual({ "messages-lost": [lost, lost + 1] });
+    expect(metricNotes).toEqual({ "messages-lost": "a lower bound: 1 delivery unconfirmed" });
     expect(summary.title).toBe(`At least ${lost} messages lost`);
     expect(summary.others.map(({ title }) => title)).toContain("1 delivery unconfirmed");
   });
@@ -396,5 +396,5 @@ clients:
   o: { calls: r, nodes: [d], script: [{ at: 1s, client: d, write: [k, 2] }] }
 faults: [{ at: 500ms, cut: [q1, w1], for: 1s }]
 run: { until: 20s }`;
-  expect(metricsOf(scenario, ["messages lost of q", "messages lost of r"])).toEqual([null, 0]);
+  expect(metricsOf(scenario, ["messages-lost of q", "messages-lost of r"])).toEqual([null, 0]);
 });

@@ -166,7 +166,7 @@ it("a sender that asks again while it waits for room has sent one message", () =
   const run = runOf(
     `s: { program: queue, calls: w, room: 1, overflow: wait, deduplicates: 1min }\nw: { work: constant(1s), calls: bank }\n${BANK}`,
     impatient,
-    "checks: [delivered, delivered-once]",
+    "checks: [at-least-once, at-most-once]",
   );
   expect(run.result().checks.map(({ verdict }) => verdict)).toEqual(["valid", "valid"]);
 });
@@ -212,7 +212,7 @@ services:
 clients: { people: { calls: s, nodes: 3, rate: 60/s, until: 6s, keys: 10, mix: { read: 0, write: 100 } } }
 nemesis: { kinds: [crash, pause], until: 6s }
 run: { until: 20s }
-checks: [delivered, delivered-once]
+checks: [at-least-once, at-most-once]
 `),
     );
     run.advance();

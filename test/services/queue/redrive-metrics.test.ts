@@ -9,7 +9,7 @@ title: T
 services: { q: { program: queue, calls: w, lease: 1s, deliveries: 1, delay: 2s }, w: { work: 10ms } }
 clients: { p: { calls: q, rate: 1/s, arrivals: constant, operations: 1, mix: { write: 100 } } }
 faults: [{ at: 0s, pause: w, for: 7s }, { at: 10s, ask: q, to: redrive }, ${fault}]
-metrics: [messages redelivered, requests repeated of w, dead letters from 15s, messages lost]
+metrics: [messages-redelivered, requests-retried of w, dead-letters from 15s, messages-lost]
 run: { until: 20s }`),
   ).metrics;
 }
@@ -18,19 +18,19 @@ it.each(["", "{ at: 11500ms, crash: q, for: 1s }"])(
   "counts a redriven dead letter as a redelivery %s",
   (fault) => {
     expect(metricsWith(fault)).toEqual({
-      "messages redelivered": 1,
-      "requests repeated of w": 1,
-      "dead letters from 15s": 0,
-      "messages lost": 0,
+      "messages-redelivered": 1,
+      "requests-retried of w": 1,
+      "dead-letters from 15s": 0,
+      "messages-lost": 0,
     });
   },
 );
 
 it("does not count a message as lost if a crash undoes its redrive", () => {
   expect(metricsWith("{ at: 10500ms, crash: q, for: 1s }")).toEqual({
-    "messages redelivered": 0,
-    "requests repeated of w": 0,
-    "dead letters from 15s": 1,
-    "messages lost": 0,
+    "messages-redelivered": 0,
+    "requests-retried of w": 0,
+    "dead-letters from 15s": 1,
+    "messages-lost": 0,
   });
 });

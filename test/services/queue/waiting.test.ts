@@ -24,14 +24,14 @@ function writes(...all: readonly (readonly [atMs: number, key: string])[]): stri
 
 const DB = "db: { program: single-node, nodes: 1 }";
 
-describe("oldest message", () => {
+describe("queue-age max", () => {
   it("includes messages that wait behind their key", () => {
     const [ageMs] = metricsOf(
       `services: { q: { program: queue, calls: w, perKey: true, prefetch: 10 }, w: { slots: 10, work: 50ms } }
 network: { latency: 0ms }
 clients: { p: { calls: q, rate: 50/s, arrivals: constant, keys: 1, mix: { write: 1 } } }
 run: { until: 10s }`,
-      ["oldest message"],
+      ["queue-age max"],
     );
     // 20 of 50 messages per second are processed, so the oldest one at 10 s arrived at 4 s.
     expect(ageMs! / 1000).toBeCloseTo(6, 1);
@@ -44,7 +44,7 @@ clients:
   high: { calls: q, priority: 0, rate: 11/s, arrivals: constant, mix: { write: 1 } }
   low: { calls: q, priority: 9, script: [{ at: 3s, client: low1, write: [x, 1] }] }
 run: { until: 10s }`,
-      ["oldest message"],
+      ["queue-age max"],
     );
     expect(ageMs! / 1000).toBeCloseTo(7, 1);
   });
@@ -56,7 +56,7 @@ run: { until: 10s }`,
         `services: { q: { program: queue, calls: w, ${options} }, w: { work: 60s } }
 ${writes([1000, "x"])}
 run: { until: 10s }`,
-        ["oldest message"],
+        ["queue-age max"],
       );
       expect(ageMs! / 1000).toBeCloseTo(9, 1);
     },
@@ -91,7 +91,7 @@ it("measures the same backlog as a scan of all messages, for any combination of 
       expect(
         Object.fromEntries(Object.keys(node.program.measures!).map((name, index) => [name, values[index]])),
       ).toMatchObject({
-        waiting: ages.length,
+        "queue-length": ages.length,
         due: ages.filter((ageUs) => ageUs >= state.options.delay).length,
         age: Math.max(0, ...held.map(({ storedUs }) => cluster.nowUs - storedUs)),
       });
@@ -106,7 +106,7 @@ describe("perKey", () => {
       `services: { q: { program: queue, calls: w, perKey: true, delay: 5s }, w: { work: 1ms } }
 ${writes([1000, "x"], [4000, "x"])}
 run: { until: 10s }`,
-      ["messages processed to 9s", "messages processed"],
+      ["messages-processed to 9s", "messages-processed"],
     );
     expect(processed).toEqual([1, 2]);
   });
@@ -124,7 +124,7 @@ describe("a full queue", () => {
       `services: { q: { program: queue, calls: w, room: 1, overflow: drop-oldest, ${options} }, w: { work: 7s } }
 ${writes([1000, "x"], [2000, "x"], [7000, "x"])}
 run: { until: 10s }`,
-      ["messages dropped from 3s", "oldest message from 9s"],
+      ["messages-dropped from 3s", "queue-age max from 9s"],
     );
     expect(dropped).toBe(1);
     expect(ageMs! / 1000).toBeCloseTo(3, 1);
@@ -154,7 +154,7 @@ describe("messages lost with at-most-once delivery", () => {
 ${writes([1000, "x"], [1100, "y"])}
 faults: [{ at: 500ms, crash: w${duration} }]
 run: { until: 10s }`,
-        ["messages lost"],
+        ["messages-lost"],
       ),
     ).toEqual([lost]);
   });
@@ -171,7 +171,7 @@ run: { until: 10s }`,
 ${writes([1000, "x"])}
 faults: [${fault}]
 run: { until: 10s }`,
-          ["messages lost", "requests served of w"],
+          ["messages-lost", "requests-served of w"],
         ),
       ).toEqual([lost, served]);
     },
@@ -199,7 +199,7 @@ run: { until: 5s }`,
 ${writes([1000, "x"], [1100, "x"], [6000, "x"])}
 faults: [{ at: 900ms, pause: q, for: 1500ms }${crash}]
 run: { until: 8s }`,
-        ["requests of w", "updates doubled", "updates lost"],
+        ["requests of w", "updates-duplicated", "updates-undelivered"],
       ),
     ).toEqual([3, 0, 0]);
   });

@@ -111,7 +111,7 @@ it("shares one bulkhead among the calls to the same system, unless a call has it
   const concurrency = (calls: string): number => {
     const services = `s: { slots: 50, work: 0, calls: ${calls}, policy: { room: { calls: 2, queue: 99 } } }\ndb: { slots: 99, work: 50ms }`;
     const clients = "p: { calls: s, nodes: 20, think: 0, mix: { read: 1 }, policy: {} }";
-    return metricsOf(["inside mean of db from 1s"], services, clients, "", "3s")[0]!;
+    return metricsOf(["in-flight mean of db from 1s"], services, clients, "", "3s")[0]!;
   };
   expect(concurrency("[db, db]")).toBe(2);
   expect(concurrency("[[db, { to: db, policy: { room: { calls: 2, queue: 99 } } }]]")).toBeCloseTo(4, 1);
@@ -152,7 +152,7 @@ it.each([
     const clients =
       "p: { calls: s, nodes: 2, policy: {}, script: [{ at: 1s, client: p1, read: a }, { at: 1s, client: p2, read: b }] }";
     const service = `s: { work: 1s, shed: timeout, patience: ${patience} }`;
-    expect(metricsOf(["requests expired", "requests shed"], service, clients)).toEqual(expected);
+    expect(metricsOf(["requests-expired", "requests-shed"], service, clients)).toEqual(expected);
   },
 );
 
@@ -172,5 +172,5 @@ it("never draws a negative part of a sum", () => {
 it("does not drop a late request for a call that it does not need", () => {
   const services = "s: { work: 1s, calls: { to: db, only: writes } }\ndb: {}";
   const clients = script(["read: a"], "policy: { timeout: 100ms, propagates: true }");
-  expect(metricsOf(["requests served", "requests expired"], services, clients)).toEqual([1, 0]);
+  expect(metricsOf(["requests-served", "requests-expired"], services, clients)).toEqual([1, 0]);
 });

@@ -13,10 +13,10 @@ function reads(times: Readonly<Record<string, number>>, policy = "{}"): string {
 const PAUSE = "faults: [{ at: 1s, pause: s, for: 5s }]";
 
 describe.each([
-  ["patience: 100ms", "requests expired"],
-  ["shed: timeout", "requests shed"],
-  ["patience: 100ms, shed: { by: timeout, interval: 200ms }", "requests expired"],
-  ["patience: 200ms, shed: timeout", "requests shed"],
+  ["patience: 100ms", "requests-expired"],
+  ["shed: timeout", "requests-shed"],
+  ["patience: 100ms, shed: { by: timeout, interval: 200ms }", "requests-expired"],
+  ["patience: 200ms, shed: timeout", "requests-shed"],
 ])("after a pause, a service with %s", (limit, metric) => {
   it("refuses the requests that waited too long, although slots are free", () => {
     const setup = [
@@ -29,7 +29,7 @@ describe.each([
       ["b", 6000, "refused"],
       ["c", 6010],
     ]);
-    expect(metricsOf([metric, "requests", "latency queue"], ...setup)).toEqual([2, 3, 99]);
+    expect(metricsOf([metric, "requests", "queue-time"], ...setup)).toEqual([2, 3, 99]);
   });
 
   it("lets a request wait for a slot only for the rest of its time", () => {
@@ -58,11 +58,11 @@ it("counts the wait during a pause toward a changed patience", () => {
 
 describe("a propagated deadline of 1 s", () => {
   const policy = "{ deadline: 1s, propagates: true }";
-  const counts = ["requests expired of db", "requests served of db"];
+  const counts = ["requests-expired of db", "requests-served of db"];
 
   it("expires during a pause of the service", () => {
     const clients = reads({ a: 2000, b: 4999, c: 5001 }, policy);
-    const metrics = ["requests expired", "requests served"];
+    const metrics = ["requests-expired", "requests-served"];
     expect(metricsOf(metrics, "s: { slots: 9, work: 0 }", clients, PAUSE)).toEqual([2, 1]);
   });
 
@@ -84,7 +84,7 @@ describe("a busy CPU", () => {
     ["101ms", 0],
   ])("with a patience of %s expires %i requests that waited 100 ms for it", (patience, expired) => {
     const services = `s: { slots: 9, work: 1s, cpu: 110ms, patience: ${patience} }`;
-    expect(metricsOf(["requests expired"], services, reads({ a: 1000, b: 1010 }))).toEqual([expired]);
+    expect(metricsOf(["requests-expired"], services, reads({ a: 1000, b: 1010 }))).toEqual([expired]);
   });
 
   it.each([
@@ -93,7 +93,7 @@ describe("a busy CPU", () => {
   ])("that can serve 500 requests per second gets %i: CoDel sheds is %s", (rate, sheds) => {
     const services = "s: { slots: 1000, work: 0, cpu: 1ms, shed: codel }";
     const clients = `p: { calls: s, rate: ${rate}/s, arrivals: constant, policy: {} }`;
-    expect(metricsOf(["requests shed"], services, clients, "", "1s")[0]! > 0).toBe(sheds);
+    expect(metricsOf(["requests-shed"], services, clients, "", "1s")[0]! > 0).toBe(sheds);
   });
 
   it.each([5, 50])(
@@ -101,7 +101,7 @@ describe("a busy CPU", () => {
     (target) => {
       const services = `s: { slots: 1000, work: 0, cpu: 1ms, shed: { by: timeout, target: ${target}ms } }`;
       const clients = "p: { calls: s, rate: 600/s, arrivals: constant, policy: {} }";
-      const [waitMs] = metricsOf(["latency queue from 500ms"], services, clients, "", "1s");
+      const [waitMs] = metricsOf(["queue-time from 500ms"], services, clients, "", "1s");
       expect(waitMs).toBeGreaterThan(target / 2);
       expect(waitMs).toBeLessThanOrEqual(target);
     },
@@ -110,12 +110,12 @@ describe("a busy CPU", () => {
   it("allows the whole interval in bursts that drain, however many follow each other", () => {
     const services = "s: { slots: 9, work: 0, cpu: 10ms, shed: timeout }";
     const clients = reads({ a: 1000, b: 1001, c: 1002, d: 1200, e: 1201, f: 1202 });
-    expect(metricsOf(["requests shed"], services, clients)).toEqual([0]);
+    expect(metricsOf(["requests-shed"], services, clients)).toEqual([0]);
   });
 
   it("does not make CoDel shed the last requests that wait for a slot after its backlog has drained", () => {
     const services = "s: { work: 200ms, cpu: 10us, shed: codel }";
-    expect(metricsOf(["requests shed"], services, reads({ a: 1000, b: 1000, c: 1000 }))).toEqual([0]);
+    expect(metricsOf(["requests-shed"], services, reads({ a: 1000, b: 1000, c: 1000 }))).toEqual([0]);
   });
 
   it.each([
@@ -123,7 +123,7 @@ describe("a busy CPU", () => {
     ["101ms", 0],
   ])("that takes 100 ms to read a request with a deadline of %s expires %i", (deadline, expired) => {
     const clients = reads({ a: 1000 }, `{ deadline: ${deadline}, propagates: true }`);
-    expect(metricsOf(["requests expired"], "s: { work: 0, cpu: 100ms }", clients)).toEqual([expired]);
+    expect(metricsOf(["requests-expired"], "s: { work: 0, cpu: 100ms }", clients)).toEqual([expired]);
   });
 });
 
@@ -142,7 +142,7 @@ ${faults}`);
 
 it("does not treat the requests that arrived during a pause as a standing queue", () => {
   const clients = reads({ a: 5850, b: 5920, c: 5950 });
-  expect(metricsOf(["requests shed"], "s: { slots: 9, work: 0, shed: timeout }", clients, PAUSE)).toEqual([
+  expect(metricsOf(["requests-shed"], "s: { slots: 9, work: 0, shed: timeout }", clients, PAUSE)).toEqual([
     1,
   ]);
 });

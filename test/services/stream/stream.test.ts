@@ -35,7 +35,7 @@ describe("a consumer", () => {
       [8000, "workers1 is gone"],
       [14000, "workers1 joins"],
     ]);
-    expect(numbersOf(run)).toMatchObject({ lag: 0, lost: 0 });
+    expect(numbersOf(run)).toMatchObject({ "consumer-lag": 0, lost: 0 });
   });
 
   it("is missed no sooner where processes have connections", () => {
@@ -49,7 +49,7 @@ describe("a consumer", () => {
   it("that was away for less than its session is known by the start of its process", () => {
     const run = runOf(group, writers("10/s"), "faults: [{ at: 3s, crash: workers1, for: 500ms }]", "9050ms");
     expect(rebalancesOf(run)).toEqual([[4000, "workers1 has restarted"]]);
-    expect(numbersOf(run)).toMatchObject({ lag: 0, lost: 0 });
+    expect(numbersOf(run)).toMatchObject({ "consumer-lag": 0, lost: 0 });
   });
 
   it("that is too slow leaves, and joins when it is done, while its message goes to the next one", () => {
@@ -94,7 +94,13 @@ describe("offsets", () => {
       crash,
       "6050ms",
     );
-    expect(numbersOf(run)).toMatchObject({ arrived: 60, processed: 64, redelivered: 5, lost: 0, lag: 0 });
+    expect(numbersOf(run)).toMatchObject({
+      arrived: 60,
+      processed: 64,
+      redelivered: 5,
+      lost: 0,
+      "consumer-lag": 0,
+    });
   });
 
   it("are committed by consumers: a dead one commits nothing", () => {
@@ -105,7 +111,7 @@ describe("offsets", () => {
       arrived: 150,
       processed: 158,
       redelivered: 9,
-      lag: 0,
+      "consumer-lag": 0,
     });
   });
 
@@ -118,7 +124,7 @@ describe("offsets", () => {
   it("and messages outlive a crash of the stream", () => {
     const text = services("interval: 1s, session: 3s, pause: 0", ", partitions: 3", one);
     const run = runOf(text, writers("10/s"), "faults: [{ at: 3550ms, crash: orders, for: 10ms }]", "6050ms");
-    expect(numbersOf(run)).toMatchObject({ arrived: 60, lost: 0, lag: 0 });
+    expect(numbersOf(run)).toMatchObject({ arrived: 60, lost: 0, "consumer-lag": 0 });
   });
 
   it("stand where they were for a consumer that outlives a crash of the stream, and go back for one that does not", () => {
@@ -128,9 +134,12 @@ describe("offsets", () => {
         runOf(text, writers("10/s"), `faults: [{ at: 3105ms, crash: orders, for: 500ms }${more}]`, "9050ms"),
       );
     // The message that was under way comes again.
-    expect(after("")).toMatchObject({ redelivered: 1, lag: 0 });
+    expect(after("")).toMatchObject({ redelivered: 1, "consumer-lag": 0 });
     // All 31 do, that one twice: first for the process that is gone.
-    expect(after(", { at: 3200ms, crash: workers1, for: 100ms }")).toMatchObject({ redelivered: 32, lag: 0 });
+    expect(after(", { at: 3200ms, crash: workers1, for: 100ms }")).toMatchObject({
+      redelivered: 32,
+      "consumer-lag": 0,
+    });
   });
 
   it("go back to the first message when an operator asks for a replay", () => {
@@ -171,7 +180,9 @@ describe("a rebalance", () => {
     const lagWith = (rebalance: string): number => {
       const group = `session: 500ms, interval: 0, assignor: sticky, rebalance: ${rebalance}, pause: 2s`;
       const faults = "faults: [{ at: 3s, crash: workers1 }]";
-      return numbersOf(runOf(services(group, ", partitions: 4"), writers("100/s"), faults, "5300ms")).lag!;
+      return numbersOf(runOf(services(group, ", partitions: 4"), writers("100/s"), faults, "5300ms"))[
+        "consumer-lag"
+      ]!;
     };
     expect(lagWith("eager")).toBeGreaterThan(190);
     expect(lagWith("cooperative")).toBeGreaterThan(50);
@@ -202,7 +213,7 @@ bank: { nodes: 1, program: single-node }`;
       const script = "[{ at: 2985ms, client: c, write: [a, 1] }, { at: 3s, client: c, write: [a, 2] }]";
       const write = `people: { calls: orders, nodes: [c], script: ${script} }`;
       const run = runOf(group, write, cut, "12s");
-      expect(numbersOf(run)).toMatchObject({ arrived: 2, processed: 2, redelivered: 0, lag: 0 });
+      expect(numbersOf(run)).toMatchObject({ arrived: 2, processed: 2, redelivered: 0, "consumer-lag": 0 });
       expect((run.cluster.nodes[1]!.state as { served: number }).served).toBe(2);
     }
   });
@@ -216,7 +227,7 @@ b: { work: 2ms }`,
       "",
       "3050ms",
     );
-    expect(numbersOf(run)).toMatchObject({ arrived: 30, processed: 60, lag: 0 });
+    expect(numbersOf(run)).toMatchObject({ arrived: 30, processed: 60, "consumer-lag": 0 });
     const served = run.cluster.nodes.slice(1, 4).map(({ state }) => (state as { served: number }).served);
     expect(served[0]! + served[1]!).toBe(30);
     expect(served[2]).toBe(30);
@@ -229,7 +240,12 @@ b: { work: 2ms }`,
     ]) {
       const text = services("session: 1s, pause: 0", `, retention: ${retention}`, "down: 1, work: 1ms");
       const run = runOf(text, writers("10/s"), "faults: [{ at: 3050ms, restart: workers1 }]", "6050ms");
-      expect(numbersOf(run)).toMatchObject({ arrived: 60, processed: 60 - Number(lost), lost, lag: 0 });
+      expect(numbersOf(run)).toMatchObject({
+        arrived: 60,
+        processed: 60 - Number(lost),
+        lost,
+        "consumer-lag": 0,
+      });
     }
   });
 
@@ -244,6 +260,6 @@ b: { work: 2ms }`,
     const write =
       "people: { calls: orders, nodes: [c], timeout: 100ms, deadline: 2s, script: [{ at: 1s, client: c, write: [a, 1] }] }";
     const run = runOf(services("", ", disk: { sync: 350ms }, durable: true"), write, "", "2s");
-    expect(numbersOf(run)).toMatchObject({ arrived: 4, repeated: 3, processed: 1, lag: 0 });
+    expect(numbersOf(run)).toMatchObject({ arrived: 4, repeated: 3, processed: 1, "consumer-lag": 0 });
   });
 });

@@ -441,7 +441,9 @@ function hintAtExpectation({ checks, claims }: RunResult): string[] {
 export function metricText(name: string, value: number): string {
   const rounded = Math.round(value * 1000) / 1000;
   // The summary rounds an availability down, and both must show the same digits.
-  const short = /^answered\b/.test(name) ? Math.round(10 * toPercent(value, 1, Math.floor)) / 1000 : rounded;
+  const short = /^availability\b/.test(name)
+    ? Math.round(10 * toPercent(value, 1, Math.floor)) / 1000
+    : rounded;
   // An availability of 0.9999 is not 1, and 0.00078 is not 0.001.
   const text =
     (Number.isInteger(rounded) || Math.abs(value) < 0.01) && rounded !== value ? digits(value, 0) : short;

@@ -11,7 +11,7 @@ interface Ghost {
 }
 
 export const sameWrite: Invariant<CausalState, Ghost> = {
-  name: "same-write",
+  name: "log-matching",
   says: "Wherever a write of a replica is on disk under a number, it is the same write.",
   source: "Ladin et al., TOCS 1992: a timestamp names one update",
   ghost: (nodes, replicas) => ({

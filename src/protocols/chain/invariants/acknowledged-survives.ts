@@ -12,7 +12,7 @@ interface Ghost {
 }
 
 export const acknowledgedSurvives: Invariant<ChainState, Ghost> = {
-  name: "acknowledged-survives",
+  name: "durability",
   says: "Every server that has caught up with its chain has every update acknowledged in that chain or an earlier one.",
   source: "van Renesse & Schneider 2004, §3, §4",
   ghost: (nodes) => ({

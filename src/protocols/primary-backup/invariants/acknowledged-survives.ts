@@ -26,7 +26,7 @@ interface Ghost {
  * a primary of an earlier epoch against what later ones have.
  */
 export const acknowledgedSurvives: Invariant<PrimaryBackupState, Ghost, PrimaryBackupOptions> = {
-  name: "acknowledged-survives",
+  name: "durability",
   says: "With fencing, and acknowledgements of a majority at least, an acknowledged write is in the log of every later primary.",
   source: "Liskov & Cowling 2012, §4.2, §8.1",
   doesNotApply: unmetCondition,

@@ -7,7 +7,7 @@ interface Ghost {
 }
 
 export const onePrimaryAnEpoch: Invariant<PrimaryBackupState, Ghost> = {
-  name: "one-primary-an-epoch",
+  name: "one-primary-per-epoch",
   says: "No two replicas ever lead the same epoch.",
   source: "Liskov & Cowling 2012, §4.2",
   ghost: () => ({ primaries: new Map() }),

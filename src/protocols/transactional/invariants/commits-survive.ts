@@ -7,7 +7,7 @@ interface Ghost {
 }
 
 export const commitsSurvive: Invariant<TransactionalState, Ghost> = {
-  name: "commits-survive",
+  name: "durability",
   says: "Commit timestamps only rise, over crashes too: no commit is forgotten, and none comes before an older one.",
   source:
     "Gray & Reuter, Transaction Processing, 1993, §1.2 (durability); Adya, MIT 1999, §4.1 (version order)",

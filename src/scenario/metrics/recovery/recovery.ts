@@ -150,7 +150,7 @@ export const recoveryMetrics: readonly Metric[] = [
   },
   {
     ...common,
-    name: "comes-back",
+    name: "recovered",
     unit: "1 or 0",
     says: `1 if the system recovers after the last fault, reconfiguration or load change; 0 if it stays degraded and is not improving. ${CRITERIA}. None if the run has no fault or is inconclusive, for example while a backlog is still draining.`,
     compute(view) {

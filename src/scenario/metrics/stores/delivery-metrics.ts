@@ -15,7 +15,7 @@ import type { Metric, RunView } from "../metric.ts";
 export const deliveryMetrics: readonly Metric[] = [
   {
     ...count(
-      "updates lost",
+      "updates-undelivered",
       "lost",
       "Updates that were acknowledged, or took effect elsewhere, but are missing from the log of the store's latest leader, and compare-and-sets that fail in it but succeed in another store. Updates that are in flight, queued or on the disk of a crashed node are not lost, unless a new leader has replaced that node. Stores behind a call with `only: reads` or `share` are left out.",
     ),
@@ -23,12 +23,12 @@ export const deliveryMetrics: readonly Metric[] = [
     whyNone: (view) => describeBypassedStores(view) || undefined,
   },
   count(
-    "updates doubled",
+    "updates-duplicated",
     "doubled",
     "Updates that took effect more than once, according to the final log of the store. Entries that a crash or failover removed are not counted.",
   ),
   count(
-    "updates reordered",
+    "updates-reordered",
     "reordered",
     "Updates that first took effect after another update of the same key that started after their acknowledgment.",
   ),
@@ -66,7 +66,7 @@ function whyIncomplete({ cluster, replicas }: RunView): string | undefined {
   return whyUninspected(cluster, stores);
 }
 
-/** Names the stores that `updates lost` leaves out, for some or all clients. */
+/** Names the stores that `updates-undelivered` leaves out, for some or all clients. */
 function describeBypassedStores({ cluster, replicas }: RunView): string {
   const names = frontsIn(cluster).flatMap((front) => {
     const reached = reachedByEveryWrite(front, cluster);

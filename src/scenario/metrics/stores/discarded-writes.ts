@@ -18,7 +18,7 @@ import { discardsOf } from "../recovery/recovery-evidence.ts";
 import type { RunView } from "../metric.ts";
 
 const missingUpdates = unknownIfUninspected(whyIncomplete, {
-  name: "discarded",
+  name: "discarded-writes",
   unit: "",
   says:
     "Acknowledged updates that the store threw away, overwritten since or not. Stores with a log: those that are missing in the " +

@@ -15,7 +15,7 @@ export const electionMetrics: readonly Metric[] = [
     (_, election) => election.timeUs,
   ),
   timeToLeader(
-    "time-to-leader-heard",
+    "time-to-leader-known",
     "As time-to-leader, until some new leader was known to a majority, itself among them, by its first heartbeat; or to a " +
       "majority of the monitors that watch it. None for programs that do not record this.",
     heardUs,
@@ -67,7 +67,7 @@ export const electionMetrics: readonly Metric[] = [
     compute: (view) => max(systemViews(view, hasLeader).map(latestTerm)),
   },
   {
-    name: "term-rise",
+    name: "term-increase",
     unit: "",
     says: "How far the latest term rose above that of the first leader: disturbances and elections after it.",
     hasWindow: true,

@@ -5,7 +5,7 @@ import { findStale, staleReads } from "./stale-reads.ts";
 import { whyUnmeasured } from "./staleness-metrics.ts";
 
 export const returnedKeys: Metric = {
-  name: "returned-keys",
+  name: "resurrected-keys",
   unit: "",
   says:
     "Keys that were read with an old value after they had been deleted: the deletion began after that value's write was " +

@@ -59,7 +59,7 @@ export function worstCell(summaries: readonly CellSummary[], measure: Measure): 
 
 /** Metrics of which more is better. */
 const MORE_IS_BETTER =
-  /^(throughput|answered|comes-back|fresh-reads|hit-ratio|cache hits|requests served|messages processed|delivered|error-budget|(operations|reads|writes|cas)( ok)?)( of | from | to | number |$)/;
+  /^(goodput|availability|recovered|fresh-reads|hit-ratio|cache-hits|requests-served|messages-processed|network-delivered|error-budget|(operations|reads|writes|cas)(-ok)?)( of | from | to | number |$)/;
 
 export function isMoreBetter({ kind, name }: Measure): boolean {
   return kind !== "metric" || MORE_IS_BETTER.test(name);

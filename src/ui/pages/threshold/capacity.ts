@@ -35,8 +35,8 @@ export async function findCapacity(
   run: (source: SweepSource, jobs: readonly SweepJob[]) => Promise<readonly SweepRow[]>,
 ): Promise<Capacity> {
   if (unharmed === undefined) return UNKNOWN_CAPACITY;
-  const condition = readCondition(`comes-back from ${untilUs / 2e6}s`);
-  const metrics = ["metrics", JSON.stringify([condition.text, "throughput", "answered"])] as const;
+  const condition = readCondition(`recovered from ${untilUs / 2e6}s`);
+  const metrics = ["metrics", JSON.stringify([condition.text, "goodput", "availability"])] as const;
   const settings = conditionSettings(condition).filter(([path]) => path !== "metrics");
   const faultFree = { ...source, set: [...source.set, ...unharmed, ...settings, metrics] };
   let { low, high } = UNKNOWN_CAPACITY;
@@ -54,7 +54,7 @@ export async function findCapacity(
     );
     for (const [index, row] of rows.entries()) {
       const load = loads[index]!;
-      baseline ??= row.metrics["answered"] ?? 0;
+      baseline ??= row.metrics["availability"] ?? 0;
       const hasFailed = hasHeld(condition, row) === false || isShedding(row, baseline);
       // The recovery search has already placed `from`; its run only contributes goodput.
       if (load > from * 1.01 && hasFailed) {
@@ -74,16 +74,16 @@ export async function findCapacity(
  * resolution. A system that rejects its excess load is steady, so it passes the recovery check.
  */
 function isShedding({ metrics, coverage }: SweepRow, baseline: number): boolean {
-  const completed = coverage?.["answered"]?.covered ?? 0;
-  return baseline - (metrics["answered"] ?? 0) > Math.max(RESOLUTION, 3 / Math.sqrt(completed));
+  const completed = coverage?.["availability"]?.covered ?? 0;
+  return baseline - (metrics["availability"] ?? 0) > Math.max(RESOLUTION, 3 / Math.sqrt(completed));
 }
 
 /** Returns `load` less the rate of requests of any client that failed or were left in flight, less three standard errors. */
 function sustainedLoad(load: number, { metrics, coverage, budget }: SweepRow): number {
-  const goodput = metrics["throughput"] ?? 0;
-  const counts = coverage?.["answered"];
+  const goodput = metrics["goodput"] ?? 0;
+  const counts = coverage?.["availability"];
   if (goodput === 0 || counts === undefined || budget !== undefined) return 0;
-  const succeeded = counts.covered * (metrics["answered"] ?? 0);
+  const succeeded = counts.covered * (metrics["availability"] ?? 0);
   // Arrivals and exponential service times each add a variance equal to the count.
   const shortfall = counts.requests - succeeded + 3 * Math.sqrt(2 * counts.requests);
   return load - (shortfall * goodput) / succeeded;

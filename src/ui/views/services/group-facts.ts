@@ -19,7 +19,7 @@ export function groupFacts(load: RunLoad, group: CallGroup, timeUs: number): rea
 /** Lists the waits that `ownFacts` does not show separately, while there are any. */
 function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): readonly Fact[] {
   const level = (measure: string): number | undefined => load.series(name).at(measure, row);
-  const [queued = 0, waiting] = [level("queued"), level("waiting")];
+  const [queued = 0, waiting] = [level("queued"), level("queue-length")];
   const counts = {
     "waiting for CPU or resume": waiting === undefined ? queued : 0,
     "waiting for CPU": waiting === undefined ? 0 : queued - waiting,

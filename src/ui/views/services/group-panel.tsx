@@ -141,7 +141,7 @@ const MOST_REPLICAS = 12;
 /** Each node by itself: one that is slow has the longest queue. */
 function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): ReactNode {
   const names = useRun((state) => state.info?.nodes);
-  const busy = load.levels("busy", nodes, row);
+  const busy = load.levels("active", nodes, row);
   const waiting = load.levels("queued", nodes, row);
   return (
     <table className="replicas" aria-label={`Nodes of ${name}`}>

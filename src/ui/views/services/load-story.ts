@@ -114,7 +114,7 @@ function loadTurns(load: RunLoad, service: string, from: number, to: number): re
     at === undefined ? [] : [{ kind: "load", timeUs: load.timeAt(at), text: text(at) }];
   return [
     ...turn(
-      since((at) => hasSlots && level("slots", at) > 0 && level("busy", at) >= level("slots", at)),
+      since((at) => hasSlots && level("slots", at) > 0 && level("active", at) >= level("slots", at)),
       (at) => {
         const slots = level("slots", at);
         return slots === 1 ? "the only slot is taken" : `all ${countText(slots)} slots are taken`;
@@ -126,7 +126,7 @@ function loadTurns(load: RunLoad, service: string, from: number, to: number): re
     ),
     ...turn(
       since((at) => growth("refused", at) > 0),
-      (at) => `${countText(level("waiting", at))} wait: a full queue rejects requests`,
+      (at) => `${countText(level("queue-length", at))} wait: a full queue rejects requests`,
     ),
   ];
 }

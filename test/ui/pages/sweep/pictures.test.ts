@@ -38,7 +38,7 @@ it("values lie on an axis as numbers, by their logarithm over decades, and else 
 
 describe("the worst run comes first", () => {
   const rows = [4, null, 7].map((value, index) => {
-    const metrics = { "time-to-leader": value, throughput: value };
+    const metrics = { "time-to-leader": value, goodput: value };
     return {
       index,
       metrics,
@@ -47,7 +47,7 @@ describe("the worst run comes first", () => {
   });
   it.each([
     ["metric", "time-to-leader", [1, 2, 0]],
-    ["metric", "throughput", [1, 0, 2]],
+    ["metric", "goodput", [1, 0, 2]],
     ["check", "linearizable", [2, 0, 1]],
   ] as const)("by the %s %s", (kind, name, order) => {
     expect(worstFirst(rows, { kind, name }).map(({ index }) => index)).toEqual(order);

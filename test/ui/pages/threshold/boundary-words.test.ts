@@ -7,7 +7,7 @@ import {
 } from "../../../../src/experiments/index.ts";
 import { answerOf, formatCapacity, type Answer } from "../../../../src/ui/pages/threshold/boundary-words.ts";
 
-const condition = readCondition("comes-back");
+const condition = readCondition("recovered");
 const range = { low: 50, high: 250, unit: "/s" };
 const question = { vary: ["load", range], untilUs: 20_000_000 } as const;
 
@@ -22,7 +22,7 @@ function answerFor(comesBack: (load: number) => boolean | null, mostRuns = 400):
         return {
           ...job,
           evidence: "the same happens without the fault. Remove that cause to get a healthy baseline",
-          metrics: { "comes-back": passed === null ? null : Number(passed) },
+          metrics: { recovered: passed === null ? null : Number(passed) },
         } as unknown as SweepRow;
       }),
     );
@@ -75,7 +75,7 @@ test("runs that are too short are let run twice as long", () => {
     says: "The recovery threshold is inconclusive.",
     next: { words: "Let it run for 40 s", change: { set: [["run.until", "40s"]] } },
   });
-  expect(conditionSettings(condition)).toContainEqual(["metrics", '["comes-back"]']);
+  expect(conditionSettings(condition)).toContainEqual(["metrics", '["recovered"]']);
 });
 
 test("names the loads of inconclusive runs in a caveat, and asks for a healthy baseline only if no load has one", () => {

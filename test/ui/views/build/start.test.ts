@@ -4,7 +4,7 @@ import { START } from "../../../../src/ui/views/build/start.ts";
 
 /** The load is more than the service can do from 6 s to 18 s, and then what it was before. */
 const tooMuch = `faults: [{ at: 6s, load: people, to: 500/s }, { at: 18s, load: people, to: 200/s }]
-metrics: [comes-back]
+metrics: [recovered]
 `;
 
 function comesBack(text: string): number | null | undefined {
@@ -12,7 +12,7 @@ function comesBack(text: string): number | null | undefined {
   if (!scenario.ok) throw new Error(scenario.error.map(({ problem }) => problem).join("; "));
   const run = createRun(scenario.value);
   while (run.advance() === "running");
-  return run.result().metrics["comes-back"];
+  return run.result().metrics["recovered"];
 }
 
 it("does not recover from a time with too much load, unless its clients ask again with care", () => {

@@ -37,7 +37,7 @@ test("a lone service without a group is called by its clients", () => {
     { name: "n1", kind: "replica", program: "service" },
     { name: "c1", kind: "client", program: "client" },
   ] as const;
-  const graph = callGraphOf(infoOf([], { nodes, measures: [{ node: 0, name: "busy" }] }));
+  const graph = callGraphOf(infoOf([], { nodes, measures: [{ node: 0, name: "active" }] }));
   expect(graph.map(({ name, calls }) => [name, calls])).toEqual([
     ["service", []],
     ["clients", ["service"]],

@@ -10,10 +10,10 @@ const MEASURES = [
   "offered",
   "offered retries",
   "served",
-  "waiting",
+  "queue-length",
   "queued",
   "in flight",
-  "busy",
+  "active",
   "slots",
   "time in slots",
   "time inside",
@@ -30,9 +30,9 @@ const CLIENT_MEASURES = [
   "resent",
   "completed attempts",
   "load",
-  "latency queue",
+  "queue-time",
   "late",
-  "latency network",
+  "network-time",
 ];
 
 export const CLOSED_LOOP = { fromUs: 0, untilUs: undefined, rate: undefined };
@@ -73,8 +73,8 @@ function measuresOf(program: string): typeof MEASURES {
 /** As the engine has them: a name that only the page knows shows nothing. */
 const OWN_MEASURES: Readonly<Record<string, object>> = {
   cache: cacheMeasures,
-  queue: { ...queueMeasures, offered: { kind: "total" }, queued: { kind: "level" } },
-  stream: { ...streamMeasures, offered: { kind: "total" }, queued: { kind: "level" } },
+  queue: { ...queueMeasures, offered: { kind: "counter" }, queued: { kind: "gauge" } },
+  stream: { ...streamMeasures, offered: { kind: "counter" }, queued: { kind: "gauge" } },
 };
 
 /** Samples ten times a second: `valueOf` tells a measure of a node at a row. */

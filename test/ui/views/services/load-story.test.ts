@@ -11,7 +11,7 @@ const info = loadInfo([
 
 /** From 2 s on all slots are busy, with a blink at 1 s; from 3 s on half of the requests are repeated. */
 function value(_: number, name: string, row: number): number {
-  if (name === "busy") return row === 9 || row >= 19 ? 4 : 1;
+  if (name === "active") return row === 9 || row >= 19 ? 4 : 1;
   if (name === "slots") return 4;
   if (name === "offered") return row * 10;
   return name === "offered retries" ? Math.max(0, row - 29) * 5 : 0;

@@ -18,9 +18,9 @@ function value(_node: number, name: string, row: number): number {
     offered: 100 * seconds,
     "offered retries": 20 * seconds,
     served: 50 * seconds,
-    waiting: row,
+    "queue-length": row,
     queued: row,
-    busy: 5,
+    active: 5,
     slots: 10,
     "time in slots": 5e6 * seconds,
     begun: 160 * seconds,
@@ -107,7 +107,7 @@ function capacities(completedPerSlot: (seconds: number) => number): (number | un
     samplesOf(workers, 1_200, (_, name, row) => {
       const seconds = (row + 1) / 10;
       const served = 4 * Math.floor(completedPerSlot(seconds));
-      return { served, busy: 4, slots: 4, "time in slots": 4e6 * seconds }[name] ?? 0;
+      return { served, active: 4, slots: 4, "time in slots": 4e6 * seconds }[name] ?? 0;
     }),
   );
   const load = new RunLoad(workers, data);

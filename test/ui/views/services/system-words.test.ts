@@ -50,7 +50,7 @@ test("only all of them are 100%, and only none of them 0%", () => {
 });
 
 test("a queue tells who waits, for how long, and what was given up", () => {
-  const levels = { waiting: 12, queued: 12, out: 3, age: 2_500_000, "dead letters": 1, room: 50 };
+  const levels = { "queue-length": 12, queued: 12, out: 3, age: 2_500_000, "dead-letters": 1, room: 50 };
   const load = loadWith("queue", { offered: 20, redelivered: 4 }, levels);
   expect(wordsOf(load)).toBe(
     "12 wait, the oldest for 2.5 s, 3 with consumers, 1 dead letter, 4 delivered again",
@@ -63,7 +63,7 @@ test("a queue tells who waits, for how long, and what was given up", () => {
 });
 
 test("a stream tells how far its slowest group is behind, and its chart counts each bin once", () => {
-  const load = loadWith("stream", { offered: 100, rebalances: 1 }, { lag: 700, age: 7_000_000 });
+  const load = loadWith("stream", { offered: 100, rebalances: 1 }, { "consumer-lag": 700, age: 7_000_000 });
   expect(wordsOf(load)).toBe("700 behind, the oldest for 7 s");
   const chart = chartOf(load, load.groups[0]!, 10_000_000, false);
   chart.extend(5_000_000);

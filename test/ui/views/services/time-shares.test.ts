@@ -22,7 +22,9 @@ test("the time inside a service has parts that add up: 100 leave a second, 30 wa
     "time of departed": 35e6,
   };
   data.samples!.append(
-    samplesOf(info, 50, (_, name, row) => (name === "waiting" ? 30 : ((totals[name] ?? 0) * (row + 1)) / 10)),
+    samplesOf(info, 50, (_, name, row) =>
+      name === "queue-length" ? 30 : ((totals[name] ?? 0) * (row + 1)) / 10,
+    ),
   );
   const load = new RunLoad(info, data);
   load.extend();
@@ -66,7 +68,7 @@ test.each([
 
 test("the time to an answer has the parts that clients measure, for them and for the service that they call", () => {
   const data = new RunData(info);
-  const totals: Readonly<Record<string, number>> = { ok: 10, "latency queue": 2e6, "latency network": 1e5 };
+  const totals: Readonly<Record<string, number>> = { ok: 10, "queue-time": 2e6, "network-time": 1e5 };
   data.samples!.append(samplesOf(info, 50, (_, name, row) => ((totals[name] ?? 0) * (row + 1)) / 10));
   const load = new RunLoad(info, data);
   load.extend();

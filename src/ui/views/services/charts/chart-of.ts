@@ -56,7 +56,12 @@ function binned<T>(
   const isReplicated = nodes.length > 1;
   const peaksAt = (row: number, spanUs: number): Peaks["byBin"][number] => {
     const of = (measure: ChartedLevel): number => load.peakOf(measure, nodes, row, spanUs);
-    return { queued: of("queued"), lag: of("lag"), age: of("age"), entries: of("entries") };
+    return {
+      queued: of("queued"),
+      "consumer-lag": of("consumer-lag"),
+      age: of("age"),
+      entries: of("entries"),
+    };
   };
   return {
     bins,

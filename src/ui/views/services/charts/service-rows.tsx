@@ -19,7 +19,7 @@ interface RowsProps extends LoadNow {
 /** A row for each replica: those who wait in a bar as long as its room, and a cell for each slot. Those that get no requests have a small cross, and those that are down a cross over the whole row. A row whose sample is stale is an empty frame. */
 export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): ReactNode {
   const waiting = merged(load.levels("queued", group.nodes, row));
-  const busy = merged(load.levels("busy", group.nodes, row));
+  const busy = merged(load.levels("active", group.nodes, row));
   const slots = merged(load.levels("slots", group.nodes, row));
   const running = merged(group.nodes.map((node) => Number(load.statusOf(node, timeUs) !== "down")));
   const stale = merged(group.nodes.map((node) => Number(load.isStale([node], timeUs))));

@@ -17,7 +17,7 @@ export function streamRowsOf(all: readonly StreamLoad[], peaks: Peaks): readonly
       ],
       says: (bin) => [text("arrived", bin), `${text("processed", bin)} processed`],
     },
-    levelRow("behind", "lag", valuesOf("lag"), peaks),
+    levelRow("behind", "consumer-lag", valuesOf("lag"), peaks),
     levelRow("age", "age", valuesOf("ageUs"), peaks),
     {
       id: "again",

@@ -46,7 +46,7 @@ export function queueLoad(
     waiting: level("queued"),
     out: level("out"),
     blocked: level("blocked"),
-    dead: level("dead letters"),
+    dead: level("dead-letters"),
     lost: level("lost"),
     ageUs: Math.max(0, ...load.levels("age", nodes, row)),
     room: level("room", Math.max(0, row)),

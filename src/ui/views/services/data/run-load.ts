@@ -37,7 +37,7 @@ const SATURATED = 0.9;
 const MAX_IMBALANCE = 0.1;
 
 /** The levels whose peaks the session tracks. */
-export type ChartedLevel = "queued" | "lag" | "age" | "entries";
+export type ChartedLevel = "queued" | "consumer-lag" | "age" | "entries";
 
 /** What a service did at a moment: a second, as the mean of the last seconds, and how full it was. */
 export interface ServiceLoad {
@@ -205,7 +205,7 @@ export class RunLoad {
   /** The number of servers that a load balancer sends requests to. If its replicas disagree, it is the highest. */
   serversInUse(balancer: string, row: number): number {
     const { nodes } = this.group(balancer)!;
-    return Math.max(0, ...this.levels("alive", nodes, Math.max(0, row)));
+    return Math.max(0, ...this.levels("healthy", nodes, Math.max(0, row)));
   }
 
   series(group: string): GroupSeries {
@@ -284,7 +284,7 @@ export class RunLoad {
       served,
       sent: rate("sent"),
       waiting: level("queued"),
-      busy: level("busy"),
+      busy: level("active"),
       slots,
       room: level("room", Math.max(0, row)),
       inside,
@@ -464,7 +464,7 @@ export class RunLoad {
     if (paused.length === nodes.length) return undefined;
     const running = nodes.filter((node) => !paused.includes(node));
     const at = this.#totalsWithout(group, paused);
-    const [slots, busyAtEnd] = [at("slots", row), at("busy", row)];
+    const [slots, busyAtEnd] = [at("slots", row), at("active", row)];
     if (slots === 0 || this.isUnevenlyLoaded(group, row)) return undefined;
     const windowOf = (spanUs: number): { from: number; done: number; busy: number; slotSeconds: number } => {
       const from = this.rowAt(this.timeAt(row) - spanUs);
@@ -472,7 +472,7 @@ export class RunLoad {
       return {
         from,
         done: sum(COMPLETIONS.map(growth)),
-        busy: at("busy", from),
+        busy: at("active", from),
         slotSeconds: (growth("time in slots") - this.#pausedSlotUs(running, from, row)) / 1e6,
       };
     };
@@ -517,7 +517,7 @@ export class RunLoad {
       sum(COMPLETIONS.map((measure) => at(measure, last) - at(measure, first)));
     const slotUs = (first: number, last: number): number =>
       at("time in slots", last) - at("time in slots", first);
-    if (done(from, to) < MIN_COMPLETIONS_PER_SLOT * Math.max(1, at("busy", from), at("busy", to)))
+    if (done(from, to) < MIN_COMPLETIONS_PER_SLOT * Math.max(1, at("active", from), at("active", to)))
       return undefined;
     const meanUs = slotUs(from, to) / done(from, to);
     const start = Math.max(from, row - COMPARED_SAMPLES);
@@ -553,7 +553,7 @@ export class RunLoad {
         if (status !== "paused") continue;
         const endUs = Math.min(toUs, phases[index + 1]?.timeUs ?? toUs);
         const last = phases[index + 1]?.timeUs === endUs ? this.rowAt(endUs - 1) : to;
-        sumUs += (this.levels("busy", [node], last)[0] ?? 0) * (endUs - Math.max(fromUs, timeUs));
+        sumUs += (this.levels("active", [node], last)[0] ?? 0) * (endUs - Math.max(fromUs, timeUs));
       }
     }
     return sumUs;

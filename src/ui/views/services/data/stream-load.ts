@@ -32,7 +32,7 @@ export function streamLoad(
     processed: rate("processed"),
     redelivered: rate("redelivered"),
     lost: so("lost"),
-    lag: so("lag"),
+    lag: so("consumer-lag"),
     ageUs: Math.max(0, ...load.levels("age", nodes, row)),
     rebalances: so("rebalances"),
   };

@@ -7,8 +7,8 @@ export interface TimeShare {
   readonly us: number;
 }
 
-/** Clients measure each as `latency queue` and so on. */
-export const PARTS = ["queue", "pool", "work", "store", "network", "backoff", "earlier attempts"];
+/** Clients measure each as `queue-time` and so on. */
+export const PARTS = ["queue", "pool-wait", "service", "store", "network", "backoff", "retry"];
 
 /**
  * Where the time to an answer goes, the mean of the last seconds: parts that add up to the whole. Of clients, or of those that call a
@@ -21,7 +21,7 @@ export function answerShares(load: RunLoad, group: CallGroup, row: number): read
   const sumOf = (measure: string): number =>
     clients.reduce((sum, { name }) => sum + (load.rate(name, measure, row) ?? 0), 0);
   const answered = sumOf("ok");
-  return PARTS.map((name) => ({ name, us: sumOf(`latency ${name}`) / answered })).filter(({ us }) => us > 0);
+  return PARTS.map((name) => ({ name, us: sumOf(`${name}-time`) / answered })).filter(({ us }) => us > 0);
 }
 
 /**
@@ -37,11 +37,11 @@ export function insideShares(load: RunLoad, { name, calls }: CallGroup, row: num
   const slotUs = (slotRate / 1e6) * each;
   // Slot time is exact, but queue lengths are sampled. They only divide the remaining time.
   const restUs = staysUs - slotUs;
-  const [sampled, waiting] = [load.meanOf(name, "in flight", row), load.meanOf(name, "waiting", row)];
+  const [sampled, waiting] = [load.meanOf(name, "in flight", row), load.meanOf(name, "queue-length", row)];
   // Samples that miss the exact mean, as with a periodic workload, cannot divide it.
   const isUnknown = calls.length > 0 && Math.max(sampled / inside, inside / sampled) > MAX_SAMPLING_FACTOR;
   const hasFreeCalls =
-    !isUnknown && calls.length > 0 && sampled > waiting + load.meanOf(name, "busy", row) + 1e-9;
+    !isUnknown && calls.length > 0 && sampled > waiting + load.meanOf(name, "active", row) + 1e-9;
   const queueUs = hasFreeCalls ? Math.min(restUs, waiting * each) : restUs;
   return [
     { name: isUnknown ? "queue or calls" : "queue", us: queueUs },

@@ -1,0 +1,126 @@
+/** Converts the names of metrics, checks and claim functions from version 1 of the scenario format to version 2. */
+
+const STATISTICS = ["mean", "sd", "min", "p10", "p25", "p50", "p75", "p90", "p95", "p99", "p99.9", "max"];
+
+/** Version 1 metrics whose first space became a hyphen, with no other change. */
+const HYPHENATED_METRICS = [
+  ...combine(["read latency", "write latency", "cas latency"], STATISTICS),
+  ...combine(["operations", "reads", "writes", "cas"], ["ok", "fail", "info"]),
+  ...combine(["requests"], ["expired", "throttled", "shed", "served"]),
+  ...combine(["cache"], ["hits", "misses", "fetches", "evictions"]),
+  ...combine(["messages"], ["dropped", "processed", "redelivered", "lost"]),
+  "operations in-flight",
+  "updates reordered",
+  "cpu utilization",
+  "dead letters",
+  "message age max",
+];
+
+const METRICS: ReadonlyMap<string, string> = new Map([
+  ...HYPHENATED_METRICS.map((name) => [name, name.replace(" ", "-")] as const),
+  ...Object.entries({
+    "comes-back": "recovered",
+    answered: "availability",
+    throughput: "goodput",
+    "inside mean": "in-flight mean",
+    "longest queue": "queue-length max",
+    "requests repeated": "requests-retried",
+    "requests waited": "requests-queued",
+    "requests refused": "requests-rejected",
+    "late answers": "late-responses",
+    "latency queue": "queue-time",
+    "latency work": "service-time",
+    "latency network": "network-time",
+    "latency backoff": "backoff-time",
+    "latency pool": "pool-wait-time",
+    "latency store": "store-time",
+    "latency earlier attempts": "retry-time",
+    "oldest message": "queue-age max",
+    "lag max": "consumer-lag max",
+    "time until waiting": "time-until queue-length",
+    "time until busy": "time-until active",
+    "time until lag": "time-until consumer-lag",
+    "time-to-finish": "completion-time",
+    "time-to-leader-heard": "time-to-leader-known",
+    "term-rise": "term-increase",
+    "returned-keys": "resurrected-keys",
+    discarded: "discarded-writes",
+    "updates lost": "updates-undelivered",
+    "updates doubled": "updates-duplicated",
+    delivered: "network-delivered",
+    dropped: "network-dropped",
+    "dropped lost": "network-dropped loss",
+    "dropped cut": "network-dropped partition",
+    "dropped down": "network-dropped down",
+    "dropped overflow": "network-dropped overflow",
+    "dropped closed": "network-dropped closed",
+    "dropped by fault": "network-dropped fault",
+    "missed-faults": "skipped-faults",
+  }),
+]);
+
+const CHECKS: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    delivered: "at-least-once",
+    "delivered-once": "at-most-once",
+    "delivered-in-order": "ordered-delivery",
+    "abd/tags-rise": "abd/monotonic-tags",
+    "abd/one-value-a-tag": "abd/unique-tags",
+    "causal/same-write": "causal/log-matching",
+    "chain/acknowledged-survives": "chain/durability",
+    "multi-paxos/one-command-a-slot": "multi-paxos/agreement",
+    "multi-paxos/promises-hold": "multi-paxos/promise-durability",
+    "multi-paxos/votes-keep-what-is-chosen": "multi-paxos/chosen-value-stability",
+    "primary-backup/acknowledged-survives": "primary-backup/durability",
+    "primary-backup/one-primary-an-epoch": "primary-backup/one-primary-per-epoch",
+    "quorum/versions-never-go-back": "quorum/monotonic-versions",
+    "spanner/timestamps-rise": "spanner/monotonic-timestamps",
+    "transactional/commits-survive": "transactional/durability",
+  }),
+);
+
+/** A word of a metric request. Inside `metric(…)`, words may be quoted, and arguments such as `, from=2s` may follow. */
+const WORD = /[^\s"',=]+(?:\s*=)?|[,=]/g;
+const ENDS_METRIC_NAME = /^(?:of|from|to|number|,|.*=)$/s;
+
+/** A string literal, which is skipped, or a call to a function that has a version 1 name or takes one. */
+const LITERAL_OR_CALL =
+  /"[^"]*"|'[^']*'|\b(metric|check|violated|answer)(\s*\()((?:"[^"]*"|'[^']*'|[^"')])*)\)/g;
+
+/**
+ * Converts the name in a metric request, such as `latency queue of c1 from 10s`, and keeps its clauses as written.
+ * Returns any other text unchanged.
+ */
+export function migrateMetricName(text: string): string {
+  const words = Array.from(text.matchAll(WORD));
+  const clause = words.findIndex(([word]) => ENDS_METRIC_NAME.test(word));
+  const name = clause < 0 ? words : words.slice(0, clause);
+  const replacement = METRICS.get(name.map(([word]) => word).join(" "));
+  if (replacement === undefined) return text;
+  const last = name.at(-1)!;
+  return text.slice(0, name[0]!.index) + replacement + text.slice(last.index + last[0].length);
+}
+
+/** Converts the name of a check, such as `abd/tags-rise`. Returns any other text unchanged. */
+export function migrateCheckName(text: string): string {
+  return CHECKS.get(text) ?? text;
+}
+
+/**
+ * Converts the metrics, checks and `answer(…)` calls in a claim or condition. The condition of a search may also be a bare boolean
+ * metric, such as `comes-back`. Returns any other text unchanged.
+ */
+export function migrateExpression(text: string): string {
+  if (!text.includes("(")) return migrateMetricName(text);
+  return text.replaceAll(LITERAL_OR_CALL, (match, name: string | undefined, open: string, args: string) => {
+    if (name === undefined) return match;
+    if (name === "answer") return `result${open}${args})`;
+    const migrated = name === "metric" ? migrateMetricName(args) : args.replace(/[^\s"']+/, migrateCheckName);
+    return `${name}${open}${migrated})`;
+  });
+}
+
+/** Returns every `"first second"` pair. */
+function combine(firsts: readonly string[], seconds: readonly string[]): string[] {
+  return firsts.flatMap((first) => seconds.map((second) => `${first} ${second}`));
+}
