@@ -15,9 +15,8 @@ export const piped = new Map<string, Uint8Array>();
 
 /** Reads those of `files` that are pipes, so that `readInput` does not block. @throws StoppedAtStartup after a signal. */
 export async function preloadPipes(files: readonly string[]): Promise<void> {
-  piped.clear();
   for (const file of new Set(files)) {
-    const pipe = openPipe(file);
+    const pipe = piped.has(file) ? undefined : openPipe(file);
     if (pipe === undefined) continue;
     const bytes = await withEnding((ending) => ending.race(buffer(pipe)));
     pipe.destroy();
@@ -28,15 +27,17 @@ export async function preloadPipes(files: readonly string[]): Promise<void> {
 
 /** The bytes of a file that a person named, or why there are none. */
 export function readInput(file: string): Result<Uint8Array, readonly InputError[]> {
+  const inMemory = piped.get(file);
+  if (inMemory !== undefined) return ok(inMemory);
   const place = { file, line: 0, column: 0 };
   try {
     const stats = statSync(file);
-    if (stats.isFIFO() && !piped.has(file))
+    if (stats.isFIFO())
       return err([{ ...place, problem: "a pipe is read only if it is named on the command line" }]);
     const { size } = stats;
     if (size > LARGEST_FILE)
       return err([{ ...place, problem: `the file has ${size} bytes; at most ${LARGEST_FILE} are read` }]);
-    return ok(piped.get(file) ?? readFileSync(file));
+    return ok(readFileSync(file));
   } catch (error) {
     return err([{ ...place, problem: fileProblem(error as NodeJS.ErrnoException) }]);
   }
@@ -57,7 +58,7 @@ export function readScenarioFile(
 /** Resolves a name from `lightcone list` to its file. An existing path takes precedence. */
 export function scenarioPath(name: string): string {
   const inGallery = `${scenarioFolder}/${name.replace(/\.yaml$/, "")}.yaml`;
-  return !existsSync(name) && existsSync(inGallery) ? inGallery : name;
+  return !piped.has(name) && !existsSync(name) && existsSync(inGallery) ? inGallery : name;
 }
 
 /** `first-election` of `consensus/first-election.yaml`. */
@@ -70,6 +71,8 @@ function lastPart(name: string): string {
  * its own folder is read, symbolic links followed: undefined for a path that leaves it, as for a file that is none.
  */
 export function readLessonBeside(file: string): (path: string) => string | undefined {
+  // A scenario from a pipe or a result file has no folder, so its lesson is omitted.
+  if (piped.has(file)) return () => "";
   return (path) => {
     if (isAbsolute(path) || path.includes("\\") || leaves(relative(".", path))) return undefined;
     const folder = dirname(resolve(file));

@@ -1,14 +1,20 @@
 import type { Command } from "commander";
-import { preloadPipes } from "./files.ts";
+import { piped, preloadPipes } from "./files.ts";
 import { refuseOverwrite } from "./output/overwrite.ts";
 import { addWarnings } from "./output/warnings.ts";
+import { recordInvocation } from "./results/result-record.ts";
 
 /** Adds the steps that precede every command's action. */
 export function addHooks(command: Command): void {
   command.hook("preAction", refuseOverwrite);
-  // `check` reads its pipes one at a time, and `merge` accepts none.
-  command.hook("preAction", () =>
-    preloadPipes(["check", "merge"].includes(command.name()) ? [] : command.args),
-  );
+  command.hook("preAction", () => preloadPipes(possiblePipes(command)));
+  command.hook("postAction", () => piped.clear());
+  recordInvocation(command);
   addWarnings(command);
+}
+
+function possiblePipes(command: Command): readonly string[] {
+  // `check` reads its pipes one at a time, and `merge` accepts none.
+  if (["check", "merge"].includes(command.name())) return [];
+  return command.name() === "rerun" ? command.args.slice(0, 1) : command.args;
 }

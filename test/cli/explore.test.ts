@@ -72,7 +72,7 @@ describe("lightcone model-check", () => {
   it("counts the orders that differ: one resource manager gives up, is told to abort first or last, or commits", async () => {
     write("small.yaml", twoPhase.replace("nodes: 4", "nodes: 2").replace("messages: set", "messages: once"));
     const { code, out } = await run("model-check", "small.yaml", "--count-interleavings", "--json");
-    expect({ code, ...(JSON.parse(out) as object) }).toEqual({
+    expect({ code, ...(JSON.parse(out) as object) }).toMatchObject({
       code: 0,
       title: "Two-phase commit",
       interleavings: 5,

@@ -32,6 +32,7 @@ beforeAll(async () => {
     "history.edn",
     "{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :ok :f :write :value 1}\n",
   );
+  await run(...split("sweep orders.yaml --seeds 2 --out runs.csv"));
   for (const shard of [1, 2])
     await run(...split(`sweep orders.yaml --seeds 2 --shard ${shard}/2 --out shard-${shard}.json`));
 });

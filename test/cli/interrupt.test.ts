@@ -209,7 +209,10 @@ it("an interrupted run keeps a complete earlier trace", () => {
   const { code, err } = runAfter(signalDuringRun(), ...args);
   expect([code, err]).toEqual([2, expect.stringContaining("whole.ndjson is unchanged")]);
   expect(readFileSync(join(path(), "whole.ndjson"), "utf8")).toBe(before);
-  expect(files().filter((file) => file.startsWith("whole"))).toEqual(["whole.ndjson"]);
+  expect(files().filter((file) => file.startsWith("whole"))).toEqual([
+    "whole.ndjson",
+    "whole.ndjson.meta.json",
+  ]);
 });
 
 it.each(["SIGTERM", "SIGHUP"])(
@@ -229,7 +232,11 @@ it.each(["SIGTERM", "SIGHUP"])(
     expect(runAfter(script, ...args)).toMatchObject({ code: null, signal });
     expect(readFileSync(join(path(), file), "utf8")).toBe("earlier trace");
     expect(runAlone(...args).code).toBe(0);
-    expect(files().filter((name) => name.startsWith(signal))).toEqual([file, `${file}.partial`]);
+    expect(files().filter((name) => name.startsWith(signal))).toEqual([
+      file,
+      `${file}.meta.json`,
+      `${file}.partial`,
+    ]);
   },
 );
 

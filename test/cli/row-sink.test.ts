@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from "vitest";
 import { RowSink } from "../../src/cli/results/row-sink.ts";
-import type { SweepRow } from "../../src/experiments/index.ts";
+import type { ResultRecord, SweepRow } from "../../src/experiments/index.ts";
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -14,6 +14,7 @@ it("JSON on stdout stays one object when an input error ends the sweep after the
   vi.spyOn(process.stdout, "write").mockImplementation((text) => (out += String(text)) !== "");
   const sink = new RowSink(
     { parameters: ["a"], quantities: [undefined], withCoverage: [], results: [] },
+    { engine: "test" } as ResultRecord,
     true,
     undefined,
   );

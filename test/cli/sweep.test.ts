@@ -146,7 +146,7 @@ describe("lightcone sweep", () => {
     const { code, out } = await run("sweep", "small.yaml", "--seeds", "3", "--out", "rows.csv");
     expect(code).toBe(0);
     expect(out).toContain("3, with the seeds 1 to 3, in ");
-    expect(files().filter((name) => !before.includes(name))).toEqual(["rows.csv"]);
+    expect(files().filter((name) => !before.includes(name))).toEqual(["rows.csv", "rows.csv.meta.json"]);
     expect(read("rows.csv").split("\n")).toHaveLength(1 + 3 + 1);
   });
 

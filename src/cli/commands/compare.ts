@@ -67,8 +67,8 @@ async function judgeClaims(name: string, options: ClaimsOptions, ending: Ending)
     );
   }
   if (unchecked.length > 0) code = worse(code, EXIT.unknown);
-  const { scenario } = opened.value;
-  if (json) printJson({ title: scenario.title, runs: variants, unchecked, ended: ending.why });
+  const { scenario, record } = opened.value;
+  if (json) printJson({ title: scenario.title, ...record, runs: variants, unchecked, ended: ending.why });
   else if (variants.length > 0) tell(describe(scenario, variants, unchecked), false);
   if (ending.why === undefined) return code;
   tell(

@@ -32,14 +32,14 @@ async function exportFile(name: string, options: ExportOptions, ending: Ending):
   if (format === undefined) return printInputErrors([unknownFormat(options.format)], false);
   const opened = await ending.startUp(() => openRun(name, options));
   if (!opened.ok) return printInputErrors(opened.error, false);
-  const { scenario, limits, saved } = opened.value;
+  const { scenario, limits, record, saved } = opened.value;
   const target = options.out === undefined ? undefined : Target.open("--out", options.out);
   if (target?.ok === false) return printInputErrors([target.error], false);
   try {
     const run = createRun(scenario, { ...limits, record: "full", trace: "full" });
     const { outcome } = await complete(run, limits.shouldStop, ending);
     const facts = exportFactsOf(run, outcome);
-    await writeExport(target?.value, (some) => exportParts(format, some), { run, outcome }, ending);
+    await writeExport(target?.value, (some) => exportParts(format, some), { run, outcome, record }, ending);
     if (saved !== undefined && facts.fingerprint !== undefined) warnOfOther(saved, facts.fingerprint);
     if (ending.why !== undefined) {
       // For a larger run, `writeExport` has said which events the file covers.

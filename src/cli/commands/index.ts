@@ -160,6 +160,12 @@ export const COMMAND_GROUPS: readonly {
         load: async () => (await import("./validate.ts")).defineValidate,
       },
       {
+        name: "rerun",
+        summary: "Compute a result file again from what it records",
+        examples: ["rerun runs.csv --out again.csv"],
+        load: async () => (await import("./rerun.ts")).defineRerun,
+      },
+      {
         name: "export",
         summary: "Export a run to Perfetto, OpenTelemetry and other formats",
         examples: ["export consensus/first-election --format perfetto --out trace.json"],

@@ -8,9 +8,9 @@ import {
   formatHeld,
   MOST_RUNS,
   planOptimization,
-  provenanceOf,
   readCondition,
   RESERVED_BY_CONDITION,
+  resultRecordOf,
   settingText,
   type CheapestResult,
   type OptimizationQuestion,
@@ -28,8 +28,9 @@ import { printInputErrors, printJson, tell, thousands } from "../output/print.ts
 import { parseVariation, settingsOption } from "../options/settings.ts";
 import { readSource } from "../input/sweep-source.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common.ts";
+import type { Invoked } from "../results/result-record.ts";
 
-interface CheapestOptions extends OptimizationQuestion {
+interface CheapestOptions extends OptimizationQuestion, Invoked {
   readonly timeLimit?: string;
   readonly workers: number;
   readonly json?: boolean;
@@ -97,7 +98,7 @@ async function cheapest(name: string, options: CheapestOptions): Promise<ExitCod
   if (json)
     printJson({
       title,
-      ...provenanceOf(asked.value),
+      ...resultRecordOf(asked.value, options, "1 to the number of runs of each combination"),
       ...toJson(options, result),
       missedFaultRuns,
       ...(ended === undefined ? {} : { ended }),

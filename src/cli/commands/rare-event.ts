@@ -3,10 +3,10 @@ import { counted, formatInstant, formatPercent, seedProblem, type InputError } f
 import {
   CONFIDENCE,
   prepareRare,
-  provenanceOf,
   rareDocument,
   RareSearch,
   RESERVED_BY_RARE,
+  resultRecordOf,
   type RareQuestion,
   type RareResult,
 } from "../../experiments/index.ts";
@@ -26,8 +26,9 @@ import { settingsOption, type Settings } from "../options/settings.ts";
 import { readSource } from "../input/sweep-source.ts";
 import { Target } from "../output/atomic-file.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common.ts";
+import { withEngineComment, type Invoked } from "../results/result-record.ts";
 
-interface RareOptions extends RareQuestion {
+interface RareOptions extends RareQuestion, Invoked {
   readonly set: Settings;
   readonly precision: number;
   readonly maxRuns: number;
@@ -112,12 +113,13 @@ async function rare(name: string, options: RareOptions): Promise<ExitCode> {
   const wallMs = Math.round(performance.now() - startMs);
   const result = search.result();
   const { path } = result;
-  if (out !== undefined && path !== undefined) Target.save("--out", out, rareDocument(prepared.value, path));
+  if (out !== undefined && path !== undefined)
+    Target.save("--out", out, withEngineComment(rareDocument(prepared.value, path)));
   const { title } = prepared.value.scenario;
   if (json)
     printJson({
       title,
-      ...provenanceOf(source.value),
+      ...resultRecordOf(source.value, options, `derived from ${prepared.value.seed}`),
       ...question,
       seed: prepared.value.seed,
       ...result,

@@ -6,15 +6,18 @@ import { readLimits, type LimitOptions, type Limits } from "../options/limits.ts
 import { openScenario } from "./open-scenario.ts";
 import type { SavedFingerprint } from "./saved-fingerprint.ts";
 import { settingsOption, type Settings } from "../options/settings.ts";
+import type { Invoked } from "../results/result-record.ts";
+import { resultRecordOf, type ResultRecord } from "../../experiments/index.ts";
 
 /** Flags of every command that computes one run. */
-export interface RunFlags extends LimitOptions {
+export interface RunFlags extends LimitOptions, Invoked {
   readonly set: Settings;
 }
 
 export interface OpenedRun {
   readonly scenario: Scenario;
   readonly limits: Limits;
+  readonly record: ResultRecord;
   /** The fingerprint that a saved run expects; none when flags ask for another run. */
   readonly saved?: SavedFingerprint;
 }
@@ -41,11 +44,12 @@ export function openRun(
   const reserved = flags.seed === undefined ? {} : { seed: "--seed overrides it" };
   const opened = openScenario(name, flags.set, { reserved, overrides });
   if (!opened.ok) return opened;
-  const { scenario, saved } = opened.value;
+  const { scenario, source, saved } = opened.value;
   const limits = readLimits(flags, scenario);
   if (!limits.ok) return limits;
   const isOther =
     flags.set.length + overrides.length > 0 || flags.seed !== undefined || flags.until !== undefined;
-  const value = { scenario, limits: limits.value };
+  const record = resultRecordOf(source, flags, flags.seed ?? scenario.seed);
+  const value = { scenario, limits: limits.value, record };
   return { ok: true, value: saved === undefined || isOther ? value : { ...value, saved } };
 }

@@ -5,6 +5,7 @@ import {
   findIgnoredParts,
   findSettingConflicts,
   parseScenario,
+  standaloneText,
   type LaterSettings,
   type Scenario,
 } from "../../scenario/index.ts";
@@ -23,6 +24,8 @@ import type { SavedFingerprint } from "./saved-fingerprint.ts";
 import type { Settings } from "../options/settings.ts";
 
 export interface Opened {
+  /** The scenario before any settings, for the record of a result. */
+  readonly source: Pick<SweepSource, "file" | "text">;
   readonly scenario: Scenario;
   /** Of a run that was saved with the fingerprint of its end, before settings. */
   readonly saved?: SavedFingerprint;
@@ -56,7 +59,9 @@ export function openScenario(
   let opened: Result<Opened, readonly InputError[]>;
   if (saved === undefined) {
     const scenario = parseScenario(bytes, file, { set, readLesson: readLessonBeside(file) });
-    opened = scenario.ok ? ok({ scenario: scenario.value }) : scenario;
+    const text = decodeDocument(bytes, file);
+    if (!scenario.ok) return scenario;
+    opened = text.ok ? ok({ scenario: scenario.value, source: { file, text: text.value } }) : text;
   } else opened = saved.ok ? ofSaved(saved.value, set) : saved;
   if (!opened.ok) return opened;
   const conflicts = checkSettings({ file, text: opened.value.scenario.text, set: settings }, later);
@@ -98,7 +103,8 @@ function ofSaved(saved: SavedRun, settings: Settings): Result<Opened, readonly I
   if (!shown.ok) return shown;
   const { scenario, notice } = shown.value;
   const { fingerprint, engine } = saved;
-  const known = fingerprint === undefined ? {} : { saved: { fingerprint, engine } };
+  const source = { file: scenario.file, text: standaloneText(scenario, scenario.seed) };
+  const known = fingerprint === undefined ? { source } : { source, saved: { fingerprint, engine } };
   if (notice !== undefined) tell(notice, true);
   if (settings.length === 0) return { ok: true, value: { scenario, ...known } };
   const set = parseScenario(scenario.text, scenario.file, { set: settings, original: scenario.original });

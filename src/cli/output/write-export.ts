@@ -6,6 +6,14 @@ import { PREFIX_EVENTS, replayPrefix } from "./interrupted-run.ts";
 import { markPartial, refusePartial, unmarkPartial } from "./partial-result.ts";
 import { tell } from "./print.ts";
 import type { Target } from "./atomic-file.ts";
+import type { ResultRecord } from "../../experiments/index.ts";
+import { writeSidecar } from "../results/result-record.ts";
+
+export interface ExportedRun {
+  readonly run: Run;
+  readonly outcome: Advance;
+  readonly record: ResultRecord;
+}
 
 /**
  * Writes the parts of a file to the target, or to stdout at the pace of its reader. After a signal, a large run is replaced by its
@@ -15,7 +23,7 @@ import type { Target } from "./atomic-file.ts";
 export async function writeExport(
   target: Target | undefined,
   partsOf: (facts: ExportFacts) => Generator<string>,
-  { run, outcome }: { readonly run: Run; readonly outcome: Advance },
+  { run, outcome, record }: ExportedRun,
   ending: Ending,
 ): Promise<void> {
   const file = target?.regularFile;
@@ -59,5 +67,7 @@ export async function writeExport(
     else tell("The output was cut off while it was being written, so it may not be a valid file.", true);
   }
   target?.finish();
-  if (file !== undefined) (isPartial ? markPartial : unmarkPartial)(file);
+  if (file === undefined) return;
+  (isPartial ? markPartial : unmarkPartial)(file);
+  writeSidecar(file, record);
 }

@@ -4,6 +4,7 @@ import {
   csvRows,
   rowObject,
   unitsOf,
+  type ResultRecord,
   type SweepColumns,
   type SweepRow,
 } from "../../experiments/index.ts";
@@ -12,12 +13,14 @@ import type { Target } from "../output/atomic-file.ts";
 /** The rows of a sweep, written as CSV or as one JSON object while they come. Without a target they go to stdout. */
 export class RowSink {
   readonly #columns: SweepColumns;
+  readonly #record: ResultRecord;
   readonly #json: boolean;
   readonly #target: Target | undefined;
   #isFirst = true;
 
-  constructor(columns: SweepColumns, json: boolean, target?: Target) {
+  constructor(columns: SweepColumns, record: ResultRecord, json: boolean, target?: Target) {
     this.#columns = columns;
+    this.#record = record;
     this.#json = json;
     this.#target = target;
   }
@@ -47,8 +50,12 @@ export class RowSink {
   #before(): string {
     const isFirst = this.#isFirst;
     this.#isFirst = false;
-    if (this.#json) return isFirst ? `{"units":${JSON.stringify(unitsOf(this.#columns))},"rows":[` : ",";
-    return isFirst ? `${csvHeader(this.#columns)}\n` : "";
+    if (!isFirst) return this.#json ? "," : "";
+    if (!this.#json) return `${csvHeader(this.#columns)}\n`;
+    return JSON.stringify({ ...this.#record, units: unitsOf(this.#columns), rows: [] }).slice(
+      0,
+      -"]}".length,
+    );
   }
 
   #put(text: string): void {

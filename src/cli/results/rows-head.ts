@@ -1,9 +1,14 @@
-import { ENGINE } from "../../scenario/index.ts";
-import { type Shard, type SweepQuestion, type SweepSource } from "../../experiments/index.ts";
+import {
+  resultRecordOf,
+  type ResultRecord,
+  type Shard,
+  type SweepQuestion,
+  type SweepSource,
+} from "../../experiments/index.ts";
+import type { Invoked } from "./result-record.ts";
 
 /** What the rows of a file follow from. */
-export interface RowsHead {
-  readonly engine: string;
+export interface RowsHead extends ResultRecord {
   readonly shard: Shard;
   /** The scenario with the settings of `--set`. */
   readonly source: SweepSource;
@@ -13,10 +18,15 @@ export interface RowsHead {
 /** A sweep that is not divided is the only one of its shards. */
 const WHOLE: Shard = { number: 1, of: 1 };
 
-export function headOf(source: SweepSource, question: SweepQuestion, shard = WHOLE): RowsHead {
+export function headOf(source: SweepSource, question: SweepQuestion & Invoked, shard = WHOLE): RowsHead {
   const { vary, set, metric, seeds, precision, maxRuns, confidence, baseline } = question;
   const own = { vary, set, metric, seeds, precision, maxRuns, confidence, baseline };
-  return { engine: ENGINE, shard, source, question: own };
+  const usedSeeds = `1 to ${precision === undefined ? seeds : "the number of runs of each combination"}`;
+  return { ...resultRecordOf(source, question, usedSeeds), shard, source, question: own };
+}
+
+export function recordOf({ engine, file, scenario, set, seeds, rerun }: RowsHead): ResultRecord {
+  return { engine, file, scenario, set, seeds, rerun };
 }
 
 const OTHERS = ["seeds", "precision", "confidence", "baseline"] as const;

@@ -1,9 +1,9 @@
 import type { InputError } from "../../base/index.ts";
 import {
   parquetTable,
-  provenanceOf,
   ROWS_PER_BATCH,
   type ReadySweep,
+  type ResultRecord,
   type SweepRow,
 } from "../../experiments/index.ts";
 import { pollSignals } from "../cancellation.ts";
@@ -11,6 +11,7 @@ import { takeRows, type KnownRows } from "./known-rows.ts";
 import { RowSink } from "./row-sink.ts";
 import { OutsideError } from "../io-error.ts";
 import { Target } from "../output/atomic-file.ts";
+import { writeSidecar } from "./result-record.ts";
 
 const ENDINGS = [".csv", ".json", ".parquet"];
 
@@ -30,7 +31,8 @@ export function checkTableName(out: string): InputError | undefined {
  */
 export async function writeTable(
   out: string,
-  { columns, source }: ReadySweep,
+  { columns }: ReadySweep,
+  record: ResultRecord,
   rows: KnownRows | undefined,
   shouldStop: (batchSize: number) => boolean,
 ): Promise<boolean> {
@@ -47,12 +49,12 @@ export async function writeTable(
   }
   const sink = out.endsWith(".parquet")
     ? undefined
-    : new RowSink(columns, out.endsWith(".json"), target.value);
-  if (sink === undefined)
-    target.value.write(await parquetTable(columns, batches(), provenanceOf(source), source.text));
+    : new RowSink(columns, record, out.endsWith(".json"), target.value);
+  if (sink === undefined) target.value.write(await parquetTable(columns, batches(), record));
   else for await (const batch of batches()) sink.write(batch);
   if (isStopped) target.value.abandon();
   else if (sink === undefined) target.value.finish();
   else sink.close();
+  if (!isStopped) writeSidecar(out, record);
   return !isStopped;
 }

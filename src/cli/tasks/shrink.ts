@@ -1,10 +1,12 @@
 import { ok, type InputError, type Result } from "../../base/index.ts";
 import { shrinkFailure, type Failure } from "../../experiments/index.ts";
-import { openScenario } from "../input/open-scenario.ts";
+import { openScenario, type Opened } from "../input/open-scenario.ts";
 import type { Settings } from "../options/settings.ts";
 
 export interface Shrunk {
   readonly title: string;
+  readonly source: Opened["source"];
+  readonly seed: string;
   readonly failure: Failure;
 }
 
@@ -15,8 +17,8 @@ export default function shrinkFile(
 ): Result<Shrunk, readonly InputError[]> {
   const opened = openScenario(file, set);
   if (!opened.ok) return opened;
-  const { scenario } = opened.value;
-  const { title } = scenario;
-  const shrunk = shrinkFailure(scenario, maxRuns, (failure) => publish({ title, failure }));
-  return shrunk.ok ? ok({ title, failure: shrunk.value }) : shrunk;
+  const { scenario, source } = opened.value;
+  const { title, seed } = scenario;
+  const shrunk = shrinkFailure(scenario, maxRuns, (failure) => publish({ title, source, seed, failure }));
+  return shrunk.ok ? ok({ title, source, seed, failure: shrunk.value }) : shrunk;
 }

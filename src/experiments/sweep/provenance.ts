@@ -12,7 +12,28 @@ export interface Provenance {
   readonly set: Readonly<Record<string, string>>;
 }
 
-/** `set`: the settings that somebody gave, where those of `source` hold more. */
-export function provenanceOf({ file, text, set }: SweepSource, given = set): Provenance {
-  return { engine: ENGINE, file, scenario: hashValue([text, given]), set: Object.fromEntries(given) };
+export function provenanceOf({ file, text, set }: SweepSource): Provenance {
+  return { engine: ENGINE, file, scenario: hashValue([text, set]), set: Object.fromEntries(set) };
+}
+
+/** A CLI command with the flags that determine its result, each as `--flag` or `--flag=value`. */
+export interface Invocation {
+  readonly command: string;
+  readonly flags: readonly string[];
+}
+
+/** What a result file records about its origin. `lightcone rerun` needs nothing else. */
+export interface ResultRecord extends Provenance {
+  /** The seeds of the runs, such as `1 to 10`. */
+  readonly seeds: string;
+  /** `text` is the scenario before the flags apply. */
+  readonly rerun: Invocation & Pick<SweepSource, "file" | "text">;
+}
+
+export function resultRecordOf(
+  { file, text }: Pick<SweepSource, "file" | "text">,
+  { set, invocation }: { readonly set: SweepSource["set"]; readonly invocation: Invocation },
+  seeds: string,
+): ResultRecord {
+  return { ...provenanceOf({ file, text, set }), seeds, rerun: { ...invocation, file, text } };
 }

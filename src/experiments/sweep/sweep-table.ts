@@ -1,5 +1,5 @@
 import type { ColumnSource } from "hyparquet-writer";
-import type { Provenance } from "./provenance.ts";
+import type { ResultRecord } from "./provenance.ts";
 import { quantitiesOf, tableColumns, unitsOf, type SweepColumns } from "./sweep-columns.ts";
 import type { SweepRow } from "./sweep.ts";
 
@@ -18,8 +18,7 @@ export const ROWS_PER_BATCH = 5_000;
 export async function parquetTable(
   columns: SweepColumns,
   batches: Iterable<readonly SweepRow[]> | AsyncIterable<readonly SweepRow[]>,
-  provenance: Provenance,
-  text: string,
+  record: ResultRecord,
 ): Promise<Uint8Array<ArrayBuffer>> {
   const [{ ByteWriter }, { ParquetWriter }, { schemaFromColumnData }] = await Promise.all([
     import("hyparquet-writer/src/bytewriter.js"),
@@ -34,9 +33,9 @@ export async function parquetTable(
       nullable: true,
     }));
   const kvMetadata = [
-    { key: "lightcone", value: JSON.stringify(provenance) },
+    { key: "lightcone", value: JSON.stringify(record) },
     { key: "units", value: JSON.stringify(unitsOf(columns)) },
-    { key: "scenario", value: text },
+    { key: "scenario", value: record.rerun.text },
   ];
   const writer = new ByteWriter();
   const schema = schemaFromColumnData({ columnData: toColumns([]) });

@@ -6,6 +6,7 @@ import {
   MOST_RUNS,
   propertiesToFuzz,
   RESERVED_BY_FUZZ,
+  resultRecordOf,
   subjectOf,
   whyInconclusive,
   type FuzzResult,
@@ -22,8 +23,9 @@ import { searchOnThreads } from "../../execution/search-on-threads.ts";
 import { settingsOption, type Settings } from "../../options/settings.ts";
 import { Target } from "../../output/atomic-file.ts";
 import { jsonOption, scenarioArgument } from "../../options/common.ts";
+import { withEngineComment, type Invoked } from "../../results/result-record.ts";
 
-interface FuzzOptions {
+interface FuzzOptions extends Invoked {
   readonly timeLimit?: string;
   readonly maxRuns?: number;
   readonly seed: string;
@@ -75,7 +77,7 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const wrongSeed = seedProblem(seed);
   if (wrongSeed !== undefined) return printInputErrors([flagError("--seed", wrongSeed)], json);
-  const { scenario } = opened.value;
+  const { scenario, source } = opened.value;
   const subject = subjectOf(scenario);
   const { spared } = subject;
   const properties = propertiesToFuzz(subject);
@@ -93,7 +95,8 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   const { ended, wallMs } = await conductSearch(search, workers, timeUs?.value, runs);
   const result = search.result();
   if (target !== undefined) saveFirst(target.value, result);
-  if (json) printJson({ title: scenario.title, seed, ...result, judged, spared, ended, wallMs });
+  const record = resultRecordOf(source, options, `derived from ${seed}`);
+  if (json) printJson({ title: scenario.title, ...record, seed, ...result, judged, spared, ended, wallMs });
   else tell(describeFuzz(result, { title: scenario.title, seed, judged, spared, ended, wallMs }), false);
   if (result.failures.length > 0 || result.unfinished !== undefined) return EXIT.invalid;
   return ended === "interrupted" || whyInconclusive(result, judged) !== undefined ? EXIT.unknown : EXIT.valid;
@@ -129,7 +132,7 @@ function saveFirst(target: Target, { failures, unfinished }: FuzzResult): void {
     target.abandon();
     return;
   }
-  target.write(documentText(first.data));
+  target.write(withEngineComment(documentText(first.data)));
   target.finish();
 }
 

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { documentText, MOST_RUNS } from "../../../experiments/index.ts";
+import { documentText, MOST_RUNS, resultRecordOf } from "../../../experiments/index.ts";
 import { ENDED_TEXT } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { describeFailure } from "./format-fuzz.ts";
@@ -10,8 +10,9 @@ import { Target } from "../../output/atomic-file.ts";
 import type { Shrunk } from "../../tasks/shrink.ts";
 import { withTaskThread } from "../../tasks/thread.ts";
 import { jsonOption, scenarioArgument } from "../../options/common.ts";
+import { withEngineComment, type Invoked } from "../../results/result-record.ts";
 
-interface ShrinkOptions {
+interface ShrinkOptions extends Invoked {
   readonly maxRuns: number;
   readonly set: Settings;
   readonly out?: string;
@@ -29,10 +30,8 @@ export function defineShrink(command: Command, exit: (code: ExitCode) => void): 
     .action(async (file: string, options: ShrinkOptions) => exit(await shrinkFile(file, options)));
 }
 
-async function shrinkFile(
-  file: string,
-  { set, maxRuns, out, json = false }: ShrinkOptions,
-): Promise<ExitCode> {
+async function shrinkFile(file: string, options: ShrinkOptions): Promise<ExitCode> {
+  const { set, maxRuns, out, json = false } = options;
   const unwritable = out === undefined ? undefined : Target.check("--out", out);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
   let smallest: Shrunk | undefined;
@@ -47,9 +46,9 @@ async function shrinkFile(
     tell(`Stopped ${ENDED_TEXT.interrupted} before the violation was reproduced; nothing was written.`, json);
     return EXIT.unknown;
   }
-  const { title, failure } = shrunk;
-  if (out !== undefined) Target.save("--out", out, documentText(failure.data));
-  if (json) printJson({ ...failure, ended });
+  const { title, source, seed, failure } = shrunk;
+  if (out !== undefined) Target.save("--out", out, withEngineComment(documentText(failure.data)));
+  if (json) printJson({ ...resultRecordOf(source, options, seed), ...failure, ended });
   else tell([title, ...describeFailure(failure)].join("\n"), false);
   if (ended !== undefined)
     tell(`Stopped ${ENDED_TEXT.interrupted}: this is the smallest failing scenario so far.`, true);

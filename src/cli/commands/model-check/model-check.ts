@@ -3,7 +3,9 @@ import {
   countOrders,
   Exploration,
   modelCheckVerdict,
+  resultRecordOf,
   type ExplorationEnd,
+  type ResultRecord,
 } from "../../../experiments/index.ts";
 import type { Scenario } from "../../../scenario/index.ts";
 import { startUp, ENDED_TEXT, Ending, withEnding } from "../../cancellation.ts";
@@ -17,8 +19,9 @@ import { Progress } from "../../output/progress.ts";
 import { settingsOption, type Settings } from "../../options/settings.ts";
 import { Target } from "../../output/atomic-file.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
+import { withEngineComment, type Invoked } from "../../results/result-record.ts";
 
-interface ExploreOptions {
+interface ExploreOptions extends Invoked {
   readonly set: Settings;
   readonly timeLimit?: string;
   readonly maxStates: number;
@@ -59,7 +62,9 @@ async function explore(name: string, options: ExploreOptions): Promise<ExitCode>
   const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
-  if (options.countInterleavings === true) return printOrders(opened.value.scenario, forMs ?? Infinity, json);
+  const record = resultRecordOf(opened.value.source, options, opened.value.scenario.seed);
+  if (options.countInterleavings === true)
+    return printOrders(opened.value.scenario, record, forMs ?? Infinity, json);
   const unwritable = out === undefined ? undefined : Target.check("--out", out);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
   const { scenario } = opened.value;
@@ -72,10 +77,12 @@ async function explore(name: string, options: ExploreOptions): Promise<ExitCode>
     exploration.finish("interrupted");
   const wallMs = Math.round(performance.now() - startMs);
   const { counterExample } = exploration;
-  if (out !== undefined && counterExample !== undefined) Target.save("--out", out, counterExample);
+  if (out !== undefined && counterExample !== undefined)
+    Target.save("--out", out, withEngineComment(counterExample));
   if (json)
     printJson({
       title: scenario.title,
+      ...record,
       ...result,
       wallMs,
       ...(counterExample === undefined ? {} : { counterExample }),
@@ -87,7 +94,12 @@ async function explore(name: string, options: ExploreOptions): Promise<ExitCode>
 /** Steps after which orders are not counted any further: some seconds. */
 const MOST_STEPS = 2_000_000;
 
-async function printOrders(scenario: Scenario, forMs: number, json: boolean): Promise<ExitCode> {
+async function printOrders(
+  scenario: Scenario,
+  record: ResultRecord,
+  forMs: number,
+  json: boolean,
+): Promise<ExitCode> {
   const { interleavings, why } = await withEnding(async (ending) => {
     const found = await ending.attempt(() => countAllOrders(scenario), performance.now() + forMs);
     return (
@@ -97,7 +109,7 @@ async function printOrders(scenario: Scenario, forMs: number, json: boolean): Pr
       }
     );
   });
-  if (json) printJson({ title: scenario.title, interleavings, why });
+  if (json) printJson({ title: scenario.title, ...record, interleavings, why });
   else if (interleavings === null) tell(`The number of interleavings is unknown: ${why!}`, false);
   else
     tell(

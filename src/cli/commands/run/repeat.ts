@@ -3,9 +3,9 @@ import {
   asMetricErrors,
   CONFIDENCE,
   isPassingSelfCheck,
-  provenanceOf,
   readCombination,
   Replication,
+  resultRecordOf,
   sweepColumns,
   unitsOf,
   withMetrics,
@@ -29,8 +29,9 @@ import { formatCondition, printInputErrors, printJson, tell, thousands } from ".
 import type { Settings } from "../../options/settings.ts";
 import { readSource } from "../../input/sweep-source.ts";
 import { explainExitCode } from "../sweep/format-sweep.ts";
+import type { Invoked } from "../../results/result-record.ts";
 
-export interface RepeatOptions {
+export interface RepeatOptions extends Invoked {
   readonly seeds?: number;
   readonly precision?: number;
   readonly confidence?: number;
@@ -78,8 +79,7 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
     const { ended, wallMs, missedFaultRuns } = conducted;
     printJson({
       title: scenario.value.title,
-      ...provenanceOf(asked.value, options.set),
-      seeds: seedsOf(result),
+      ...resultRecordOf(asked.value, options, seedsOf(result)),
       units: unitsOf(columns),
       ...result,
       missedFaultRuns,

@@ -148,7 +148,7 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
   const json = options.json === true;
   const opened = await ending.startUp(() => openMeasured(name, options));
   if (!opened.ok) return printInputErrors(opened.error, json);
-  const { scenario, limits, saved } = opened.value;
+  const { scenario, limits, record, saved } = opened.value;
   const traceProblem = options.trace === undefined ? undefined : checkTraceFile(options.trace);
   if (traceProblem !== undefined) return printInputErrors([traceProblem], json);
   // The warnings of a large scenario take too long to compute after a signal.
@@ -170,7 +170,9 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
   const result = evaluated ?? totalsOf(simulation, outcome === "done");
   const coversWholeRun = outcome === "done" && evaluated !== undefined;
   const unwritten =
-    options.trace === undefined ? undefined : await writeTrace(options.trace, simulation, outcome, ending);
+    options.trace === undefined
+      ? undefined
+      : await writeTrace(options.trace, { run: simulation, outcome, record }, ending);
   if (unwritten !== undefined) return printInputErrors([unwritten], json);
   for (const line of formatWarnings(warnings)) tell(line, true);
   const untriggered = coversWholeRun ? untriggeredSettings(scenario, simulation.cluster, warnings) : [];
@@ -182,6 +184,7 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
   if (json)
     printJson({
       ...result,
+      ...record,
       warnings,
       untriggered,
       ...(steady === undefined ? {} : { steadyState: steady }),

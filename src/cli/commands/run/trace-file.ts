@@ -1,11 +1,10 @@
 import type { InputError } from "../../../base/index.ts";
 import { EventKind } from "../../../runtime/index.ts";
 import { NO_CAUSE, NO_NODE } from "../../../kernel/index.ts";
-import type { Advance, Run } from "../../../scenario/index.ts";
 import { exportParts, joinedParts, type ExportFacts } from "../../../session/index.ts";
 import type { Ending } from "../../cancellation.ts";
 import { Target } from "../../output/atomic-file.ts";
-import { writeExport } from "../../output/write-export.ts";
+import { writeExport, type ExportedRun } from "../../output/write-export.ts";
 
 const KIND_NAMES = new Map<number, string>(Object.entries(EventKind).map(([name, kind]) => [kind, name]));
 
@@ -29,15 +28,14 @@ export function checkTraceFile(file: string): InputError | undefined {
 /** Writes every event of a run; the file appears only when it is valid. */
 export async function writeTrace(
   file: string,
-  run: Run,
-  outcome: Advance,
+  exported: ExportedRun,
   ending: Ending,
 ): Promise<InputError | undefined> {
   const target = Target.open("--trace", file);
   if (!target.ok) return target.error;
   const partsOf = (facts: ExportFacts): Generator<string> =>
     file.endsWith(".json") ? exportParts("perfetto", facts) : joinedParts(traceLines(facts));
-  await writeExport(target.value, partsOf, { run, outcome }, ending);
+  await writeExport(target.value, partsOf, exported, ending);
   return undefined;
 }
 

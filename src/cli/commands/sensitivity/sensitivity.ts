@@ -3,8 +3,8 @@ import type { InputError } from "../../../base/index.ts";
 import {
   asMetricErrors,
   CONFIDENCE,
-  provenanceOf,
   readCombination,
+  resultRecordOf,
   Sensitivity,
   withMetrics,
   type Factor,
@@ -23,8 +23,9 @@ import { describeSensitivity } from "./format-sensitivity.ts";
 import { settingsOption, type Settings } from "../../options/settings.ts";
 import { readSource } from "../../input/sweep-source.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
+import type { Invoked } from "../../results/result-record.ts";
 
-interface SensitivityOptions {
+interface SensitivityOptions extends Invoked {
   readonly vary: readonly Factor[];
   readonly set: Settings;
   readonly metric: readonly string[];
@@ -101,7 +102,7 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
   if (json)
     printJson({
       title,
-      ...provenanceOf(source.value, set),
+      ...resultRecordOf(source.value, options, `${seeds} for each trajectory and sample, numbered from 1`),
       factors: plan.factors,
       confidence,
       units: { metrics: Object.fromEntries(metrics.map((one) => [one, unitOfMetric(one) || "number"])) },

@@ -10,6 +10,7 @@ import { RowSink } from "../../results/row-sink.ts";
 import { ShardFiles } from "../../results/shard-files.ts";
 import { checkTableName, writeTable } from "../../results/write-table.ts";
 import { jsonOption } from "../../options/common.ts";
+import { recordOf } from "../../results/rows-head.ts";
 
 interface MergeOptions {
   readonly out?: string;
@@ -41,10 +42,11 @@ async function merge(
   const shards = await ending.startUp(() => ShardFiles.open(files));
   if (!shards.ok) return printInputErrors(shards.error, json);
   const { source, question } = shards.value.head;
+  const record = recordOf(shards.value.head);
   const prepared = await ending.startUp(() => readySweep(source, question));
   if (!prepared.ok) return printInputErrors(prepared.error, json);
   const { columns, cells } = prepared.value;
-  const sink = rows ? new RowSink(columns, json) : undefined;
+  const sink = rows ? new RowSink(columns, record, json) : undefined;
   const known = shards.value.rows();
   const stop = (): ExitCode => {
     sink?.close();
@@ -70,13 +72,14 @@ async function merge(
   sink?.close();
   if (
     out !== undefined &&
-    !(await writeTable(out, prepared.value, shards.value.rows(), () => ending.why !== undefined))
+    !(await writeTable(out, prepared.value, record, shards.value.rows(), () => ending.why !== undefined))
   )
     return stop();
   for (const line of formatWarnings(found.warnings())) tell(line, true);
   return reportSweep(
     prepared.value,
     question,
+    record,
     { code, missedFaultRuns: found.missedFaultRuns },
     { rows, json },
   );

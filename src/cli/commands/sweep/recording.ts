@@ -4,7 +4,7 @@ import { ROWS_PER_BATCH, type ReadySweep, type SweepRow } from "../../../experim
 import { ENDED_TEXT, Ending } from "../../cancellation.ts";
 import { markPartial, refusePartial, unmarkPartial } from "../../output/partial-result.ts";
 import { isCutInHeader, isWrittenToEnd, RowsReader, RowsWriter } from "../../results/rows-file.ts";
-import { differencesOf, type RowsHead } from "../../results/rows-head.ts";
+import { differencesOf, recordOf, type RowsHead } from "../../results/rows-head.ts";
 import { writeTable } from "../../results/write-table.ts";
 import { OutsideError, unwritable } from "../../io-error.ts";
 import { Target } from "../../output/atomic-file.ts";
@@ -76,7 +76,7 @@ export class Recording {
     if (rows?.ok === false) throw new OutsideError(rows.error);
     const shouldStop = (batchSize: number): boolean =>
       batchSize === ROWS_PER_BATCH && Ending.abandonIfOverdue();
-    if (await writeTable(this.#out, sweep, rows?.value, shouldStop)) return undefined;
+    if (await writeTable(this.#out, sweep, recordOf(this.#head), rows?.value, shouldStop)) return undefined;
     return `Stopped ${ENDED_TEXT.interrupted}: ${this.#out} was not written, because the table is too large to finish in time.`;
   }
 

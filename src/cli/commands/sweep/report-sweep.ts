@@ -1,9 +1,9 @@
 import {
-  provenanceOf,
   quantitiesOf,
   unitsOf,
   type CellResult,
   type ReadySweep,
+  type ResultRecord,
   type SweepColumns,
   type SweepQuestion,
 } from "../../../experiments/index.ts";
@@ -13,8 +13,9 @@ import { explainExitCode, describeSweep, type SweepCourse } from "./format-sweep
 
 /** Tells what a sweep found: for people, as JSON, or not at all where its rows were printed; and gives its exit code. */
 export function reportSweep(
-  { title, untilUs, violations, source, cells, columns }: ReadySweep,
+  { title, untilUs, violations, cells, columns }: ReadySweep,
   question: SweepQuestion,
+  record: ResultRecord,
   course: SweepCourse,
   as: { readonly json?: boolean; readonly rows?: boolean },
 ): ExitCode {
@@ -22,7 +23,7 @@ export function reportSweep(
   if (as.rows !== true && as.json === true)
     printJson({
       title,
-      ...provenanceOf(source, question.set),
+      ...record,
       ...toJson(question, columns, results, course),
     });
   else if (as.rows !== true) tell(describeSweep({ title, untilUs }, question, results, course), false);

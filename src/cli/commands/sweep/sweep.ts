@@ -5,6 +5,7 @@ import {
   readySweep,
   ShardRuns,
   type ReadySweep,
+  type ResultRecord,
   type Shard,
   type SweepQuestion,
 } from "../../../experiments/index.ts";
@@ -26,7 +27,7 @@ import { connectPool } from "../../redis/pool.ts";
 import { redisOption } from "../../redis/redis-option.ts";
 import { reportSweep } from "./report-sweep.ts";
 import { DamagedRowsError } from "../../results/rows-file.ts";
-import { headOf } from "../../results/rows-head.ts";
+import { headOf, recordOf } from "../../results/rows-head.ts";
 import { RowSink } from "../../results/row-sink.ts";
 import { parseSetting, settingsOption } from "../../options/settings.ts";
 import { shardOption } from "../../options/shard-option.ts";
@@ -35,6 +36,7 @@ import { unusedFlags } from "../../options/unused-flags.ts";
 import { readVaried, sampleOption, varyOption, type VariedText } from "../../options/vary-option.ts";
 import { checkTableName } from "../../results/write-table.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
+import type { Invoked } from "../../results/result-record.ts";
 
 export function defineSweep(command: Command, exit: (code: ExitCode) => void): void {
   command
@@ -79,7 +81,7 @@ export function defineSweep(command: Command, exit: (code: ExitCode) => void): v
     .action(async (file: string, flags: SweepFlags) => exit(await sweep(file, flags, command)));
 }
 
-interface SweepOptions extends SweepQuestion {
+interface SweepOptions extends SweepQuestion, Invoked {
   readonly shard?: Shard;
   readonly timeLimit?: string;
   readonly workers: number;
@@ -122,15 +124,15 @@ async function sweep(name: string, flags: SweepFlags, command: Command): Promise
     deadlineMs,
   );
   if (!prepared.ok) return printInputErrors(prepared.error, json);
-  const recording =
-    out === undefined ? undefined : Recording.open(out, headOf(source.value, options, shard), resume);
+  const head = headOf(source.value, options, shard);
+  const recording = out === undefined ? undefined : Recording.open(out, head, resume);
   if (recording?.ok === false) return printInputErrors(recording.error, json);
   const leftMs = (): number | undefined => deadlineMs && Math.max(0, deadlineMs - performance.now());
   const executor =
     redis === undefined ? undefined : await withEnding((ending) => connectPool(redis, ending), leftMs());
   if (executor?.ok === false) return printInputErrors([executor.error], json);
   try {
-    return await carryOut(prepared.value, options, recording?.value, {
+    return await carryOut(prepared.value, options, recordOf(head), recording?.value, {
       executor: executor?.value,
       forMs: leftMs(),
     });
@@ -143,12 +145,13 @@ async function sweep(name: string, flags: SweepFlags, command: Command): Promise
 async function carryOut(
   prepared: ReadySweep,
   options: SweepOptions,
+  record: ResultRecord,
   recording: Recording | undefined,
   means: Pick<Means, "executor" | "forMs">,
 ): Promise<ExitCode> {
   const { json = false, rows, shard, vary, seeds, workers } = options;
   const { cells, columns, source } = prepared;
-  const sink = rows === true ? new RowSink(columns, json) : undefined;
+  const sink = rows === true ? new RowSink(columns, record, json) : undefined;
   const conducted = await conduct(shard === undefined ? cells : new ShardRuns(vary, seeds, shard), source, {
     ...means,
     workers,
@@ -173,7 +176,13 @@ async function carryOut(
   if (ended === undefined) recording?.remove();
   if (ended === "time") recording?.end();
   if (ended !== undefined && recording?.left !== undefined) tell(recording.left, true);
-  return reportSweep(prepared, options, ended === undefined ? conducted : { ...conducted, ended }, options);
+  return reportSweep(
+    prepared,
+    options,
+    record,
+    ended === undefined ? conducted : { ...conducted, ended },
+    options,
+  );
 }
 
 /** The exit code of a shard says whether it is complete; `merge` gives that of the runs. */

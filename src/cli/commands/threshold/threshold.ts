@@ -9,14 +9,15 @@ import {
   MOST_RUNS,
   parseRange,
   planThreshold,
-  provenanceOf,
   RANGE_FORMS,
   readCondition,
   RESERVED_BY_CONDITION,
+  resultRecordOf,
   USUAL_PRECISION,
   USUAL_RUNS,
   USUAL_SHARE,
   type BoundaryQuestion,
+  type ResultRecord,
   type ValueRange,
 } from "../../../experiments/index.ts";
 import { describeBoundary } from "./format-threshold.ts";
@@ -37,8 +38,9 @@ import { settingsOption } from "../../options/settings.ts";
 import { readSource } from "../../input/sweep-source.ts";
 import { Target } from "../../output/atomic-file.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
+import { writeSidecar, type Invoked } from "../../results/result-record.ts";
 
-export interface BoundaryOptions extends BoundaryQuestion {
+export interface BoundaryOptions extends BoundaryQuestion, Invoked {
   readonly timeLimit?: string;
   readonly workers: number;
   readonly json?: boolean;
@@ -105,21 +107,22 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
   const { errors, ended, wallMs, missedFaultRuns } = await conduct(search, source, { workers, forMs });
   if (errors !== undefined) return printInputErrors(asThresholdErrors(errors, options, condition), json);
   const result = search.result();
+  const record = resultRecordOf(asked.value, options, `1 to ${result.runs}, each used once`);
   const command = boundaryCommand(name, options);
   if (out !== undefined && result.runs === 0) tell(`No run finished; ${out} was not written.`, true);
-  else if (out !== undefined) saveTable(out, boundaryTable(options.vary, result), ended === undefined);
+  else if (out !== undefined)
+    saveTable(out, boundaryTable(options.vary, result), record, ended === undefined);
   const { scenario } = plan.value;
   if (json)
     printJson({
       title: scenario.title,
-      ...provenanceOf(asked.value),
+      ...record,
       parameter: options.vary[0],
       range: options.vary[1],
       condition: condition.text,
       probability: plan.value.plan.share,
       ...result,
       missedFaultRuns,
-      seeds: `1 to ${result.runs}, each used once`,
       ...(ended === undefined ? {} : { ended }),
       wallMs,
       workers,
@@ -141,10 +144,11 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
   return isKnown ? EXIT.valid : EXIT.unknown;
 }
 
-function saveTable(out: string, table: string, isComplete: boolean): void {
+function saveTable(out: string, table: string, record: ResultRecord, isComplete: boolean): void {
   const refusal = isComplete ? undefined : refusePartial(out);
   if (refusal !== undefined) return tell(refusal, true);
   Target.save("--out", out, table);
+  writeSidecar(out, record);
   if (isComplete) return unmarkPartial(out);
   markPartial(out);
   tell(`${out} has only the runs that finished.`, true);

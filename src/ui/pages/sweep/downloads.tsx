@@ -4,9 +4,9 @@ import {
   csvHeader,
   csvRows,
   parquetTable,
-  provenanceOf,
   rowObject,
   unitsOf,
+  type ResultRecord,
 } from "../../../experiments/index.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { saveFile } from "../../shared/components/save-file.ts";
@@ -18,10 +18,11 @@ interface Props {
   readonly sweep: Sweep;
   /** Makes the same rows. */
   readonly command: string;
+  readonly record: ResultRecord;
 }
 
 /** One row a run, as far as they are done. */
-export function Downloads({ document, sweep, command }: Props): ReactNode {
+export function Downloads({ document, sweep, command, record }: Props): ReactNode {
   const { runs, prepared } = sweep;
   if (runs === undefined || prepared === undefined) return null;
   const { columns } = runs;
@@ -30,7 +31,7 @@ export function Downloads({ document, sweep, command }: Props): ReactNode {
   const save = (ending: string, content: BlobPart): void =>
     saveFile(`${name}.sweep.${ending}`, new Blob([content]));
   const csv = (): void => {
-    const { engine, scenario } = provenanceOf(source);
+    const { engine, scenario } = record;
     const from = csvLine([engine, scenario]);
     const lines = csvRows(columns, runs.rows).map((line) => `${line},${from}\n`);
     save("csv", `${csvHeader(columns)},engine,scenario\n${lines.join("")}`);
@@ -39,11 +40,11 @@ export function Downloads({ document, sweep, command }: Props): ReactNode {
     const rows = runs.rows.map((row) => rowObject(columns, row));
     save(
       "json",
-      `${JSON.stringify({ title: document.title, ...provenanceOf(source), command, units: unitsOf(columns), rows }, undefined, 1)}\n`,
+      `${JSON.stringify({ title: document.title, ...record, command, units: unitsOf(columns), rows }, undefined, 1)}\n`,
     );
   };
   const parquet = async (): Promise<void> =>
-    save("parquet", await parquetTable(columns, [runs.rows], provenanceOf(source), source.text));
+    save("parquet", await parquetTable(columns, [runs.rows], record));
   const forms = [
     ["CSV", csv],
     ["Parquet", () => void parquet()],

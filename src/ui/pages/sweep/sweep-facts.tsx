@@ -10,7 +10,7 @@ import { METHOD_WORDS } from "./sample/choose-sample.tsx";
 import { readSample } from "./sample/read-sample.ts";
 import { forecastText } from "./time-left.ts";
 import type { SweepAddress } from "../../views/experiments/sweep-address.ts";
-import { sweepCommand } from "./sweep-command.ts";
+import { sweepCommand, sweepRecord } from "./sweep-command.ts";
 import type { SweptDocument } from "./use-document.ts";
 import type { Sweep } from "./use-sweep.ts";
 
@@ -66,7 +66,7 @@ export function SweepFacts({ document, address, sweep, onChange }: Props): React
       {sweep.prepared !== undefined && (
         <>
           <h3>Download, with provenance</h3>
-          <Downloads {...{ document, sweep, command }} />
+          <Downloads {...{ document, sweep, command }} record={sweepRecord(from.source, address, params)} />
         </>
       )}
       <h3>Same result from a terminal</h3>

@@ -1,0 +1,147 @@
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { Command } from "commander";
+import { beforeEach, expect, it } from "vitest";
+import { COMMAND_GROUPS } from "../../src/cli/commands/index.ts";
+import { RECORDED_COMMANDS, RECORDED_FLAGS } from "../../src/cli/results/result-record.ts";
+import { ENGINE } from "../../src/scenario/index.ts";
+import { sweepRecord } from "../../src/ui/pages/sweep/sweep-command.ts";
+import { workplace } from "./command.ts";
+import { small } from "./documents.ts";
+
+const { run, runAlone, write, path, files } = workplace();
+
+const lightcone = (line: string) => run(...line.split(" "));
+const read = (file: string): Buffer => readFileSync(join(path(), file));
+const withoutWallTime = (json: string): object => ({ ...(JSON.parse(json) as object), wallMs: 0 });
+
+const SWEEP = "sweep small.yaml --vary network.loss=0,0.1 --set cluster.nodes=5 --seeds 2";
+
+beforeEach(() => void write("small.yaml", small));
+
+it.each([
+  [SWEEP, "--out", "runs.csv"],
+  [SWEEP, "--out", "runs.json"],
+  [SWEEP, "--out", "runs.parquet"],
+  ["sweep small.yaml --vary network.loss=0..0.1 --sample latin:2 --seeds 1", "--out", "sample.csv"],
+  [
+    "threshold small.yaml --vary network.loss=0..1 --condition metric(time-to-leader)<200ms --max-runs 8",
+    "--out",
+    "trials.csv",
+  ],
+  ["export small.yaml --format csv --seed 7 --until 1s", "--out", "events.csv"],
+  ["run small.yaml --seed 7", "--trace", "trace.ndjson"],
+])("`%s %s %s` reruns to the same bytes without the scenario file", async (command, flag, file) => {
+  const first = await lightcone(`${command} ${flag} ${file}`);
+  rmSync(join(path(), "small.yaml"));
+  const second = await lightcone(`rerun ${file} ${flag} again-${file}`);
+  expect(second.code, second.err).toBe(first.code);
+  expect(read(`again-${file}`).equals(read(file))).toBe(true);
+});
+
+it.each([
+  "run small.yaml --seed 7 --set network.loss=0.1",
+  "run small.yaml --seeds 3",
+  "run caches/stampede --until 1s",
+  "compare small.yaml",
+  SWEEP,
+  `${SWEEP} --rows`,
+  "optimize small.yaml --vary cluster.nodes=3,5 --minimize cluster.nodes --constraint metric(time-to-leader)<200ms --max-runs 4",
+  "sensitivity small.yaml --vary network.loss=0..0.1 --trajectories 2 --samples 0",
+  "fuzz small.yaml --max-runs 2 --seed 5",
+  "shrink known-bad/abd-no-write-back --max-runs 2",
+  "model-check consensus/first-election --max-states 50",
+])("the JSON output of `%s` reruns to the same result after the scenario changes", async (command) => {
+  const { out } = await lightcone(`${command} --json`);
+  expect(JSON.parse(out)).toMatchObject({ engine: ENGINE, seeds: expect.stringMatching(/\d/) as string });
+  write("small.yaml", "changed");
+  const rows = command.endsWith("--rows") ? " --rows" : "";
+  const again = await lightcone(`rerun ${write("result.json", out)} --json${rows}`);
+  expect(withoutWallTime(again.out)).toEqual(withoutWallTime(out));
+});
+
+it("records the scenario, the seeds and the engine version, but no execution flags", async () => {
+  await lightcone(`${SWEEP} --workers 1 --time-limit 1h --out table.csv`);
+  expect(JSON.parse(read("table.csv.meta.json").toString())).toMatchObject({
+    engine: ENGINE,
+    seeds: "1 to 2",
+    rerun: {
+      command: "sweep",
+      flags: ["--vary=network.loss=0,0.1", "--set=cluster.nodes=5", "--seeds=2"],
+      text: small,
+    },
+  });
+  expect(runAlone("rerun", "table.csv", "--rows").out).toBe(read("table.csv").toString());
+});
+
+it("reruns a shard, a merged table and a download from the web app as the whole sweep", async () => {
+  const { out } = await lightcone(`${SWEEP} --rows`);
+  for (const shard of [1, 2]) await lightcone(`${SWEEP} --shard ${shard}/2 --out shard-${shard}.json`);
+  await lightcone("merge shard-1.json shard-2.json --out merged.parquet");
+  const source = { file: "small.yaml", text: small, set: [["cluster.nodes", "5"] as const] };
+  write(
+    "download.json",
+    JSON.stringify(sweepRecord(source, { vary: [["network.loss", "0, 0.1"]], seeds: 2 }, [])),
+  );
+  for (const file of ["shard-2.json", "merged.parquet", "download.json"])
+    expect((await lightcone(`rerun ${file} --rows`)).out).toBe(out);
+});
+
+it("keeps the seed of an exported run", async () => {
+  await lightcone("export small.yaml --seed 9 --format perfetto --out trace.json");
+  const { fingerprint } = JSON.parse((await lightcone("run small.yaml --seed 9 --json")).out) as {
+    fingerprint: string;
+  };
+  const { out } = await lightcone("rerun trace.json --json");
+  const again = await lightcone(`rerun ${write("result.json", out)} --json`);
+  for (const json of [out, again.out]) expect(JSON.parse(json)).toMatchObject({ seeds: "9", fingerprint });
+});
+
+it("names the engine version in a scenario that a search found", async () => {
+  await lightcone("shrink known-bad/abd-no-write-back --max-runs 2 --out found.yaml");
+  expect(read("found.yaml").toString().split("\n")[0]).toBe(`# Found with ${ENGINE}.`);
+  expect((await lightcone("rerun found.yaml")).code).toBe(0);
+});
+
+const record = (changes: object, engine: string = ENGINE): string =>
+  JSON.stringify({ engine, rerun: { command: "run", flags: [], file: "a.yaml", text: small, ...changes } });
+
+it("warns if another engine version computed the result", async () => {
+  const { code, err } = await run("rerun", write("old.json", record({}, "lightcone/0.0.1")));
+  expect([code, err]).toEqual([0, expect.stringContaining("computed by lightcone/0.0.1")]);
+});
+
+it.each([
+  ["a.json", record({ flags: ["--trace=written.json"] }), "the flag --trace=written.json is not allowed"],
+  ["a.json", record({ flags: ["--plugin", "a.js"] }), "the flag --plugin is not allowed"],
+  ["a.json", record({ command: "serve" }), "invalid record at rerun.command"],
+  ["a.json", record({ text: 1 }), "invalid record at rerun.text"],
+  ["a.csv", "seed\n1\n", "a.csv.meta.json: there is no such file"],
+  ["a.parquet", "PAR1", "the file is damaged"],
+])("rejects a bad %s (%#)", async (file, content, problem) => {
+  const { code, err } = await run("rerun", write(file, content));
+  expect([code, err]).toEqual([3, expect.stringContaining(problem)]);
+  expect(files()).not.toContain("written.json");
+});
+
+it("does not overwrite the result that it reruns", async () => {
+  const { code, err } = await run(
+    "rerun",
+    write("kept.json", record({ command: "sweep" })),
+    "--out",
+    "kept.json",
+  );
+  expect([code, err]).toEqual([3, expect.stringContaining("would overwrite the input")]);
+});
+
+it("records every flag that can change a result", async () => {
+  const unrecorded =
+    "--json --out --plugin --redis --resume --rows --shard --time-limit --trace --workers".split(" ");
+  const entries = COMMAND_GROUPS.flatMap(({ commands }) => commands);
+  for (const name of RECORDED_COMMANDS) {
+    const command = new Command();
+    (await entries.find((entry) => entry.name === name)!.load())(command, () => undefined);
+    const flags = command.options.map(({ long }) => long!);
+    expect(flags.filter((flag) => !RECORDED_FLAGS.includes(flag) && !unrecorded.includes(flag))).toEqual([]);
+  }
+});
