@@ -2,7 +2,7 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { documentAddress } from "./document-address.ts";
-import { computed, inspector, opened, pageTool, predict, scrubTo } from "./lab-steps.ts";
+import { computed, inspector, opened, pageTool, predict, scrubTo, until } from "./lab-steps.ts";
 
 const LEASE_READ = "#/run/consensus/lease-read";
 const RESULT = "Result: Not linearizable (expected)";
@@ -198,7 +198,7 @@ browserTest("seeking leaves no stale timers, and the stage states its sample's t
   for (const share of [0.411, 0.4375, 0.424]) {
     await scrubTo(page, share);
     // One timer for each busy slot.
-    await expect.poll(() => timers.count()).toBe(4);
+    await until("four timers are listed", async () => (await timers.count()) === 4);
   }
   await page
     .locator(".call-drawing")
@@ -206,6 +206,7 @@ browserTest("seeking leaves no stale timers, and the stage states its sample's t
     .waitFor();
   await screenshot(page, "sample-time");
   await scrubTo(page, 0.8825);
-  await expect.poll(() => timers.filter({ hasText: /at 1\d\./ }).count()).toBe(0);
+  const stale = timers.filter({ hasText: /at 1\d\./ });
+  await until("no timer from before the seek is listed", async () => (await stale.count()) === 0);
   expect(problems).toEqual([]);
 });
