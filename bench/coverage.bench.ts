@@ -13,44 +13,44 @@ interface Known {
 
 const open = (rate: string): string => `rate: ${rate}/s`;
 const known: readonly Known[] = [
-  { what: "M/M/1, ρ = 0.5", service: "work: exponential(1s)", clients: open("0.5"), inside: 2 },
-  { what: "M/M/1, ρ = 0.8", service: "work: exponential(1s)", clients: open("0.8"), inside: 5 },
-  { what: "M/M/1, ρ = 0.9", service: "work: exponential(1s)", clients: open("0.9"), inside: 10 },
-  { what: "M/D/1, ρ = 0.8", service: "work: 1s", clients: open("0.8"), inside: 3 },
+  { what: "M/M/1, ρ = 0.5", service: "serviceTime: exponential(1s)", clients: open("0.5"), inside: 2 },
+  { what: "M/M/1, ρ = 0.8", service: "serviceTime: exponential(1s)", clients: open("0.8"), inside: 5 },
+  { what: "M/M/1, ρ = 0.9", service: "serviceTime: exponential(1s)", clients: open("0.9"), inside: 10 },
+  { what: "M/D/1, ρ = 0.8", service: "serviceTime: 1s", clients: open("0.8"), inside: 3 },
   {
     what: "M/G/1, C² = 2",
-    service: 'work: "mix(50% exponential(292.893ms), 50% exponential(1707.107ms))"',
+    service: 'serviceTime: "mix(50% exponential(292.893ms), 50% exponential(1707.107ms))"',
     clients: open("0.6"),
     inside: 3.25,
   },
   {
     what: "M/M/2, ρ = 0.8",
-    service: "work: exponential(1s), slots: 2",
+    service: "serviceTime: exponential(1s), concurrency: 2",
     clients: open("1.6"),
     inside: 2.77778,
   },
   {
     what: "M/M/10, ρ = 0.8",
-    service: "work: exponential(1s), slots: 10",
+    service: "serviceTime: exponential(1s), concurrency: 10",
     clients: open("8"),
     inside: 1.20459,
   },
   {
     what: "newest first, ρ = 0.8",
-    service: "work: exponential(1s), queue: lifo",
+    service: "serviceTime: exponential(1s), queueDiscipline: lifo",
     clients: open("0.8"),
     inside: 5,
   },
   {
     what: "processor sharing, ρ = 0.8",
-    service: "work: exponential(1s), slots: 100000, cores: 1",
+    service: "serviceTime: exponential(1s), concurrency: 100000, cores: 1",
     clients: open("0.8"),
     inside: 5,
   },
   {
     what: "20 users who think for 10",
-    service: "work: exponential(1s)",
-    clients: "nodes: 20, think: exponential(10s)",
+    service: "serviceTime: exponential(1s)",
+    clients: "count: 20, thinkTime: exponential(10s)",
     inside: 10.0388,
   },
 ];
@@ -100,7 +100,7 @@ title: A queue
 services: { s: { ${service} } }
 clients: { people: { calls: s, ${clients}, mix: { read: 100 }, policy: {} } }
 network: { latency: 0 }
-run: { until: 1000000s, budget: { events: 100000000, memory: 2GB } }
+run: { until: 1000000s, limits: { events: 100000000, memory: 2GB } }
 checks: []
 `;
   const parsed = parseScenario(text, "queue.yaml");

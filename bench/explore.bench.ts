@@ -7,9 +7,9 @@ import { reportFigure, reportMissing, reportSeconds, reportSpeed } from "./row.t
 function explore(managers: number, symmetry: boolean): { readonly states: number; readonly bytes: number } {
   const text = `lightcone: 1
 title: Two-phase commit
-cluster: { nodes: ${managers + 1}, program: two-phase }
+cluster: { nodes: ${managers + 1}, program: two-phase-commit }
 run: { until: 1s }
-explore: { messages: set, symmetry: ${symmetry} }`;
+modelCheck: { messages: set, symmetry: ${symmetry} }`;
   const scenario = parseScenario(text, "two-phase.yaml");
   if (!scenario.ok) throw new Error(JSON.stringify(scenario.error));
   const exploration = new Exploration(scenario.value);

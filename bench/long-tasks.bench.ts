@@ -170,7 +170,7 @@ async function openEditor(page: Page): Promise<void> {
 }
 
 async function write(page: Page): Promise<void> {
-  await goBehind(page, "heartbeat: 50ms");
+  await goBehind(page, "heartbeatInterval: 50ms");
   await page.keyboard.type(", preVote: tr", { delay: 60 });
   await page.waitForTimeout(600);
   await page.keyboard.type("ue", { delay: 60 });

@@ -9,10 +9,10 @@ function updatesTo(system: string, updates: number): string {
 title: Messages
 services:
   s: { ${system} }
-  workers: { replicas: 4, slots: 8, work: 5ms }
-clients: { people: { calls: s, nodes: 10, rate: 1000/s, keys: 100, mix: { read: 0, write: 100 } } }
+  workers: { replicas: 4, concurrency: 8, serviceTime: 5ms }
+clients: { people: { calls: s, count: 10, rate: 1000/s, keys: 100, mix: { read: 0, write: 100 } } }
 network: { latency: 1ms }
-run: { until: ${updates / 1000}s, record: metrics, budget: { events: 1000000000 } }
+run: { until: ${updates / 1000}s, record: metrics, limits: { events: 1000000000 } }
 `;
 }
 
@@ -34,9 +34,9 @@ function measure(system: string, updates: number): Cost {
 
 const updates = scaled(100_000);
 const systems = {
-  calls: "program: balancer, calls: workers",
+  calls: "program: load-balancer, calls: workers",
   "a queue": "program: queue, calls: workers, prefetch: 8",
-  "a consumer group": "program: stream, partitions: 64, groups: { workers: { calls: workers } }",
+  "a consumer group": "program: stream, partitions: 64, consumerGroups: { workers: { consumer: workers } }",
 };
 // The first round warms up all of them; then the best of three, one after another.
 const best = new Map<string, number>();

@@ -41,7 +41,7 @@ function createKeyDraw(keys: number, popularity: Popularity): (draw: Draw) => nu
   };
 }
 
-/** Orders, payments and questions about them in the manner of TPC-C: nearly all that is written was read before. */
+/** Orders, payments and questions about them in the manner of "TPC-C": nearly all that is written was read before. */
 export function orders(warehouses: number): Workload {
   let order = 0;
   return (draw) => {

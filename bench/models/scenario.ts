@@ -26,9 +26,9 @@ export const RAFT = `
 lightcone: 1
 title: Five nodes and five clients
 concept: consensus
-cluster: { nodes: 5, program: raft, options: { electionTimeout: 150ms..300ms, heartbeat: 50ms } }
+cluster: { nodes: 5, program: raft, options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms } }
 network: { latency: "lognormal(5ms, 0.4)" }
-workload: { clients: 5, think: exponential(5ms), mix: { read: 50, write: 40, cas: 10 }, keys: 10 }
+workload: { clients: 5, thinkTime: exponential(5ms), mix: { read: 50, write: 40, cas: 10 }, keys: 10 }
 run: { until: 1h }
 checks: [raft/*]
 `;
@@ -54,7 +54,7 @@ title: Five nodes, three copies, five clients
 concept: replication
 cluster: { nodes: 5, program: quorum, options: { n: 3, r: 2, w: 2, versions: ${versions} } }
 network: { latency: "lognormal(5ms, 0.4)" }
-workload: { clients: 5, session: token, think: exponential(5ms), mix: { read: 50, write: 50 }, keys: 10, target: random }
+workload: { clients: 5, session: token, thinkTime: exponential(5ms), mix: { read: 50, write: 50 }, keys: 10, target: random }
 run: { until: 1h }
 checks: [quorum/*]
 `;
@@ -65,7 +65,7 @@ export const ELECTION = `
 lightcone: 1
 title: An election
 concept: consensus
-cluster: { nodes: 5, program: raft, options: { electionTimeout: 150ms..300ms, heartbeat: 50ms } }
+cluster: { nodes: 5, program: raft, options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms } }
 network: { latency: "uniform(1ms, 5ms)" }
 run: { until: 500ms }
 checks: [raft/election-safety]
@@ -79,7 +79,7 @@ lightcone: 1
 title: Many requests
 cluster: { nodes: 1, program: ${program} }
 workload: { clients: 50, rate: ${requests / 10}/s, mix: { read: 90, write: 10 }, keys: 1000 }
-run: { until: 10s, budget: { events: 1000000000, memory: 8GB } }
+run: { until: 10s, limits: { events: 1000000000, memory: 8GB } }
 checks: []
 metrics: [latency p50, latency p99, goodput, operations-ok, messages]
 `;

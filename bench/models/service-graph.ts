@@ -15,7 +15,7 @@ export function createGraph(requests: number, timeouts: Exclude<Timeouts, "none"
   const withoutTimeouts = [
     [
       "clients.people",
-      `{ calls: gateway, nodes: ${CLIENTS}, rate: ${PER_SECOND}/s, mix: { read: 100 }, policy: {} }`,
+      `{ calls: gateway, count: ${CLIENTS}, rate: ${PER_SECOND}/s, mix: { read: 100 }, policy: {} }`,
     ],
     ["services.orders.policy", "{}"],
   ] as const;

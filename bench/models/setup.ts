@@ -24,13 +24,13 @@ export function clusterOf(nodes: readonly NodeSpec[], latency: Distribution): Cl
     loss: 0,
     duplicate: 0,
     reorder: 0,
-    reorderBy: distribution("0"),
+    reorderDelay: distribution("0"),
     fifo: false,
   };
   return {
     nodes,
     network: { defaults, overrides: [] },
-    disk: { sync: distribution("1ms") },
+    disk: { fsyncLatency: distribution("1ms") },
     faults: [],
     invariants: [],
     untilUs: Number.MAX_SAFE_INTEGER,

@@ -1,12 +1,12 @@
-lightcone: 1
+lightcone: 2
 title: A million events
 concept: consensus
 summary: Five nodes of Raft and five clients, with trouble now and then, for about 1,000,000 events.
 cluster:
   nodes: 5
   program: raft
-  options: { electionTimeout: 150ms..300ms, heartbeat: 50ms }
-  disk: { sync: "uniform(1ms, 4ms)" }
+  options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms }
+  disk: { fsyncLatency: "uniform(1ms, 4ms)" }
 network: { latency: "lognormal(5ms, 0.4)", loss: 0.002 }
 workload: { clients: 5, rate: 100/s, keys: 10 }
 nemesis:

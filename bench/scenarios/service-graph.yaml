@@ -1,12 +1,12 @@
-lightcone: 1
+lightcone: 2
 title: A thousand requests a second through a balancer and ten replicas to a store
 concept: overload
 services:
-  gateway: { program: balancer, calls: orders, rule: least-connections }
-  orders: { replicas: 10, slots: 16, work: exponential(50ms), calls: store }
-  store: { slots: 100, work: exponential(5ms) }
+  gateway: { program: load-balancer, calls: orders, algorithm: least-connections }
+  orders: { replicas: 10, concurrency: 16, serviceTime: exponential(50ms), calls: store }
+  store: { concurrency: 100, serviceTime: exponential(5ms) }
 clients:
-  people: { calls: gateway, nodes: 50, rate: 1000/s, mix: { read: 100 }, timeout: 2s }
+  people: { calls: gateway, count: 50, rate: 1000/s, mix: { read: 100 }, timeout: 2s }
 network: { latency: 500us }
 run: { until: 600s, record: metrics }
 metrics: [operations-ok, latency mean]

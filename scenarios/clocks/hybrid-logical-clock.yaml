@@ -1,12 +1,12 @@
-lightcone: 1
+lightcone: 2
 title: A clock that tells the time and orders causes
 concept: clocks
 summary: A hybrid logical clock follows the fastest physical clock that it has heard of, and counts events in between.
-also: [hybrid logical clock, HLC, clock step]
+keywords: [hybrid logical clock, HLC, clock step]
 cluster:
   nodes: 3
   program: clocks
-  options: { clock: hybrid, wait: exponential(100ms) }
+  options: { clock: hybrid, interval: exponential(100ms) }
   clocks: { n2: { offset: 40ms }, n3: { offset: -20ms } }
 network: { latency: 5ms }
 faults:
@@ -18,15 +18,15 @@ params:
   step: { path: "faults[0].by", choices: ["0", -300ms, 300ms], label: n1's clock is set by }
 checks: [clocks/*]
 predict:
-  ask: "At 1.5 s somebody sets n1's physical clock back by 300 ms. What does its hybrid clock show after that?"
+  question: "At 1.5 s somebody sets n1's physical clock back by 300 ms. What does its hybrid clock show after that?"
   at: 1500ms
   choices: [300 ms less, "No earlier time than before, and a counter that rises", No useful time]
   answer: 2
-  why: The greatest time that it has heard of stays. The counter distinguishes events until a message brings a later time or its own clock catches up.
+  explanation: The greatest time that it has heard of stays. The counter distinguishes events until a message brings a later time or its own clock catches up.
 claims:
-  - { say: "A cause has a smaller timestamp than its effect, although the clocks are 60 ms apart and one is set back.", expect: "check(clocks/clock-condition) == valid and count(backwards) == 0" }
-  - { say: "No hybrid clock is behind its own physical clock, or ahead of all of them.", expect: "check(clocks/hybrid-bound) == valid" }
-  - { say: "Like a Lamport clock, it does not show which events are concurrent.", expect: "count(ordered) > 0 and count(concurrent) == 0" }
+  - { description: "A cause has a smaller timestamp than its effect, although the clocks are 60 ms apart and one is set back.", expect: "check(clocks/clock-condition) == valid and count(backwards) == 0" }
+  - { description: "No hybrid clock is behind its own physical clock, or ahead of all of them.", expect: "check(clocks/hybrid-bound) == valid" }
+  - { description: "Like a Lamport clock, it does not show which events are concurrent.", expect: "count(ordered) > 0 and count(concurrent) == 0" }
 lesson: ./hybrid-logical-clock.md
 next: transactions/lost-update
 view: { selected: n1 }

@@ -1,12 +1,12 @@
-lightcone: 1
+lightcone: 2
 title: What a Lamport clock cannot tell
 concept: clocks
 summary: A counter puts causes before effects. Only a vector of counters tells whether two events are related at all.
-also: [Lamport clock, vector clock, concurrent events]
+keywords: [Lamport clock, vector clock, concurrent events]
 cluster:
   nodes: 3
   program: clocks
-  options: { clock: lamport, wait: exponential(150ms) }
+  options: { clock: lamport, interval: exponential(150ms) }
   clocks: { n2: { offset: 40ms } }
 network: { latency: 5ms }
 run: { until: 3s }
@@ -16,14 +16,14 @@ params:
   nodes: { path: cluster.nodes, choices: [2, 3, 5, 8] }
 checks: [clocks/*]
 predict:
-  ask: "One event has the timestamp 7, another event at another node has 9. Did the first happen before the second?"
+  question: "One event has the timestamp 7, another event at another node has 9. Did the first happen before the second?"
   choices: [Yes, No, "Perhaps, or they are unrelated"]
   answer: 3
-  why: A cause always has the smaller timestamp. But a smaller timestamp need not belong to a cause, because unrelated events get numbers, too.
+  explanation: A cause always has the smaller timestamp. But a smaller timestamp need not belong to a cause, because unrelated events get numbers, too.
 claims:
-  - { say: "Whatever the physical clocks show, a cause has a smaller timestamp than its effect.", expect: "check(clocks/clock-condition) == valid and count(backwards) == 0" }
-  - { say: "Nodes hear of events that are concurrent with their own.", expect: "count(ordered) > 0" }
-  - { say: "The timestamps show none of these pairs as concurrent. They put each in an order.", expect: "count(concurrent) == 0" }
+  - { description: "Whatever the physical clocks show, a cause has a smaller timestamp than its effect.", expect: "check(clocks/clock-condition) == valid and count(backwards) == 0" }
+  - { description: "Nodes hear of events that are concurrent with their own.", expect: "count(ordered) > 0" }
+  - { description: "The timestamps show none of these pairs as concurrent. They put each in an order.", expect: "count(concurrent) == 0" }
 lesson: ./lamport-and-vector.md
 next: clocks/hybrid-logical-clock
 view: { selected: n1 }

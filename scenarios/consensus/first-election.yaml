@@ -1,12 +1,12 @@
-lightcone: 1
+lightcone: 2
 title: A first election
 concept: consensus
 summary: Five equal nodes wait for random times. The first to stop waiting asks for votes and leads.
-also: [leader election, majority vote, Raft, etcd]
+keywords: [leader election, majority vote, Raft, etcd]
 cluster:
   nodes: 5
   program: raft
-  options: { electionTimeout: 150ms..300ms, heartbeat: 50ms }
+  options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms }
 network: { latency: "lognormal(10ms, 0.3)" }
 run: { until: 1s }
 seed: 3
@@ -16,16 +16,16 @@ params:
 checks: [raft/*]
 metrics: [time-to-leader, time-to-leader-known, elections, max-term, messages]
 predict:
-  ask: How many votes does the winner need?
+  question: How many votes does the winner need?
   choices: ["2", "3, including its own", "3 besides its own", "5"]
   answer: 2
-  why: A majority of five is three, and a candidate votes for itself. Any two majorities share a node, and a node votes once in a term.
+  explanation: A majority of five is three, and a candidate votes for itself. Any two majorities share a node, and a node votes once in a term.
 claims:
-  - { say: "Exactly one node leads at the end.", expect: "leaders() == 1" }
-  - { say: "It took one election, in term 1.", expect: "metric(elections) == 1 and metric(max-term) == 1" }
-  - { say: "A leader is elected within 350 ms of the start.", expect: "metric(time-to-leader) < 350ms" }
-  - { say: "Nobody is elected before the shortest timeout has passed.", expect: "metric(time-to-leader) >= 150ms" }
-  - { say: "The other nodes hear of it one message later.", expect: "metric(time-to-leader-known) > metric(time-to-leader)" }
-  - { say: "With a latency of about 40 ms, three nodes become candidates, and one wins term 1.", with: { latency: "lognormal(40ms, 0.3)" }, expect: "candidates(1) == 3 and leaders() == 1 and metric(max-term) == 1" }
+  - { description: "Exactly one node leads at the end.", expect: "leaders() == 1" }
+  - { description: "It took one election, in term 1.", expect: "metric(elections) == 1 and metric(max-term) == 1" }
+  - { description: "A leader is elected within 350 ms of the start.", expect: "metric(time-to-leader) < 350ms" }
+  - { description: "Nobody is elected before the shortest timeout has passed.", expect: "metric(time-to-leader) >= 150ms" }
+  - { description: "The other nodes hear of it one message later.", expect: "metric(time-to-leader-known) > metric(time-to-leader)" }
+  - { description: "With a latency of about 40 ms, three nodes become candidates, and one wins term 1.", with: { latency: "lognormal(40ms, 0.3)" }, expect: "candidates(1) == 3 and leaders() == 1 and metric(max-term) == 1" }
 lesson: ./first-election.md
 next: consensus/split-vote

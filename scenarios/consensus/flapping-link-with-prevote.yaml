@@ -1,12 +1,12 @@
-lightcone: 1
+lightcone: 2
 title: A one-way link flaps, with PreVote and CheckQuorum
 concept: consensus
 summary: The same link fails, and the first leader leads to the end.
-also: [PreVote, CheckQuorum, asymmetric partition]
+keywords: [PreVote, CheckQuorum, asymmetric partition]
 cluster:
   nodes: 5
   program: raft
-  options: { electionTimeout: 150ms..300ms, heartbeat: 50ms, initialLeader: n1, preVote: true, checkQuorum: true }
+  options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms, initialLeader: n1, preVote: true, checkQuorum: true }
 network: { latency: "lognormal(3ms, 0.3)" }
 workload: { clients: 3, rate: 30/s, keys: 1, until: 11s }
 faults:
@@ -19,10 +19,10 @@ params:
 checks: [linearizable, raft/*]
 metrics: [elections, max-term, leaders, leaderless, latency p99, operations-info]
 claims:
-  - { say: "n5 asks, no node agrees, and the term stays the same.", expect: "metric(max-term) == 1" }
-  - { say: "The first leader leads to the end.", expect: "leader() == n1 and metric(elections) == 0" }
-  - { say: "Every answer is linearizable.", expect: "check(linearizable) == valid" }
-  - { say: "The p99 latency is about 20 ms.", expect: "metric(latency p99) > 18ms and metric(latency p99) < 22ms" }
-  - { say: "Without PreVote, n5 forces nearly 30 elections.", with: { preVote: false }, expect: "metric(elections) > 25 and metric(elections) < 30" }
+  - { description: "n5 asks, no node agrees, and the term stays the same.", expect: "metric(max-term) == 1" }
+  - { description: "The first leader leads to the end.", expect: "leader() == n1 and metric(elections) == 0" }
+  - { description: "Every answer is linearizable.", expect: "check(linearizable) == valid" }
+  - { description: "The p99 latency is about 20 ms.", expect: "metric(latency p99) > 18ms and metric(latency p99) < 22ms" }
+  - { description: "Without PreVote, n5 forces nearly 30 elections.", with: { preVote: false }, expect: "metric(elections) > 25 and metric(elections) < 30" }
 lesson: ./flapping-link-with-prevote.md
 next: consensus/killed-or-silent

@@ -1,12 +1,12 @@
-lightcone: 1
+lightcone: 2
 title: A one-way link flaps
 concept: consensus
 summary: A node that cannot hear the leader deposes it again and again.
-also: [asymmetric partition, disruptive server, leader churn]
+keywords: [asymmetric partition, disruptive server, leader churn]
 cluster:
   nodes: 5
   program: raft
-  options: { electionTimeout: 150ms..300ms, heartbeat: 50ms, initialLeader: n1, preVote: false, checkQuorum: false }
+  options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms, initialLeader: n1, preVote: false, checkQuorum: false }
 network: { latency: "lognormal(3ms, 0.3)" }
 workload: { clients: 3, rate: 30/s, keys: 1, until: 11s }
 faults:
@@ -19,10 +19,10 @@ params:
 checks: [linearizable, raft/*]
 metrics: [elections, max-term, leaders, leaderless, latency p99, operations-info]
 claims:
-  - { say: "n5's elections force the term above 7.", expect: "metric(max-term) > 7" }
-  - { say: "Healthy leaders are deposed: there are at least five elections.", expect: "metric(elections) >= 5" }
-  - { say: "Safety does not suffer.", expect: "check(linearizable) == valid" }
-  - { say: "There are 20 elections between 1 s and 8 s, and the p99 latency is about 300 ms.", expect: "metric(elections, from=1s, to=8s) == 20 and metric(latency p99) > 280ms and metric(latency p99) < 320ms" }
-  - { say: "The cluster recovers after the last cut.", expect: "metric(recovered) == 1" }
+  - { description: "n5's elections force the term above 7.", expect: "metric(max-term) > 7" }
+  - { description: "Healthy leaders are deposed: there are at least five elections.", expect: "metric(elections) >= 5" }
+  - { description: "Safety does not suffer.", expect: "check(linearizable) == valid" }
+  - { description: "There are 20 elections between 1 s and 8 s, and the p99 latency is about 300 ms.", expect: "metric(elections, from=1s, to=8s) == 20 and metric(latency p99) > 280ms and metric(latency p99) < 320ms" }
+  - { description: "The cluster recovers after the last cut.", expect: "metric(recovered) == 1" }
 lesson: ./flapping-link.md
 next: consensus/flapping-link-with-prevote

@@ -1,12 +1,12 @@
-lightcone: 1
+lightcone: 2
 title: A lease read under clock drift
 concept: consensus
 summary: A leader answers reads alone while its lease lasts. On a slow clock the lease lasts too long, and a read is stale.
-also: [leader lease, stale read, clock drift]
+keywords: [leader lease, stale read, clock drift]
 cluster:
   nodes: 5
   program: raft
-  options: { electionTimeout: 150ms..300ms, heartbeat: 50ms, initialLeader: n1, reads: lease }
+  options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms, initialLeader: n1, reads: lease }
 network: { latency: 2ms }
 workload:
   clients: 2
@@ -30,15 +30,15 @@ params:
 checks: [linearizable: invalid, raft/*]
 metrics: [stale-reads, elections, read-latency mean]
 predict:
-  ask: "n1 is cut off at 1 s, while its clock runs at a tenth of the true rate. c1 asks it at 1.55 s. What is the answer?"
+  question: "n1 is cut off at 1 s, while its clock runs at a tenth of the true rate. c1 asks it at 1.55 s. What is the answer?"
   choices: ["1, the old value", "2, the new value", None until the network heals]
   answer: 1
-  seen: 1560ms
-  why: n1's lease has ended by true time, but not by n1's own clock, the only one that n1 can read.
+  revealAt: 1560ms
+  explanation: n1's lease has ended by true time, but not by n1's own clock, the only one that n1 can read.
 claims:
-  - { say: "c2's write of 2 is acknowledged before c1 reads.", expect: "outcome(c2, 2) == ok" }
-  - { say: "c1 still reads 1.", expect: "result(c1, 2) == 1" }
-  - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
-  - { say: "Raft's own safety properties hold. The read did not use the log.", expect: "check(raft/state-machine-safety) == valid and check(raft/leader-completeness) == valid" }
+  - { description: "c2's write of 2 is acknowledged before c1 reads.", expect: "outcome(c2, 2) == ok" }
+  - { description: "c1 still reads 1.", expect: "result(c1, 2) == 1" }
+  - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "Raft's own safety properties hold. The read did not use the log.", expect: "check(raft/state-machine-safety) == valid and check(raft/leader-completeness) == valid" }
 lesson: ./lease-read.md
 next: consensus/duelling-proposers

@@ -1,21 +1,21 @@
-lightcone: 1
+lightcone: 2
 title: A minute of random faults
 concept: consensus
 summary: Crashes, partitions, pauses, slow and lossy links for 43 seconds. The history stays linearizable.
-also: [chaos testing, fault injection, Jepsen, linearizable]
+keywords: [chaos testing, fault injection, Jepsen, linearizable]
 cluster:
   nodes: 5
   program: raft
-  options: { electionTimeout: 150ms..300ms, heartbeat: 50ms }
-  disk: { sync: "uniform(1ms, 4ms)" }
+  options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms }
+  disk: { fsyncLatency: "uniform(1ms, 4ms)" }
 network: { latency: "lognormal(5ms, 0.4)" }
-workload: { clients: 5, rate: 50/s, keys: 3, popularity: zipf(1), until: 55s }
+workload: { clients: 5, rate: 50/s, keys: 3, keyDistribution: zipf(1), until: 55s }
 nemesis:
-  kinds: [crash, partition, pause, isolate, cut, slow, lossy]
+  kinds: [crash, partition, pause, isolate, cut, slow-link, packet-loss]
   every: exponential(2s)
   for: exponential(1500ms)
   from: 2s
-  quiet: 15s
+  quietPeriod: 15s
 run: { until: 60s }
 seed: 6
 params:
@@ -25,10 +25,10 @@ params:
 checks: [linearizable, raft/*]
 metrics: [elections, leaderless, max-term, operations-ok, operations-fail, operations-info, latency p50, latency p99, stale-reads]
 claims:
-  - { say: "Under all these faults the history is linearizable.", expect: "check(linearizable) == valid" }
-  - { say: "No term has two leaders.", expect: "check(raft/election-safety) == valid" }
-  - { say: "No committed entry is ever lost.", expect: "check(raft/leader-completeness) == valid" }
-  - { say: "After the faults there is one leader, and it stays.", expect: "leaders() == 1 and count(elected, from=50s) == 0" }
-  - { say: "Without faults every operation is answered.", expect: "metric(operations-info, from=50s) == 0" }
+  - { description: "Under all these faults the history is linearizable.", expect: "check(linearizable) == valid" }
+  - { description: "No term has two leaders.", expect: "check(raft/election-safety) == valid" }
+  - { description: "No committed entry is ever lost.", expect: "check(raft/leader-completeness) == valid" }
+  - { description: "After the faults there is one leader, and it stays.", expect: "leaders() == 1 and count(elected, from=50s) == 0" }
+  - { description: "Without faults every operation is answered.", expect: "metric(operations-info, from=50s) == 0" }
 lesson: ./random-nemesis.md
 next: replication/one-copy

@@ -1,12 +1,12 @@
-lightcone: 1
+lightcone: 2
 title: A five-way split vote
 concept: consensus
 summary: All nodes time out at nearly the same moment, and every one votes for itself.
-also: [split vote, randomized timeouts, livelock]
+keywords: [split vote, randomized timeouts, livelock]
 cluster:
   nodes: 5
   program: raft
-  options: { electionTimeout: 150ms..152ms, heartbeat: 50ms }
+  options: { electionTimeout: 150ms..152ms, heartbeatInterval: 50ms }
 network: { latency: 10ms }
 run: { until: 5s }
 seed: 2
@@ -16,12 +16,12 @@ params:
 checks: [raft/*]
 metrics: [time-to-leader, elections, max-term, leaderless]
 predict:
-  ask: Every node times out within 2 ms of the others, and a message takes 10 ms. How does the first election end?
+  question: Every node times out within 2 ms of the others, and a message takes 10 ms. How does the first election end?
   choices: ["n1 wins, being first", "Every node votes for itself, nobody wins", "The two fastest share the votes", "It never ends"]
   answer: 2
-  why: When the first request arrives, each node has already voted for itself. A node votes once in a term.
+  explanation: When the first request arrives, each node has already voted for itself. A node votes once in a term.
 claims:
-  - { say: "Nobody is elected in the first 450 ms, and n1 has reached term 3 by 480 ms.", expect: "count(elected, to=450ms) == 0 and term(n1, at=480ms) >= 3" }
-  - { say: "No term ever has two leaders.", expect: "check(raft/election-safety) == valid" }
+  - { description: "Nobody is elected in the first 450 ms, and n1 has reached term 3 by 480 ms.", expect: "count(elected, to=450ms) == 0 and term(n1, at=480ms) >= 3" }
+  - { description: "No term ever has two leaders.", expect: "check(raft/election-safety) == valid" }
 lesson: ./split-vote.md
 next: consensus/unsynced-entries

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: The leader crashes with unsynced entries
 concept: consensus
 summary: An entry that no sync had completed is lost. No client had been told that it was written.
-also: [fsync, durability, crash recovery]
+keywords: [fsync, durability, crash recovery]
 cluster:
   nodes: 5
   program: raft
-  options: { electionTimeout: 150ms..300ms, heartbeat: 50ms, initialLeader: n1 }
-  disk: { sync: 20ms }
+  options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms, initialLeader: n1 }
+  disk: { fsyncLatency: 20ms }
 network: { latency: 3ms }
 workload:
   clients: 2
@@ -25,20 +25,20 @@ faults:
 run: { until: 4s }
 seed: 5
 params:
-  sync: { path: cluster.disk.sync, choices: ["0", 5ms, 20ms, 60ms], label: sync }
+  sync: { path: cluster.disk.fsyncLatency, choices: ["0", 5ms, 20ms, 60ms], label: sync }
 checks: [linearizable, raft/*]
 metrics: [elections, leaderless, operations-ok, operations-info]
 predict:
-  ask: "c1's write of 2 reached n1 7 ms before it crashed; a sync takes 20 ms. What does c2 read at 3 s?"
+  question: "c1's write of 2 reached n1 7 ms before it crashed; a sync takes 20 ms. What does c2 read at 3 s?"
   choices: ["1", "2", "Either, by chance", Nothing]
   answer: 1
-  seen: 3020ms
-  why: The entry was only in n1's memory. n1 had not acknowledged it, so no promise is broken.
+  revealAt: 3020ms
+  explanation: The entry was only in n1's memory. n1 had not acknowledged it, so no promise is broken.
 claims:
-  - { say: "The first write was acknowledged.", expect: "outcome(c1, 1) == ok" }
-  - { say: "The second was not: its client does not know the outcome.", expect: "outcome(c1, 2) == info" }
-  - { say: "Both reads find the first.", expect: "result(c2, 1) == 1 and result(c2, 2) == 1" }
-  - { say: "n1 comes back as a follower.", expect: "role(n1, at=3s) == follower" }
-  - { say: "No acknowledged write is lost.", expect: "check(linearizable) == valid" }
+  - { description: "The first write was acknowledged.", expect: "outcome(c1, 1) == ok" }
+  - { description: "The second was not: its client does not know the outcome.", expect: "outcome(c1, 2) == info" }
+  - { description: "Both reads find the first.", expect: "result(c2, 1) == 1 and result(c2, 2) == 1" }
+  - { description: "n1 comes back as a follower.", expect: "role(n1, at=3s) == follower" }
+  - { description: "No acknowledged write is lost.", expect: "check(linearizable) == valid" }
 lesson: ./unsynced-entries.md
 next: consensus/a-minority-of-two

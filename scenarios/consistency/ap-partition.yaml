@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "One partition, two stores: the one that answers"
 concept: consistency
 summary: Both sides of a partition answer every request. Afterwards they hold different values, and one write is lost.
-also: [CAP, AP, eventual consistency, Dynamo, conflict]
+keywords: [CAP, AP, eventual consistency, Dynamo, conflict]
 # Everything below `cluster` up to `seed` is the same as in cp-partition.yaml.
 cluster:
   nodes: 5
   program: quorum
-  options: { n: 5, r: 1, w: 1, versions: vector, antiEntropy: 300ms, timeout: 200ms }
+  options: { n: 5, r: 1, w: 1, versions: vector, antiEntropyInterval: 300ms, timeout: 200ms }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -35,19 +35,19 @@ params:
 checks: [linearizable: invalid, convergence, quorum/*]
 metrics: [availability, operations-ok, operations-info, operations-fail, stale-reads, latency p99]
 predict:
-  ask: "During the partition c1 writes 2 on the side of n1 and is told that it is done; half a second later c2 writes 3 on the other side and is told the same. What does c1 read after the partition, at 7 s?"
+  question: "During the partition c1 writes 2 on the side of n1 and is told that it is done; half a second later c2 writes 3 on the other side and is told the same. What does c1 read after the partition, at 7 s?"
   at: 5s
   choices: ["2, its own write", "3", Both]
   answer: 2
-  seen: 7.02s
-  why: Neither write knew of the other. The later timestamp wins, which is that of the 3. The 2 is dropped, and no client is told.
+  revealAt: 7.02s
+  explanation: Neither write knew of the other. The later timestamp wins, which is that of the 3. The 2 is dropped, and no client is told.
 claims:
-  - { say: "Before the partition c2 reads what c1 wrote.", expect: "result(c2, 1) == 1" }
-  - { say: "Every operation is answered, on both sides.", expect: "metric(availability) == 100%" }
-  - { say: "During the partition c1 reads 2 and c2 reads 3.", expect: "result(c1, 3) == 2 and result(c2, 3) == 3" }
-  - { say: "After the partition the replicas find the conflict and converge.", expect: "count(conflict, from=6s) > 0 and check(convergence) == valid" }
-  - { say: "Both clients read 3. c1's write of 2 is lost, although it was acknowledged and read.", expect: "result(c1, 4) == 3 and result(c2, 4) == 3" }
-  - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "Before the partition c2 reads what c1 wrote.", expect: "result(c2, 1) == 1" }
+  - { description: "Every operation is answered, on both sides.", expect: "metric(availability) == 100%" }
+  - { description: "During the partition c1 reads 2 and c2 reads 3.", expect: "result(c1, 3) == 2 and result(c2, 3) == 3" }
+  - { description: "After the partition the replicas find the conflict and converge.", expect: "count(conflict, from=6s) > 0 and check(convergence) == valid" }
+  - { description: "Both clients read 3. c1's write of 2 is lost, although it was acknowledged and read.", expect: "result(c1, 4) == 3 and result(c2, 4) == 3" }
+  - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./ap-partition.md
 next: consistency/follower-reads
 view: { selected: n1 }

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: A reply that waits for its question
 concept: consistency
 summary: Each write says what its author had seen. A replica shows it only when it has all of that.
-also: [causal consistency, dependency tracking, causal+]
+keywords: [causal consistency, dependency tracking, causal+]
 cluster:
   nodes: 3
   program: causal
-  options: { dependencies: true, interval: 500ms }
-  disk: { sync: 1ms }
+  options: { dependencies: true, antiEntropyInterval: 500ms }
+  disk: { fsyncLatency: 1ms }
 network:
   latency: 5ms
   links: [{ from: n1, to: n3, latency: 300ms }]
@@ -30,18 +30,18 @@ params:
 checks: [causal-convergence, causal, writes-follow-reads, causal/*]
 metrics: [operations-ok, read-latency mean]
 predict:
-  ask: "The reply is at n3 at 212 ms, the question at 406 ms. What does eve find at 250 ms, when she looks for the reply?"
+  question: "The reply is at n3 at 212 ms, the question at 406 ms. What does eve find at 250 ms, when she looks for the reply?"
   at: 240ms
   choices: [The reply, Nothing, "Nothing until 406 ms: the read waits"]
   answer: 2
-  seen: 270ms
-  why: n3 has the reply but does not show it yet. The read is answered at once, from what is visible.
+  revealAt: 270ms
+  explanation: n3 has the reply but does not show it yet. The read is answered at once, from what is visible.
 claims:
-  - { say: "n3 holds the reply back.", expect: "count(held) == 1" }
-  - { say: "eve sees neither reply nor question.", expect: "result(eve, 1) == none and result(eve, 2) == none" }
-  - { say: "Later she sees both.", expect: 'result(eve, 3) == "here" and result(eve, 4) == "where?"' }
-  - { say: "No client waits: a read takes one round trip.", expect: "metric(read-latency mean) < 15ms" }
-  - { say: "Causality holds, and replicas that have seen the same writes agree.", expect: "check(causal) == valid and check(causal-convergence) == valid" }
+  - { description: "n3 holds the reply back.", expect: "count(held) == 1" }
+  - { description: "eve sees neither reply nor question.", expect: "result(eve, 1) == none and result(eve, 2) == none" }
+  - { description: "Later she sees both.", expect: 'result(eve, 3) == "here" and result(eve, 4) == "where?"' }
+  - { description: "No client waits: a read takes one round trip.", expect: "metric(read-latency mean) < 15ms" }
+  - { description: "Causality holds, and replicas that have seen the same writes agree.", expect: "check(causal) == valid and check(causal-convergence) == valid" }
 lesson: ./causal-order.md
 next: consistency/each-his-own-last
 view: { selected: n3 }

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "One partition, two stores: the one that refuses"
 concept: consistency
 summary: The smaller side of a partition gets no answers. In return, every answer is correct.
-also: [CAP, CP, consistency over availability, linearizable]
+keywords: [CAP, CP, consistency over availability, linearizable]
 # Everything below `cluster` up to `seed` is the same as in ap-partition.yaml.
 cluster:
   nodes: 5
   program: raft
-  options: { electionTimeout: 150ms..300ms, heartbeat: 50ms, initialLeader: n1 }
+  options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms, initialLeader: n1 }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -33,19 +33,19 @@ params:
 checks: [linearizable, convergence, raft/*]
 metrics: [availability, operations-ok, operations-info, operations-fail, stale-reads, latency p99]
 predict:
-  ask: "n1 leads, and is cut off with n2. c1 is on their side and wants to write 2. What will c1 be told?"
+  question: "n1 leads, and is cut off with n2. c1 is on their side and wants to write 2. What will c1 be told?"
   at: 2.9s
   choices: [That it is done, That it failed, Nothing]
   answer: 3
-  seen: 4.21s
-  why: n1 appends the entry and finds no majority to commit it. It cannot say yes. It cannot say no either, because the entry may still be committed after the partition.
+  revealAt: 4.21s
+  explanation: n1 appends the entry and finds no majority to commit it. It cannot say yes. It cannot say no either, because the entry may still be committed after the partition.
 claims:
-  - { say: "Before the partition c2 reads what c1 wrote.", expect: "result(c2, 1) == 1" }
-  - { say: "The side of two is unavailable: c1's write gets no answer, its read fails.", expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail" }
-  - { say: "The side of three elects a leader and continues.", expect: "outcome(c2, 2) == ok and result(c2, 3) == 3" }
-  - { say: "After the partition both clients read 3.", expect: "result(c1, 4) == 3 and result(c2, 4) == 3" }
-  - { say: "Six of eight operations were answered.", expect: "metric(availability) == 75%" }
-  - { say: "All answers together fit a single register.", expect: "check(linearizable) == valid" }
+  - { description: "Before the partition c2 reads what c1 wrote.", expect: "result(c2, 1) == 1" }
+  - { description: "The side of two is unavailable: c1's write gets no answer, its read fails.", expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail" }
+  - { description: "The side of three elects a leader and continues.", expect: "outcome(c2, 2) == ok and result(c2, 3) == 3" }
+  - { description: "After the partition both clients read 3.", expect: "result(c1, 4) == 3 and result(c2, 4) == 3" }
+  - { description: "Six of eight operations were answered.", expect: "metric(availability) == 75%" }
+  - { description: "All answers together fit a single register.", expect: "check(linearizable) == valid" }
 lesson: ./cp-partition.md
 next: consistency/ap-partition
 view: { selected: n1 }

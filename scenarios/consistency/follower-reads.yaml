@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: A follower answers with an older value
 concept: consistency
 summary: Writes go through the leader, reads are answered by any replica. Every client sees one order of events, but some see it late.
-also: [sequential consistency, follower read, stale read, ZooKeeper]
+keywords: [sequential consistency, follower read, stale read, ZooKeeper]
 cluster:
   nodes: 3
   program: raft
-  options: { reads: local, initialLeader: n1, electionTimeout: 1s..2s, heartbeat: 50ms }
-  disk: { sync: 1ms }
+  options: { reads: local, initialLeader: n1, electionTimeout: 1s..2s, heartbeatInterval: 50ms }
+  disk: { fsyncLatency: 1ms }
 network:
   latency: 5ms
   links: [{ from: n1, to: n3, latency: 250ms }]
@@ -28,17 +28,17 @@ params:
 checks: [linearizable: invalid, sequential, raft/*]
 metrics: [stale-reads, read-latency mean, operations-ok]
 predict:
-  ask: "ann's write of 2 was acknowledged at 821 ms. bob reads from n3 at 900 ms. What does he get?"
+  question: "ann's write of 2 was acknowledged at 821 ms. bob reads from n3 at 900 ms. What does he get?"
   at: 890ms
   choices: ["1", "2", Nothing until n3 has the 2]
   answer: 1
-  seen: 915ms
-  why: n3 answers from its own state. The 2 is committed on n1 and n2, and still on its way to n3.
+  revealAt: 915ms
+  explanation: n3 answers from its own state. The 2 is committed on n1 and n2, and still on its way to n3.
 claims:
-  - { say: "ann's write of 2 is acknowledged within 60 ms, before bob reads.", expect: "outcome(ann, 2) == ok and metric(write-latency max) < 60ms" }
-  - { say: "bob still reads 1.", expect: "result(bob, 2) == 1" }
-  - { say: "Later he reads 2.", expect: "result(bob, 3) == 2" }
-  - { say: "The history is not linearizable, but it is sequentially consistent.", expect: "check(linearizable) == invalid and check(sequential) == valid" }
+  - { description: "ann's write of 2 is acknowledged within 60 ms, before bob reads.", expect: "outcome(ann, 2) == ok and metric(write-latency max) < 60ms" }
+  - { description: "bob still reads 1.", expect: "result(bob, 2) == 1" }
+  - { description: "Later he reads 2.", expect: "result(bob, 3) == 2" }
+  - { description: "The history is not linearizable, but it is sequentially consistent.", expect: "check(linearizable) == invalid and check(sequential) == valid" }
 lesson: ./follower-reads.md
 next: consistency/your-own-photo
 view: { selected: n3 }

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: The last write wins, by whose clock?
 concept: consistency
 summary: One replica's clock is two seconds fast. Acknowledged writes at the other replicas are lost, and no client is told.
-also: [last write wins, clock skew, lost write]
+keywords: [last write wins, clock skew, lost write]
 cluster:
   nodes: 3
   program: multi-leader
-  options: { data: lww-register, clock: physical }
-  disk: { sync: 1ms }
+  options: { crdt: lww-register, clock: physical }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   clients: 3
@@ -33,16 +33,16 @@ params:
 checks: [convergence]
 metrics: [lost-updates, operations-ok]
 predict:
-  ask: "At 1.6 s c2, which has just read \"milk\" at n2, writes \"milk, bread\" there, and is told ok. At 1.8 s it reads at n2 again. What does it get?"
+  question: "At 1.6 s c2, which has just read \"milk\" at n2, writes \"milk, bread\" there, and is told ok. At 1.8 s it reads at n2 again. What does it get?"
   choices: ["Milk and bread", Milk, Nothing until n1's clock is set right]
   answer: 2
-  seen: 1820ms
-  why: n1 stamped "milk" with a time two seconds ahead. By the timestamps c2's write is older, so it is dropped at once.
+  revealAt: 1820ms
+  explanation: n1 stamped "milk" with a time two seconds ahead. By the timestamps c2's write is older, so it is dropped at once.
 claims:
-  - { say: "c2 sees the milk, writes milk and bread, and is told ok.", expect: 'result(c2, 1) == "milk" and outcome(c2, 2) == ok' }
-  - { say: "When it reads again from the same replica, the bread is missing.", expect: 'result(c2, 3) == "milk"' }
-  - { say: "It reads a value that it had itself replaced, so causal consistency is violated.", expect: "violated(causal)" }
-  - { say: "In the end the tea is missing, too, although no later write replaced it.", expect: "metric(lost-updates) == 1" }
-  - { say: "All replicas agree on milk and eggs, so nothing looks wrong.", expect: 'check(convergence) == valid and result(c3, 1) == "milk, eggs"' }
+  - { description: "c2 sees the milk, writes milk and bread, and is told ok.", expect: 'result(c2, 1) == "milk" and outcome(c2, 2) == ok' }
+  - { description: "When it reads again from the same replica, the bread is missing.", expect: 'result(c2, 3) == "milk"' }
+  - { description: "It reads a value that it had itself replaced, so causal consistency is violated.", expect: "violated(causal)" }
+  - { description: "In the end the tea is missing, too, although no later write replaced it.", expect: "metric(lost-updates) == 1" }
+  - { description: "All replicas agree on milk and eggs, so nothing looks wrong.", expect: 'check(convergence) == valid and result(c3, 1) == "milk, eggs"' }
 lesson: ./lww-clock-skew.md
 next: consistency/or-set-keeps-both

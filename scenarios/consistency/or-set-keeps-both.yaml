@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: A cart that merges
 concept: consistency
 summary: Clocks and partition are the same, but the cart is a conflict-free set. No update is lost.
-also: [CRDT, shopping cart, OR-set]
+keywords: [CRDT, shopping cart, OR-set]
 cluster:
   nodes: 3
   program: multi-leader
-  options: { data: or-set }
-  disk: { sync: 1ms }
+  options: { crdt: or-set }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   kind: set
@@ -35,15 +35,15 @@ params:
 checks: [convergence]
 metrics: [lost-updates, operations-ok]
 predict:
-  ask: "During the partition c1 removes the milk at n1. 0.1 s later c2 adds milk at n2. Is there milk in the cart after the partition?"
+  question: "During the partition c1 removes the milk at n1. 0.1 s later c2 adds milk at n2. Is there milk in the cart after the partition?"
   choices: ["Yes", "No", "It differs from replica to replica"]
   answer: 1
-  why: c1's removal affects only the additions that n1 had seen. c2's is not one of them.
+  explanation: c1's removal affects only the additions that n1 had seen. c2's is not one of them.
 claims:
-  - { say: "The bread is in the cart as soon as it was added, whatever n1's clock says.", expect: "result(c2, 3) == '[\"bread\",\"milk\"]'" }
-  - { say: "In the end everything is there that was added on either side.", expect: "result(c3, 1) == '[\"bread\",\"eggs\",\"milk\",\"tea\"]'" }
-  - { say: "The clock step has no effect: an OR-set never reads the clock.", expect: "metric(skipped-faults) == 1" }
-  - { say: "No acknowledged update is lost, and all replicas agree.", expect: "metric(lost-updates) == 0 and check(convergence) == valid" }
-  - { say: "Every operation was answered at once, also during the partition.", expect: "metric(operations-ok) == 9 and metric(latency max) < 15ms" }
+  - { description: "The bread is in the cart as soon as it was added, whatever n1's clock says.", expect: "result(c2, 3) == '[\"bread\",\"milk\"]'" }
+  - { description: "In the end everything is there that was added on either side.", expect: "result(c3, 1) == '[\"bread\",\"eggs\",\"milk\",\"tea\"]'" }
+  - { description: "The clock step has no effect: an OR-set never reads the clock.", expect: "metric(skipped-faults) == 1" }
+  - { description: "No acknowledged update is lost, and all replicas agree.", expect: "metric(lost-updates) == 0 and check(convergence) == valid" }
+  - { description: "Every operation was answered at once, also during the partition.", expect: "metric(operations-ok) == 9 and metric(latency max) < 15ms" }
 lesson: ./or-set-keeps-both.md
 next: consistency/always-answered

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: A reader sees new data, then old data
 concept: consistency
 summary: A client's replica crashes. The next one has older data, and the client reads a value that it has already seen replaced.
-also: [monotonic reads, sticky sessions, failover]
+keywords: [monotonic reads, sticky sessions, failover]
 cluster:
   nodes: 3
   program: causal
-  options: { interval: 500ms, patience: 300ms }
-  disk: { sync: 1ms }
+  options: { antiEntropyInterval: 500ms, dependencyTimeout: 300ms }
+  disk: { fsyncLatency: 1ms }
 network:
   latency: 5ms
   links: [{ from: n1, to: n2, latency: 400ms }]
@@ -33,19 +33,19 @@ params:
 checks: [monotonic-reads: invalid, read-your-writes, causal/*]
 metrics: [read-latency mean, operations-ok, operations-fail]
 predict:
-  ask: "eve has read the evening news from n1. Then n1 crashes. At 400 ms she reads again, and her client turns to n2. What does she read?"
+  question: "eve has read the evening news from n1. Then n1 crashes. At 400 ms she reads again, and her client turns to n2. What does she read?"
   at: 390ms
   choices: [The evening news, The morning news, Nothing]
   answer: 2
-  seen: 515ms
-  why: n2 is far from n1. The morning news has arrived there, the evening news is still on its way, and n2 does not know what eve has seen.
+  revealAt: 515ms
+  explanation: n2 is far from n1. The morning news has arrived there, the evening news is still on its way, and n2 does not know what eve has seen.
 claims:
-  - { say: "First eve sees the evening news.", expect: 'result(eve, 1) == "evening"' }
-  - { say: "Then she sees the morning news.", expect: 'result(eve, 2) == "morning"' }
-  - { say: "Later she sees the evening news again.", expect: 'result(eve, 3) == "evening"' }
-  - { say: "Monotonic reads is violated.", expect: "check(monotonic-reads) == invalid" }
-  - { say: "Read your writes holds: eve has written nothing.", expect: "check(read-your-writes) == valid" }
-  - say: With a token and with n1 cut off from the other replicas, the second read waits for n1 to restart.
+  - { description: "First eve sees the evening news.", expect: 'result(eve, 1) == "evening"' }
+  - { description: "Then she sees the morning news.", expect: 'result(eve, 2) == "morning"' }
+  - { description: "Later she sees the evening news again.", expect: 'result(eve, 3) == "evening"' }
+  - { description: "Monotonic reads is violated.", expect: "check(monotonic-reads) == invalid" }
+  - { description: "Read your writes holds: eve has written nothing.", expect: "check(read-your-writes) == valid" }
+  - description: With a token and with n1 cut off from the other replicas, the second read waits for n1 to restart.
     with:
       session: token
       faults: [{ at: 150ms, cut: [n1, [n2, n3]] }, { at: 350ms, crash: n1, for: 1s }]

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a copy that is acknowledged before it is on the disk"
 concept: consistency
 summary: A replica loses power for a moment. After that a majority no longer has the acknowledged value.
-also: [lost write, fsync, power failure]
+keywords: [lost write, fsync, power failure]
 cluster:
   nodes: 3
   program: abd
   options: { bug: acknowledge-before-sync }
-  disk: { sync: "exponential(1ms)" }
+  disk: { fsyncLatency: "exponential(1ms)" }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -22,6 +22,6 @@ params:
   bug: { path: cluster.options.bug, choices: [none, acknowledge-before-sync] }
 checks: [linearizable: invalid, abd/*]
 claims:
-  - { say: "The write was acknowledged.", expect: "outcome(c1, 1) == ok" }
-  - { say: "Two of three nodes no longer have it.", expect: "result(c2, 1) == none" }
-  - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "The write was acknowledged.", expect: "outcome(c1, 1) == ok" }
+  - { description: "Two of three nodes no longer have it.", expect: "result(c2, 1) == none" }
+  - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }

@@ -1,8 +1,8 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a minority taken for a quorum"
 concept: consistency
 summary: Reads and writes use one node of three, so they need not meet.
-also: [quorum overlap, lost write]
+keywords: [quorum overlap, lost write]
 cluster: { nodes: 3, program: abd, options: { bug: minority-quorum } }
 network: { latency: 5ms }
 workload:
@@ -17,6 +17,6 @@ params:
   bug: { path: cluster.options.bug, choices: [none, minority-quorum] }
 checks: [linearizable: invalid, abd/*]
 claims:
-  - { say: "Cut off from both others, n1 acknowledges the write.", expect: "outcome(c1, 1) == ok" }
-  - { say: "The other nodes do not have it.", expect: "result(c2, 1) == none" }
-  - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "Cut off from both others, n1 acknowledges the write.", expect: "outcome(c1, 1) == ok" }
+  - { description: "The other nodes do not have it.", expect: "result(c2, 1) == none" }
+  - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }

@@ -1,10 +1,10 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a read that does not write back"
 concept: consistency
 summary: One client reads the new value, and a later one reads the old value. A read has to write back what it returns.
-also: [stale read, read repair, new-old inversion]
+keywords: [stale read, read repair, new-old inversion]
 cluster: { nodes: 3, program: abd, options: { bug: no-write-back } }
-network: { latency: 5ms, links: [{ from: n1, to: [n2, n3], latencyOf: { Update: 200ms, QueryReply: 200ms } }] }
+network: { latency: 5ms, links: [{ from: n1, to: [n2, n3], latencyByMessage: { Update: 200ms, QueryReply: 200ms } }] }
 workload:
   clients: 3
   script:
@@ -18,6 +18,6 @@ params:
 checks: [linearizable: invalid, abd/*]
 metrics: [stale-reads, read-latency p50]
 claims:
-  - { say: "The first read returns what is being written.", expect: "result(c2, 1) == 1" }
-  - { say: "A later read returns the old value.", expect: "result(c3, 1) == none" }
-  - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "The first read returns what is being written.", expect: "result(c2, 1) == 1" }
+  - { description: "A later read returns the old value.", expect: "result(c3, 1) == none" }
+  - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }

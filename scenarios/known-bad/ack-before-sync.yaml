@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: acknowledged before it is on the disk"
 concept: consensus
 summary: All nodes lose power, and an acknowledged write is lost.
-also: [lost write, fsync, power failure]
+keywords: [lost write, fsync, power failure]
 cluster:
   nodes: 5
   program: raft
   options: { initialLeader: n1, bug: ack-before-sync }
-  disk: { sync: 40ms }
+  disk: { fsyncLatency: 40ms }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -23,9 +23,9 @@ params:
 checks: [linearizable: invalid, raft/*, raft/leader-completeness: invalid, raft/state-machine-safety: invalid]
 metrics: [stale-reads, operations-ok]
 claims:
-  - say: The write was acknowledged.
+  - description: The write was acknowledged.
     expect: outcome(c1, 1) == ok
-  - say: A later read does not see it.
+  - description: A later read does not see it.
     expect: check(linearizable) == invalid and result(c2, 1) == none
-  - say: The next leader lacks a committed entry.
+  - description: The next leader lacks a committed entry.
     expect: violated(raft/leader-completeness)

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: visible on arrival"
 concept: consistency
 summary: A store shows each write on arrival, without the writes that it depends on. A reply appears before its question.
-also: [causality violation]
+keywords: [causality violation]
 cluster:
   nodes: 3
   program: causal
-  options: { dependencies: false, interval: 1s }
-  disk: { sync: 1ms }
+  options: { dependencies: false, antiEntropyInterval: 1s }
+  disk: { fsyncLatency: 1ms }
 network:
   latency: 5ms
   links: [{ from: n1, to: n3, latency: 300ms }]
@@ -25,7 +25,7 @@ params:
   dependencies: { path: cluster.options.dependencies, choices: [true, false] }
 checks: [causal: invalid, causal/*, causal/causal-order: invalid]
 claims:
-  - { say: "c3 reads the reply.", expect: 'result(c3, 1) == "reply"' }
-  - { say: "It does not find the question.", expect: "result(c3, 2) == none" }
-  - { say: "A write is visible without what it depends on.", expect: "violated(causal/causal-order)" }
-  - { say: "The history is not causally consistent.", expect: "check(causal) == invalid" }
+  - { description: "c3 reads the reply.", expect: 'result(c3, 1) == "reply"' }
+  - { description: "It does not find the question.", expect: "result(c3, 2) == none" }
+  - { description: "A write is visible without what it depends on.", expect: "violated(causal/causal-order)" }
+  - { description: "The history is not causally consistent.", expect: "check(causal) == invalid" }

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: the head answers before the tail has the update"
 concept: replication
 summary: Only one server has the update when the client is told that it is safe.
-also: [chain replication, lost write]
+keywords: [chain replication, lost write]
 cluster:
   nodes: 4
   program: chain
-  options: { bug: answer-before-tail }
-  disk: { sync: 1ms }
+  options: { bug: respond-before-tail }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -21,10 +21,10 @@ faults:
   - { at: 350ms, crash: n2 }
 run: { until: 2s }
 params:
-  bug: { path: cluster.options.bug, choices: [none, answer-before-tail] }
+  bug: { path: cluster.options.bug, choices: [none, respond-before-tail] }
 checks: [linearizable: invalid, chain/*, chain/durability: invalid]
 metrics: [stale-reads, operations-ok]
 claims:
-  - { say: "The write was acknowledged.", expect: "outcome(c1, 1) == ok" }
-  - { say: "No other server has it.", expect: "violated(chain/durability)" }
-  - { say: "A later read does not see it.", expect: "check(linearizable) == invalid and result(c2, 1) == none" }
+  - { description: "The write was acknowledged.", expect: "outcome(c1, 1) == ok" }
+  - { description: "No other server has it.", expect: "violated(chain/durability)" }
+  - { description: "A later read does not see it.", expect: "check(linearizable) == invalid and result(c2, 1) == none" }

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a removed tail goes on answering"
 concept: replication
 summary: The tail is only cut off. It answers reads although its lease has ended.
-also: [stale read, lease]
+keywords: [stale read, lease]
 cluster:
   nodes: 4
   program: chain
   options: { bug: ignore-lease }
-  disk: { sync: 1ms }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -26,5 +26,5 @@ params:
 checks: [linearizable: invalid, chain/*]
 metrics: [stale-reads, operations-ok]
 claims:
-  - { say: "The other servers continue without it and acknowledge the 2.", expect: "outcome(c1, 2) == ok and role(n3, at=1.2s) == tail" }
-  - { say: "The old tail still answers, with the 1.", expect: "result(c2, 1) == 1 and check(linearizable) == invalid" }
+  - { description: "The other servers continue without it and acknowledge the 2.", expect: "outcome(c1, 2) == ok and role(n3, at=1.2s) == tail" }
+  - { description: "The old tail still answers, with the 1.", expect: "result(c2, 1) == 1 and check(linearizable) == invalid" }

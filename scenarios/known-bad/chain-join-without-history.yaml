@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a server joins and answers before it has caught up"
 concept: replication
 summary: The new tail lacks updates that the old one had acknowledged.
-also: [stale read, recovery]
+keywords: [stale read, recovery]
 cluster:
   nodes: 4
   program: chain
   options: { bug: join-without-history }
-  disk: { sync: 1ms }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -27,7 +27,7 @@ params:
 checks: [linearizable: invalid, chain/*, chain/durability: invalid]
 metrics: [stale-reads, operations-ok]
 claims:
-  - { say: "The 2 was acknowledged while n4 was away.", expect: "outcome(c1, 2) == ok" }
-  - { say: "n4 is the tail again and answers 1.", expect: "role(n4, at=1.5s) == tail and result(c2, 1) == 1" }
-  - { say: "It lacks an update that was acknowledged.", expect: "violated(chain/durability)" }
-  - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "The 2 was acknowledged while n4 was away.", expect: "outcome(c1, 2) == ok" }
+  - { description: "n4 is the tail again and answers 1.", expect: "role(n4, at=1.5s) == tail and result(c2, 1) == 1" }
+  - { description: "It lacks an update that was acknowledged.", expect: "violated(chain/durability)" }
+  - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }

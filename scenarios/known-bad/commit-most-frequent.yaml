@@ -1,14 +1,14 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: the most frequent log length counts as committed"
 concept: consensus
 summary: A leader sorts how far its followers' logs match its own, and takes the most frequent place instead of the middle one. It commits an entry that two of five nodes have.
-also: [lost write, Raft matchIndex, median]
+keywords: [lost write, Raft matchIndex, median]
 # n1 and n2 have the write, n3, n4 and n5 are each somewhere else: two is the highest number of nodes at one place.
 cluster:
   nodes: 5
   program: raft
   options: { initialLeader: n1, bug: commit-most-frequent }
-  disk: { sync: 1ms }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   clients: 3
@@ -29,7 +29,7 @@ params:
 checks: [linearizable: invalid, raft/*, raft/leader-completeness: invalid, raft/state-machine-safety: invalid]
 metrics: [stale-reads, operations-ok]
 claims:
-  - say: The third write was acknowledged, and a later read returns an earlier one.
+  - description: The third write was acknowledged, and a later read returns an earlier one.
     expect: outcome(c2, 1) == ok and result(c3, 1) != 3 and check(linearizable) == invalid
-  - say: The next leader lacks a committed entry.
+  - description: The next leader lacks a committed entry.
     expect: violated(raft/leader-completeness)

@@ -1,14 +1,14 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: an entry of an earlier term counts as committed"
 concept: consensus
 summary: The Raft paper's Figure 8. An entry of an earlier term is on a majority of the nodes, counts as committed, and is overwritten.
-also: [Raft Figure 8, lost write]
+keywords: [Raft Figure 8, lost write]
 # Figure 8 by the clock: n1 commits an entry of term 1 when it leads again in term 4; n5, elected in term 6, overwrites it.
 cluster:
   nodes: 5
   program: raft
   options: { electionTimeout: 300ms, initialLeader: n1, maxBatch: 1, bug: commit-old-term }
-  disk: { sync: 1ms }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   clients: 1
@@ -33,5 +33,5 @@ params:
 checks: [linearizable, raft/*, raft/leader-completeness: invalid, raft/state-machine-safety: invalid]
 metrics: [leaders, max-term]
 claims:
-  - say: A later leader lacks an entry that was committed.
+  - description: A later leader lacks an entry that was committed.
     expect: violated(raft/leader-completeness)

@@ -1,14 +1,14 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a late message cuts off newer entries"
 concept: consensus
 summary: A follower makes its log end where the entries of a message end. An older and shorter message that comes late takes away an entry that counts as committed.
-also: [lost write, reordering, AppendEntries]
+keywords: [lost write, reordering, AppendEntries]
 # The message with the write of y to n2 takes 40 ms longer. By then n2 has the write of x = 2, too, and loses it.
 cluster:
   nodes: 3
   program: raft
   options: { initialLeader: n1, bug: cut-by-late-append }
-  disk: { sync: 1ms }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   clients: 3
@@ -20,7 +20,7 @@ workload:
     - { at: 1.5s, client: c3, read: x }
 faults:
   - { at: 90ms, cut: [n1, n3] }
-  - { at: 120ms, slow: [n1, n2], add: 40ms, for: 5ms }
+  - { at: 120ms, slow-link: [n1, n2], add: 40ms, for: 5ms }
   - { at: 162ms, crash: n1, for: 1s }
 run: { until: 2s }
 params:
@@ -28,7 +28,7 @@ params:
 checks: [linearizable: invalid, raft/*, raft/leader-completeness: invalid, raft/state-machine-safety: invalid]
 metrics: [stale-reads, operations-ok]
 claims:
-  - say: The write of x = 2 was acknowledged, and a later read returns 1.
+  - description: The write of x = 2 was acknowledged, and a later read returns 1.
     expect: outcome(c2, 1) == ok and result(c3, 1) == 1 and check(linearizable) == invalid
-  - say: The next leader lacks a committed entry.
+  - description: The next leader lacks a committed entry.
     expect: violated(raft/leader-completeness)

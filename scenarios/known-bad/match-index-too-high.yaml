@@ -1,14 +1,14 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a leader overestimates a follower's log"
 concept: consensus
 summary: The leader takes answers to a heartbeat for acknowledgements of later entries. It commits an entry that no majority has.
-also: [lost write, Raft matchIndex]
+keywords: [lost write, Raft matchIndex]
 # n1 takes the answers to a heartbeat for acknowledgements of a write sent since, which reached only n2.
 cluster:
   nodes: 5
   program: raft
   options: { initialLeader: n1, bug: match-index-too-high }
-  disk: { sync: 1ms }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   clients: 3
@@ -26,7 +26,7 @@ params:
 checks: [linearizable: invalid, raft/*, raft/leader-completeness: invalid, raft/state-machine-safety: invalid]
 metrics: [stale-reads, operations-ok]
 claims:
-  - say: The second write was acknowledged, and a later read returns the first.
+  - description: The second write was acknowledged, and a later read returns the first.
     expect: outcome(c2, 1) == ok and result(c3, 1) == 1 and check(linearizable) == invalid
-  - say: The next leader lacks a committed entry.
+  - description: The next leader lacks a committed entry.
     expect: violated(raft/leader-completeness)

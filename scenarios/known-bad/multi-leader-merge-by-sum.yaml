@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a counter merged by adding"
 concept: consistency
 summary: A replica adds a peer's count each time that it receives it. The same increment is counted again and again.
-also: [CRDT, counter, idempotent merge]
+keywords: [CRDT, counter, idempotent merge]
 cluster:
   nodes: 3
   program: multi-leader
-  options: { data: g-counter, replication: state, interval: 50ms, bug: merge-by-sum }
-  disk: { sync: 1ms }
+  options: { crdt: g-counter, replication: state, gossipInterval: 50ms, bug: merge-by-sum }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   kind: counter
@@ -23,6 +23,6 @@ params:
 checks: [convergence: invalid]
 metrics: [lost-updates]
 claims:
-  - { say: "Two increments are acknowledged.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
-  - { say: "A replica has another count.", expect: "result(c1, 2) != 2" }
-  - { say: "The replicas do not agree.", expect: "violated(convergence)" }
+  - { description: "Two increments are acknowledged.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
+  - { description: "A replica has another count.", expect: "result(c1, 2) != 2" }
+  - { description: "The replicas do not agree.", expect: "violated(convergence)" }

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a removal overtakes its addition"
 concept: consistency
 summary: A replica applies updates in the order of arrival. It removes an element that it does not have yet, and then adds it for good.
-also: [CRDT, causal delivery]
+keywords: [CRDT, causal delivery]
 cluster:
   nodes: 3
   program: multi-leader
-  options: { data: or-set, replication: operation, interval: 400ms, bug: no-causal-order }
-  disk: { sync: 1ms }
+  options: { crdt: or-set, replication: operation, gossipInterval: 400ms, bug: no-causal-order }
+  disk: { fsyncLatency: 1ms }
 network:
   latency: 5ms
   links: [{ from: n1, to: n3, latency: 300ms }]
@@ -23,5 +23,5 @@ params:
   bug: { path: cluster.options.bug, choices: [none, no-causal-order] }
 checks: [convergence: invalid]
 claims:
-  - { say: "n2 has seen the addition before it removes the element.", expect: "outcome(c2, 1) == ok" }
-  - { say: "The replicas never agree.", expect: "violated(convergence)" }
+  - { description: "n2 has seen the addition before it removes the element.", expect: "outcome(c2, 1) == ok" }
+  - { description: "The replicas never agree.", expect: "violated(convergence)" }

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a set that removes by value"
 concept: consistency
 summary: A removal also affects additions that its author has not seen. The result then depends on the order of arrival.
-also: [CRDT, OR-set, concurrent removal]
+keywords: [CRDT, OR-set, concurrent removal]
 cluster:
   nodes: 3
   program: multi-leader
-  options: { data: or-set, replication: operation, bug: remove-by-value }
-  disk: { sync: 1ms }
+  options: { crdt: or-set, replication: operation, bug: remove-by-value }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   kind: set
@@ -25,6 +25,6 @@ params:
   bug: { path: cluster.options.bug, choices: [none, remove-by-value] }
 checks: [convergence: invalid]
 claims:
-  - { say: "n1, which saw the removal first, has the element.", expect: "result(c1, 3) == '[\"milk\"]'" }
-  - { say: "n2, which saw it last, does not.", expect: "result(c2, 2) == '[]'" }
-  - { say: "The replicas never agree.", expect: "violated(convergence)" }
+  - { description: "n1, which saw the removal first, has the element.", expect: "result(c1, 3) == '[\"milk\"]'" }
+  - { description: "n2, which saw it last, does not.", expect: "result(c2, 2) == '[]'" }
+  - { description: "The replicas never agree.", expect: "violated(convergence)" }

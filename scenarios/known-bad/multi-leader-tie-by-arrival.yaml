@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: equal timestamps, and the last arrival wins"
 concept: consistency
 summary: Two writes have equal timestamps, and no other rule decides. Each replica keeps the other one's write.
-also: [last write wins, equal timestamps]
+keywords: [last write wins, equal timestamps]
 cluster:
   nodes: 3
   program: multi-leader
-  options: { data: lww-register, clock: physical, bug: tie-by-arrival }
-  disk: { sync: 1ms }
+  options: { crdt: lww-register, clock: physical, bug: tie-by-arrival }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -22,5 +22,5 @@ params:
   bug: { path: cluster.options.bug, choices: [none, tie-by-arrival] }
 checks: [convergence: invalid]
 claims:
-  - { say: "n1 holds what n2 wrote, and n2 what n1 wrote.", expect: "result(c1, 2) == 2 and result(c2, 2) == 1" }
-  - { say: "They never agree.", expect: "violated(convergence)" }
+  - { description: "n1 holds what n2 wrote, and n2 what n1 wrote.", expect: "result(c1, 2) == 2 and result(c2, 2) == 1" }
+  - { description: "They never agree.", expect: "violated(convergence)" }

@@ -1,10 +1,10 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: an acceptor that votes below its promise"
 concept: consensus
 summary: A late Accept arrives after the acceptor has promised a higher ballot. The acceptor votes for it nevertheless.
-also: [Paxos promise, lost write]
-cluster: { nodes: 3, program: multi-paxos, options: { proposers: anyone, bug: accept-anything } }
-network: { latency: 5ms, links: [{ from: n1, to: n2, latencyOf: { Accept: 200ms } }] }
+keywords: [Paxos promise, lost write]
+cluster: { nodes: 3, program: multi-paxos, options: { proposers: any, bug: accept-anything } }
+network: { latency: 5ms, links: [{ from: n1, to: n2, latencyByMessage: { Accept: 200ms } }] }
 workload:
   clients: 2
   retry: false
@@ -20,5 +20,5 @@ params:
   bug: { path: cluster.options.bug, choices: [none, accept-anything] }
 checks: [linearizable, multi-paxos/*, multi-paxos/agreement: invalid]
 claims:
-  - { say: "Both writes are acknowledged.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
-  - { say: "They were chosen for the same slot.", expect: "violated(multi-paxos/agreement)" }
+  - { description: "Both writes are acknowledged.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
+  - { description: "They were chosen for the same slot.", expect: "violated(multi-paxos/agreement)" }

@@ -1,9 +1,9 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: an acceptor that forgets its promise"
 concept: consensus
 summary: After a crash acceptors have forgotten their promises. Two commands are chosen for one slot.
-also: [Paxos promise, durability]
-cluster: { nodes: 3, program: multi-paxos, options: { proposers: anyone, bug: forget-promise } }
+keywords: [Paxos promise, durability]
+cluster: { nodes: 3, program: multi-paxos, options: { proposers: any, bug: forget-promise } }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -21,5 +21,5 @@ params:
   bug: { path: cluster.options.bug, choices: [none, forget-promise] }
 checks: [linearizable, multi-paxos/*, multi-paxos/agreement: invalid, multi-paxos/promise-durability: invalid, multi-paxos/chosen-value-stability: invalid]
 claims:
-  - { say: "Both writes are acknowledged.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
-  - { say: "They were chosen for the same slot.", expect: "violated(multi-paxos/agreement)" }
+  - { description: "Both writes are acknowledged.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
+  - { description: "They were chosen for the same slot.", expect: "violated(multi-paxos/agreement)" }

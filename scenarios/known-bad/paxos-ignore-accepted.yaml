@@ -1,9 +1,9 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a proposer that ignores what was accepted"
 concept: consensus
 summary: A promise reports an earlier vote, and the proposer still proposes its own command. It replaces one that was chosen.
-also: [Paxos phase 1, lost write]
-cluster: { nodes: 3, program: multi-paxos, options: { proposers: anyone, bug: ignore-accepted } }
+keywords: [Paxos phase 1, lost write]
+cluster: { nodes: 3, program: multi-paxos, options: { proposers: any, bug: ignore-accepted } }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -20,6 +20,6 @@ params:
   bug: { path: cluster.options.bug, choices: [none, ignore-accepted] }
 checks: [linearizable, multi-paxos/*, multi-paxos/agreement: invalid, multi-paxos/chosen-value-stability: invalid]
 claims:
-  - { say: "Both writes are acknowledged.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
-  - { say: "They were chosen for the same slot.", expect: "violated(multi-paxos/agreement)" }
-  - { say: "An acceptor voted against what was chosen.", expect: "violated(multi-paxos/chosen-value-stability)" }
+  - { description: "Both writes are acknowledged.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
+  - { description: "They were chosen for the same slot.", expect: "violated(multi-paxos/agreement)" }
+  - { description: "An acceptor voted against what was chosen.", expect: "violated(multi-paxos/chosen-value-stability)" }

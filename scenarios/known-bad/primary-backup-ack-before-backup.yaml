@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: acknowledged before a backup has it"
 concept: replication
 summary: The primary counts a write as copied as soon as it has sent it.
-also: [lost write, synchronous replication]
+keywords: [lost write, synchronous replication]
 cluster:
   nodes: 3
   program: primary-backup
   options: { mode: semi-sync, bug: ack-before-backup }
-  disk: { sync: 1ms }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -24,6 +24,6 @@ params:
 checks: [linearizable: invalid, primary-backup/*, primary-backup/durability: invalid]
 metrics: [stale-reads, operations-ok]
 claims:
-  - { say: "The write was acknowledged.", expect: "outcome(c1, 1) == ok" }
-  - { say: "The next primary lacks it.", expect: "violated(primary-backup/durability)" }
-  - { say: "A later read does not see it.", expect: "check(linearizable) == invalid and result(c2, 1) == none" }
+  - { description: "The write was acknowledged.", expect: "outcome(c1, 1) == ok" }
+  - { description: "The next primary lacks it.", expect: "violated(primary-backup/durability)" }
+  - { description: "A later read does not see it.", expect: "check(linearizable) == invalid and result(c2, 1) == none" }

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a backup obeys the old primary after its promise"
 concept: replication
 summary: The backup does not check the fencing token, so both primaries can write.
-also: [fencing token, split brain]
+keywords: [fencing token, split brain]
 cluster:
   nodes: 3
   program: primary-backup
   options: { mode: semi-sync, bug: ignore-epoch }
-  disk: { sync: 1ms }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -26,6 +26,6 @@ params:
 checks: [linearizable: invalid, primary-backup/*, primary-backup/durability: invalid]
 metrics: [stale-reads, operations-ok]
 claims:
-  - { say: "Both primaries acknowledge a write.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
-  - { say: "One of the two is lost.", expect: "violated(primary-backup/durability)" }
-  - { say: "A later read misses it.", expect: "check(linearizable) == invalid and result(c2, 2) == 2" }
+  - { description: "Both primaries acknowledge a write.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
+  - { description: "One of the two is lost.", expect: "violated(primary-backup/durability)" }
+  - { description: "A later read misses it.", expect: "check(linearizable) == invalid and result(c2, 2) == 2" }

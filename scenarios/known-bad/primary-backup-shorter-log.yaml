@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a backup with the shorter log takes over"
 concept: replication
 summary: The first backup to time out takes over. Writes that it had missed are lost.
-also: [data loss at failover, lost write]
+keywords: [data loss at failover, lost write]
 cluster:
   nodes: 3
   program: primary-backup
   options: { mode: semi-sync, bug: shorter-log-takes-over }
-  disk: { sync: 1ms }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -24,6 +24,6 @@ params:
 checks: [linearizable: invalid, primary-backup/*, primary-backup/durability: invalid]
 metrics: [stale-reads, operations-ok]
 claims:
-  - { say: "The write was acknowledged.", expect: "outcome(c1, 1) == ok" }
-  - { say: "n2, which missed it, takes over.", expect: "leader(at=900ms) == n2 and violated(primary-backup/durability)" }
-  - { say: "A later read does not see it.", expect: "check(linearizable) == invalid and result(c2, 1) == none" }
+  - { description: "The write was acknowledged.", expect: "outcome(c1, 1) == ok" }
+  - { description: "n2, which missed it, takes over.", expect: "leader(at=900ms) == n2 and violated(primary-backup/durability)" }
+  - { description: "A later read does not see it.", expect: "check(linearizable) == invalid and result(c2, 1) == none" }

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a replica acknowledges before its disk has the write"
 concept: replication
 summary: All nodes lose power. A write that w replicas had acknowledged is on no disk.
-also: [lost write, fsync, power failure]
+keywords: [lost write, fsync, power failure]
 cluster:
   nodes: 3
   program: quorum
   options: { n: 3, r: 2, w: 2, bug: ack-before-write }
-  disk: { sync: 40ms }
+  disk: { fsyncLatency: 40ms }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -23,5 +23,5 @@ params:
 checks: [linearizable: invalid, quorum/*]
 metrics: [stale-reads, operations-ok]
 claims:
-  - { say: The write was acknowledged., expect: "outcome(c1, 1) == ok" }
-  - { say: A later read does not see it., expect: "check(linearizable) == invalid and result(c2, 1) == none" }
+  - { description: The write was acknowledged., expect: "outcome(c1, 1) == ok" }
+  - { description: A later read does not see it., expect: "check(linearizable) == invalid and result(c2, 1) == none" }

@@ -1,8 +1,8 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: the last arrival counts as the newest version"
 concept: replication
 summary: An older write arrives late at one replica and replaces a newer one. A read from there returns the old value.
-also: [stale read, last write wins]
+keywords: [stale read, last write wins]
 cluster:
   nodes: 3
   program: quorum
@@ -26,6 +26,6 @@ params:
 checks: [linearizable: invalid, quorum/*, quorum/monotonic-versions: invalid]
 metrics: [stale-reads, operations-ok]
 claims:
-  - { say: "All three replicas acknowledged 2, and c2 reads it.", expect: "outcome(c2, 1) == ok and result(c2, 2) == 2" }
-  - { say: "n3 holds 1 again.", expect: "violated(quorum/monotonic-versions) and result(c3, 1) == 1" }
-  - { say: The history is not linearizable., expect: "check(linearizable) == invalid" }
+  - { description: "All three replicas acknowledged 2, and c2 reads it.", expect: "outcome(c2, 1) == ok and result(c2, 2) == 2" }
+  - { description: "n3 holds 1 again.", expect: "violated(quorum/monotonic-versions) and result(c3, 1) == 1" }
+  - { description: The history is not linearizable., expect: "check(linearizable) == invalid" }

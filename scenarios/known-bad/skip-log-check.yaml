@@ -1,14 +1,14 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: votes for a candidate whose log is behind"
 concept: consensus
 summary: A node that missed a write has the highest term and is elected. The write is lost.
-also: [lost write, Raft election restriction]
+keywords: [lost write, Raft election restriction]
 # n5 missed a write, and is elected when it is back, its term being the highest.
 cluster:
   nodes: 5
   program: raft
   options: { electionTimeout: 300ms..330ms, initialLeader: n1, bug: skip-log-check }
-  disk: { sync: 1ms }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -24,7 +24,7 @@ params:
 checks: [linearizable: invalid, raft/*, raft/leader-completeness: invalid, raft/state-machine-safety: invalid]
 metrics: [stale-reads, operations-ok]
 claims:
-  - say: n5 leads without the write that was acknowledged.
+  - description: n5 leads without the write that was acknowledged.
     expect: outcome(c1, 1) == ok and leader(at=1.4s) == n5
-  - say: The write is lost.
+  - description: The write is lost.
     expect: check(linearizable) == invalid and violated(raft/leader-completeness)

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a shard forgets what it had prepared"
 concept: transactions
 summary: A shard crashes between the two phases of a commit and forgets the transaction. Half of it is lost.
-also: [two-phase commit, lost write, 2PC]
+keywords: [two-phase commit, lost write, 2PC]
 cluster:
   nodes: 2
   program: spanner
   options: { bug: forget-prepared }
-  disk: { sync: 1ms }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 1ms }
 workload:
   kind: transactions
@@ -25,5 +25,5 @@ params:
   bug: { path: cluster.options.bug, choices: [none, forget-prepared] }
 checks: [read-committed, serializable: invalid, spanner/*]
 claims:
-  - { say: "c1 was told that both were written.", expect: "outcome(c1, 1) == ok" }
-  - { say: "One of them is lost.", expect: "check(serializable) == invalid" }
+  - { description: "c1 was told that both were written.", expect: "outcome(c1, 1) == ok" }
+  - { description: "One of them is lost.", expect: "check(serializable) == invalid" }

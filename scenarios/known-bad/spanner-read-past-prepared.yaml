@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a read does not wait for a prepared transaction"
 concept: transactions
 summary: A read is answered while a transaction with an earlier timestamp is still committing.
-also: [two-phase commit, read skew, 2PC]
+keywords: [two-phase commit, read skew, 2PC]
 cluster:
   nodes: 2
   program: spanner
   options: { bug: read-past-prepared }
-  disk: { sync: 1ms }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   kind: transactions
@@ -21,4 +21,4 @@ params:
   bug: { path: cluster.options.bug, choices: [none, read-past-prepared] }
 checks: [read-committed, serializable: invalid, spanner/*]
 claims:
-  - { say: "c2 sees half of a transaction.", expect: "check(serializable) == invalid and check(read-committed) == valid" }
+  - { description: "c2 sees half of a transaction.", expect: "check(serializable) == invalid and check(read-committed) == valid" }

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a commit is acknowledged before it is durable"
 concept: transactions
 summary: The database loses power after it has acknowledged a commit and before the commit is on the disk.
-also: [lost write, fsync, power failure]
+keywords: [lost write, fsync, power failure]
 cluster:
   nodes: 1
   program: transactional
-  options: { isolation: serializable, step: 10ms, bug: ack-before-sync }
-  disk: { sync: 20ms }
+  options: { isolation: serializable, operationTime: 10ms, bug: ack-before-sync }
+  disk: { fsyncLatency: 20ms }
 network: { latency: 1ms }
 workload:
   kind: transactions
@@ -24,5 +24,5 @@ params:
   bug: { path: cluster.options.bug, choices: [none, ack-before-sync] }
 checks: [serializable, strict-serializable: invalid, transactional/*]
 claims:
-  - { say: "c1 was told that x is 1.", expect: "outcome(c1, 1) == ok" }
-  - { say: "c2 reads nothing.", expect: "check(strict-serializable) == invalid and check(serializable) == valid" }
+  - { description: "c1 was told that x is 1.", expect: "outcome(c1, 1) == ok" }
+  - { description: "c2 reads nothing.", expect: "check(strict-serializable) == invalid and check(serializable) == valid" }

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: uncommitted data is read"
 concept: transactions
 summary: A transaction reads a value that another one replaces before it commits.
-also: [dirty read, intermediate read]
+keywords: [dirty read, intermediate read]
 cluster:
   nodes: 1
   program: transactional
-  options: { isolation: read-committed, step: 10ms, bug: dirty-read }
-  disk: { sync: 1ms }
+  options: { isolation: read-committed, operationTime: 10ms, bug: dirty-read }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 1ms }
 workload:
   kind: transactions
@@ -22,5 +22,5 @@ params:
   bug: { path: cluster.options.bug, choices: [none, dirty-read] }
 checks: [read-uncommitted, read-committed: invalid, transactional/*]
 claims:
-  - { say: "c2 reads the 2 that c1 writes over at once.", expect: 'result(c2, 1) == ''[["r","x",2]]''' }
-  - { say: "This is an intermediate read.", expect: "check(read-committed) == invalid and check(read-uncommitted) == valid" }
+  - { description: "c2 reads the 2 that c1 writes over at once.", expect: 'result(c2, 1) == ''[["r","x",2]]''' }
+  - { description: "This is an intermediate read.", expect: "check(read-committed) == invalid and check(read-uncommitted) == valid" }

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: a snapshot that moves"
 concept: transactions
 summary: A transaction reads the newest versions instead of those from its beginning. It sees half of another one's writes.
-also: [read skew, non-repeatable read]
+keywords: [read skew, non-repeatable read]
 cluster:
   nodes: 1
   program: transactional
-  options: { isolation: snapshot-isolation, step: 10ms, bug: moving-snapshot }
-  disk: { sync: 1ms }
+  options: { isolation: snapshot-isolation, operationTime: 10ms, bug: moving-snapshot }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 1ms }
 workload:
   kind: transactions
@@ -22,4 +22,4 @@ params:
   bug: { path: cluster.options.bug, choices: [none, moving-snapshot] }
 checks: [read-committed, snapshot-isolation: invalid, transactional/*]
 claims:
-  - { say: "c1 sees two states of the database.", expect: "check(snapshot-isolation) == invalid and check(read-committed) == valid" }
+  - { description: "c1 sees two states of the database.", expect: "check(snapshot-isolation) == invalid and check(read-committed) == valid" }

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: reads without locks"
 concept: transactions
 summary: Values that a transaction has read change before it commits. Two doctors go off duty at once.
-also: [write skew, two-phase locking]
+keywords: [write skew, two-phase locking]
 cluster:
   nodes: 1
   program: transactional
-  options: { isolation: serializable, step: 10ms, bug: no-read-locks }
-  disk: { sync: 1ms }
+  options: { isolation: serializable, operationTime: 10ms, bug: no-read-locks }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 1ms }
 workload:
   kind: transactions
@@ -22,4 +22,4 @@ params:
   bug: { path: cluster.options.bug, choices: [none, no-read-locks] }
 checks: [read-committed, serializable: invalid, transactional/*]
 claims:
-  - { say: "Each writes what the other has read: write skew.", expect: "check(serializable) == invalid and check(read-committed) == valid" }
+  - { description: "Each writes what the other has read: write skew.", expect: "check(serializable) == invalid and check(read-committed) == valid" }

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: "Known bad: two conflicting transactions both commit"
 concept: transactions
 summary: Two transactions read the same value and both update it. One of the updates is lost.
-also: [lost update, first committer wins]
+keywords: [lost update, first committer wins]
 cluster:
   nodes: 1
   program: transactional
-  options: { isolation: snapshot-isolation, step: 10ms, bug: no-write-conflict-check }
-  disk: { sync: 1ms }
+  options: { isolation: snapshot-isolation, operationTime: 10ms, bug: no-write-conflict-check }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 1ms }
 workload:
   kind: transactions
@@ -22,5 +22,5 @@ params:
   bug: { path: cluster.options.bug, choices: [none, no-write-conflict-check] }
 checks: [snapshot-isolation: invalid, transactional/*, transactional/first-committer-wins: invalid]
 claims:
-  - { say: "Both read 1 and both commit.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
-  - { say: "An update is lost.", expect: "check(snapshot-isolation) == invalid and violated(transactional/first-committer-wins)" }
+  - { description: "Both read 1 and both commit.", expect: "outcome(c1, 1) == ok and outcome(c2, 1) == ok" }
+  - { description: "An update is lost.", expect: "check(snapshot-isolation) == invalid and violated(transactional/first-committer-wins)" }

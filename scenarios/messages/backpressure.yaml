@@ -1,32 +1,32 @@
-lightcone: 1
+lightcone: 2
 title: The brake that reaches the beginning
 concept: messages
 summary: The last of three stages becomes slow. Its queue is full and does not answer, so the stage before it stands still, and the one before that.
-also: [backpressure, flow control, credits, bounded buffer, pipeline]
+keywords: [backpressure, flow control, credits, bounded buffer, pipeline]
 services:
-  incoming: { program: queue, calls: readers, room: 50, overflow: wait }
-  readers: { replicas: 2, slots: 1, work: constant(10ms), calls: parsed }
-  parsed: { program: queue, calls: writers, room: 50, overflow: wait }
-  writers: { replicas: 2, slots: 1, work: constant(10ms), calls: store }
+  incoming: { program: queue, consumer: readers, maxLength: 50, overflow: block }
+  readers: { replicas: 2, concurrency: 1, serviceTime: constant(10ms), calls: parsed }
+  parsed: { program: queue, consumer: writers, maxLength: 50, overflow: block }
+  writers: { replicas: 2, concurrency: 1, serviceTime: constant(10ms), calls: store }
   store: { program: single-node, nodes: 1 }
 clients:
-  sensors: { calls: incoming, nodes: 20, think: 200ms, until: 30s, mix: { read: 0, write: 100 }, keys: 20, timeout: 60s, deadline: 60s }
+  sensors: { calls: incoming, count: 20, thinkTime: 200ms, until: 30s, mix: { read: 0, write: 100 }, keys: 20, timeout: 60s, deadline: 60s }
 network: { latency: 1ms }
 faults:
-  - { at: 8s, change: writers, to: { work: constant(200ms) } }
-  - { at: 14s, change: writers, to: { work: constant(10ms) } }
+  - { at: 8s, reconfigure: writers, to: { serviceTime: constant(200ms) } }
+  - { at: 14s, reconfigure: writers, to: { serviceTime: constant(10ms) } }
 run: { until: 32s }
 checks: [at-least-once]
 metrics: [goodput from 4s to 8s, goodput from 10s to 14s, queue-length max of parsed, queue-length max of incoming, updates-undelivered]
 claims:
-  - { say: "No queue is longer than 50.", expect: "metric(queue-length max) <= 50" }
-  - { say: "While the last stage is slow, ten measurements a second come in instead of about 100.", expect: "metric(goodput, from=10s, to=14s) <= 10/s" }
-  - { say: "Before the slowdown, about 100 measurements per second arrive.", expect: "metric(goodput, from=4s, to=8s) > 95/s" }
-  - { say: "Before the slowdown, neither queue is half full.", expect: "metric(queue-length max, from=0s, to=8s) < 25" }
-  - { say: "The second queue fills within a second.", expect: "metric(queue-length max, node=parsed, from=8s, to=9s) == 50" }
-  - { say: "The first queue fills within two seconds.", expect: "metric(queue-length max, node=incoming, from=8s, to=10s) == 50" }
-  - { say: "A second after the slowdown ends, throughput is back to normal.", expect: "metric(goodput, from=15s, to=16s) > 90/s" }
-  - { say: "Nothing is lost.", expect: "metric(updates-undelivered) == 0" }
-  - { say: "The queues have drained 2.6 s after the slowdown ends.", expect: "metric(recovery-time) == 2.6s" }
+  - { description: "No queue is longer than 50.", expect: "metric(queue-length max) <= 50" }
+  - { description: "While the last stage is slow, ten measurements a second come in instead of about 100.", expect: "metric(goodput, from=10s, to=14s) <= 10/s" }
+  - { description: "Before the slowdown, about 100 measurements per second arrive.", expect: "metric(goodput, from=4s, to=8s) > 95/s" }
+  - { description: "Before the slowdown, neither queue is half full.", expect: "metric(queue-length max, from=0s, to=8s) < 25" }
+  - { description: "The second queue fills within a second.", expect: "metric(queue-length max, node=parsed, from=8s, to=9s) == 50" }
+  - { description: "The first queue fills within two seconds.", expect: "metric(queue-length max, node=incoming, from=8s, to=10s) == 50" }
+  - { description: "A second after the slowdown ends, throughput is back to normal.", expect: "metric(goodput, from=15s, to=16s) > 90/s" }
+  - { description: "Nothing is lost.", expect: "metric(updates-undelivered) == 0" }
+  - { description: "The queues have drained 2.6 s after the slowdown ends.", expect: "metric(recovery-time) == 2.6s" }
 lesson: ./backpressure.md
 next: messages/poison-message

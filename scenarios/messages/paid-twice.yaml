@@ -1,14 +1,14 @@
-lightcone: 1
+lightcone: 2
 title: Paid twice
 concept: messages
 summary: A worker pauses while it holds a payment. The queue redelivers it, as promised, and a customer pays twice.
-also: [idempotency key, at least once, exactly once, duplicate message, visibility timeout]
+keywords: [idempotency key, at least once, exactly once, duplicate message, visibility timeout]
 services:
-  payments: { program: queue, calls: workers, lease: 2s }
-  workers: { replicas: 2, slots: 1, work: 20ms, calls: bank }
+  payments: { program: queue, consumer: workers, visibilityTimeout: 2s }
+  workers: { replicas: 2, concurrency: 1, serviceTime: 20ms, calls: bank }
   bank: { program: single-node, nodes: 1, options: { idempotency: 1ms } }
 clients:
-  customers: { calls: payments, nodes: 3, rate: 40/s, until: 12s, mix: { read: 0, write: 100 }, keys: 10 }
+  customers: { calls: payments, count: 3, rate: 40/s, until: 12s, mix: { read: 0, write: 100 }, keys: 10 }
 network: { latency: 3ms }
 faults:
   - { at: 4s, pause: workers1, for: 3s }
@@ -18,10 +18,10 @@ params:
 checks: [at-least-once, at-most-once: invalid]
 metrics: [updates-undelivered, updates-duplicated]
 claims:
-  - { say: "No payment is lost.", expect: "metric(updates-undelivered) == 0" }
-  - { say: "One customer pays twice.", expect: "metric(updates-duplicated) == 1" }
-  - { say: "The workers catch up within a second after the pause.", expect: "metric(recovery-time) < 1s" }
-  - { say: "If the bank remembers payments for a minute, nobody does.", with: { remembers: 1min }, expect: "metric(updates-duplicated) == 0" }
-  - { say: "Half a second is not enough.", with: { remembers: 500ms }, expect: "metric(updates-duplicated) == 1" }
+  - { description: "No payment is lost.", expect: "metric(updates-undelivered) == 0" }
+  - { description: "One customer pays twice.", expect: "metric(updates-duplicated) == 1" }
+  - { description: "The workers catch up within a second after the pause.", expect: "metric(recovery-time) < 1s" }
+  - { description: "If the bank remembers payments for a minute, nobody does.", with: { remembers: 1min }, expect: "metric(updates-duplicated) == 0" }
+  - { description: "Half a second is not enough.", with: { remembers: 500ms }, expect: "metric(updates-duplicated) == 1" }
 lesson: ./paid-twice.md
 next: messages/consumer-lag-and-a-rebalance

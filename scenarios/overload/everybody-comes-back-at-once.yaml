@@ -1,29 +1,29 @@
-lightcone: 1
+lightcone: 2
 title: Everybody comes back at once
 concept: overload
 summary: Four hundred fans want a ticket in the same instant. All who are refused ask again after exactly one second, in the same instant.
-also: [thundering herd, jitter, exponential backoff, synchronized retries]
+keywords: [thundering herd, jitter, exponential backoff, synchronized retries]
 services:
-  tickets: { slots: 5, work: 20ms, room: 25 }
+  tickets: { concurrency: 5, serviceTime: 20ms, maxInFlight: 25 }
 clients:
   fans:
     calls: tickets
-    nodes: 20
+    count: 20
     rate: 4000/s
     from: 1s
     until: 1100ms
     mix: { read: 100 }
-    policy: { retry: { attempts: 20, wait: 1s, factor: 1, jitter: 100% } }
+    policy: { retry: { maxAttempts: 20, initialBackoff: 1s, multiplier: 1, jitter: 100% } }
 network: { latency: 500us }
 run: { until: 30s }
 params:
   jitter: { path: clients.fans.policy.retry.jitter, choices: [100%, 0%..100%, 0%..200%], label: share of the wait }
-  factor: { path: clients.fans.policy.retry.factor, choices: [1, 2], label: each wait is longer by }
+  factor: { path: clients.fans.policy.retry.multiplier, choices: [1, 2], label: each wait is longer by }
 metrics: [operations-ok, latency p50, latency max, requests-rejected]
 claims:
-  - { say: "No request fails, but the last fan waits more than ten seconds for a ticket, although the service needs only two seconds for all of them.", expect: "metric(operations-fail) == 0 and metric(latency max) > 10s" }
-  - { say: "With a random backoff of up to two seconds, the last fan waits about two seconds.", with: { jitter: 0%..200% }, expect: "metric(operations-fail) == 0 and metric(latency max) < 2500ms" }
-  - { say: "Doubling the waits alone makes it worse: they still come together, only later.", with: { factor: 2 }, expect: "metric(operations-ok, from=0s, to=3s) > 100 and metric(latency max) > 15s" }
-  - { say: "With that jitter, the service is about 80% utilized during the sale.", with: { jitter: 0%..200% }, expect: "metric(utilization, from=1s, to=3s) > 0.75 and metric(utilization, from=1s, to=3s) < 0.85" }
+  - { description: "No request fails, but the last fan waits more than ten seconds for a ticket, although the service needs only two seconds for all of them.", expect: "metric(operations-fail) == 0 and metric(latency max) > 10s" }
+  - { description: "With a random backoff of up to two seconds, the last fan waits about two seconds.", with: { jitter: 0%..200% }, expect: "metric(operations-fail) == 0 and metric(latency max) < 2500ms" }
+  - { description: "Doubling the waits alone makes it worse: they still come together, only later.", with: { factor: 2 }, expect: "metric(operations-ok, from=0s, to=3s) > 100 and metric(latency max) > 15s" }
+  - { description: "With that jitter, the service is about 80% utilized during the sale.", with: { jitter: 0%..200% }, expect: "metric(utilization, from=1s, to=3s) > 0.75 and metric(utilization, from=1s, to=3s) < 0.85" }
 lesson: ./everybody-comes-back-at-once.md
 next: overload/a-second-request-for-the-slowest

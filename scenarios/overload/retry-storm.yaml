@@ -1,9 +1,9 @@
-lightcone: 1
+lightcone: 2
 title: A retry storm outlives its cause
 concept: overload
 summary: A database pauses for half a second. Its clients retry, and less than two seconds later no request succeeds any more.
-also: [retry storm, metastable failure, outage, overload, retries without backoff]
-cluster: { nodes: 1, program: single-node, cpu: 2ms }
+keywords: [retry storm, metastable failure, outage, overload, retries without backoff]
+cluster: { nodes: 1, program: single-node, cpuPerEvent: 2ms }
 network: { latency: 1ms }
 workload:
   clients: 20
@@ -22,15 +22,15 @@ params:
 checks: [linearizable]
 metrics: [operations-ok, operations-fail, latency p50]
 predict:
-  ask: "The database can answer 500 requests a second, and its clients send 350. It resumes now, after a pause of half a second. When does the system recover for good?"
+  question: "The database can answer 500 requests a second, and its clients send 350. It resumes now, after a pause of half a second. When does the system recover for good?"
   at: 2.5s
   choices: [Within a second, "After a few seconds, when the queue is empty", "Not while the load and the retries continue"]
   answer: 3
-  seen: 6s
-  why: Responses resume at once, but clients retry after 200 ms, so the queue keeps growing. From about 3.8 s on, every response arrives after its client has given up.
+  revealAt: 6s
+  explanation: Responses resume at once, but clients retry after 200 ms, so the queue keeps growing. From about 3.8 s on, every response arrives after its client has given up.
 claims:
-  - { say: "Before the pause every request is answered.", expect: "metric(operations-fail, from=0s, to=1.5s) == 0 and metric(operations-ok, from=1s, to=2s) > 0" }
-  - { say: "From two seconds after the pause on, no request succeeds.", expect: "metric(operations-ok, from=4.5s, to=10s) == 0" }
+  - { description: "Before the pause every request is answered.", expect: "metric(operations-fail, from=0s, to=1.5s) == 0 and metric(operations-ok, from=1s, to=2s) > 0" }
+  - { description: "From two seconds after the pause on, no request succeeds.", expect: "metric(operations-ok, from=4.5s, to=10s) == 0" }
 lesson: ./retry-storm.md
 next: overload/how-long-a-stall
 view: { selected: n1 }

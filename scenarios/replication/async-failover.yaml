@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: Asynchronous failover loses an acknowledged write
 concept: replication
 summary: The primary acknowledges a write before any backup has it, and then it crashes.
-also: [data loss at failover, asynchronous replication, lost write, MongoDB rollback, Redis]
+keywords: [data loss at failover, asynchronous replication, lost write, MongoDB rollback, Redis]
 cluster:
   nodes: 3
   program: primary-backup
-  options: { mode: async, failover: automatic, heartbeat: 50ms, failoverTimeout: 300ms }
-  disk: { sync: 2ms }
+  options: { mode: async, failover: automatic, heartbeatInterval: 50ms, failoverTimeout: 300ms }
+  disk: { fsyncLatency: 2ms }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -33,19 +33,19 @@ params:
 checks: [linearizable: invalid, primary-backup/*]
 metrics: [operations-ok, operations-info, discarded-writes, stale-reads, write-latency mean]
 predict:
-  ask: "n1 has acknowledged x = 2 and crashes 40 ms later; n2 takes over. What does c2 read at 2 s?"
+  question: "n1 has acknowledged x = 2 and crashes 40 ms later; n2 takes over. What does c2 read at 2 s?"
   at: 1.2s
   choices: ["1", "2", Nothing until n1 is back]
   answer: 1
-  seen: 2.32s
-  why: n1 sent the write into a broken link and answered without waiting. n2 has never received the 2.
+  revealAt: 2.32s
+  explanation: n1 sent the write into a broken link and answered without waiting. n2 has never received the 2.
 claims:
-  - { say: "c1 is told that x = 2 is written.", expect: "outcome(c1, 2) == ok" }
-  - { say: "n2 takes over within half a second of the crash.", expect: "count(failover, from=1.15s, to=1.65s) == 1 and leader(at=2s) == n2" }
-  - { say: "On n2, x is 1.", expect: "result(c2, 2) == 1" }
-  - { say: "After its restart n1 follows n2 and takes over n2's log.", expect: "role(n1, at=4s) == backup and count(truncate, from=2.5s) == 1" }
-  - { say: "The 2 never comes back.", expect: "result(c2, 4) == 3" }
-  - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "c1 is told that x = 2 is written.", expect: "outcome(c1, 2) == ok" }
+  - { description: "n2 takes over within half a second of the crash.", expect: "count(failover, from=1.15s, to=1.65s) == 1 and leader(at=2s) == n2" }
+  - { description: "On n2, x is 1.", expect: "result(c2, 2) == 1" }
+  - { description: "After its restart n1 follows n2 and takes over n2's log.", expect: "role(n1, at=4s) == backup and count(truncate, from=2.5s) == 1" }
+  - { description: "The 2 never comes back.", expect: "result(c2, 4) == 3" }
+  - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./async-failover.md
 next: replication/the-old-primary-wakes-up
 view: { selected: n1 }

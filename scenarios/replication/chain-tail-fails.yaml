@@ -1,19 +1,19 @@
-lightcone: 1
+lightcone: 2
 title: The tail of a chain fails
 concept: replication
 summary: The server before the tail has all its data and takes its place. No acknowledged write is lost.
-also: [chain replication, failover, recovery]
+keywords: [chain replication, failover, recovery]
 cluster:
   nodes: 4
   program: chain
-  options: { heartbeat: 50ms, failureTimeout: 300ms }
-  disk: { sync: 2ms }
+  options: { heartbeatInterval: 50ms, failureTimeout: 300ms }
+  disk: { fsyncLatency: 2ms }
 network: { latency: 5ms }
 workload:
   clients: 2
   timeout: 800ms
   target: n2
-  reads: n3
+  readTarget: n3
   script:
     - { at: 500ms, client: c1, write: [x, 1] }
     - { at: 600ms, client: c2, read: x }
@@ -31,18 +31,18 @@ params:
 checks: [linearizable, chain/*]
 metrics: [operations-ok, operations-info, write-latency max, read-latency max]
 predict:
-  ask: "c1's write of 2 has passed n2 and n3 when the tail n4 crashes. What becomes of the write?"
+  question: "c1's write of 2 has passed n2 and n3 when the tail n4 crashes. What becomes of the write?"
   at: 1014ms
   choices: [It is lost and c1 has to write again, "n3 answers it, once it knows that it is the tail", n4 answers it when it is back]
   answer: 2
-  seen: 1.32s
-  why: n3 remembers which updates it sent and n4 did not acknowledge. As the new tail it answers them.
+  revealAt: 1.32s
+  explanation: n3 remembers which updates it sent and n4 did not acknowledge. As the new tail it answers them.
 claims:
-  - { say: "By 1.5 s the master has removed n4, and n3 is the tail.", expect: "role(n3, at=1.5s) == tail and count(failover, from=1s, to=1.5s) == 1" }
-  - { say: "c1's write is answered, but after more than 250 ms.", expect: "outcome(c1, 2) == ok and metric(write-latency max) > 250ms" }
-  - { say: "A read from the new tail finds this write.", expect: "result(c2, 2) == 2" }
-  - { say: "n4 returns as the tail, with all updates that it had missed.", expect: "role(n4, at=3s) == tail and role(n3, at=3s) == middle and result(c2, 3) == 3" }
-  - { say: "At no time did a server have an update that one before it lacked.", expect: "check(chain/update-propagation) == valid and check(linearizable) == valid" }
+  - { description: "By 1.5 s the master has removed n4, and n3 is the tail.", expect: "role(n3, at=1.5s) == tail and count(failover, from=1s, to=1.5s) == 1" }
+  - { description: "c1's write is answered, but after more than 250 ms.", expect: "outcome(c1, 2) == ok and metric(write-latency max) > 250ms" }
+  - { description: "A read from the new tail finds this write.", expect: "result(c2, 2) == 2" }
+  - { description: "n4 returns as the tail, with all updates that it had missed.", expect: "role(n4, at=3s) == tail and role(n3, at=3s) == middle and result(c2, 3) == 3" }
+  - { description: "At no time did a server have an update that one before it lacked.", expect: "check(chain/update-propagation) == valid and check(linearizable) == valid" }
 lesson: ./chain-tail-fails.md
 next: replication/quorum-overlap
 view:

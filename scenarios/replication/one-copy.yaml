@@ -1,12 +1,12 @@
-lightcone: 1
+lightcone: 2
 title: One copy of the data
 concept: replication
 summary: A single copy is never wrong, only sometimes unavailable.
-also: [single point of failure, write-ahead log, outage]
+keywords: [single point of failure, write-ahead log, outage]
 cluster:
   nodes: 3
   program: single-node
-  disk: { sync: 20ms }
+  disk: { fsyncLatency: 20ms }
 network: { latency: 5ms }
 workload:
   clients: 2
@@ -28,23 +28,23 @@ run: { until: 4s }
 seed: 1
 params:
   crash: { path: "faults[0].at", choices: [1s, 1010ms], label: the crash }
-  sync: { path: cluster.disk.sync, choices: ["0", 5ms, 20ms], label: sync }
+  sync: { path: cluster.disk.fsyncLatency, choices: ["0", 5ms, 20ms], label: sync }
 checks: [linearizable]
 metrics: [operations-ok, operations-info, operations-fail, read-latency mean, write-latency mean]
 predict:
-  ask: "c1's write of 2 reaches n1 15 ms before the crash; a sync takes 20 ms. What does c2 read at 3.2 s, when n1 is back?"
+  question: "c1's write of 2 reaches n1 15 ms before the crash; a sync takes 20 ms. What does c2 read at 3.2 s, when n1 is back?"
   at: 990ms
   choices: ["1", "2", "Nothing, since n1 has lost its memory"]
   answer: 1
-  seen: 3.22s
-  why: n1 reads its disk when it restarts. The 1 is on it. The sync for the 2 had not completed, and n1 had not acknowledged it.
+  revealAt: 3.22s
+  explanation: n1 reads its disk when it restarts. The 1 is on it. The sync for the 2 had not completed, and n1 had not acknowledged it.
 claims:
-  - { say: "The write of 1 is acknowledged, and read.", expect: "outcome(c1, 1) == ok and result(c2, 1) == 1" }
-  - { say: "c1 never learns what became of its 2.", expect: "outcome(c1, 2) == info" }
-  - { say: "While n1 is down no client is answered, although two other nodes are up.", expect: "outcome(c2, 2) == fail" }
-  - { say: "After its restart n1 has what was on its disk.", expect: "result(c2, 3) == 1" }
-  - { say: "Then it works as before.", expect: "outcome(c1, 3) == ok and result(c2, 4) == 3" }
-  - { say: "All answers together fit a single register.", expect: "check(linearizable) == valid" }
+  - { description: "The write of 1 is acknowledged, and read.", expect: "outcome(c1, 1) == ok and result(c2, 1) == 1" }
+  - { description: "c1 never learns what became of its 2.", expect: "outcome(c1, 2) == info" }
+  - { description: "While n1 is down no client is answered, although two other nodes are up.", expect: "outcome(c2, 2) == fail" }
+  - { description: "After its restart n1 has what was on its disk.", expect: "result(c2, 3) == 1" }
+  - { description: "Then it works as before.", expect: "outcome(c1, 3) == ok and result(c2, 4) == 3" }
+  - { description: "All answers together fit a single register.", expect: "check(linearizable) == valid" }
 lesson: ./one-copy.md
 next: replication/what-a-write-waits-for
 view: { selected: n1 }

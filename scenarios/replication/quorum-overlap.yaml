@@ -1,8 +1,8 @@
-lightcone: 1
+lightcone: 2
 title: Read and write quorums overlap
 concept: replication
 summary: A write waits for two of three replicas, a read asks two of three. At least one of them has the latest write.
-also: [quorum overlap, R + W > N, read repair, Dynamo]
+keywords: [quorum overlap, R + W > N, read repair, Dynamo]
 cluster:
   nodes: 3
   program: quorum
@@ -32,18 +32,18 @@ params:
 checks: [linearizable, quorum/*]
 metrics: [stale-reads, operations-ok, read-latency mean, write-latency mean]
 predict:
-  ask: "The 2 was written while n3 was cut off, so only n1 and n2 have it. n2 crashes at 3 s. Then c2 asks n3, which knows nothing of the 2. What does c2 read?"
+  question: "The 2 was written while n3 was cut off, so only n1 and n2 have it. n2 crashes at 3 s. Then c2 asks n3, which knows nothing of the 2. What does c2 read?"
   at: 3.2s
   choices: ["1, because n3 has only that", "2", "Nothing, since one of the two with the 2 is down"]
   answer: 2
-  seen: 3.53s
-  why: n3 waits for two replies. One is its own 1. The other can only come from n1, and it is the 2, the later version.
+  revealAt: 3.53s
+  explanation: n3 waits for two replies. One is its own 1. The other can only come from n1, and it is the 2, the later version.
 claims:
-  - { say: "The write of 2 is acknowledged without n3.", expect: "outcome(c1, 2) == ok" }
-  - { say: "c2 reads the 2 from n3.", expect: "result(c2, 1) == 2" }
-  - { say: "The read also brings n3 up to date.", expect: "count(read-repair, from=3.5s, to=4s) == 1 and result(c2, 2) == 2" }
-  - { say: "When n3 is alone it has the latest value, but the read fails.", expect: "outcome(c2, 3) == fail" }
-  - { say: "No read is stale.", expect: "metric(stale-reads) == 0 and check(linearizable) == valid" }
+  - { description: "The write of 2 is acknowledged without n3.", expect: "outcome(c1, 2) == ok" }
+  - { description: "c2 reads the 2 from n3.", expect: "result(c2, 1) == 2" }
+  - { description: "The read also brings n3 up to date.", expect: "count(read-repair, from=3.5s, to=4s) == 1 and result(c2, 2) == 2" }
+  - { description: "When n3 is alone it has the latest value, but the read fails.", expect: "outcome(c2, 3) == fail" }
+  - { description: "No read is stale.", expect: "metric(stale-reads) == 0 and check(linearizable) == valid" }
 lesson: ./quorum-overlap.md
 next: replication/quorum-too-small
 view: { selected: n3 }

@@ -1,8 +1,8 @@
-lightcone: 1
+lightcone: 2
 title: A sloppy quorum loses a committed write
 concept: replication
 summary: Two nodes acknowledge a write on behalf of the key's owners. Both crash before they hand it over.
-also: [sloppy quorum, hinted handoff, lost write, Dynamo]
+keywords: [sloppy quorum, hinted handoff, lost write, Dynamo]
 cluster:
   nodes: 5
   program: quorum
@@ -31,19 +31,19 @@ params:
 checks: [linearizable: invalid, quorum/*]
 metrics: [stale-reads, operations-ok, operations-info, operations-fail]
 predict:
-  ask: "The key x belongs to n1, n2 and n3, which are never down. Two nodes have acknowledged c1's write of 2, as w = 2 demands, and c1 has read it back. What does c2 read at 7 s?"
+  question: "The key x belongs to n1, n2 and n3, which are never down. Two nodes have acknowledged c1's write of 2, as w = 2 demands, and c1 has read it back. What does c2 read at 7 s?"
   at: 4.5s
   choices: ["2, two nodes have acknowledged it", "1", "Nothing: the read fails"]
   answer: 2
-  seen: 7.03s
-  why: n4 and n5 acknowledged the write on behalf of owners that they could not reach. They crashed before they could hand it over.
+  revealAt: 7.03s
+  explanation: n4 and n5 acknowledged the write on behalf of owners that they could not reach. They crashed before they could hand it over.
 claims:
-  - { say: "The write of 2 is acknowledged, and c1 reads it.", expect: "outcome(c1, 2) == ok and result(c1, 3) == 2" }
-  - { say: "n4 and n5 store it with a hint.", expect: "count(hint, from=3s, to=4s) == 2" }
-  - { say: "Meanwhile c2 reads 1 on the other side, although r + w > n.", expect: "result(c2, 1) == 1" }
-  - { say: "No write is handed over.", expect: "count(handoff) == 0" }
-  - { say: "With all three owners up and connected, c2 reads 1: the 2 is lost while n4 and n5 are down.", expect: "result(c2, 2) == 1" }
-  - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "The write of 2 is acknowledged, and c1 reads it.", expect: "outcome(c1, 2) == ok and result(c1, 3) == 2" }
+  - { description: "n4 and n5 store it with a hint.", expect: "count(hint, from=3s, to=4s) == 2" }
+  - { description: "Meanwhile c2 reads 1 on the other side, although r + w > n.", expect: "result(c2, 1) == 1" }
+  - { description: "No write is handed over.", expect: "count(handoff) == 0" }
+  - { description: "With all three owners up and connected, c2 reads 1: the 2 is lost while n4 and n5 are down.", expect: "result(c2, 2) == 1" }
+  - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./sloppy-quorum.md
 next: replication/a-deleted-row-returns
 view: { selected: n4 }

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: Two people type in the same place
 concept: replication
 summary: During a partition two people type into the middle of one sentence. The words merge, and none is torn apart.
-also: [collaborative editing, CRDT, Fugue]
+keywords: [collaborative editing, CRDT, Fugue]
 cluster:
   nodes: 3
   program: multi-leader
-  options: { data: text }
-  disk: { sync: 1ms }
+  options: { crdt: text }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 5ms }
 workload:
   kind: text
@@ -37,15 +37,15 @@ params:
 checks: [convergence]
 metrics: [lost-updates, operations-ok]
 predict:
-  ask: "n1 has \"Hello my dear!\", n2 has \"Hello old friend!\". The network heals. What do both have then?"
+  question: "n1 has \"Hello my dear!\", n2 has \"Hello old friend!\". The network heals. What do both have then?"
   choices: ["Hello my old dear friend!", "Hello my dear old friend!", Only the text that was typed last]
   answer: 2
-  why: Every character names the one after which it was typed. "dear" was typed after "my" and "friend" after "old", so each pair stays together.
+  explanation: Every character names the one after which it was typed. "dear" was typed after "my" and "friend" after "old", so each pair stays together.
 claims:
-  - { say: "During the partition each client sees only its own words.", expect: 'result(c1, 4) == "Hello my dear!" and result(c2, 3) == "Hello old friend!"' }
-  - { say: "After the partition both see all words, and each client's words stay together.", expect: 'result(c1, 5) == "Hello my dear old friend!" and result(c2, 4) == result(c1, 5)' }
-  - { say: "A deletion and an insertion in front of it 10 ms later both take effect.", expect: 'result(c3, 2) == "Ahoy,  my dear old friend!"' }
-  - { say: "No character is lost, and all replicas agree.", expect: "metric(lost-updates) == 0 and check(convergence) == valid" }
-  - { say: "The result is the same if the deletion and the insertion are concurrent.", with: { "workload.script[10].at": 3.2s }, expect: 'result(c3, 2) == "Ahoy,  my dear old friend!" and check(convergence) == valid' }
+  - { description: "During the partition each client sees only its own words.", expect: 'result(c1, 4) == "Hello my dear!" and result(c2, 3) == "Hello old friend!"' }
+  - { description: "After the partition both see all words, and each client's words stay together.", expect: 'result(c1, 5) == "Hello my dear old friend!" and result(c2, 4) == result(c1, 5)' }
+  - { description: "A deletion and an insertion in front of it 10 ms later both take effect.", expect: 'result(c3, 2) == "Ahoy,  my dear old friend!"' }
+  - { description: "No character is lost, and all replicas agree.", expect: "metric(lost-updates) == 0 and check(convergence) == valid" }
+  - { description: "The result is the same if the deletion and the insertion are concurrent.", with: { "workload.script[10].at": 3.2s }, expect: 'result(c3, 2) == "Ahoy,  my dear old friend!" and check(convergence) == valid' }
 lesson: ./text-merge.md
 next: consistency/cp-partition

@@ -1,27 +1,27 @@
-lightcone: 1
+lightcone: 2
 title: The old primary wakes up
 concept: replication
 summary: A primary stands still for four seconds and is replaced. Then it takes ten more seconds of writes, and all of them are lost.
-also: [Redis Sentinel failover, split brain, lost write, GC pause]
+keywords: [Redis Sentinel failover, split brain, lost write, GC pause]
 # Measured with redis 7.0.15 and three Sentinels (down-after 1 s): a replica led 1.4 to 2.4 s after the primary was stopped.
 # When the old primary ran again it took writes for 10.0 s more, about 500 a second, until the Sentinels made it a replica.
 # Of these 2,700 to 6,300 acknowledged writes in each run none was left. The isolation stands for the Sentinels' delay.
 cluster:
   nodes: 3
   program: primary-backup
-  options: { mode: async, failover: automatic, fencing: false, heartbeat: 100ms, failoverTimeout: 1500ms }
+  options: { mode: async, failover: automatic, fencing: false, heartbeatInterval: 100ms, failoverTimeout: 1500ms }
 network: { latency: "uniform(0.1ms, 0.3ms)" }
 workload:
   clients: 3
-  think: 1500us
+  thinkTime: 1500us
   mix: { write: 100 }
   keys: 100000
   timeout: 10s
   deadline: 20s
   overrides:
     c1: { target: n1 }
-    c2: { target: n1, operations: 0 }
-    c3: { target: n2, operations: 0 }
+    c2: { target: n1, maxOperations: 0 }
+    c3: { target: n2, maxOperations: 0 }
   script:
     - { at: 1s, client: c2, write: [order, 1] }
     - { at: 5s, client: c3, read: order }
@@ -41,20 +41,20 @@ params:
 checks: [linearizable: invalid, primary-backup/*]
 metrics: [lost-updates, operations-ok, time-to-leader]
 predict:
-  ask: "n1 stood still for 4 s, and n2 has replaced it. Now n1 runs again, and c1 sends it 500 writes a second. What becomes of them?"
+  question: "n1 stood still for 4 s, and n2 has replaced it. Now n1 runs again, and c1 sends it 500 writes a second. What becomes of them?"
   at: 5900ms
   choices: [n1 refuses them, "n1 acknowledges them, and all are lost", n1 passes them on to n2]
   answer: 2
-  seen: 16.1s
-  why: Nobody has told n1 of the failover. It still takes itself for the primary, and asynchronous replication waits for no backup.
+  revealAt: 16.1s
+  explanation: Nobody has told n1 of the failover. It still takes itself for the primary, and asynchronous replication waits for no backup.
 claims:
-  - { say: "n2 takes over after 1.4 to 2.4 s.", expect: "leader(at=5s) == n2 and metric(time-to-leader) > 1383ms and metric(time-to-leader) < 2407ms" }
-  - { say: "There is one primary just before 6 s, and there are two at 7 s and still at 15 s.", expect: "leaders(at=5.9s) == 1 and leaders(at=7s) == 2 and leaders(at=15s) == 2" }
-  - { say: "n1 acknowledges c2's write, and c2 reads it back.", expect: "outcome(c2, 2) == ok and result(c2, 3) == 2" }
-  - { say: "At n2 the write is never seen.", expect: "result(c3, 2) == 1 and result(c3, 3) == 1" }
-  - { say: "When n1 hears of n2 it steps down and discards ten seconds of writes.", expect: "role(n1, at=17s) == backup and count(truncate, from=15s) == 1" }
-  - { say: "Between 2,700 and 6,300 acknowledged writes are lost.", expect: "metric(lost-updates) > 2700 and metric(lost-updates) < 6300" }
-  - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "n2 takes over after 1.4 to 2.4 s.", expect: "leader(at=5s) == n2 and metric(time-to-leader) > 1383ms and metric(time-to-leader) < 2407ms" }
+  - { description: "There is one primary just before 6 s, and there are two at 7 s and still at 15 s.", expect: "leaders(at=5.9s) == 1 and leaders(at=7s) == 2 and leaders(at=15s) == 2" }
+  - { description: "n1 acknowledges c2's write, and c2 reads it back.", expect: "outcome(c2, 2) == ok and result(c2, 3) == 2" }
+  - { description: "At n2 the write is never seen.", expect: "result(c3, 2) == 1 and result(c3, 3) == 1" }
+  - { description: "When n1 hears of n2 it steps down and discards ten seconds of writes.", expect: "role(n1, at=17s) == backup and count(truncate, from=15s) == 1" }
+  - { description: "Between 2,700 and 6,300 acknowledged writes are lost.", expect: "metric(lost-updates) > 2700 and metric(lost-updates) < 6300" }
+  - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
 lesson: ./the-old-primary-wakes-up.md
 next: replication/the-manager-beside-the-store
 view: { selected: n1 }

@@ -1,14 +1,14 @@
-lightcone: 1
+lightcone: 2
 title: A commit waits for the clock
 concept: transactions
 summary: A commit is acknowledged only when its timestamp has certainly passed. So timestamps follow the real order of events.
-also: [commit wait, TrueTime, Spanner, external consistency]
+keywords: [commit wait, TrueTime, Spanner, external consistency]
 cluster:
   nodes: 2
   program: spanner
-  options: { uncertainty: 20ms, commitWait: true }
+  options: { clockUncertainty: 20ms, commitWait: true }
   clocks: { n1: { offset: 18ms }, n2: { offset: -18ms } }
-  disk: { sync: 1ms }
+  disk: { fsyncLatency: 1ms }
 network: { latency: 1ms }
 workload:
   kind: transactions
@@ -22,22 +22,22 @@ run: { until: 700ms }
 seed: 1
 params:
   wait: { path: cluster.options.commitWait, choices: [true, false], label: commit wait }
-  uncertainty: { path: cluster.options.uncertainty, choices: [5ms, 20ms, 50ms] }
+  uncertainty: { path: cluster.options.clockUncertainty, choices: [5ms, 20ms, 50ms] }
   offset: { path: cluster.clocks.n2.offset, choices: ["0", -18ms, -40ms], label: clock of n2 }
 checks: [serializable, strict-serializable, spanner/*]
 metrics: [latency max]
 predict:
-  ask: "The uncertainty is 20 ms. How long does Ann wait for the answer to her commit, whose messages and disks take less than 10 ms?"
+  question: "The uncertainty is 20 ms. How long does Ann wait for the answer to her commit, whose messages and disks take less than 10 ms?"
   at: 500ms
   choices: [Less than 10 ms, About 20 ms, More than 40 ms]
   answer: 3
-  seen: 545ms
-  why: Her timestamp is the latest time that it could be, 20 ms ahead. It has certainly passed when the earliest time that it could be, 20 ms behind, is later.
+  revealAt: 545ms
+  explanation: Her timestamp is the latest time that it could be, 20 ms ahead. It has certainly passed when the earliest time that it could be, 20 ms behind, is later.
 claims:
-  - { say: "Ann waits for more than 40 ms, twice an uncertainty of 20 ms.", expect: "metric(latency max) > 40ms" }
-  - { say: "Ben sees nothing at 520 ms, but Ann has not been told yet.", expect: 'result(ben, 1) == ''[["r","x",null],["r","y",null]]''' }
-  - { say: "Every read after her answer finds the post.", expect: 'result(ben, 2) == ''[["r","x",[1]],["r","y",[1]]]''' }
-  - { say: "The order of the timestamps is the order in which things happened.", expect: "check(strict-serializable) == valid" }
+  - { description: "Ann waits for more than 40 ms, twice an uncertainty of 20 ms.", expect: "metric(latency max) > 40ms" }
+  - { description: "Ben sees nothing at 520 ms, but Ann has not been told yet.", expect: 'result(ben, 1) == ''[["r","x",null],["r","y",null]]''' }
+  - { description: "Every read after her answer finds the post.", expect: 'result(ben, 2) == ''[["r","x",[1]],["r","y",[1]]]''' }
+  - { description: "The order of the timestamps is the order in which things happened.", expect: "check(strict-serializable) == valid" }
 lesson: ./commit-wait.md
 next: transactions/the-coordinator-dies
 view: { selected: n1 }

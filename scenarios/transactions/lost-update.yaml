@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: Two people book one seat
 concept: transactions
 summary: Both read that the seat is free, and both write their name. The second write replaces the first.
-also: [lost update, double booking, read committed, PostgreSQL]
+keywords: [lost update, double booking, read committed, PostgreSQL]
 cluster:
   nodes: 1
   program: transactional
-  options: { isolation: read-committed, step: 20ms }
-  disk: { sync: 20ms }
+  options: { isolation: read-committed, operationTime: 20ms }
+  disk: { fsyncLatency: 20ms }
 network: { latency: 5ms }
 workload:
   kind: transactions
@@ -25,17 +25,17 @@ params:
     { path: cluster.options.isolation, choices: [read-committed, snapshot-isolation, serializable] }
 checks: [read-committed, snapshot-isolation: invalid, serializable: invalid, transactional/*]
 predict:
-  ask: Ann and Ben have both read that the seat is free. Ann writes first, and Ben's write waits for her lock. Who is told that the seat is theirs?
+  question: Ann and Ben have both read that the seat is free. Ann writes first, and Ben's write waits for her lock. Who is told that the seat is theirs?
   at: 550ms
   choices: ["Ann, because she was first", "Ben, because his name remains", Both]
   answer: 3
-  seen: 595ms
-  why: A write lock only keeps the two writes apart. The database does not check whether the seat is still free, as Ben had read.
+  revealAt: 595ms
+  explanation: A write lock only keeps the two writes apart. The database does not check whether the seat is still free, as Ben had read.
 claims:
-  - { say: "Both are told that they have it.", expect: "outcome(ann, 1) == ok and outcome(ben, 1) == ok" }
-  - { say: "In the end the seat is Ben's.", expect: 'result(eve, 2) == ''[["r","seat","ben"]]''' }
-  - { say: "Read committed holds.", expect: "check(read-committed) == valid" }
-  - { say: "An update is lost, which snapshot isolation and serializable do not allow.", expect: "check(snapshot-isolation) == invalid and check(serializable) == invalid" }
+  - { description: "Both are told that they have it.", expect: "outcome(ann, 1) == ok and outcome(ben, 1) == ok" }
+  - { description: "In the end the seat is Ben's.", expect: 'result(eve, 2) == ''[["r","seat","ben"]]''' }
+  - { description: "Read committed holds.", expect: "check(read-committed) == valid" }
+  - { description: "An update is lost, which snapshot isolation and serializable do not allow.", expect: "check(snapshot-isolation) == invalid and check(serializable) == invalid" }
 lesson: ./lost-update.md
 next: transactions/write-skew
 view: { selected: n1 }

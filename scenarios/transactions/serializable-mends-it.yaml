@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: Locks keep one doctor on duty
 concept: transactions
 summary: A transaction locks what it reads until it ends. One of the two doctors' transactions is aborted.
-also: [serializable, two-phase locking, deadlock, wound-wait]
+keywords: [serializable, two-phase locking, deadlock, wound-wait]
 cluster:
   nodes: 1
   program: transactional
-  options: { isolation: serializable, step: 20ms }
-  disk: { sync: 2ms }
+  options: { isolation: serializable, operationTime: 20ms }
+  disk: { fsyncLatency: 2ms }
 network: { latency: 5ms }
 workload:
   kind: transactions
@@ -26,17 +26,17 @@ params:
   later: { path: "workload.script[2].at", choices: [490ms, 510ms, 580ms], label: Ben begins }
 checks: [snapshot-isolation, serializable, strict-serializable, transactional/*]
 predict:
-  ask: Both have read both entries, and their locks are shared. Now Ann wants to write hers. What happens?
+  question: Both have read both entries, and their locks are shared. Now Ann wants to write hers. What happens?
   at: 560ms
   choices: ["Each waits for the other for ever", "Ben's transaction is aborted, because it is younger", "Ann's transaction is aborted, because it is in Ben's way"]
   answer: 2
-  seen: 575ms
-  why: An older transaction aborts a younger one that is in its way. Only younger ones wait, so there is no deadlock.
+  revealAt: 575ms
+  explanation: An older transaction aborts a younger one that is in its way. Only younger ones wait, so there is no deadlock.
 claims:
-  - { say: "Ann goes off duty; Ben is told that his transaction did not happen.", expect: "outcome(ann, 1) == ok and outcome(ben, 1) == fail" }
-  - { say: "Ben is on duty.", expect: 'result(eve, 2) == ''[["r","ann","out"],["r","ben","in"]]''' }
-  - { say: "One transaction was aborted.", expect: "count(abort) == 1" }
-  - { say: "The history is serializable, in the order in which things happened.", expect: "check(strict-serializable) == valid" }
+  - { description: "Ann goes off duty; Ben is told that his transaction did not happen.", expect: "outcome(ann, 1) == ok and outcome(ben, 1) == fail" }
+  - { description: "Ben is on duty.", expect: 'result(eve, 2) == ''[["r","ann","out"],["r","ben","in"]]''' }
+  - { description: "One transaction was aborted.", expect: "count(abort) == 1" }
+  - { description: "The history is serializable, in the order in which things happened.", expect: "check(strict-serializable) == valid" }
 lesson: ./serializable-mends-it.md
 next: transactions/without-commit-wait
 view: { selected: n1 }

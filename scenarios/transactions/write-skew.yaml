@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: Two doctors go off duty at once
 concept: transactions
 summary: Each checks that the other is on duty, and both leave. Snapshot isolation allows this.
-also: [write skew, snapshot isolation, on-call doctors]
+keywords: [write skew, snapshot isolation, on-call doctors]
 cluster:
   nodes: 1
   program: transactional
-  options: { isolation: snapshot-isolation, step: 20ms }
-  disk: { sync: 2ms }
+  options: { isolation: snapshot-isolation, operationTime: 20ms }
+  disk: { fsyncLatency: 2ms }
 network: { latency: 5ms }
 workload:
   kind: transactions
@@ -23,21 +23,21 @@ seed: 1
 params:
   isolation:
     { path: cluster.options.isolation, choices: [read-committed, snapshot-isolation, serializable] }
-  step: { path: cluster.options.step, choices: [1ms, 20ms], label: time of a step }
+  step: { path: cluster.options.operationTime, choices: [1ms, 20ms], label: time of a step }
 checks: [snapshot-isolation, serializable: invalid, transactional/*]
 predict:
-  ask: Somebody must be on duty. Ann and Ben each read that the other is on duty, and both leave, 10 ms apart. Who is on duty at 1 s?
+  question: Somebody must be on duty. Ann and Ben each read that the other is on duty, and both leave, 10 ms apart. Who is on duty at 1 s?
   at: 500ms
   choices: ["Ben, because Ann left first", "Ann, because Ben left last", Nobody]
   answer: 3
-  seen: 1055ms
-  why: They write different keys, so there is no conflict. Each reads the snapshot from its own beginning.
+  revealAt: 1055ms
+  explanation: They write different keys, so there is no conflict. Each reads the snapshot from its own beginning.
 claims:
-  - say: "Each read that both are on duty, and each committed."
+  - description: "Each read that both are on duty, and each committed."
     expect: 'result(ann, 1) == ''[["r","ann","in"],["r","ben","in"],["w","ann","out"]]'' and result(ben, 1) == ''[["r","ann","in"],["r","ben","in"],["w","ben","out"]]'''
-  - { say: "Nobody is on duty.", expect: 'result(eve, 2) == ''[["r","ann","out"],["r","ben","out"]]''' }
-  - { say: "Snapshot isolation holds.", expect: "check(snapshot-isolation) == valid and check(transactional/first-committer-wins) == valid" }
-  - { say: "The history is not serializable: neither transaction can come first.", expect: "check(serializable) == invalid" }
+  - { description: "Nobody is on duty.", expect: 'result(eve, 2) == ''[["r","ann","out"],["r","ben","out"]]''' }
+  - { description: "Snapshot isolation holds.", expect: "check(snapshot-isolation) == valid and check(transactional/first-committer-wins) == valid" }
+  - { description: "The history is not serializable: neither transaction can come first.", expect: "check(serializable) == invalid" }
 lesson: ./write-skew.md
 next: transactions/serializable-mends-it
 view: { selected: n1 }

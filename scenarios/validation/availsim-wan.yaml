@@ -1,24 +1,24 @@
-lightcone: 1
+lightcone: 2
 title: Electing a leader across a wide-area network
 concept: consensus
 summary: Time to a leader over links of 30 to 40 ms, compared with the simulator of Ongaro's thesis.
-also: [election time, WAN]
+keywords: [election time, WAN]
 # Ongaro's thesis, chapter 9 (AvailSim, WAN): five servers, the leader has failed, timers fresh. Mean 429.9, median 409.5,
 # p99 836 ms; with one more server down (down: 1) 468.6, 423.3, 1029.
 cluster:
   nodes: 5
-  down: 0
+  initiallyDown: 0
   program: raft
-  options: { electionTimeout: 300ms..600ms, heartbeat: 250ms }
+  options: { electionTimeout: 300ms..600ms, heartbeatInterval: 250ms }
 network: { latency: "uniform(30ms, 40ms)" }
 run: { until: 10s }
 params:
   electionTimeout: { path: cluster.options.electionTimeout }
   latency: { path: network.latency, label: one-way latency }
   nodes: { path: cluster.nodes, choices: [3, 5, 7, 9] }
-  down: { path: cluster.down, range: [0, 4], label: servers down }
+  down: { path: cluster.initiallyDown, range: [0, 4], label: servers down }
 checks: [raft/election-safety]
 metrics: [time-to-leader, elections, split-votes]
 claims:
-  - say: A leader is elected within the ten seconds.
+  - description: A leader is elected within the ten seconds.
     expect: metric(leaders) >= 1

@@ -1,20 +1,20 @@
-lightcone: 1
+lightcone: 2
 title: Commit latency
 concept: consensus
 summary: With exponential round trips, the mean commit latency is an order statistic of the majority.
-also: [commit latency, order statistics]
+keywords: [commit latency, order statistics]
 # The leader's own disk counts, so of n servers the ((n-1)/2)-th fastest of n-1 followers decides: for n = 5 and round trips
 # of exponential(1) that is 1/4 + 1/3 = 0.583. The whole round trip is on the way out, the client sits beside the leader, and
 # the next write waits until the slowest follower has surely answered: so a write's latency is its commit latency.
 cluster:
   nodes: 5
   program: raft
-  options: { electionTimeout: 100h..200h, heartbeat: 50h, initialLeader: n1 }
+  options: { electionTimeout: 100h..200h, heartbeatInterval: 50h, initialLeader: n1 }
 network:
   latency: 0
   links:
     - { from: n1, to: replicas, latency: exponential(1s) }
-workload: { clients: 1, think: 40s, mix: { write: 1 }, target: n1, timeout: 1h, deadline: 1h }
+workload: { clients: 1, thinkTime: 40s, mix: { write: 1 }, target: n1, timeout: 1h, deadline: 1h }
 run: { until: 40000s }
 params:
   nodes: { path: cluster.nodes, choices: [3, 5, 7, 9] }
@@ -22,7 +22,7 @@ params:
 checks: [linearizable, raft/*]
 metrics: [write-latency mean, write-latency p50, write-latency p99, writes-ok]
 claims:
-  - say: Every write is answered.
+  - description: Every write is answered.
     expect: metric(operations-ok) >= metric(operations) - 1
-  - say: The mean is near the order statistic of 583 ms.
+  - description: The mean is near the order statistic of 583 ms.
     expect: metric(write-latency mean) > 540ms and metric(write-latency mean) < 630ms

@@ -1,8 +1,8 @@
-lightcone: 1
+lightcone: 2
 title: etcd replaces a leader that was killed
 concept: consensus
 summary: Time until five etcd servers with default settings have a new leader, compared with 180 measured failovers.
-also: [etcd failover time, etcd election timeout]
+keywords: [etcd failover time, etcd election timeout]
 # etcd counts its timeouts in ticks of one heartbeat, 100 ms, and each process ticks at its own phase. A follower waits for
 # 10 to 19 ticks. The first to have counted 10 asks for votes while others have counted 9 since the same heartbeat: for
 # them the dead leader's lease is not over, and they ignore the request (CheckQuorum). If no other candidate follows soon,
@@ -11,8 +11,8 @@ also: [etcd failover time, etcd election timeout]
 cluster:
   nodes: 5
   program: raft
-  options: { electionTimeout: 1s..2s, heartbeat: 100ms, tick: 100ms, checkQuorum: true, preVote: false, initialLeader: n1 }
-  disk: { sync: 1ms }
+  options: { electionTimeout: 1s..2s, heartbeatInterval: 100ms, tick: 100ms, checkQuorum: true, preVote: false, initialLeader: n1 }
+  disk: { fsyncLatency: 1ms }
 network: { latency: "uniform(0.1ms, 0.3ms)" }
 faults:
   - { at: "uniform(1s, 1.1s)", crash: n1 }
@@ -24,4 +24,4 @@ params:
 checks: [raft/election-safety]
 metrics: [time-to-leader, term-increase, elections]
 claims:
-  - { say: "A new leader is elected, no earlier than 9 ticks after the last heartbeat.", expect: "metric(leaders) == 2 and metric(time-to-leader) > 800ms" }
+  - { description: "A new leader is elected, no earlier than 9 ticks after the last heartbeat.", expect: "metric(leaders) == 2 and metric(time-to-leader) > 800ms" }

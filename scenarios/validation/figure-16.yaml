@@ -1,8 +1,8 @@
-lightcone: 1
+lightcone: 2
 title: How long a cluster is without a leader
 concept: consensus
 summary: The time to detect and replace a crashed leader, by the range of the timeouts. This is Figure 16 of the Raft paper.
-also: [failover time, election timeout]
+keywords: [failover time, election timeout]
 # Ongaro & Ousterhout 2014, section 9.3. The leader crashes at a random moment of its heartbeat interval, which is half of the
 # shortest timeout (600 ms hold a whole number of intervals); its heartbeats reach everybody at once. The survivors' logs all
 # differ in length, so that the two shortest cannot win. They never get what they lack: their answers do not reach the leader.
@@ -12,12 +12,12 @@ cluster:
   program: raft
   options:
     electionTimeout: 150ms..200ms
-    heartbeat: 50%
+    heartbeatInterval: 50%
     initialLeader: n1
     initialLog: [4, 4, 3, 2, 1]
     candidateSync: uniform(0.15ms, 8ms)
     voteSync: uniform(3.5ms, 8.5ms)
-  disk: { sync: 1ms }
+  disk: { fsyncLatency: 1ms }
 network: { latency: "uniform(0.1ms, 0.4ms)" }
 faults:
   - { at: 0s, cut: [[n3, n4, n5], n1] }
@@ -28,10 +28,10 @@ params:
     path: cluster.options.electionTimeout
     choices: [150ms..151ms, 150ms..155ms, 150ms..175ms, 150ms..200ms, 150ms..300ms, 12ms..24ms, 25ms..50ms, 50ms..100ms, 100ms..200ms]
     label: election timeout
-  heartbeat: { path: cluster.options.heartbeat }
+  heartbeat: { path: cluster.options.heartbeatInterval }
   latency: { path: network.latency, label: one-way latency }
 checks: [raft/election-safety]
 metrics: [time-to-leader-known, time-to-leader, elections, split-votes]
 claims:
-  - say: Only the two with the longest logs can be elected first, and with this seed one of them leads in the end.
+  - description: Only the two with the longest logs can be elected first, and with this seed one of them leads in the end.
     expect: leader() == n2 or leader() == n3

@@ -1,13 +1,13 @@
-lightcone: 1
+lightcone: 2
 title: A server that was cut off comes back
 concept: consensus
 summary: Without PreVote a returning server raises the term of all others. With PreVote the term stays.
-also: [PreVote, disruptive server]
+keywords: [PreVote, disruptive server]
 # Ongaro's thesis, section 9.6: a server that is cut off and healed raises the term by 0 with PreVote, by 1 or more without.
 cluster:
   nodes: 5
   program: raft
-  options: { electionTimeout: 150ms..300ms, heartbeat: 50ms, preVote: true }
+  options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms, preVote: true }
 network: { latency: "lognormal(5ms, 0.4)" }
 faults:
   - { at: 2s, isolate: follower, for: 4s }
@@ -20,5 +20,5 @@ params:
 checks: [raft/*]
 metrics: [term-increase, max-term, elections, leaders]
 claims:
-  - say: The term is the same before and after.
+  - description: The term is the same before and after.
     expect: metric(term-increase) == 0

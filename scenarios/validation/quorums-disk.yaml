@@ -1,8 +1,8 @@
-lightcone: 1
+lightcone: 2
 title: "Probabilistically bounded staleness: spinning disks"
 concept: replication
 summary: Latency and freshness of partial quorums, compared with the paper's model.
-also: [PBS, eventual consistency]
+keywords: [PBS, eventual consistency]
 # Bailis et al., VLDB 2012: W, A, R, S are the delays of a write, its acknowledgement, a read and its response, drawn
 # independently (the WARS model). n4 holds nothing and coordinates; a write is answered with the w-th acknowledgement, a
 # read with the r-th response. Each key is written once, and read `after` the answer.
@@ -12,18 +12,18 @@ cluster:
   options: { n: 3, r: 1, w: 1, placement: first, readRepair: false, timeout: 1000s }
 network:
   latency: 0s
-  latencyOf:
+  latencyByMessage:
     Write: "mix(38% pareto(1.05ms, 1.51), 62% exponential(5.464480874ms))"
     WriteReply: "mix(91.22% pareto(0.235ms, 10), 8.78% exponential(0.602409639ms))"
     Read: "mix(91.22% pareto(0.235ms, 10), 8.78% exponential(0.602409639ms))"
     ReadReply: "mix(91.22% pareto(0.235ms, 10), 8.78% exponential(0.602409639ms))"
-workload: { kind: write-then-read, clients: 1, target: n4, think: 0s, timeout: 1000s, deadline: 1000s }
+workload: { kind: write-then-read, clients: 1, target: n4, thinkTime: 0s, timeout: 1000s, deadline: 1000s }
 run: { until: 4s }
 params:
   r: { path: cluster.options.r, choices: [1, 2, 3], label: R }
   w: { path: cluster.options.w, choices: [1, 2, 3], label: W }
-  after: { path: workload.think, choices: ["0s", "1ms", "5ms", "10ms"], label: read after }
+  after: { path: workload.thinkTime, choices: ["0s", "1ms", "5ms", "10ms"], label: read after }
 checks: []
 metrics: [read-latency p50, read-latency p99.9, write-latency p50, write-latency p99.9, fresh-reads]
 claims:
-  - { say: "More than half of the reads are stale at once.", expect: "metric(fresh-reads) > 0.41 and metric(fresh-reads) < 0.47" }
+  - { description: "More than half of the reads are stale at once.", expect: "metric(fresh-reads) > 0.41 and metric(fresh-reads) < 0.47" }

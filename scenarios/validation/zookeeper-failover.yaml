@@ -1,8 +1,8 @@
-lightcone: 1
+lightcone: 2
 title: ZooKeeper replaces a leader that was killed, or one that was stopped
 concept: consensus
 summary: Peers of a killed process hear of it at once, peers of a stopped one after ten seconds of silence. Compared with measured failovers.
-also: [ZooKeeper failover time, syncLimit, tickTime]
+keywords: [ZooKeeper failover time, syncLimit, tickTime]
 # ZooKeeper's defaults, by the administrator's guide: tickTime is 2000 ms and syncLimit 5 ticks, so a follower closes a connection
 # that was silent for 10 s. The leader pings twice a tick. A peer without a leader waits for 200 ms whether a better candidate
 # shows up, and repeats its vote after as long (finalizeWait and minNotificationInterval in FastLeaderElection). Raft's peers
@@ -12,13 +12,13 @@ also: [ZooKeeper failover time, syncLimit, tickTime]
 cluster:
   nodes: 3
   program: raft
-  options: { electionTimeout: 10200ms..10400ms, disconnectTimeout: 200ms..400ms, heartbeat: 1s, initialLeader: n1 }
-  disk: { sync: 1ms }
-network: { latency: "uniform(0.1ms, 0.3ms)", connections: { silence: 10s } }
+  options: { electionTimeout: 10200ms..10400ms, disconnectTimeout: 200ms..400ms, heartbeatInterval: 1s, initialLeader: n1 }
+  disk: { fsyncLatency: 1ms }
+network: { latency: "uniform(0.1ms, 0.3ms)", connections: { timeout: 10s } }
 faults:
   - { at: "uniform(2s, 3s)", crash: n1 }
 run: { until: 30s }
 checks: [raft/election-safety]
 metrics: [time-to-leader, term-increase]
 claims:
-  - { say: "A new leader is elected.", expect: "metric(leaders) == 2" }
+  - { description: "A new leader is elected.", expect: "metric(leaders) == 2" }

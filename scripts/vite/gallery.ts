@@ -81,12 +81,12 @@ function indexEntry(file: string): Fields {
 }
 
 function detailsEntry(file: string): Fields {
-  const { summary, also, next, predict, cluster, services, run, faults } = readYaml(file);
+  const { summary, keywords, next, predict, cluster, services, run, faults } = readYaml(file);
   const { program, nodes = 3 } = asFields(cluster);
   const faultTimes = Array.isArray(faults) ? faults.map((fault) => asFields(fault)["at"]) : [];
   return {
     summary,
-    also,
+    keywords,
     next,
     predict,
     program,

@@ -15,7 +15,7 @@ export const ENDED_TEXT: Readonly<Record<Ended, string>> = {
     return `by ${signalName}`;
   },
   disconnected: "Redis did not come back",
-  memory: "out of memory; lower run.budget.memory or raise --max-old-space-size in NODE_OPTIONS",
+  memory: "out of memory; lower run.limits.memory or raise --max-old-space-size in NODE_OPTIONS",
 };
 
 /** True for the error with which Node terminates a worker thread that has reached its heap limit. */

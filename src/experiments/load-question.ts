@@ -32,7 +32,7 @@ export function readLoadQuestion(source: SweepSource, range?: string): Result<Lo
   const read = readCombination(source, conditionSettings(COMES_BACK));
   if (!read.ok) return err(read.error.map(formatInputError).join("\n"));
   const scenario = read.value;
-  const faults = plannedFaults(scenario, scenario.seed).filter(({ muted }) => !muted);
+  const faults = plannedFaults(scenario, scenario.seed).filter(({ disabled }) => !disabled);
   if (faults.length === 0)
     return err(
       "Nothing goes wrong in this run: there is nothing to come back from. Add a fault to it first.",
@@ -106,12 +106,20 @@ function aSecond(perUs: number): number {
   return Number((perUs * 1e6).toPrecision(12));
 }
 
-/** `orders`: `3 × 4 slots, room for 130 each`. */
+/** `orders`: `3 × 4 concurrency, maxInFlight for 130 each`. */
 function servicesOf({ document }: Scenario): LoadQuestion["held"] {
   return Object.entries(document.services ?? {}).flatMap(([name, { nodes, options }]) => {
-    const { slots, room } = options as { readonly slots?: number; readonly room?: unknown };
-    if (slots === undefined) return [];
+    const { concurrency, maxInFlight } = options as {
+      readonly concurrency?: number;
+      readonly maxInFlight?: unknown;
+    };
+    if (concurrency === undefined) return [];
     const count = typeof nodes === "number" ? nodes : nodes.length;
-    return [[name, `${count} × ${slots} slots${typeof room === "number" ? `, room ${room}` : ""}`] as const];
+    return [
+      [
+        name,
+        `${count} × ${concurrency} slots${typeof maxInFlight === "number" ? `, maxInFlight ${maxInFlight}` : ""}`,
+      ] as const,
+    ];
   });
 }

@@ -76,7 +76,7 @@ export const MATRIX_STORES: readonly MatrixStore[] = [
     "Quorum R=1 W=1 of 3, sloppy",
     "whoever is there answers, stand-ins too",
     "quorum",
-    "{ n: 3, r: 1, w: 1, sloppy: true, hintedHandoff: true, antiEntropy: 500ms }",
+    "{ n: 3, r: 1, w: 1, sloppy: true, hintedHandoff: true, antiEntropyInterval: 500ms }",
     "sticky",
   ),
   row(
@@ -92,7 +92,7 @@ export const MATRIX_STORES: readonly MatrixStore[] = [
     "Multi-leader, last write wins",
     "each replica answers; clocks decide between writes",
     "multi-leader",
-    "{ data: lww-register, clock: physical }",
+    "{ crdt: lww-register, clock: physical }",
     "sticky",
   ),
 ];
@@ -131,7 +131,7 @@ export const MATRIX_FAULTS: readonly MatrixFault[] = [
     id: "slow",
     title: "Slow replica",
     about: "From 3 s to 7 s everything that the second replica sends takes 100 ms longer.",
-    faults: () => ["{ at: 3s, slow: [n2, all], add: 100ms, for: 4s }"],
+    faults: () => ["{ at: 3s, slow-link: [n2, all], add: 100ms, for: 4s }"],
   },
   {
     id: "skew",
@@ -167,7 +167,7 @@ export function cellDocument(store: MatrixStore, fault: MatrixFault): string {
     .faults(store.lead)
     .map((entry) => `\n  - ${entry}`)
     .join("");
-  return `lightcone: 1
+  return `lightcone: 2
 title: "${store.title}: ${fault.title.toLowerCase()}"
 concept: consistency
 summary: "${fault.about}"
@@ -178,7 +178,7 @@ workload:
   rate: 80/s
   mix: { read: 60, write: 40 }
   keys: 24
-  popularity: zipf(1)
+  keyDistribution: zipf(1)
   target: ${store.target}
   timeout: 250ms
   deadline: 1s

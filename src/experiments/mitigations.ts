@@ -13,7 +13,7 @@ import { readCombination, type SweepSet, type SweepSource } from "./sweep/sweep.
 
 /** A change that a lesson says something of: whether a system comes back with it. */
 export interface Remedy {
-  readonly say: string;
+  readonly description: string;
   readonly set: SweepSet;
   /** When the change is made; for one that is there from the start, when the last fault begins. */
   readonly atUs: number;
@@ -106,23 +106,26 @@ export function runRemedy(source: SweepSource, { set, atUs }: Remedy, seed: stri
 function remediesOf(source: SweepSource, scenario: Scenario, load: string): Remedy[] {
   const usual = strikes(scenario);
   const known = new Set(usual.map(signOf));
-  const isAbout = (say: string): boolean =>
+  const isAbout = (description: string): boolean =>
     scenario.document.claims?.some(
-      (claim) => claim.say === say && /recovered|recovery-time/.test(claim.expect),
+      (claim) => claim.description === description && /recovered|recovery-time/.test(claim.expect),
     ) ?? false;
   return scenario.claimsElsewhere
-    .filter(({ say, set }) => set.length > 0 && set.every(([name]) => name !== load) && isAbout(say))
-    .map(({ say, set }) => {
+    .filter(
+      ({ description, set }) =>
+        set.length > 0 && set.every(([name]) => name !== load) && isAbout(description),
+    )
+    .map(({ description, set }) => {
       const added = strikes(read({ ...source, set: [...source.set, ...set] })).filter(
         (fault) => !known.has(signOf(fault)),
       );
       const times = (added.length > 0 ? added : usual.slice(-1)).map(({ atUs }) => atUs);
-      return { say, set, atUs: Math.min(...times), isFromStart: added.length === 0 };
+      return { description, set, atUs: Math.min(...times), isFromStart: added.length === 0 };
     });
 }
 
 function strikes(scenario: Scenario): readonly MarkedFault[] {
-  return plannedFaults(scenario, scenario.seed).filter(({ muted }) => !muted);
+  return plannedFaults(scenario, scenario.seed).filter(({ disabled }) => !disabled);
 }
 
 const signOf = ({ atUs, text }: MarkedFault): string => `${atUs} ${text}`;

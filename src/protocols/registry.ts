@@ -45,7 +45,7 @@ export const protocols: Readonly<Record<string, ProgramEntry>> = {
   "single-node": createProgramEntry(singleNode, singleNodeOptions, singleNodeProblems, singleNodeCalls),
   spanner: createProgramEntry(spanner, spannerOptions),
   transactional: createProgramEntry(transactional, transactionalOptions),
-  "two-phase": createProgramEntry(twoPhase, twoPhaseOptions),
+  "two-phase-commit": createProgramEntry(twoPhase, twoPhaseOptions),
 };
 
 /** Has all protocols loaded; false when none was missing, as here. */

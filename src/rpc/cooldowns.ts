@@ -4,14 +4,17 @@ import { borrowedRequests, isWindowFull, type Limit, type LimitPolicy } from "./
 
 /** Whether a caller's policy reacts to the outcomes of earlier calls. */
 export function isAdaptiveCaller({ options: { policy } }: Caller): boolean {
-  return (policy?.budget ?? policy?.breaker ?? policy?.throttle ?? policy?.limit) !== undefined;
+  return (
+    (policy?.retryBudget ?? policy?.circuitBreaker ?? policy?.adaptiveThrottling ?? policy?.rateLimit) !==
+    undefined
+  );
 }
 
 /** Returns the reactions of a caller's circuit breaker and rate limit. */
 export function reactionsOf({ layers, options: { policy } }: Caller): Reaction[] {
-  const reactions = limitReactions(layers?.limit === undefined ? [] : [layers.limit], policy?.limit);
+  const reactions = limitReactions(layers?.limit === undefined ? [] : [layers.limit], policy?.rateLimit);
   if (layers?.breaker === undefined) return reactions;
-  const outageUs = policy!.breaker!.openForUs[0]!;
+  const outageUs = policy!.circuitBreaker!.openDurationUs[0]!;
   return [
     ...reactions,
     {
@@ -26,9 +29,9 @@ export function reactionsOf({ layers, options: { policy } }: Caller): Reaction[]
 /** Returns the reaction of rate limits that block their callers. */
 export function limitReactions(limits: Iterable<Limit>, policy: LimitPolicy | undefined): Reaction[] {
   const all = Array.from(limits);
-  if (policy === undefined || policy.blockUs === 0 || all.length === 0) return [];
+  if (policy === undefined || policy.blockDurationUs === 0 || all.length === 0) return [];
   const count = all.reduce((sum, { blocks }) => sum + blocks, 0);
-  return [{ name: "a rate limit block", count, outageUs: policy.blockUs }];
+  return [{ name: "a rate limit block", count, outageUs: policy.blockDurationUs }];
 }
 
 /** Returns the start time of each call in flight, µs. */
@@ -38,17 +41,17 @@ export function outstandingOf({ calls }: Caller): number[] {
 
 /** Returns the name of a reserve that a caller has partly spent: a retry budget that is neither nearly full nor exhausted. */
 export function spentReserveOf({ layers, options: { policy } }: Caller): string | undefined {
-  if (layers === undefined || policy?.budget === undefined) return undefined;
-  const { tokens: maxTokens, retry, above } = policy.budget;
+  if (layers === undefined || policy?.retryBudget === undefined) return undefined;
+  const { maxTokens: maxTokens, retryCost, threshold } = policy.retryBudget;
   // In a steady state, the balance stays within a few retries of its upper or its lower bound.
-  const margin = 10 * retry;
+  const margin = 10 * retryCost;
   const { tokens } = layers.budget;
-  return tokens < maxTokens - margin && tokens > above * maxTokens + margin ? "retry budget" : undefined;
+  return tokens < maxTokens - margin && tokens > threshold * maxTokens + margin ? "retry budget" : undefined;
 }
 
 /** Returns the calls that a caller has sent in excess of the sustained rate of its own rate limit. */
 export function callerBurst({ layers, options: { policy } }: Caller, nowUs: number): number {
-  return layers?.limit === undefined ? 0 : borrowedRequests(layers.limit, policy!.limit!, nowUs);
+  return layers?.limit === undefined ? 0 : borrowedRequests(layers.limit, policy!.rateLimit!, nowUs);
 }
 
 /** A window that is ahead of its sustained rate by more than this many requests, or a tenth of its quota, may run out. */
@@ -64,11 +67,14 @@ export function limitCooldowns(
   const all = Array.from(limits);
   const cooldowns: Cooldown[] = [];
   if (all.some(({ blockedUntilUs }) => blockedUntilUs > nowUs))
-    cooldowns.push({ name: "rate limit block", durationUs: policy.blockUs });
+    cooldowns.push({ name: "rate limit block", durationUs: policy.blockDurationUs });
   if (all.some((limit) => isWindowFull(limit, policy)))
     cooldowns.push({ name: "rate limit window", durationUs: policy.perUs, isPeriodic: true });
   const maxBorrowed = 1 + Math.min(MAX_BORROWED_REQUESTS, policy.calls / 10);
-  if (policy.by !== "bucket" && all.some((limit) => borrowedRequests(limit, policy, nowUs) > maxBorrowed))
+  if (
+    policy.algorithm !== "token-bucket" &&
+    all.some((limit) => borrowedRequests(limit, policy, nowUs) > maxBorrowed)
+  )
     cooldowns.push({
       name: "partly used rate limit window",
       durationUs: policy.perUs,

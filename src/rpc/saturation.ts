@@ -12,5 +12,5 @@ export function recordArrival(saturation: Saturation, waiting: number): void {
 
 /** Returns the saturation of a caller's bulkhead; undefined without a policy. */
 export function saturationOf({ layers }: Caller): Saturation | undefined {
-  return layers && { ...layers.saturation, heldBack: layers.saturation.heldBack + layers.counts.room };
+  return layers && { ...layers.saturation, heldBack: layers.saturation.heldBack + layers.counts.bulkhead };
 }

@@ -37,8 +37,8 @@ function findSlot(cluster: Cluster, fault: StepFault): number | undefined {
     new Set(resolveNodes(cluster, selector).map(({ id }) => id));
   const nodes = idsOf(fault.do === "deliver" ? fault.to : fault.nodes);
   const senders = fault.do === "deliver" ? idsOf(fault.from) : nodes;
-  const kind = { deliver: EventKind.deliver, fire: EventKind.timer, sync: EventKind.disk }[fault.do];
-  const name = fault.do === "deliver" ? fault.type : fault.do === "fire" ? fault.timer : undefined;
+  const kind = { deliver: EventKind.deliver, "fire-timer": EventKind.timer, sync: EventKind.disk }[fault.do];
+  const name = fault.do === "deliver" ? fault.type : fault.do === "fire-timer" ? fault.timer : undefined;
   const slots = queue
     .waiting(
       (slot) =>
@@ -46,7 +46,7 @@ function findSlot(cluster: Cluster, fault: StepFault): number | undefined {
         nodes.has(queue.node[slot]!) &&
         senders.has(queue.peer[slot]!) &&
         (name === undefined || cluster.tagNames[queue.tag[slot]!] === name) &&
-        (fault.do !== "fire" || queue.extra[slot] === fault.key),
+        (fault.do !== "fire-timer" || queue.extra[slot] === fault.key),
     )
     .sort((a, b) => queue.sequence[a]! - queue.sequence[b]!);
   return slots[fault.do === "deliver" ? (fault.nth ?? 1) - 1 : 0];

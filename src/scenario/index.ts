@@ -60,7 +60,7 @@ export {
   type MissedEntry,
   type MissedFault,
 } from "./evaluate/skipped-faults.ts";
-export { parseScenario, type ParseOptions } from "./parse/parse-scenario.ts";
+export { migrateSource, parseScenario, type ParseOptions } from "./parse/parse-scenario.ts";
 export { parsePath, valueAtPath, withValueAt } from "./parse/source-location.ts";
 export { plannedFaults, type MarkedFault } from "./compile/planned-faults.ts";
 export {

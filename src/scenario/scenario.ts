@@ -24,11 +24,11 @@ export interface Scenario {
   /** The seed of the document; a run may be given another. */
   readonly seed: string;
   readonly untilUs: number;
-  readonly budget: {
+  readonly limits: {
     readonly events: number;
     readonly memoryBytes: number;
     /** Events under way at once for each operation begun. */
-    readonly underWay: number;
+    readonly pendingEventsPerOperation: number;
   };
   /** Names of replicas, then of clients: a node's id is its place in the two together. */
   readonly replicas: readonly string[];

@@ -12,7 +12,7 @@ import { stream } from "./stream/stream.ts";
 
 /** Every service, by the name that a scenario writes under `program`. */
 export const services: Readonly<Record<string, ProgramEntry>> = {
-  balancer: {
+  "load-balancer": {
     ...createProgramEntry(balancer, balancerOptions, balancerProblems, balancerCalls),
     isFlat: true,
   },

@@ -170,18 +170,18 @@ export interface RunInfo {
     | undefined;
   /** What the lesson says of runs with other settings, by parameter or path. */
   readonly claimsElsewhere: readonly {
-    readonly say: string;
+    readonly description: string;
     readonly set: readonly (readonly [path: string, value: string])[];
   }[];
   /** The document's question; times as text, `1200us`. */
   readonly predict?: {
-    readonly ask: string;
+    readonly question: string;
     readonly choices: readonly string[];
     /** Number of the right choice, from 1. */
     readonly answer: number;
     readonly at?: string;
-    readonly seen?: string;
-    readonly why?: string;
+    readonly revealAt?: string;
+    readonly explanation?: string;
   };
   /** The checkers' model that the clients' history is held against; absent unless they call one system that stores data. */
   readonly historyModel?: string;
@@ -230,7 +230,7 @@ export interface NodeInfo {
   /** Of a client: it begins operations at a rate, which the fault `load` changes. */
   readonly hasRate?: true;
   /** Of a client: the share of its operations that must be answered, where it names one. */
-  readonly objective?: number;
+  readonly slo?: number;
   /** Of a client: its configured load. */
   readonly load?: ClientLoadPlan;
   /** Of a client: it has no timeout or deadline, from the start or after a `change`. */
@@ -264,7 +264,7 @@ export interface FaultInfo {
   /** Not in the scenario as it was opened. */
   readonly byHand: boolean;
   /** It does not strike; its mark stays. */
-  readonly muted: boolean;
+  readonly disabled: boolean;
   /** Index in the document's `faults:`; absent for what a nemesis draws and for nodes that start down. */
   readonly entry?: number;
   /** The entry without its time, in one line of YAML. */
@@ -453,7 +453,7 @@ export interface InFlight {
 export interface LinkFrame {
   readonly from: number;
   readonly to: number;
-  readonly kind: "partition" | "cut" | "slow" | "lossy" | "duplicate" | "reorder";
+  readonly kind: "partition" | "cut" | "slow-link" | "packet-loss" | "duplicate" | "reorder";
 }
 
 export interface EventDetail {
@@ -498,7 +498,7 @@ export interface Judgement {
   readonly claims: readonly {
     /** The scenario has been changed, so the verdict is about `expect` and not about `say`. */
     readonly isForOtherSettings?: true;
-    readonly say: string;
+    readonly description: string;
     readonly expect: string;
     readonly verdict: Verdict;
     readonly found: string;

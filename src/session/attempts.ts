@@ -69,7 +69,7 @@ export function attemptsOf(
 /** The node that works on a request: the one behind a balancer. */
 function takerOf(cluster: Cluster, trace: Trace, at: number): number {
   const first = trace.node(at);
-  if (cluster.nodes[first]!.program.name !== "balancer") return first;
+  if (cluster.nodes[first]!.program.name !== "load-balancer") return first;
   const reached = new Set([at]);
   const end = Math.min(trace.length, at + SOON);
   for (let next = at + 1, hops = 0; next < end && hops < HOPS; next++) {

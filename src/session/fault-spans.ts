@@ -8,7 +8,7 @@ import type { Branch } from "./branch.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** Unless they are undone, these set a new state instead of starting a span. */
-const SETTINGS: readonly string[] = ["load", "change", "clock-step", "restart"];
+const SETTINGS: readonly string[] = ["load", "reconfigure", "clock-step", "restart"];
 
 /**
  * Returns a span for each fault so far, in the order of their start. A fault on several targets lasts until the last one is repaired.

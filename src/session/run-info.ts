@@ -100,13 +100,13 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
 
 function predictOf({ predict }: Branch["scenario"]["document"]): Pick<RunInfo, "predict"> {
   if (predict === undefined) return {};
-  const { at, seen, why, ...question } = predict;
+  const { at, revealAt, explanation, ...question } = predict;
   return {
     predict: {
       ...question,
       ...(at === undefined ? {} : { at: `${at}us` }),
-      ...(seen === undefined ? {} : { seen: `${seen}us` }),
-      ...(why === undefined ? {} : { why }),
+      ...(revealAt === undefined ? {} : { revealAt: `${revealAt}us` }),
+      ...(explanation === undefined ? {} : { explanation }),
     },
   };
 }
@@ -117,13 +117,13 @@ function changesByNode(
   { nodes }: Cluster,
 ): (node: Cluster["nodes"][number]) => readonly object[] {
   const changes = scenario.document.faults.flatMap((fault) =>
-    "change" in fault && !fault.muted ? [fault] : [],
+    "reconfigure" in fault && !fault.disabled ? [fault] : [],
   );
   const names = new Set(nodes.flatMap(({ name, spec }) => [name, spec.group]));
   // A selector that is not a name, such as `random`, may select any node.
   return ({ name, spec }) =>
-    changes.flatMap(({ change, to }) =>
-      change.some((word) => word === name || word === spec.group || !names.has(word)) ? [to] : [],
+    changes.flatMap(({ reconfigure, to }) =>
+      reconfigure.some((word) => word === name || word === spec.group || !names.has(word)) ? [to] : [],
     );
 }
 
@@ -152,8 +152,8 @@ function limitsCalls({ program, spec }: Cluster["nodes"][number], options: objec
   const calls: readonly Partial<SystemCall>[] =
     spec.kind === "client" ? [options] : programs[program.name]!.calls(options);
   return calls.some(({ concurrency, policy }) => {
-    const { room, limit } = (policy ?? {}) as Partial<CallPolicy>;
-    return (concurrency ?? room ?? limit) !== undefined;
+    const { bulkhead, rateLimit } = (policy ?? {}) as Partial<CallPolicy>;
+    return (concurrency ?? bulkhead ?? rateLimit) !== undefined;
   });
 }
 
@@ -177,7 +177,7 @@ function nodeInfo(
     variants.some((one) =>
       variants.some((other) => program.hasOtherBottleneck?.({ ...(options as object), ...one, ...other })),
     );
-  const { objective } = (kind === "client" ? options : {}) as { objective?: number };
+  const { slo } = (kind === "client" ? options : {}) as { slo?: number };
   const hasNoTimeout =
     kind === "client" &&
     ([options, ...changes] as { policy?: CallPolicy }[]).some(
@@ -191,7 +191,7 @@ function nodeInfo(
     ...(calls === undefined ? {} : { calls }),
     ...(clients === undefined ? {} : { workload: clients.kind }),
     ...(clients !== undefined && "rate" in clients.workload ? { hasRate: true } : {}),
-    ...(objective === undefined ? {} : { objective }),
+    ...(slo === undefined ? {} : { slo }),
     ...(kind === "client" ? { load } : {}),
     ...(hasNoTimeout ? { hasNoTimeout: true } : {}),
     ...(program.needsMajority?.(options) === true ? { needsMajority: true } : {}),

@@ -153,7 +153,7 @@ async function advance(open: Open, branch: Branch, wallMs: number, nowMs: () => 
     timeline.trace.length - branch.sent.records < MOST_RECORDS
   ) {
     const slice = SLICE - (timeline.events % SLICE);
-    done = timeline.advance(Math.min(slice, Math.max(1, scenario.budget.events - timeline.events)));
+    done = timeline.advance(Math.min(slice, Math.max(1, scenario.limits.events - timeline.events)));
     if (!done) exceeded = findExceeded(scenario, timeline.frontier);
   }
   const result = progress(branch, done, exceeded);

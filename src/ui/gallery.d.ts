@@ -31,7 +31,7 @@ declare module "virtual:gallery-details" {
   export interface GalleryDetails {
     readonly summary?: string;
     /** Other names of the subject, the plainest first: a card's second name, and words for the search. */
-    readonly also?: readonly string[];
+    readonly keywords?: readonly string[];
     /** The name of the lesson to read after this one. */
     readonly next?: string;
     readonly program?: string;

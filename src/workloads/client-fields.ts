@@ -31,7 +31,7 @@ const targetWords = "leader-hint, random, sticky, or a node's name";
 /** Settings of one client. */
 const behaviour = {
   target: z.string().describe(`where an operation is sent first: ${targetWords}`),
-  reads: z.string().describe(`where a read is sent first, when that is different: ${targetWords}`),
+  readTarget: z.string().describe(`where a read is sent first, when that is different: ${targetWords}`),
   session: z
     .enum(["none", "token"])
     .describe("token: a process shows with each request what the store told it last of its own session"),
@@ -39,7 +39,7 @@ const behaviour = {
   deadline: positiveDuration.describe("after this the client gives up"),
   backoff: duration.describe("wait before asking again when no leader is known; doubles up to 16 times"),
   retry: z.boolean().describe("false: one attempt is all"),
-  operations: wholeNumber(0).describe("drawn operations a client, at most"),
+  maxOperations: wholeNumber(0).describe("drawn operations a client, at most"),
 };
 
 /** Settings common to all kinds of workload; a kind adds its mix, its keys and its script. */
@@ -62,12 +62,12 @@ export const clientFields = {
       "open loop: operations that all clients together begin in a time; or that rate over time, in straight lines between points: `[[0s, 100/s], [60s, 500/s]]`",
     ),
   arrivals: z.enum(["poisson", "constant"]).default("poisson").describe("open loop: the gaps between them"),
-  think: distribution.optional().describe("closed loop: from an answer to the client's next operation"),
+  thinkTime: distribution.optional().describe("closed loop: from an answer to the client's next operation"),
   from: duration.prefault("0").describe("drawn operations begin no earlier"),
   until: duration.optional().describe("drawn operations begin before this"),
-  operations: behaviour.operations.optional(),
+  maxOperations: behaviour.maxOperations.optional(),
   target: behaviour.target.default("leader-hint"),
-  reads: behaviour.reads.optional(),
+  readTarget: behaviour.readTarget.optional(),
   session: behaviour.session.default("none"),
   timeout: behaviour.timeout.prefault("500ms"),
   deadline: behaviour.deadline.prefault("2s"),
@@ -86,7 +86,7 @@ export const clientFields = {
   priority: wholeNumber(0, 9)
     .optional()
     .describe("where a service takes urgent requests first: 0 before 9; 5 unless given"),
-  objective: probability
+  slo: probability
     .refine((share) => share < 1, "an objective of 100% leaves no error budget")
     .optional()
     .describe(
@@ -128,34 +128,34 @@ export function clientProblems(options: WithScript, { nodeIds, untilUs }: Surrou
   return [
     ...arrivalProblems(options),
     ...unknown(["target"], "target", options.target, targets),
-    ...unknown(["reads"], "target", options.reads ?? "random", targets),
-    ...Object.entries(options.overrides).flatMap(([client, { target, reads }]) => [
+    ...unknown(["readTarget"], "target", options.readTarget ?? "random", targets),
+    ...Object.entries(options.overrides).flatMap(([client, { target, readTarget }]) => [
       ...unknown(["overrides", client], "client", client, clients),
       ...unknown(["overrides", client, "target"], "target", target ?? "random", targets),
-      ...unknown(["overrides", client, "reads"], "target", reads ?? "random", targets),
+      ...unknown(["overrides", client, "readTarget"], "target", readTarget ?? "random", targets),
     ]),
     ...options.script.flatMap((entry, index) => stepProblems(entry, index, clients, untilUs)),
   ];
 }
 
-function arrivalProblems({ rate: perUs, think, script }: WithScript): WorkloadProblem[] {
-  const accepted = ["rate (open loop)", "think (closed loop)"];
-  if (perUs !== undefined && think !== undefined) {
+function arrivalProblems({ rate: perUs, thinkTime, script }: WithScript): WorkloadProblem[] {
+  const accepted = ["rate (open loop)", "thinkTime (closed loop)"];
+  if (perUs !== undefined && thinkTime !== undefined) {
     return [
       {
-        path: ["think"],
+        path: ["thinkTime"],
         atKey: true,
-        problem: "clients are either open loop (rate) or closed loop (think), not both",
+        problem: "clients are either open loop (rate) or closed loop (thinkTime), not both",
         accepted,
       },
     ];
   }
-  if (perUs !== undefined || think !== undefined || script.length > 0) return [];
+  if (perUs !== undefined || thinkTime !== undefined || script.length > 0) return [];
   return [
     {
       path: [],
       atKey: true,
-      problem: "the workload does nothing: it needs rate, think or script",
+      problem: "the workload does nothing: it needs rate, thinkTime or script",
       accepted: [...accepted, "script"],
     },
   ];
@@ -200,7 +200,7 @@ export function buildClients(
   const { before, count } = surroundings.others ?? { before: 0, count: 0 };
   const program: Program = createClient({
     clients: clients.length + count,
-    ...(surroundings.directory === undefined ? {} : { hasDirectory: true }),
+    ...(surroundings.discovery === undefined ? {} : { hasDirectory: true }),
     ...(surroundings.canCancel === true ? { canCancel: true } : {}),
     arrivals: toArrivals(options, clients.length),
     choices,
@@ -229,7 +229,7 @@ function isRising(points: readonly (readonly [atUs: number, perUs: number])[]): 
   return points.every(([atUs], index) => index === 0 || atUs >= points[index - 1]![0]);
 }
 
-function toArrivals({ rate: perUs, arrivals, think }: ClientFields, clients: number): Arrivals {
+function toArrivals({ rate: perUs, arrivals, thinkTime }: ClientFields, clients: number): Arrivals {
   if (Array.isArray(perUs) || (perUs ?? 0) / clients > MAX_ROUNDED_RATE)
     return { kind: "open", gap: unitGap(arrivals), followsCurve: true };
   if (perUs !== undefined && perUs > 0) {
@@ -240,7 +240,7 @@ function toArrivals({ rate: perUs, arrivals, think }: ClientFields, clients: num
         : { kind: "constant" as const, us: gapUs };
     return { kind: "open", gap };
   }
-  return think === undefined ? { kind: "none" } : { kind: "closed", think };
+  return thinkTime === undefined ? { kind: "none" } : { kind: "closed", thinkTime };
 }
 
 /** Between operations at a rate of one a second. */
@@ -252,15 +252,15 @@ function toClientOptions(
   options: ClientFields,
   client: string,
   index: number,
-  { nodeIds, directory, areAlike, canCancel }: Surroundings,
+  { nodeIds, discovery, areAlike, canCancel }: Surroundings,
 ): Omit<ClientOptions, "ordinal"> {
   const own = options.overrides[client] ?? {};
   const toTarget = (target: string): Target => nodeIds.get(target) ?? (target as Exclude<Target, NodeId>);
-  const reads = own.reads ?? options.reads;
-  const { policy, tenant, priority, objective, priorRate } = options;
+  const reads = own.readTarget ?? options.readTarget;
+  const { policy, tenant, priority, slo, priorRate } = options;
   return {
     index,
-    ...targetOf(toTarget(own.target ?? options.target), directory, areAlike),
+    ...targetOf(toTarget(own.target ?? options.target), discovery, areAlike),
     ...(reads === undefined ? {} : { reads: targetOf(toTarget(reads), undefined, areAlike).target }),
     ...((own.session ?? options.session) === "token" ? { hasToken: true } : {}),
     timeoutUs: own.timeout ?? options.timeout,
@@ -269,25 +269,25 @@ function toClientOptions(
     retry: own.retry ?? options.retry,
     ...(tenant === undefined ? {} : { tenant }),
     ...(priority === undefined ? {} : { priority }),
-    ...(objective === undefined ? {} : { objective }),
+    ...(slo === undefined ? {} : { slo }),
     ...(priorRate === undefined ? {} : { priorRate }),
     ...loadShapeOf(options),
     ...(policy === undefined ? {} : { policy }),
     ...(canCancel === true && policy !== undefined ? { canCancel } : {}),
-    limit: own.operations ?? options.operations ?? Number.MAX_SAFE_INTEGER,
+    limit: own.maxOperations ?? options.maxOperations ?? Number.MAX_SAFE_INTEGER,
   };
 }
 
 function loadShapeOf({
   clients,
   rate: load,
-  think,
+  thinkTime,
   from: fromUs,
   until: untilUs,
   mix,
 }: ClientFields & Partial<Pick<LoadShape, "mix">>): Pick<ClientOptions, "load"> {
   if (!Array.isArray(load) && (load ?? 0) === 0)
-    return think === undefined ? {} : { load: { isClosedLoop: true, fromUs, untilUs, mix } };
+    return thinkTime === undefined ? {} : { load: { isClosedLoop: true, fromUs, untilUs, mix } };
   const count = typeof clients === "number" ? clients : clients.length;
   const curve: RateCurve = Array.isArray(load) ? load : [[0, load!]];
   const share = curve.map(([us, perUs]) => [us, perUs / count] as const);
@@ -297,7 +297,7 @@ function loadShapeOf({
 /** With a directory, clients ask the node that it names instead of looking for the leader; of nodes that are alike, any. */
 function targetOf(
   target: Target,
-  directory: Surroundings["directory"],
+  directory: Surroundings["discovery"],
   areAlike = false,
 ): Pick<ClientOptions, "target" | "directory"> {
   if (areAlike && target === "leader-hint") return { target: "random" };

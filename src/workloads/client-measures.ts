@@ -29,7 +29,7 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
     says: "requests sent in excess of the sustained rate limit",
     kind: "gauge",
     role: "burst",
-    canChange: (options) => (options as ClientOptions).policy?.limit !== undefined,
+    canChange: (options) => (options as ClientOptions).policy?.rateLimit !== undefined,
   },
   ...Object.fromEntries(
     Object.keys(TIME_PART).map((part) => [
@@ -70,11 +70,11 @@ export function measureClient(state: ClientState, load: number, nowUs: number): 
 }
 
 function keptBy({
-  breaker,
-  limit,
-  room,
-  throttle,
-  budget,
+  circuitBreaker,
+  rateLimit,
+  bulkhead,
+  adaptiveThrottling,
+  retryBudget,
 }: NonNullable<ClientState["layers"]>["counts"]): number {
-  return breaker + limit + room + throttle + budget;
+  return circuitBreaker + rateLimit + bulkhead + adaptiveThrottling + retryBudget;
 }

@@ -160,7 +160,7 @@ export function createClient(
     spentReserve: spentReserveOf,
     saturation: (state) => [saturationOf(state)],
     untriggeredOptions: ({ layers, hasBackedOff, hasNeededRetry, drawn, options }, neverFired) => ({
-      operations: drawn < options.limit && "never reached",
+      maxOperations: drawn < options.limit && "never reached",
       ...(layers === undefined
         ? {
             timeout: neverFired("timeout"),
@@ -173,7 +173,7 @@ export function createClient(
     }),
     outstanding(state) {
       const { load, policy } = state.options;
-      return load?.isClosedLoop === true || policy?.room !== undefined ? outstandingOf(state) : [];
+      return load?.isClosedLoop === true || policy?.bulkhead !== undefined ? outstandingOf(state) : [];
     },
     measures: clientMeasures,
     measure: (state, nowUs) => measureClient(state, client.loadAt(state, nowUs), nowUs),
@@ -422,7 +422,7 @@ class Client {
     const { arrivals } = this.#workload;
     if (arrivals.kind === "none" || state.drawn >= state.options.limit) return;
     if (arrivals.kind === "closed") {
-      ctx.setTimer("next", waitUs + ctx.drawUs(arrivals.think));
+      ctx.setTimer("next", waitUs + ctx.drawUs(arrivals.thinkTime));
       return;
     }
     const { gap } = arrivals;
@@ -448,7 +448,7 @@ class Client {
   onReseed(state: ClientState, ctx: Context): void {
     const { arrivals } = this.#workload;
     if (arrivals.kind === "none" || faultCurveOf(state) !== undefined) return;
-    const gap = arrivals.kind === "open" ? arrivals.gap : arrivals.think;
+    const gap = arrivals.kind === "open" ? arrivals.gap : arrivals.thinkTime;
     const isChanging = arrivals.kind === "open" && arrivals.followsCurve === true;
     if (gap.kind === "exponential" && !isChanging && ctx.cancelTimer("next"))
       ctx.setTimer("next", ctx.drawUs(gap));
@@ -486,7 +486,7 @@ function setLoad(state: ClientState, load: Load | undefined, perUs: number, nowU
       id: load.id,
       curve: [
         [nowUs, perUs],
-        [nowUs + load.overUs, load.perUs],
+        [nowUs + load.rampUs, load.perUs],
       ],
     });
 }

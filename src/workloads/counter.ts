@@ -9,15 +9,15 @@ export const counter: WorkloadKind = createKeyedKind({
   name: "counter",
   says: "Clients add to the counter under each key, or take away from it, and read it.",
   fields: {
-    most: wholeNumber(1, 1_000_000).prefault(1).describe("a drawn amount is 1 to this"),
+    maxAmount: wholeNumber(1, 1_000_000).prefault(1).describe("a drawn amount is 1 to this"),
   },
   forms: { read: keyAlone, add: addedForm },
   mix: { read: 30, add: 70, subtract: 0 },
   toDraw:
-    ({ most }) =>
+    ({ maxAmount }) =>
     (f, _key, random) => {
       if (f === "read") return { f, value: null };
-      const amount = 1 + Math.floor(random * most);
+      const amount = 1 + Math.floor(random * maxAmount);
       return { f: "add", value: f === "add" ? amount : -amount };
     },
   resultOf: () => null,

@@ -42,13 +42,13 @@ const scriptSteps = {
 
 const weight = z.number().min(0).max(1_000_000);
 
-const { clients, rate, arrivals, think, ...behaviour } = clientFields;
+const { clients, rate, arrivals, thinkTime, ...behaviour } = clientFields;
 const schema = z.strictObject({
   kind: z.literal("key-value").optional().describe("the kind of workload"),
   clients,
   rate,
   arrivals,
-  think,
+  thinkTime: thinkTime,
   mix: z
     .strictObject({
       read: weight.default(0).describe("weight of reads"),
@@ -75,7 +75,9 @@ const schema = z.strictObject({
     .union([wholeNumber(1, 1_000_000), z.array(name).min(1)])
     .prefault(1)
     .describe("how many keys, or their names"),
-  popularity: popularity.prefault("uniform").describe("uniform, or zipf(α): key r in proportion to 1 / r^α"),
+  keyDistribution: popularity
+    .prefault("uniform")
+    .describe("uniform, or zipf(α): key r in proportion to 1 / r^α"),
   ...behaviour,
   script: z
     .array(keyedUnion("an operation of a script", scriptSteps))
@@ -113,7 +115,7 @@ interface Mix {
   readonly delete?: number | undefined;
 }
 
-function choicesOf({ mix, keys, popularity: law, script }: Options): Choices {
+function choicesOf({ mix, keys, keyDistribution: law, script }: Options): Choices {
   return createChoices(mix, keyNamesOf(keys), law, largestNumber(script.map(toOperation)));
 }
 

@@ -44,14 +44,14 @@ export interface Drawn {
 interface KeyedOptions {
   readonly mix: Readonly<Record<string, number>>;
   readonly keys: number | string[];
-  readonly popularity: Popularity;
+  readonly keyDistribution: Popularity;
   readonly script: (ScriptEntry & object)[];
 }
 
 type Options = KeyedOptions & Parameters<typeof clientProblems>[0];
 
 const weight = z.number().min(0).max(1_000_000);
-const { clients, rate, arrivals, think, ...behaviour } = clientFields;
+const { clients, rate, arrivals, thinkTime, ...behaviour } = clientFields;
 
 export function createKeyedKind<M extends string, Fields extends z.ZodRawShape>(
   kind: KeyedKind<M, Fields>,
@@ -84,7 +84,7 @@ function schemaOf({ name: kind, fields, forms, mix }: KeyedKind<string, z.ZodRaw
     clients,
     rate,
     arrivals,
-    think,
+    thinkTime: thinkTime,
     mix: z
       .strictObject(mapValues(mix, (_, f) => weight.default(0).describe(`weight of operations that ${f}`)))
       .refine((weights) => sumOf(weights) > 0, "at least one weight must be more than 0")
@@ -95,7 +95,7 @@ function schemaOf({ name: kind, fields, forms, mix }: KeyedKind<string, z.ZodRaw
       .union([wholeNumber(1, 1_000_000), z.array(name).min(1)])
       .prefault(1)
       .describe("how many keys, or their names"),
-    popularity: popularity
+    keyDistribution: popularity
       .prefault("uniform")
       .describe("uniform, or zipf(α): key r in proportion to 1 / r^α"),
     ...behaviour,
@@ -118,7 +118,7 @@ function choicesOf<M extends string, Fields extends z.ZodRawShape>(
   kind: KeyedKind<M, Fields>,
   options: Options,
 ): Choices {
-  const { mix, keys, popularity: law, script } = options;
+  const { mix, keys, keyDistribution: law, script } = options;
   const names = keyNamesOf(keys);
   const chooseKey = createKeyChooser(names.length, law);
   const scripted = script.map((entry) => toOperation(entry, kind.forms));

@@ -29,7 +29,7 @@ const operations = { txn: z.strictObject({ txn: transaction }) };
 
 const weight = z.number().min(0).max(1_000_000);
 
-const { clients, rate, arrivals, think, ...behaviour } = clientFields;
+const { clients, rate, arrivals, thinkTime, ...behaviour } = clientFields;
 const schema = z.strictObject({
   kind: z.literal("transactions").describe("the kind of workload"),
   style: z
@@ -39,7 +39,7 @@ const schema = z.strictObject({
   clients,
   rate,
   arrivals,
-  think,
+  thinkTime: thinkTime,
   length: z
     .tuple([wholeNumber(1, 1_000), wholeNumber(1, 1_000)])
     .refine(([least, most]) => least <= most, "the first number is the shortest length")
@@ -57,7 +57,9 @@ const schema = z.strictObject({
     .union([wholeNumber(1, 1_000_000), z.array(name).min(1)])
     .prefault(3)
     .describe("how many keys, or their names"),
-  popularity: popularity.prefault("uniform").describe("uniform, or zipf(α): key r in proportion to 1 / r^α"),
+  keyDistribution: popularity
+    .prefault("uniform")
+    .describe("uniform, or zipf(α): key r in proportion to 1 / r^α"),
   ...behaviour,
   script: z
     .array(
@@ -113,7 +115,7 @@ function styleProblems({ style, script }: Options): WorkloadProblem[] {
   );
 }
 
-function choicesOf({ style, length, mix, keys, popularity: law, script }: Options): Choices {
+function choicesOf({ style, length, mix, keys, keyDistribution: law, script }: Options): Choices {
   const names = keyNamesOf(keys);
   const chooseKey = createKeyChooser(names.length, law);
   const above = largestNumber(script);

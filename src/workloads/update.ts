@@ -34,6 +34,6 @@ export function waitAfterConflict(
   const spread = drawFor(jitter, ordinal, id, 1);
   if (policy === undefined)
     return retry ? backoffUs * (1 << Math.min(conflicts - 1, 4)) * (0.5 + spread) : -1;
-  if (policy.retry === undefined || conflicts >= policy.retry.attempts) return -1;
+  if (policy.retry === undefined || conflicts >= policy.retry.maxAttempts) return -1;
   return retryWaitUs(policy.retry, conflicts, false, waitedUs, spread, drawFor(jitter, ordinal, id, 2));
 }

@@ -26,7 +26,7 @@ export interface Surroundings {
   /** The replicas that the clients call, in order. */
   readonly nodeIds: ReadonlyMap<string, NodeId>;
   /** The nodes that name the replica to ask; none where clients find it themselves. */
-  readonly directory?: readonly NodeId[];
+  readonly discovery?: readonly NodeId[];
   /** Any of these answers as well as another, and none names a leader; false unless given. */
   readonly areAlike?: boolean;
   /** They take `Cancel`; false unless given. */

@@ -23,7 +23,7 @@ export interface Workload {
  * became of the ones before, so that several may be under way; `none`, only what the script says.
  */
 export type Arrivals =
-  | { readonly kind: "closed"; readonly think: Distribution }
+  | { readonly kind: "closed"; readonly thinkTime: Distribution }
   | {
       readonly kind: "open";
       readonly gap: Distribution;
@@ -86,7 +86,7 @@ export interface ClientOptions extends CallerOptions {
   /** Drawn operations at most. */
   readonly limit: number;
   /** The share of its operations that must be answered; only metrics look at it. */
-  readonly objective?: number;
+  readonly slo?: number;
   /** The request rate of its whole group before the run, per µs. Only metrics read it. */
   readonly priorRate?: number;
   /** With constant arrivals: the fraction of a gap that precedes its first operation, in (0, 1]. Default: 1. */

@@ -8,7 +8,7 @@ import type { Choices } from "./workload.ts";
 const schema = z.strictObject({
   kind: z.literal("write-then-read").describe("the kind of workload"),
   ...clientFields,
-  think: clientFields.think.describe(
+  thinkTime: clientFields.thinkTime.describe(
     "from the write's answer to the read, and from the read's to the next write",
   ),
   script: z

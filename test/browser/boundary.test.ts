@@ -7,16 +7,16 @@ import { opened } from "./lab-steps.ts";
 const text = `lightcone: 1
 title: A small shop
 services:
-  shop: { slots: 2, work: 20ms, room: 60 }
+  shop: { concurrency: 2, serviceTime: 20ms, maxInFlight: 60 }
 clients:
-  people: { calls: shop, rate: 80/s, policy: { timeout: 300ms, retry: { attempts: 3 } } }
+  people: { calls: shop, rate: 80/s, policy: { timeout: 300ms, retry: { maxAttempts: 3 } } }
 faults:
   - { at: 3s, crash: shop1, for: 1s }
 run: { until: 14s }
 params:
   load: { path: clients.people.rate, range: [30/s, 90/s] }
 claims:
-  - { say: Nobody asks again., with: { clients.people.policy.retry.attempts: 1 }, expect: metric(recovered) == 1 }
+  - { description: Nobody asks again., with: { clients.people.policy.retry.maxAttempts: 1 }, expect: metric(recovered) == 1 }
 `;
 
 browserTest(

@@ -31,7 +31,7 @@ async function turnLoad(page: Page, perSecond: number): Promise<void> {
 /** The first stage with a fourth of its load, for half of its time: a storm with a tenth of the events. */
 const small = START.replace("nodes: 20", "nodes: 5")
   .replace("rate: 200/s", "rate: 50/s")
-  .replace("slots: 16", "slots: 4")
+  .replace("concurrency: 16", "concurrency: 4")
   .replace("room: 500", "room: 125")
   .replace("until: 60s", "until: 30s");
 
@@ -46,7 +46,7 @@ browserTest("two moves lead to a storm, and one out of it", async ({ visit }) =>
   await scrubTo(page, 0.95);
   await page.locator(".outcome").getByText("No recovery within").waitFor();
   await inspector(page).getByLabel("Who gets no answer behaves").selectOption("aws-sdk");
-  await line(page, "like: aws-sdk").waitFor();
+  await line(page, "preset: aws-sdk").waitFor();
   await page
     .locator(".outcome")
     .getByText(/^Recovered/)

@@ -45,11 +45,11 @@ browserTest(
 
 const BACKLOG = `lightcone: 1
 title: Backlog
-services: { db: { work: 10ms } }
+services: { db: { serviceTime: 10ms } }
 clients: { users: { calls: db, rate: 80/s } }
 run: { until: 2s }
 params: { rate: { path: clients.users.rate, choices: [80/s, 150/s], label: load } }
-predict: { ask: "Is the queue stable?", choices: [Stable, Unstable], answer: 1, why: "The load is below capacity." }`;
+predict: { question: "Is the queue stable?", choices: [Stable, Unstable], answer: 1, explanation: "The load is below capacity." }`;
 
 browserTest("a prediction is not graded or stored after a parameter change", async ({ visit }) => {
   const { page, problems } = await visit(await documentAddress("backlog.yaml", BACKLOG));
@@ -273,11 +273,11 @@ async function reloadDuringUrlUpdate(page: Page): Promise<void> {
 
 const PASTED = `lightcone: 1
 title: Exam registration
-services: { portal: { slots: 1, work: 10ms } }
+services: { portal: { concurrency: 1, serviceTime: 10ms } }
 clients: { students: { calls: portal, rate: 20/s } }
 faults: [{ at: 1s, pause: portal, for: 1s }]
 run: { until: 5s }
-predict: { ask: Does the portal recover?, choices: [At once, Slowly, Never], answer: 2 }
+predict: { question: Does the portal recover?, choices: [At once, Slowly, Never], answer: 2 }
 `;
 
 browserTest(
@@ -404,7 +404,7 @@ browserTest("parts hidden from a class are not visible while the run opens", asy
 browserTest(
   "a lesson is not visible before the question that a teacher added to it",
   async ({ openPage }) => {
-    const text = `${readFileSync(`scenarios/${DEADLINES}.yaml`, "utf8")}predict: { ask: Does it recover?, choices: [Soon, Late], answer: 2 }\n`;
+    const text = `${readFileSync(`scenarios/${DEADLINES}.yaml`, "utf8")}predict: { question: Does it recover?, choices: [Soon, Late], answer: 2 }\n`;
     const link = await packedLink(DEADLINES, [
       { name: "question", parent: 0, changes: [{ do: "text", text }] },
     ]);

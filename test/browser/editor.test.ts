@@ -53,7 +53,7 @@ describe("the scenario as text", () => {
     );
     expect(await fingerprint(page)).toBe(before);
 
-    await goBehind(page, "heartbeat: ");
+    await goBehind(page, "heartbeatInterval: ");
     await page.keyboard.press("Delete");
     await page.keyboard.type("7");
     await computed(page, before);
@@ -173,7 +173,7 @@ describe("what can be turned", () => {
     await page.keyboard.press("ControlOrMeta+a");
     await page.keyboard.insertText(`lightcone: 1
 title: Portal
-services: { db: { work: 10ms } }
+services: { db: { serviceTime: 10ms } }
 clients: { students: { calls: db, rate: 20/s } }
 run: { until: 2s }
 params: { load: { path: clients.students.rate } }

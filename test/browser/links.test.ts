@@ -133,9 +133,9 @@ browserTest(
 browserTest("a link's fingerprint is compared only with the run that was shared", async ({ openPage }) => {
   const text = `lightcone: 1
 title: API
-services: { api: { slots: 1, work: 10ms } }
+services: { api: { concurrency: 1, serviceTime: 10ms } }
 clients: { users: { calls: api, rate: 20/s } }
-params: { slots: { path: services.api.slots, choices: [1, 2] } }
+params: { concurrency: { path: services.api.concurrency, choices: [1, 2] } }
 run: { until: 2s }`;
   const json = unpack(await documentAddress("api.yaml", text));
   const link = pack({ ...json, run: { ...json.run, fingerprint: "0123456789abcdef" } });
@@ -254,10 +254,10 @@ browserTest("a file is in the address while it plays, and survives a reload", as
   await page.emulateMedia({ reducedMotion: "no-preference" });
   const text = `lightcone: 1
 title: Only a question
-services: { db: { work: 10ms } }
+services: { db: { serviceTime: 10ms } }
 clients: { people: { calls: db, rate: 1/s } }
 run: { until: 1000s }
-predict: { ask: "Does it keep up?", at: 990s, choices: ["yes", "no"], answer: 1 }
+predict: { question: "Does it keep up?", at: 990s, choices: ["yes", "no"], answer: 1 }
 `;
   const file = { name: "question.yaml", mimeType: "text/yaml", buffer: Buffer.from(text) };
   await page.locator("input[type=file]").first().setInputFiles(file);

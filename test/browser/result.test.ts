@@ -40,7 +40,7 @@ browserTest("a phone shows the whole result", async ({ openPage }) => {
 
 const OVERLOADED = `lightcone: 1
 title: Three times the capacity
-services: { api: { slots: 1, work: 10ms } }
+services: { api: { concurrency: 1, serviceTime: 10ms } }
 clients: { users: { calls: api, rate: 300/s, policy: {} } }
 run: { until: 10s }
 `;
@@ -134,12 +134,12 @@ browserTest("a handout states the result only with its answers", async ({ visit 
 
 const PAUSED_STORE = `lightcone: 1
 title: A short pause
-cluster: { nodes: 1, program: single-node, cpu: 2ms }
+cluster: { nodes: 1, program: single-node, cpuPerEvent: 2ms }
 workload: { clients: 20, rate: 100/s, mix: { read: 90, write: 10 }, timeout: 200ms, retry: false }
 faults: [{ at: 2s, pause: n1, for: 500ms }]
 run: { until: 10s }
 checks: [linearizable]
-claims: [{ say: "Two are three.", expect: "1 == 1 and 2 == 3" }]
+claims: [{ description: "Two are three.", expect: "1 == 1 and 2 == 3" }]
 `;
 
 browserTest("recovery stays visible beside a passed check, and a false claim says why", async ({ visit }) => {
@@ -160,8 +160,8 @@ browserTest("recovery stays visible beside a passed check, and a false claim say
 const DUPLICATES = `lightcone: 1
 title: A lease that is too short
 services:
-  q: { program: queue, calls: w, lease: 1s, late: refused, deliveries: 2 }
-  w: { work: 1500ms, calls: db }
+  q: { program: queue, consumer: w, visibilityTimeout: 1s, lateAck: rejected, maxDeliveries: 2 }
+  w: { serviceTime: 1500ms, calls: db }
   db: { program: single-node, nodes: 1 }
 clients: { p: { calls: q, script: [{ at: 1s, client: p1, write: [x, 1] }] } }
 run: { until: 10s }
@@ -182,7 +182,7 @@ browserTest("the header and the inspector include the secondary findings", async
 const DRAIN = `lightcone: 1
 title: A backlog drains
 network: { latency: 1ms }
-services: { db: { slots: 4, work: 20ms } }
+services: { db: { concurrency: 4, serviceTime: 20ms } }
 clients: { students: { calls: db, rate: 100/s, policy: { timeout: 60s } } }
 faults: [{ at: 10s, pause: db, for: 5s }]
 run: { until: 40s }

@@ -18,7 +18,7 @@ export function toSummary(fingerprint: string, events: number, judged: Judged): 
   const { metrics, checks, claims } = judged;
   const verdicts = [
     ...checks.map(({ name, verdict }) => [name, verdict] as const),
-    ...claims.map(({ say, verdict }) => [say, verdict] as const),
+    ...claims.map(({ description, verdict }) => [description, verdict] as const),
   ];
   return {
     fingerprint,

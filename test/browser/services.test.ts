@@ -8,10 +8,10 @@ import { computed, inspector, nodeButton, scrubTo, stands, timeline } from "./la
 const text = `lightcone: 1
 title: A store loses its leader
 clients:
-  people: { calls: orders, nodes: 4, rate: 42/s, from: 2s, mix: { read: 100 }, timeout: 500ms, deadline: 2s, objective: 99.99% }
+  people: { calls: orders, count: 4, rate: 42/s, from: 2s, mix: { read: 100 }, timeout: 500ms, deadline: 2s, slo: 99.99% }
 services:
-  orders: { replicas: 2, slots: 2, work: 60ms, room: 40, calls: store }
-  store: { program: raft, nodes: 3, options: { electionTimeout: 500ms..1s, heartbeat: 50ms } }
+  orders: { replicas: 2, concurrency: 2, serviceTime: 60ms, maxInFlight: 40, calls: store }
+  store: { program: raft, nodes: 3, options: { electionTimeout: 500ms..1s, heartbeatInterval: 50ms } }
 faults:
   - { at: 4s, crash: store.leader, for: 2s }
 run: { until: 20s }
@@ -32,7 +32,7 @@ const mark = (page: Page, name: string) =>
 browserTest("shows a crashed replica on the stage and in the inspector", async ({ visit }) => {
   const source = `lightcone: 1
 title: Crash
-services: { api: { replicas: 3, work: 5ms } }
+services: { api: { replicas: 3, serviceTime: 5ms } }
 clients: { users: { calls: api, rate: 20/s } }
 faults: [{ at: 1s, crash: api2 }]
 run: { until: 2s }
@@ -47,7 +47,7 @@ run: { until: 2s }
 browserTest("shows a server as up between crashes that coincide with the samples", async ({ visit }) => {
   const source = `lightcone: 1
 title: Repeated crashes
-services: { api: { slots: 2, work: 10ms } }
+services: { api: { concurrency: 2, serviceTime: 10ms } }
 clients: { users: { calls: api, rate: 5/s } }
 faults: [{ at: 1s, every: 100ms, until: 60s, crash: api1, for: 10ms }]
 run: { until: 61s }
@@ -68,7 +68,7 @@ run: { until: 61s }
 browserTest("counts requests in flight apart, and says why a metric has no value", async ({ visit }) => {
   const source = `lightcone: 1
 title: Paused at the end
-services: { api: { work: 5ms } }
+services: { api: { serviceTime: 5ms } }
 clients: { users: { calls: api, script: [{ at: 100ms, client: users1, read: x }, { at: 1.8s, client: users1, read: x }] } }
 faults: [{ at: 1s, pause: api1, for: 5s }]
 run: { until: 2s }
@@ -76,7 +76,7 @@ metrics: [recovery-time]
 `;
   const { page, problems } = await visit(await documentAddress("paused.yaml", source, 2_000_000));
   await computed(page);
-  await page.getByText("2 operations: 1 ok, 0 fail, 0 unknown, 1 in flight").waitFor();
+  await page.getByText("2 maxOperations: 1 ok, 0 fail, 0 unknown, 1 in flight").waitFor();
   expect(await page.locator(".facts .long", { hasText: "recovery-time" }).textContent()).toMatch(
     /none.+\w+ \w+/,
   );
@@ -211,8 +211,8 @@ browserTest("charts every wave of requests, however short", async ({ visit }) =>
   // One request per second, each of which completes within one interval of the charts.
   const source = `lightcone: 1
 title: Waves
-services: { api: { work: 5ms } }
-clients: { users: { calls: api, nodes: 1, rate: 1/s, arrivals: constant, from: 50ms, operations: 8 } }
+services: { api: { serviceTime: 5ms } }
+clients: { users: { calls: api, count: 1, rate: 1/s, arrivals: constant, from: 50ms, maxOperations: 8 } }
 run: { until: 10s }
 `;
   const { page, problems } = await visit(await documentAddress("waves.yaml", source, 9_500_000));

@@ -64,12 +64,12 @@ browserTest("the facts of a sweep keep the thousands separator of a count", asyn
 browserTest("a sensitivity analysis names its method and says what it did not detect", async ({ visit }) => {
   const service = `lightcone: 1
 title: One service
-services: { s: { slots: 9, work: 10ms } }
+services: { s: { concurrency: 9, serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: {} } }
 run: { until: 450ms }
 params:
-  work: { path: services.s.work, range: [1ms, 9ms] }
-  slots: { path: services.s.slots, range: [5, 9] }
+  serviceTime: { path: services.s.serviceTime, range: [1ms, 9ms] }
+  concurrency: { path: services.s.concurrency, range: [5, 9] }
 metrics: [latency mean]
 `;
   const { page, problems } = await visit(await documentAddress("one-service.yaml", service));
@@ -90,16 +90,16 @@ browserTest("all three experiment pages warn that utilization ignores cores", as
   // Only a varied value has more slots than cores.
   const service = `lightcone: 1
 title: Two cores
-services: { s: { slots: 2, cores: 2, work: 10ms } }
+services: { s: { concurrency: 2, cores: 2, serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: {} } }
 run: { until: 450ms }
 metrics: [utilization]
 `;
   const address = (await documentAddress("two-cores.yaml", service)).replace("#/", "#/sweep/");
   for (const query of [
-    "vary=services.s.slots=2,4&seeds=1",
-    "vary=services.s.slots=2,4&keep=metric(availability)>0.5&cost=utilization&seeds=1",
-    "vary=services.s.slots=2..4&vary=services.s.work=1ms..9ms&matter=true",
+    "vary=services.s.concurrency=2,4&seeds=1",
+    "vary=services.s.concurrency=2,4&keep=metric(availability)>0.5&cost=utilization&seeds=1",
+    "vary=services.s.concurrency=2..4&vary=services.s.serviceTime=1ms..9ms&matter=true",
   ]) {
     const { page, problems } = await visit(`${address}?${query}`);
     await page.getByText('The metric "utilization" counts slots').waitFor();
@@ -113,17 +113,18 @@ browserTest(
     // Latencies reach six digits in milliseconds.
     const service = `lightcone: 1
 title: Slow service
-services: { s: { slots: 9, work: 10s } }
+services: { s: { concurrency: 9, serviceTime: 10s } }
 clients: { p: { calls: s, rate: 0.01/s, arrivals: constant, mix: { read: 1 }, policy: {} } }
 run: { until: 900s }
 metrics: [latency mean, service-time]
 `;
     const address = (await documentAddress("slow-service.yaml", service)).replace("#/", "#/sweep/");
-    const vary = "vary=services.s.work=10s,60s,150001ms&seeds=1";
+    const vary = "vary=services.s.serviceTime=10s,60s,150001ms&seeds=1";
     for (const [chart, query] of Object.entries({
       curve: vary,
       "trade-off": `${vary}&against=service-time`,
-      scatter: "vary=services.s.work=100s..150s&vary=services.s.slots=5..9&sample=sobol:4&seeds=1",
+      scatter:
+        "vary=services.s.serviceTime=100s..150s&vary=services.s.concurrency=5..9&sample=sobol:4&seeds=1",
     })) {
       const { page, problems } = await openPage(`${address}?${query}`);
       await page.getByText(/^\d+ runs in/).waitFor();
@@ -164,7 +165,7 @@ function unreadableLabels(): string[] {
 
 browserTest("a sweep labels a log axis and says why a run has no recovery time", async ({ visit }) => {
   const { page, problems } = await visit(
-    "#/sweep/overload/healthy-and-unasked?vary=services.shop.work=5ms,2s&seeds=1&show=recovery-time&cell=1",
+    "#/sweep/overload/healthy-and-unasked?vary=services.shop.serviceTime=5ms,2s&seeds=1&show=recovery-time&cell=1",
   );
   await page.getByText("work (log scale)").waitFor();
   await page.getByRole("cell", { name: /^no value: \w+/ }).waitFor();

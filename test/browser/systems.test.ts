@@ -13,8 +13,8 @@ services:
   store: { program: raft, nodes: 3 }
   backup: { program: primary-backup, nodes: 2 }
 clients:
-  people: { calls: store, nodes: 2, rate: 50/s, keys: 2 }
-  robots: { calls: backup, nodes: 2, rate: 50/s, keys: 2 }
+  people: { calls: store, count: 2, rate: 50/s, keys: 2 }
+  robots: { calls: backup, count: 2, rate: 50/s, keys: 2 }
 faults:
   - { at: 1s, crash: store.leader, for: 800ms }
   - { at: 2s, partition: [[store, people], rest], for: 1s }

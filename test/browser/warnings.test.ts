@@ -5,7 +5,7 @@ import { opened } from "./lab-steps.ts";
 
 const SOURCE = `lightcone: 1
 title: Without effect
-services: { s: { warmUp: { for: 1s } } }
+services: { s: { warmUp: { duration: 1s } } }
 clients: { p: { calls: s, rate: 20/s } }
 faults: [{ at: 500ms, heal: all }]
 run: { until: 1s }

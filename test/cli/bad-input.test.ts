@@ -9,7 +9,7 @@ const cases: readonly (readonly [what: string, document: string | Uint8Array, sa
   ["an unknown key", small.replace("loss: 0 }", "los: 0 }"), ["bad.yaml:5:", "los", 'did you mean "loss"']],
   [
     "a wrong unit",
-    small.replace("heartbeat: 50ms", "heartbeat: 50 parsecs"),
+    small.replace("heartbeatInterval: 50ms", "heartbeatInterval: 50 parsecs"),
     ["bad.yaml:4:", "50 parsecs", "150ms"],
   ],
   ["a duration without a unit", small.replace("until: 2s", "until: 2"), ["bad.yaml:9:", "no unit"]],

@@ -5,8 +5,8 @@ import { small } from "./documents.ts";
 const { run, write } = workplace();
 
 it("lightcone compare runs each setting that a claim names, and judges it there", async () => {
-  const claims = `  - { say: "A message in three is lost", with: { loss: 30% }, expect: "metric(network-dropped loss) > 100" }
-  - { say: "None is lost", with: { loss: 1% }, expect: "metric(network-dropped loss) == 0" }
+  const claims = `  - { description: "A message in three is lost", with: { loss: 30% }, expect: "metric(network-dropped loss) > 100" }
+  - { description: "None is lost", with: { loss: 1% }, expect: "metric(network-dropped loss) == 0" }
 `;
   write("claims.yaml", small + claims);
   const { code, out } = await run("compare", "claims.yaml");
@@ -26,7 +26,7 @@ it("reports a claim that no run checks", async () => {
 title: Shadowed
 cluster: { nodes: 3, program: raft }
 run: { until: 10ms }
-claims: [{ say: General, expect: 1 == 2 }, { say: Specific, with: { cluster.nodes: 3 }, expect: 1 == 1 }]`,
+claims: [{ description: General, expect: 1 == 2 }, { description: Specific, with: { cluster.nodes: 3 }, expect: 1 == 1 }]`,
   );
   const { code, out } = await run("compare", "shadowed.yaml");
   expect(out).toMatch(/Not checked.*\n {2}\? unknown +General/);
@@ -45,7 +45,7 @@ it("an expected violation is not required of a variant, and results lead the out
   write(
     "cure.yaml",
     `${OUTAGE}checks: [linearizable: invalid]
-claims: [{ say: Cured, with: { cluster.options.failover: manual }, expect: "metric(discarded-writes) == 0" }]`,
+claims: [{ description: Cured, with: { cluster.options.failover: manual }, expect: "metric(discarded-writes) == 0" }]`,
   );
   const { code, out } = await run("compare", "cure.yaml");
   expect(out).toMatch(/^Split brain\n\nResults\n {2}as it is\n {4}✗ Not linearizable \(expected\)\n/);
@@ -79,7 +79,7 @@ it("a check that fails in a variant is named, although every claim holds", async
   write(
     "broken.yaml",
     `${OUTAGE.replace("fencing: false", "fencing: false, failover: manual")}claims:
-  - { say: Writes are lost, with: { cluster.options: { mode: async, fencing: false } }, expect: "metric(discarded-writes) > 0" }`,
+  - { description: Writes are lost, with: { cluster.options: { mode: async, fencing: false } }, expect: "metric(discarded-writes) > 0" }`,
   );
   const { code, out } = await run("compare", "broken.yaml");
   expect(out).toContain("✗ Not linearizable");
@@ -92,11 +92,11 @@ it("shows the coverage of a latency, and keeps the seed that a claim names", asy
     "seeded.yaml",
     `lightcone: 1
 title: One of two requests finishes
-services: { s: { work: 1s } }
+services: { s: { serviceTime: 1s } }
 clients: { a: { calls: s, script: [{ at: 0s, client: a1, read: x }, { at: 1.5s, client: a1, read: x }] } }
 run: { until: 2s }
 metrics: [latency p99]
-claims: [{ say: Two requests, with: { seed: 7 }, expect: "metric(operations) == 2" }]`,
+claims: [{ description: Two requests, with: { seed: 7 }, expect: "metric(operations) == 2" }]`,
   );
   expect((await run("compare", "seeded.yaml")).out).toContain("ms (covers 50%)");
   const { out } = await run("compare", "seeded.yaml", "--seed", "3", "--json");

@@ -5,16 +5,16 @@ const { run, write, files } = workplace();
 
 const twoPhase = `lightcone: 1
 title: Two-phase commit
-cluster: { nodes: 4, program: two-phase }
+cluster: { nodes: 4, program: two-phase-commit }
 run: { until: 5s }
-explore: { messages: set, sometimes: [committed == 3], eventually: [committed + aborted == 3] }
+modelCheck: { messages: set, sometimes: [committed == 3], eventually: [committed + aborted == 3] }
 `;
 
 const cluster = (program: string, bounds: string): string => `lightcone: 1
 title: Two nodes
 cluster: { nodes: 2, program: ${program} }
 run: { until: 1s }
-explore: { ${bounds} }
+modelCheck: { ${bounds} }
 `;
 
 describe("lightcone model-check", () => {
@@ -28,7 +28,7 @@ describe("lightcone model-check", () => {
       depth: 11,
       ended: "complete",
       properties: [
-        { kind: "invariant", name: "two-phase/consistency", finding: "holds" },
+        { kind: "invariant", name: "two-phase-commit/consistency", finding: "holds" },
         { kind: "sometimes", name: "committed == 3", finding: "holds", steps: 10 },
         { kind: "eventually", name: "committed + aborted == 3", finding: "holds" },
       ],
@@ -37,21 +37,21 @@ describe("lightcone model-check", () => {
 
   it("writes a valid scenario if the initial state is the counter-example", async () => {
     write("two-phase.yaml", twoPhase);
-    const always = ["--set", "explore.always=[working == 0]"];
+    const always = ["--set", "modelCheck.always=[working == 0]"];
     expect((await run("model-check", "two-phase.yaml", ...always, "--out", "initial.yaml")).code).toBe(1);
     expect((await run("run", "initial.yaml")).code).toBe(0);
   });
 
   it("writes the shortest counter-example as a scenario that breaks the same invariant, and ends with 1", async () => {
     write("two-phase.yaml", twoPhase);
-    const bug = ["--set", "cluster.options.bug=abort-alone"];
+    const bug = ["--set", "cluster.options.bug=unilateral-abort"];
     const { code, out } = await run("model-check", "two-phase.yaml", ...bug, "--out", "found.yaml");
     expect(code).toBe(1);
-    expect(out).toContain("✗ violated  two-phase/consistency");
+    expect(out).toContain("✗ violated  two-phase-commit/consistency");
     expect(files()).toContain("found.yaml");
     const again = await run("run", "found.yaml");
     expect(again.code).toBe(1);
-    expect(again.out).toContain("✗ invalid  two-phase/consistency");
+    expect(again.out).toContain("✗ invalid  two-phase-commit/consistency");
   });
 
   it("tells what ran out, and ends with 2", async () => {
@@ -59,7 +59,7 @@ describe("lightcone model-check", () => {
     const { code, out } = await run("model-check", "two-phase.yaml", "--max-states", "100");
     expect(code).toBe(2);
     expect(out).toContain("the number of states ran out");
-    expect(out).toContain("? unknown   two-phase/consistency");
+    expect(out).toContain("? unknown   two-phase-commit/consistency");
   });
 
   it("applies --time-limit to --count-interleavings, and rejects the flags that do not apply", async () => {
@@ -92,9 +92,9 @@ describe("lightcone model-check", () => {
   it("gives no verdict on invariants that only client operations exercise", async () => {
     const idle = await run("model-check", write("abd.yaml", cluster("abd", "timeouts: 0")));
     expect(idle.code).toBe(2);
-    expect(idle.out).toMatch(/unknown +abd\/monotonic-tags: .*explore\.operations/);
+    expect(idle.out).toMatch(/unknown +abd\/"monotonic-tags": .*explore\.operations/);
     expect(idle.out).not.toContain("holds");
-    const used = await run("model-check", "abd.yaml", "--set", "explore.operations=[{ write: [x, 1] }]");
+    const used = await run("model-check", "abd.yaml", "--set", "modelCheck.operations=[{ write: [x, 1] }]");
     expect([used.code, used.out]).toEqual([0, expect.stringContaining("holds     abd/monotonic-tags\n")]);
   });
 
@@ -117,11 +117,11 @@ describe("lightcone model-check", () => {
 
   it("names an operation that the bounds keep from succeeding", async () => {
     // The leader's empty entry fills a log of one entry.
-    write("full.yaml", cluster("raft", "timeouts: 1, entries: 1, operations: [{ write: [x, 1] }]"));
+    write("full.yaml", cluster("raft", "timeouts: 1, capacity: 1, operations: [{ write: [x, 1] }]"));
     expect((await run("model-check", "full.yaml")).out).toContain(
-      "holds     raft/log-matching: explore.operations[0] never succeeded",
+      "holds     raft/log-matching: modelCheck.operations[0] never succeeded",
     );
-    expect((await run("model-check", "full.yaml", "--set", "explore.entries=2")).out).toContain(
+    expect((await run("model-check", "full.yaml", "--set", "modelCheck.maxEntries=2")).out).toContain(
       "holds     raft/log-matching\n",
     );
   });
@@ -129,9 +129,9 @@ describe("lightcone model-check", () => {
   it("lists the settings that apply only to runs", async () => {
     write("plain.yaml", cluster("raft", "timeouts: 1"));
     expect((await run("model-check", "plain.yaml")).out).not.toContain("ignored");
-    const settings = ["--set", "cluster.down=[n2]", "--set", "faults=[{ at: 1ms, crash: n1 }]"];
+    const settings = ["--set", "cluster.initiallyDown=[n2]", "--set", "faults=[{ at: 1ms, crash: n1 }]"];
     expect((await run("model-check", "plain.yaml", ...settings)).out).toContain(
-      "ignored      cluster.down, faults (for runs only)",
+      "ignored      cluster.initiallyDown, faults (for runs only)",
     );
   });
 

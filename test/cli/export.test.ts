@@ -51,7 +51,7 @@ describe("lightcone export", () => {
     [
       "invalid",
       small
-        .replace("heartbeat: 50ms", "heartbeat: 50ms, reads: local")
+        .replace("heartbeatInterval: 50ms", "heartbeatInterval: 50ms, reads: local")
         .replace("keys: 2", "keys: 1, target: random")
         .replace("crash: n1, for: 300ms", "isolate: follower, for: 1s"),
     ],
@@ -116,7 +116,7 @@ describe("lightcone export", () => {
     write("budget.yaml", small.replace("until: 2s", "until: 2s, budget: { events: 300 }"));
     const { code, out, err } = await run("export", "budget.yaml", "--format", "csv");
     expect(code).toBe(2);
-    expect(err).toContain("the budget of 300 events ran out (run.budget)");
+    expect(err).toContain("the budget of 300 events ran out (run.limits)");
     expect(out.match(/^\d+,/gm)).toHaveLength(300);
   });
 });

@@ -6,7 +6,7 @@ const { run, runAlone, write, files } = workplace();
 
 const store = (options: string): string => `lightcone: 1
 title: One database
-cluster: { nodes: 1, program: transactional, options: { isolation: read-committed, step: 10ms${options} } }
+cluster: { nodes: 1, program: transactional, options: { isolation: read-committed, operationTime: 10ms${options} } }
 workload: { kind: transactions, style: rw-register, clients: 2, rate: 20/s }
 run: { until: 1s }
 checks: [read-committed]
@@ -62,7 +62,7 @@ it("refuses flags that make no sense, and a file without a failure to make small
 
 it("rejects settings that trials replace, and a scenario with nothing to judge", async () => {
   write("good.yaml", store(""));
-  for (const setting of ["workload.rate=5/s", "faults=[]", "run.budget.events=5"])
+  for (const setting of ["workload.rate=5/s", "faults=[]", "run.limits.events=5"])
     expect(await run("fuzz", "good.yaml", "--max-runs", "1", "--set", setting)).toMatchObject({
       code: 3,
       err: expect.stringContaining("this would have no effect") as string,

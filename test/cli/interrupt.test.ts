@@ -18,9 +18,9 @@ beforeAll(() => {
     "endless.yaml",
     `lightcone: 1
 title: Endless
-services: { s: { work: exponential(1ms) } }
+services: { s: { serviceTime: exponential(1ms) } }
 clients: { users: { calls: s, rate: 800/s, policy: {} } }
-run: { until: 1000h, budget: { events: 2000000000, memory: 100GB } }
+run: { until: 1000h, limits: { events: 2000000000, memory: 100GB } }
 metrics: [latency p99]
 `,
   );
@@ -117,7 +117,7 @@ it.each([
   ["reports its totals", signalDuringRun() + INTERRUPT_EVALUATION],
 ])("run %s after few samples if its many clients are mostly idle", (_name, script) => {
   // Every 100 ms, a sample measures 500 clients. The first 4,000 events span several minutes.
-  const settings = ["--set", "clients.users.nodes=500", "--set", "clients.users.rate=2/s"];
+  const settings = ["--set", "clients.users.count=500", "--set", "clients.users.rate=2/s"];
   const { out } = runAfter(script, "run", "endless.yaml", ...settings, "--json");
   const result = JSON.parse(out) as { virtualTimeUs: number };
   expect(result).toMatchObject({ budget: "interrupted" });
@@ -256,8 +256,8 @@ it("run finishes the current instant, so that --until gives the same fingerprint
     "lockstep.yaml",
     `lightcone: 1
 title: Clients in lockstep
-services: { s: { slots: 2000, work: constant(10ms) } }
-clients: { p: { calls: s, nodes: 1777, think: constant(100ms), policy: {} } }
+services: { s: { concurrency: 2000, serviceTime: constant(10ms) } }
+clients: { p: { calls: s, count: 1777, thinkTime: constant(100ms), policy: {} } }
 network: { latency: 1ms }
 run: { until: 1000s }
 `,
@@ -308,7 +308,7 @@ run: { until: 20s }
   });
 });
 
-const WIDE = ["--vary", "services.s.work=linear(1ms..10999us, 10000)", "--seeds", "1"];
+const WIDE = ["--vary", "services.s.serviceTime=linear(1ms..10999us, 10000)", "--seeds", "1"];
 
 it("sweep stops while it validates its combinations", () => {
   const { code, err } = interrupt(300, "sweep", "endless.yaml", ...WIDE, "--out", "wide.csv");
@@ -323,7 +323,7 @@ it("sweep counts validation toward --time-limit", () => {
 
 it.each([
   ["sweep", "--seeds", "2"],
-  ["threshold", "--vary", "services.s.work=1ms..2ms", "--condition", "metric(latency p99) > 1s"],
+  ["threshold", "--vary", "services.s.serviceTime=1ms..2ms", "--condition", "metric(latency p99) > 1s"],
 ])("%s keeps an existing file if no run finishes in time", (command, ...flags) => {
   write("keep.csv", "earlier results");
   const limits = ["--time-limit", "500ms", "--workers", "1", "--out", "keep.csv"];
@@ -349,9 +349,9 @@ it("shrink stops while it parses a large scenario", () => {
 it("cheapest reports that too few runs finished in time", () => {
   const ask = [
     "--vary",
-    "services.s.slots=1,2",
+    "services.s.concurrency=1,2",
     "--minimize",
-    "services.s.slots",
+    "services.s.concurrency",
     "--constraint",
     "metric(latency p99) < 1s",
   ];

@@ -61,7 +61,7 @@ const rare = (clients: string) =>
       "queue.yaml",
       `lightcone: 1
 title: A queue
-services: { s: { work: exponential(10ms) } }
+services: { s: { serviceTime: exponential(10ms) } }
 clients: { p: { calls: s, rate: 5/s, mix: { read: 1 }, policy: {} }, batch: { calls: s, ${clients} } }
 run: { until: 10s }`,
     ),

@@ -28,7 +28,7 @@ it("keeps a complete trace if a budget ends a later run", async () => {
   const args = ["run", write("small.yaml", small), "--trace", "trace.ndjson"];
   await run(...args);
   const before = readFileSync(join(path(), "trace.ndjson"), "utf8");
-  const { err } = await run(...args, "--set", "run.budget.events=10");
+  const { err } = await run(...args, "--set", "run.limits.events=10");
   expect(err).toContain("trace.ndjson is unchanged");
   expect(readFileSync(join(path(), "trace.ndjson"), "utf8")).toBe(before);
 });

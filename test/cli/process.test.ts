@@ -32,7 +32,7 @@ it.each([1, 2])("ends a sweep with its partial result if %d workers run out of m
     "large.yaml",
     `lightcone: 1
 title: Large
-services: { s: { work: 1s } }
+services: { s: { serviceTime: 1s } }
 clients: { p: { calls: s, rate: 1/s } }
 run: { until: 20s }`,
   );
@@ -53,7 +53,7 @@ it.each([
     "long.yaml",
     `lightcone: 1
 title: Long
-services: { s: { work: 10us } }
+services: { s: { serviceTime: 10us } }
 clients: { p: { calls: s, rate: 5000/s } }
 run: { until: ${until} }`,
   );

@@ -44,10 +44,10 @@ describe("lightcone run", () => {
 title: Two primaries
 cluster: { nodes: [a, b], program: primary-backup, options: { mode: async, failover: manual, fencing: false } }
 workload: { clients: 2, rate: 20/s, mix: { write: 1, read: 1 }, overrides: { c1: { target: a }, c2: { target: b } } }
-faults: [{ at: 1s, cut: [b, a], for: 2s }, { at: 1s, ask: b, to: promote }]
+faults: [{ at: 1s, cut: [b, a], for: 2s }, { at: 1s, admin: b, command: promote }]
 run: { until: 4s }
 checks: [linearizable]
-claims: [{ say: "It is no longer linearizable", expect: "violated(linearizable)" }]
+claims: [{ description: "It is no longer linearizable", expect: "violated(linearizable)" }]
 `;
     const hint = "Is the violation expected? Then write { linearizable: invalid } under checks.";
     write("outage.yaml", outage);
@@ -103,7 +103,7 @@ claims: [{ say: "It is no longer linearizable", expect: "violated(linearizable)"
 
   it("answers 1 when a check fails, and says which event shows it", async () => {
     const stale = small
-      .replace("heartbeat: 50ms", "heartbeat: 50ms, reads: local")
+      .replace("heartbeatInterval: 50ms", "heartbeatInterval: 50ms, reads: local")
       .replace("keys: 2", "keys: 1, target: random")
       .replace("crash: n1, for: 300ms", "isolate: follower, for: 1s");
     write("bad.yaml", stale);
@@ -130,7 +130,7 @@ claims: [{ say: "It is no longer linearizable", expect: "violated(linearizable)"
 
   it("answers 2 and names wall time when --time-limit is up", async () => {
     const endless =
-      "lightcone: 1\ntitle: T\ncluster: { program: ping, options: { wait: 0 } }\nnetwork: { latency: 0 }\nrun: { until: 1s }\n";
+      "lightcone: 1\ntitle: T\ncluster: { program: ping, options: { interval: 0 } }\nnetwork: { latency: 0 }\nrun: { until: 1s }\n";
     write("endless.yaml", endless);
     const ran = await run("run", "endless.yaml", "--time-limit", "100ms");
     expect(ran.code).toBe(2);
@@ -146,9 +146,9 @@ claims: [{ say: "It is no longer linearizable", expect: "violated(linearizable)"
       "late-load.yaml",
       `lightcone: 1
 title: T
-services: { s: { slots: 1000, work: 1ms } }
+services: { s: { concurrency: 1000, serviceTime: 1ms } }
 clients: { p: { calls: s, rate: 10/s }, q: { calls: s, rate: 100000/s, from: 31s } }
-faults: [{ at: 10s, change: s, to: { slots: 999 } }]
+faults: [{ at: 10s, reconfigure: s, to: { concurrency: 999 } }]
 run: { until: 30s }
 `,
     );
@@ -193,7 +193,7 @@ describe("lightcone check-determinism", () => {
 it("omits the found values of a false claim that has none", async () => {
   write(
     "claim.yaml",
-    "lightcone: 1\ntitle: A claim\ncluster: { nodes: 3, program: raft }\nclaims: [{ say: Never, expect: 1 > 2 }]\nrun: { until: 1s }",
+    "lightcone: 1\ntitle: A claim\ncluster: { nodes: 3, program: raft }\nclaims: [{ description: Never, expect: 1 > 2 }]\nrun: { until: 1s }",
   );
   expect((await run("run", "claim.yaml")).out).toContain("Never (1 > 2)\n");
 });
@@ -201,7 +201,7 @@ it("omits the found values of a false claim that has none", async () => {
 it("run --steady-state tells the mean of a settled run with its interval, or that it is too short", async () => {
   const queue = (until: string): string => `lightcone: 1
 title: A queue
-services: { s: { work: exponential(10ms) } }
+services: { s: { serviceTime: exponential(10ms) } }
 clients: { people: { calls: s, rate: 50/s, mix: { read: 100 }, policy: {} } }
 network: { latency: 0 }
 run: { until: ${until}, record: metrics }

@@ -8,7 +8,7 @@ import { workplace } from "./command.ts";
 const { run, write } = workplace();
 
 /** The first two only change which random numbers are drawn; the last changes nothing. */
-const INERT = ["clients.p.nodes=1..8", "services.noise.replicas=1,2,3", "services.front.slots=50..90"];
+const INERT = ["clients.p.count=1..8", "services.noise.replicas=1,2,3", "services.front.concurrency=50..90"];
 
 /**
  * Generates a chain of services without queueing, so that the mean latency is a known formula: a request visits `noise`, `front`, and
@@ -20,10 +20,10 @@ function generate(model: number) {
   const work = [whole(1, 9), whole(10, 19), whole(20, 60)];
   const [back, latency] = [whole(20, 80), whole(3, 12)];
   const settings = [
-    { vary: `services.back.work=5ms..${back}ms`, values: midpoints(5, back) },
-    { vary: `services.front.work=${work.join("ms,")}ms`, values: work },
+    { vary: `services.back.serviceTime=5ms..${back}ms`, values: midpoints(5, back) },
+    { vary: `services.front.serviceTime=${work.join("ms,")}ms`, values: work },
     { vary: `network.latency=log(1ms..${latency}ms)`, values: midpoints(0, 1).map((x) => latency ** x) },
-    { vary: "services.front.calls[0].share=0.1..1", values: midpoints(0.1, 1) },
+    { vary: "services.front.calls[0].probability=0.1..1", values: midpoints(0.1, 1) },
   ];
   const other = 1 + (Math.floor(model / 3) % 3);
   const held = [0, 10, 2, 1];
@@ -40,10 +40,10 @@ function generate(model: number) {
   const text = `lightcone: 1
 title: Chain ${model}
 services:
-  noise: { slots: 50, work: "${noise}", calls: front }
-  front: { slots: 50, work: 10ms, calls: [{ to: back, share: 1 }] }
-  back: { slots: 50, work: 10ms }
-clients: { p: { calls: noise, rate: 100/s, operations: 8, mix: { read: 1 }, policy: {} } }
+  noise: { concurrency: 50, serviceTime: "${noise}", calls: front }
+  front: { concurrency: 50, serviceTime: 10ms, calls: [{ to: back, probability: 1 }] }
+  requeue: { concurrency: 50, serviceTime: 10ms }
+clients: { p: { calls: noise, rate: 100/s, maxOperations: 8, mix: { read: 1 }, policy: {} } }
 network: { latency: 2ms }
 run: { until: 20s }
 checks: []

@@ -7,10 +7,10 @@ const { run, write } = workplace();
 
 const text = `lightcone: 1
 title: One service
-services: { s: { slots: 9, work: 10ms } }
+services: { s: { concurrency: 9, serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 10/s, policy: {} } }
 run: { until: 1s }
-params: { work: { path: services.s.work } }
+params: { serviceTime: { path: services.s.serviceTime } }
 metrics: [latency mean]
 `;
 
@@ -44,10 +44,14 @@ async function expectInputError(command: string, flags: readonly string[], probl
 it.each(Object.keys(COMMANDS))("%s rejects a setting that a later one overrides", async (command) => {
   await expectInputError(
     command,
-    ["--set", "services.s.work=1ms", "--set", "work=2ms"],
+    ["--set", "services.s.serviceTime=1ms", "--set", "work=2ms"],
     "--set work overrides it",
   );
-  await expectInputError(command, ["--set", "work=1ms", "--set", "services.s={ slots: 2 }"], "given twice");
+  await expectInputError(
+    command,
+    ["--set", "work=1ms", "--set", "services.s={ concurrency: 2 }"],
+    "given twice",
+  );
 });
 
 it.each(["repeat", "fuzz", "sweep", "sensitivity", "optimize", "threshold", "rare-event"])(
@@ -56,14 +60,18 @@ it.each(["repeat", "fuzz", "sweep", "sensitivity", "optimize", "threshold", "rar
 );
 
 it.each(["sweep", "sensitivity", "optimize"])("%s rejects overlapping varied settings", async (command) => {
-  const [part, whole] = ["work=1ms,20ms", "services.s={ work: 3ms },{ work: 4ms }"];
-  await expectInputError(command, ["--vary", part, "--vary", "services.s.work=2ms,3ms"], "varied twice");
+  const [part, whole] = ["work=1ms,20ms", "services.s={ serviceTime: 3ms },{ serviceTime: 4ms }"];
+  await expectInputError(
+    command,
+    ["--vary", part, "--vary", "services.s.serviceTime=2ms,3ms"],
+    "varied twice",
+  );
   await expectInputError(command, ["--vary", part, "--vary", whole], "varied twice");
   await expectInputError(command, ["--vary", whole, "--vary", part], "varied twice");
   await expectInputError(command, ["--vary", "seed=1,2,3"], "no effect");
   await expectInputError(
     command,
-    ["--vary", part, "--set", "services.s.work=5ms"],
+    ["--vary", part, "--set", "services.s.serviceTime=5ms"],
     "--vary work overrides it",
   );
 });
@@ -77,33 +85,33 @@ it("rejects settings that a flag or the search replaces", async () => {
 
 it("lets a later setting refine a map only if part of the map survives", async () => {
   const flags = ["--vary", "work=1ms,2ms", "--seeds", "1"];
-  await expectInputError("sweep", ["--set", "services.s={ work: 3ms }", ...flags], "given twice");
-  expect((await run("sweep", "a.yaml", "--set", "services.s={ slots: 2, work: 3ms }", ...flags)).code).toBe(
-    0,
-  );
+  await expectInputError("sweep", ["--set", "services.s={ serviceTime: 3ms }", ...flags], "given twice");
+  expect(
+    (await run("sweep", "a.yaml", "--set", "services.s={ concurrency: 2, serviceTime: 3ms }", ...flags)).code,
+  ).toBe(0);
 });
 
 it("rejects overlapping varied settings in the web app, too", () => {
   const prepared = prepareSweep({ file: "a.yaml", text, set: [] }, [
     ["work", ["1ms"]],
-    ["services.s.work", ["2ms"]],
+    ["services.s.serviceTime", ["2ms"]],
   ]);
   expect(prepared).toMatchObject({ error: { errors: [{ file: "--vary work" }] } });
 });
 
 it("leaves overridden settings out of a replay command", () => {
   const scenario = readCombination({ file: "a.yaml", text, set: [["work", "1ms"]] }, [
-    ["services.s.work", "2ms"],
+    ["services.s.serviceTime", "2ms"],
   ]);
   expect(scenario.ok && replayCommand(scenario.value, "7")).toBe(
-    "npx lightcone run a.yaml --seed 7 --set services.s.work=2ms",
+    "npx lightcone run a.yaml --seed 7 --set services.s.serviceTime=2ms",
   );
 });
 
 it("warns about the parts of a map that the command replaces", async () => {
   const set = ["--set", "run={ until: 1s, budget: { events: 100000 } }"];
   const fuzz = await run("fuzz", "consensus/first-election", "--max-runs", "1", ...set);
-  expect(fuzz.err).toContain("Warning: run.budget in --set run has no effect: trials do not use it");
+  expect(fuzz.err).toContain("Warning: run.limits in --set run has no effect: trials do not use it");
   expect(fuzz.err).not.toMatch(/run\.(until|record) in/);
   const rare = await run(...COMMANDS["rare-event"]!, write("a.yaml", text), ...set, "--time-limit", "1ms");
   expect(rare.err).toContain("Warning: run.until in --set run has no effect");

@@ -8,7 +8,7 @@ const { run, write, path } = workplace();
 
 it("tells which settings matter, and which do nothing", async () => {
   write("small.yaml", small);
-  const vary = ["--vary", "workload.rate=10/s..100/s", "--vary", "run.budget.events=1000000..2000000"];
+  const vary = ["--vary", "workload.rate=10/s..100/s", "--vary", "run.limits.events=1000000..2000000"];
   const { code, out } = await run(
     "sensitivity",
     "small.yaml",
@@ -133,7 +133,7 @@ it.each([
 it.each([
   "params: { n: 3 }",
   "parameters: { n: { path: seed } }",
-  "params: { n: { path: services.t.slots } }",
+  "params: { n: { path: services.t.concurrency } }",
 ])("reports the errors of a scenario with %s as validate does", async (params) => {
   write(
     "broken.yaml",
@@ -152,11 +152,11 @@ it.each([
 it("estimates how long it takes until a queue is as long as it hardly ever is", async () => {
   const queue = `lightcone: 1
 title: A queue
-services: { s: { work: exponential(1s) } }
+services: { s: { serviceTime: exponential(1s) } }
 clients: { people: { calls: s, rate: 0.001/s, policy: {} } }
 run: { until: 100s }
 metrics: [latency mean from 99s]
-claims: [{ say: Only the original run is this long., expect: "metric(operations, from=99s) >= 0" }]
+claims: [{ description: Only the original run is this long., expect: "metric(operations, from=99s) >= 0" }]
 `;
   write("queue.yaml", queue);
   const level = [

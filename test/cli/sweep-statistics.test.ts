@@ -8,11 +8,11 @@ const { run, write, path } = workplace();
 
 const text = `lightcone: 1
 title: One service
-services: { s: { slots: 100, work: 10ms } }
+services: { s: { concurrency: 100, serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: {} } }
 network: { latency: 1ms }
-run: { until: 2s, budget: { events: 500 } }
-params: { work: { path: services.s.work } }
+run: { until: 2s, limits: { events: 500 } }
+params: { serviceTime: { path: services.s.serviceTime } }
 metrics: [latency mean]
 `;
 
@@ -64,7 +64,7 @@ it("shows a percentile with the fraction of requests that it covers", async () =
     "--set",
     "run.until=1150ms",
     "--set",
-    "clients.p.operations=10",
+    "clients.p.maxOperations=10",
     "--set",
     "work=300ms",
     "--metric",
@@ -94,17 +94,22 @@ describe("result tables", () => {
   }
 
   it("have the same column types whatever the values are", async () => {
-    const one = await parquet("clients.p.rate=10/s", "network.loss=0.01", "work=0", "services.s.room=5");
+    const one = await parquet(
+      "clients.p.rate=10/s",
+      "network.loss=0.01",
+      "work=0",
+      "services.s.maxInFlight=5",
+    );
     const other = await parquet(
       "clients.p.rate=24000/min",
       "network.loss=1%",
       "work=exponential(1ms)",
-      "services.s.room={ by: aimd }",
+      "services.s.maxInFlight={ by: aimd }",
     );
     expect(other.types).toEqual(one.types);
     expect(one.types).toMatchObject({ budget: "BYTE_ARRAY", work: "BYTE_ARRAY", "network.loss": "DOUBLE" });
     expect(one.rows).toMatchObject([
-      { "network.loss": 0.01, "work [ms]": 0, "services.s.room [number]": 5, budget: null },
+      { "network.loss": 0.01, "work [ms]": 0, "services.s.maxInFlight [number]": 5, budget: null },
     ]);
     expect(other.rows).toMatchObject([
       { "network.loss": 0.01, "clients.p.rate [per s]": 400, "work [ms]": null, budget: "500 events" },

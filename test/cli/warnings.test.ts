@@ -5,12 +5,12 @@ const { run, write } = workplace();
 
 const SOURCE = `lightcone: 1
 title: T
-services: { s: { work: 10ms, cancels: true } }
+services: { s: { serviceTime: 10ms, cancellable: true } }
 clients: { p: { calls: s, rate: 50/s, policy: { timeout: 20ms } } }
 run: { until: 200ms }
 metrics: [latency mean]
 `;
-const WARNING = "`services.s.cancels` has no effect";
+const WARNING = "`services.s.cancellable` has no effect";
 
 it.each(["run", "validate"])("%s --json lists warnings", async (command) => {
   const { out, code } = await run(command, write("a.yaml", SOURCE), "--json");
@@ -20,9 +20,9 @@ it.each(["run", "validate"])("%s --json lists warnings", async (command) => {
 it.each([
   ["run", 1],
   ["run --seeds 2 --workers 1", 1],
-  ["sweep --seeds 1 --workers 1 --vary services.s.work=1ms,2ms", 1],
-  ["sweep --seeds 1 --workers 1 --sample 2 --vary services.s.work=1ms..2ms", 1],
-  ["sweep --seeds 1 --workers 1 --vary clients.p.policy.cancels=false,true", 0],
+  ["sweep --seeds 1 --workers 1 --vary services.s.serviceTime=1ms,2ms", 1],
+  ["sweep --seeds 1 --workers 1 --sample 2 --vary services.s.serviceTime=1ms..2ms", 1],
+  ["sweep --seeds 1 --workers 1 --vary clients.p.policy.propagateCancellation=false,true", 0],
 ])("%s prints the warning %i times", async (line, times) => {
   const [command, ...flags] = line.split(" ");
   const { err, code } = await run(command!, write("a.yaml", SOURCE), ...flags);
@@ -58,13 +58,13 @@ it("abridges a long list of untriggered settings, except in JSON", async () => {
 });
 
 it.each([
-  "sweep --seeds 2 --vary services.s.work=1ms,2ms",
-  "optimize --max-runs 100 --constraint metric(availability)>1 --minimize services.s.room",
+  "sweep --seeds 2 --vary services.s.serviceTime=1ms,2ms",
+  "optimize --max-runs 100 --constraint metric(availability)>1 --minimize services.s.maxInFlight",
 ])("%s names only the varied setting that changed no run", async (line) => {
-  const [command, ...flags] = `${line} --workers 1 --vary services.s.room=50,60,70`.split(" ");
+  const [command, ...flags] = `${line} --workers 1 --vary services.s.maxInFlight=50,60,70`.split(" ");
   const { err } = await run(command!, write("a.yaml", SOURCE), ...flags);
   expect(err.match(/`.*` changed no run: the \d+ values/g)).toEqual([
-    "`services.s.room` changed no run: the 3 values",
+    "`services.s.maxInFlight` changed no run: the 3 values",
   ]);
 });
 
@@ -74,7 +74,7 @@ it.each([
   ["4,3,2", 1],
 ])("a sweep over the slots %s warns %i times that utilization ignores 2 cores", async (slots, times) => {
   const file = write("cores.yaml", SOURCE.replace("cancels: true", "cores: 2"));
-  const flags = `--seeds 1 --workers 1 --metric utilization --vary services.s.slots=${slots}`;
+  const flags = `--seeds 1 --workers 1 --metric utilization --vary services.s.concurrency=${slots}`;
   const { err, code } = await run("sweep", file, ...flags.split(" "));
   expect([code, err.split('"utilization" counts slots').length - 1]).toEqual([0, times]);
 });
@@ -82,7 +82,7 @@ it.each([
 it("cheapest warns that utilization ignores cores if it is the cost", async () => {
   const file = write("cores.yaml", SOURCE.replace("cancels: true", "cores: 2"));
   const flags =
-    "--max-runs 100 --workers 1 --constraint metric(availability)>1 --minimize utilization --vary services.s.slots=2,3";
+    "--max-runs 100 --workers 1 --constraint metric(availability)>1 --minimize utilization --vary services.s.concurrency=2,3";
   const { err } = await run("optimize", file, ...flags.split(" "));
   expect(err).toContain('"utilization" counts slots');
 });
@@ -90,10 +90,10 @@ it("cheapest warns that utilization ignores cores if it is the cost", async () =
 it.each([
   ["--seeds 3 --max-runs 2", "--max-runs: only limits the runs of --precision"],
   ["--redis redis://localhost:1 --workers 2", "--workers: with --redis"],
-  ["--rows --baseline services.s.slots=1", "--baseline: --rows prints runs"],
+  ["--rows --baseline services.s.concurrency=1", "--baseline: --rows prints runs"],
   ["--rows --confidence 99%", "--confidence: --rows prints runs"],
 ])("sweep %s rejects the flag that has no effect", async (line, problem) => {
-  const flags = `${line} --vary services.s.slots=1,2`.split(" ");
+  const flags = `${line} --vary services.s.concurrency=1,2`.split(" ");
   const { err, code } = await run("sweep", write("a.yaml", SOURCE), ...flags);
   expect([code, err]).toEqual([3, expect.stringContaining(problem)]);
 });
@@ -103,7 +103,7 @@ it("does not call a setting ineffective if the runs stop before it applies", asy
     "late.yaml",
     `${SOURCE.replace("until: 200ms", "until: 60s, budget: { events: 100 }")}faults: [{ at: 30s, load: p, to: 60/s }]\n`,
   );
-  const flags = "--seeds 1 --workers 1 --vary services.s.room=50,60 --json".split(" ");
+  const flags = "--seeds 1 --workers 1 --vary services.s.maxInFlight=50,60 --json".split(" ");
   const { out, err } = await run("sweep", file, ...flags);
   expect(JSON.parse(out)).toHaveProperty("stoppedEarly", 2);
   expect(err).not.toContain("changed no run");
@@ -111,7 +111,7 @@ it("does not call a setting ineffective if the runs stop before it applies", asy
 
 const IDLE = `lightcone: 1
 title: T
-services: { s: { work: 10ms } }
+services: { s: { serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 1/s } }
 faults: [{ at: 100ms, disk-stall: s1, for: 10ms }]
 run: { until: 200ms }
@@ -122,7 +122,7 @@ it.each([
   "run --seeds 3",
   "sweep --seeds 2 --vary clients.p.rate=50/s,90/s",
   "threshold --max-runs 30 --vary clients.p.rate=50/s..90/s --condition metric(messages)>25",
-  "optimize --max-runs 100 --vary services.s.slots=1,2 --constraint metric(messages)<0 --minimize services.s.slots",
+  "optimize --max-runs 100 --vary services.s.concurrency=1,2 --constraint metric(messages)<0 --minimize services.s.concurrency",
   "sensitivity --trajectories 2 --samples 0 --vary clients.p.rate=50/s..90/s",
 ])("%s counts the runs in which no fault had an effect", async (line) => {
   const [command, ...flags] = `${line} --workers 1 --json`.split(" ");

@@ -10,7 +10,7 @@ import {
 
 const SOURCE = `lightcone: 1
 title: T
-services: { q: { program: queue, calls: w }, w: { slots: 1, work: constant(250ms) } }
+services: { q: { program: queue, consumer: w }, w: { concurrency: 1, serviceTime: constant(250ms) } }
 clients: { c: { calls: q, rate: 2/s, arrivals: constant, mix: { write: 1 }, policy: {} } }
 network: { latency: 1ms }
 faults: [{ at: 11s, pause: w1, for: 4s }]
@@ -77,7 +77,7 @@ it("reports an age that is still rising, and does not compare it", () => {
 it("does not drop runs that end before their event", () => {
   const text = `lightcone: 1
 title: T
-services: { s: { work: 10ms } }
+services: { s: { serviceTime: 10ms } }
 clients: { c: { calls: s, rate: 20/s, arrivals: constant, policy: { timeout: 100ms } } }
 faults: [{ at: 5s, crash: s }]
 run: { until: 60s }

@@ -12,12 +12,12 @@ function answerFor(work: string, queue?: string): string {
   const condition = readCondition("metric(queue-length max) < 100");
   const text = `lightcone: 1
 title: T
-services: { s: { work: 1ms, room: 1 }, ${queue === undefined ? "" : `q: { program: queue, calls: s, ${queue} }`} }
+services: { s: { serviceTime: 1ms, maxInFlight: 1 }, ${queue === undefined ? "" : `q: { program: queue, consumer: s, ${queue} }`} }
 clients: { p: { calls: ${queue === undefined ? "s" : "q"}, mix: { write: 1 }, rate: 100/s, arrivals: constant, policy: {} } }
 network: { latency: 0 }
 run: { until: 1s }`;
   const search = new CheapestSearch({
-    points: [[["services.s.work", work]]],
+    points: [[["services.s.serviceTime", work]]],
     cost: { kind: "known", of: () => 1 },
     condition,
     share: 0.5,
@@ -63,7 +63,7 @@ it("counts failed requests as covered by an availability in the evidence of a se
   const condition = readCondition("metric(availability) > 0.99");
   const text = `lightcone: 1
 title: T
-services: { s: { work: 1ms, limit: 10/s } }
+services: { s: { serviceTime: 1ms, rateLimit: 10/s } }
 clients: { p: { calls: s, rate: 50/s, policy: { timeout: 1s } } }
 run: { until: 10s }`;
   const rows = runJobs({ file: "a.yaml", text, set: conditionSettings(condition) }, [

@@ -5,7 +5,7 @@ const shop = (clients: string, more = ""): string => `
 lightcone: 1
 title: A shop
 services:
-  shop: { replicas: 2, slots: 3, room: 60 }
+  shop: { replicas: 2, concurrency: 3, maxInFlight: 60 }
 clients:
   people: { calls: shop, ${clients} }
 run: { until: 20s }
@@ -26,7 +26,7 @@ test("a parameter of the load gives the range; the rest of the document is held"
       ["fault", "crash shop1 for 1 s"],
       ["shop", "2 × 3 slots, room 60"],
     ],
-    unharmed: [["faults[0].muted", "true"]],
+    unharmed: [["faults[0].disabled", "true"]],
   });
 });
 
@@ -46,12 +46,12 @@ test("what the lesson measures is no hindrance to other settings", () => {
 });
 
 test.each([
-  ["clients that wait for their answers", shop("think: 1s", crash), "have no rate"],
+  ["clients that wait for their answers", shop("thinkTime: 1s", crash), "have no rate"],
   ["a load that changes", shop("rate: [[0s, 10/s], [9s, 50/s]]", crash), "no single value"],
   ["a run without a fault", shop("rate: 60/s"), "nothing to come back from"],
   [
     "a fault that is muted",
-    shop("rate: 60/s", crash.replace("{ ", "{ muted: true, ")),
+    shop("rate: 60/s", crash.replace("{ ", "{ disabled: true, ")),
     "nothing to come back",
   ],
   ["a document with an error", shop("rate: fast", crash), "shop.yaml:"],

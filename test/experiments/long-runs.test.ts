@@ -72,13 +72,13 @@ it.each([
   const text = `lightcone: 1
 title: A stream
 services:
-  q: { program: stream, partitions: 1, groups: { g: { calls: w, commit: before, session: 3s } } }
-  w: { work: 3s }
+  q: { program: stream, partitions: 1, consumerGroups: { g: { consumer: w, commit: before, sessionTimeout: 3s } } }
+  w: { serviceTime: 3s }
 clients: { c: { calls: q, script: [{ at: 10ms, client: c1, write: [a, 1] }, { at: 8s, client: c1, write: [b, 1] }] } }
 faults: [{ at: 2s, crash: w, for: 1s }, { at: 9s, pause: w }]
 run: { until: 20s }`;
   const condition = `metric(messages-lost) ${limit}`;
-  const { tried } = cheapest(text, condition, "services.w.slots", ["1"]);
+  const { tried } = cheapest(text, condition, "services.w.concurrency", ["1"]);
   expect(tried[0]!.verdict).toBe(verdict);
 });
 
@@ -86,7 +86,7 @@ describe("boundary", () => {
   it("does not call a slight overload safe", () => {
     // At 51/s, a server with a capacity of 50/s is 40 ms behind after 2 s, and 400 ms after 20 s.
     const { safe, contradictions, untilUs } = boundary(
-      scenario("s: { work: 20ms }"),
+      scenario("s: { serviceTime: 20ms }"),
       "metric(latency max) < 100ms",
     );
     expect(safe!.value).toBeLessThanOrEqual(50.2);
@@ -97,7 +97,7 @@ describe("boundary", () => {
 
   it("states that runs were extended, and rejects a safe value whose backlog grows slowly", () => {
     // The capacity is 50/s. Within 2 s, the latency would reach 1 s only at 75/s; within 20 s, at 52.5/s.
-    const result = boundary(scenario("s: { work: 20ms }"), "metric(latency max) < 1s");
+    const result = boundary(scenario("s: { serviceTime: 20ms }"), "metric(latency max) < 1s");
     expect(formatScope(result)).toBe(" for runs of 2s (extended to as much as 16s if not yet settled)");
     expect(result.safe!.value).toBeLessThanOrEqual(50.1);
     expect(result.safe!.value).toBeGreaterThan(45);
@@ -105,8 +105,14 @@ describe("boundary", () => {
 
   it("checks the lower end with long runs if the condition holds everywhere", () => {
     // One slot is overloaded by 1%, and two are half idle.
-    const slots = { parameter: "services.s.slots", range: { low: 1, high: 2, unit: "" }, isWhole: true };
-    expect(boundary(scenario("s: { work: 20.2ms }"), "metric(latency max) < 100ms", slots)).toMatchObject({
+    const slots = {
+      parameter: "services.s.concurrency",
+      range: { low: 1, high: 2, unit: "" },
+      isWhole: true,
+    };
+    expect(
+      boundary(scenario("s: { serviceTime: 20.2ms }"), "metric(latency max) < 100ms", slots),
+    ).toMatchObject({
       kind: "everywhere",
       contradictions: [{ at: 1, contradiction: "fails-later" }],
     });
@@ -114,7 +120,7 @@ describe("boundary", () => {
 
   it("reports that a burst allowance raises the threshold of a short run", () => {
     // The bucket admits 50/s + 8 / 2 s = 54/s in the run, and 50.4/s in a long one.
-    const limited = scenario("s: { work: 1ms, limit: { rate: 50/s, burst: 8 } }");
+    const limited = scenario("s: { serviceTime: 1ms, rateLimit: { rate: 50/s, burst: 8 } }");
     const { safe, point, contradictions } = boundary(limited, "metric(operations-fail) == 0");
     expect(point).toBeGreaterThan(51);
     expect(safe!.value).toBeLessThanOrEqual(50.4);
@@ -124,7 +130,10 @@ describe("boundary", () => {
 
 describe("cheapest", () => {
   const sizes = (condition: string, more?: string): CheapestResult =>
-    cheapest(scenario("s: { work: 20ms }", more), condition, "services.s.work", ["20.2ms", "19ms"]);
+    cheapest(scenario("s: { serviceTime: 20ms }", more), condition, "services.s.serviceTime", [
+      "20.2ms",
+      "19ms",
+    ]);
 
   it("passes over a size that is overloaded by 1%", () => {
     const result = sizes("metric(latency max) < 100ms");
@@ -144,9 +153,12 @@ describe("cheapest", () => {
   });
 
   it("says why longer runs were skipped with a small budget", () => {
-    const text = scenario("s: { slots: 1, work: 5ms }", "run: { until: 2s, budget: { events: 2500 } }");
-    const result = cheapest(text, "metric(latency max) < 100ms", "services.s.work", ["10ms", "5ms"]);
-    const reason = "a run of 20s exceeds the budget of 2500 events (see run.budget)";
+    const text = scenario(
+      "s: { concurrency: 1, serviceTime: 5ms }",
+      "run: { until: 2s, limits: { events: 2500 } }",
+    );
+    const result = cheapest(text, "metric(latency max) < 100ms", "services.s.serviceTime", ["10ms", "5ms"]);
+    const reason = "a run of 20s exceeds the budget of 2500 events (see run.limits)";
     expect(formatCheapest(result, (set) => set[0]![1])).toContain(`Longer runs were not checked: ${reason}.`);
     expect(result.tried.map(({ longRunsSkipped }) => longRunsSkipped)).toContain(reason);
   });
@@ -160,10 +172,12 @@ describe("cheapest", () => {
 
   it("states that runs were extended", () => {
     // At 25 ms, the latency is 0.5 s after 2 s and 4 s after 16 s.
-    const result = cheapest(scenario("s: { work: 20ms }"), "metric(latency max) < 2s", "services.s.work", [
-      "25ms",
-      "19ms",
-    ]);
+    const result = cheapest(
+      scenario("s: { serviceTime: 20ms }"),
+      "metric(latency max) < 2s",
+      "services.s.serviceTime",
+      ["25ms", "19ms"],
+    );
     expect(formatCheapest(result, (set) => set[0]![1])).toContain(
       "The cheapest for runs of 2s (extended to as much as 16s if not yet settled): 19ms",
     );
@@ -173,14 +187,14 @@ describe("cheapest", () => {
     ["1s", "Longer runs were not checked: the load ends before the run does."],
     ["1h", "It also passed in 8 of 8 runs of 20s."],
   ])("claims long runs only if the load continues: until %s", (until, sentence) => {
-    const text = scenario("s: { work: 20ms }").replace("rate: 50/s", `rate: 50/s, until: ${until}`);
-    const result = cheapest(text, "metric(latency max) < 100ms", "services.s.work", ["10ms", "5ms"]);
+    const text = scenario("s: { serviceTime: 20ms }").replace("rate: 50/s", `rate: 50/s, until: ${until}`);
+    const result = cheapest(text, "metric(latency max) < 100ms", "services.s.serviceTime", ["10ms", "5ms"]);
     expect(formatCheapest(result, (set) => set[0]![1])).toContain(sentence);
   });
 
   it("does not take a lower limit on a count for a warm-up", () => {
     // A Poisson count with a mean of 20 exceeds 23 in 21% of the runs, and one with a mean of 200 always does.
-    const text = scenario("s: { work: 1ms }").replace("arrivals: constant, ", "");
+    const text = scenario("s: { serviceTime: 1ms }").replace("arrivals: constant, ", "");
     const { tried } = cheapest(text, "metric(operations-ok) > 23", "clients.users.rate", [
       "9/s",
       "10/s",
@@ -191,9 +205,12 @@ describe("cheapest", () => {
   });
 
   it("states the duration if no size lasts", () => {
-    const result = cheapest(scenario("s: { work: 20ms }"), "metric(latency max) < 100ms", "services.s.work", [
-      "20.2ms",
-    ]);
+    const result = cheapest(
+      scenario("s: { serviceTime: 20ms }"),
+      "metric(latency max) < 100ms",
+      "services.s.serviceTime",
+      ["20.2ms"],
+    );
     expect(formatCheapest(result, String)).toMatch(/^No combination both meets the objective for runs of 2s/);
   });
 
@@ -228,11 +245,11 @@ describe("cheapest", () => {
       "0 of 4 runs of 20s, with 4 undecided (",
     ],
   ])("does not confirm a size that fails %s of a long run", (_, span, condition, verdict, counts) => {
-    const text = scenario("s: { work: 10ms, room: 2 }").replace(
+    const text = scenario("s: { serviceTime: 10ms, maxInFlight: 2 }").replace(
       "clients: {",
       `clients: { batch: { calls: s, rate: 150/s, arrivals: constant, ${span}, policy: {} },`,
     );
-    const result = cheapest(text, condition, "services.s.work", ["10ms", "1ms"]);
+    const result = cheapest(text, condition, "services.s.serviceTime", ["10ms", "1ms"]);
     expect(result.tried.map((one) => one.verdict)).toEqual([verdict, "holds"]);
     expect(formatCheapest(result, String)).toContain(counts);
   });
@@ -245,8 +262,8 @@ describe("cheapest", () => {
 
   it("reports a failure that only a cold start causes", () => {
     // At least 19 of the first 100 requests miss the cache in a typical run, and none of the later ones.
-    const cached = scenario("s: { program: cache, calls: d }, d: { slots: 50, work: 50ms }");
-    const result = cheapest(cached, "metric(latency p90) < 20ms", "services.d.work", ["50ms", "10ms"]);
+    const cached = scenario("s: { program: cache, calls: d }, d: { concurrency: 50, serviceTime: 50ms }");
+    const result = cheapest(cached, "metric(latency p90) < 20ms", "services.d.serviceTime", ["50ms", "10ms"]);
     expect(result.tried[0]).toMatchObject({ verdict: "fails", longRuns: { contradiction: "fails-early" } });
     expect(formatCheapest(result, (set) => set[0]![1])).toContain(
       "With 50ms, the condition does better in longer runs: it passed in 8 of 8 runs of 20s",

@@ -22,15 +22,15 @@ test("a remedy's run says when it is back, and what it cost until then", () => {
 lightcone: 1
 title: A small shop
 services:
-  shop: { slots: 2, work: 20ms, room: 60 }
+  shop: { concurrency: 2, serviceTime: 20ms, maxInFlight: 60 }
 clients:
-  people: { calls: shop, rate: 80/s, policy: { timeout: 300ms, retry: { attempts: 3 } } }
+  people: { calls: shop, rate: 80/s, policy: { timeout: 300ms, retry: { maxAttempts: 3 } } }
 faults:
   - { at: 3s, crash: shop1, for: 1s }
 run: { until: 14s }
 claims:
-  - { say: Nobody asks again., with: { clients.people.policy.retry.attempts: 1 }, expect: metric(recovered) == 1 }
-  - { say: It has fewer requests., with: { clients.people.rate: 20/s }, expect: metric(recovered) == 1 }
+  - { description: Nobody asks again., with: { clients.people.policy.retry.maxAttempts: 1 }, expect: metric(recovered) == 1 }
+  - { description: It has fewer requests., with: { clients.people.rate: 20/s }, expect: metric(recovered) == 1 }
 `;
   const found = readRemedies({ file: "shop.yaml", text, set: [] })!;
   expect(found.list).toMatchObject([{ say: "Nobody asks again.", atUs: 3_000_000, isFromStart: true }]);

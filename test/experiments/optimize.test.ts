@@ -159,9 +159,9 @@ it.each(["-1*work", "-work", "work*2", "1/work", "slots - work", "slots-work"])(
 );
 
 it("reads costs", () => {
-  expect(readCost("slots", ["services.s.slots"])).toEqual({
+  expect(readCost("slots", ["services.s.concurrency"])).toEqual({
     ok: false,
-    error: '"slots" requires its full path; did you mean services.s.slots?',
+    error: '"slots" requires its full path; did you mean services.s.concurrency?',
   });
   expect(readCost("2*replica", ["replicas"])).toEqual({
     ok: false,
@@ -197,7 +197,7 @@ describe("a latency as the cost", () => {
   function searchWith(metric: string, points: CheapestPlan["points"]): CheapestResult {
     const text = `lightcone: 1
 title: A service
-services: { s: { work: 15ms, room: 1 } }
+services: { s: { serviceTime: 15ms, maxInFlight: 1 } }
 clients: { users: { calls: s, mix: { read: 1 }, rate: 100/s, arrivals: constant, policy: {} } }
 network: { latency: 0 }
 run: { until: 2s }`;
@@ -211,11 +211,11 @@ run: { until: 2s }`;
     }
     return cheapest.result();
   }
-  const rejecting = [["services.s.room", "1"]] as const;
+  const rejecting = [["services.s.maxInFlight", "1"]] as const;
   const serving = [
-    ["services.s.room", "4"],
-    ["services.s.slots", "4"],
-    ["services.s.work", "20ms"],
+    ["services.s.maxInFlight", "4"],
+    ["services.s.concurrency", "4"],
+    ["services.s.serviceTime", "20ms"],
   ] as const;
 
   it.each(["latency mean", "read-latency p99", "latency max"])(

@@ -6,7 +6,7 @@ import { open } from "../scenario/open.ts";
 function runOf(service: string, policy: string, faults: string, seconds: number): Run {
   const run = createRun(
     open(
-      `lightcone: 1\ntitle: T\nservices: { s: { work: 1ms, ${service} } }\nclients: { p: { calls: s, rate: 10/s, arrivals: constant, policy: { ${policy} } } }\nfaults: [${faults}]\nchecks: []\nrun: { until: ${seconds}s }`,
+      `lightcone: 1\ntitle: T\nservices: { s: { serviceTime: 1ms, ${service} } }\nclients: { p: { calls: s, rate: 10/s, arrivals: constant, policy: { ${policy} } } }\nfaults: [${faults}]\nchecks: []\nrun: { until: ${seconds}s }`,
     ),
   );
   run.advance();
@@ -15,12 +15,12 @@ function runOf(service: string, policy: string, faults: string, seconds: number)
 
 it("counts the blocks of a rate limit", () => {
   // The third request of a window starts a block, just after 0 s, 10 s and 20 s.
-  const run = runOf("limit: { rate: 2/s, by: window, block: 10s }", "", "", 25);
+  const run = runOf("rateLimit: { rate: 2/s, algorithm: fixed-window, blockDuration: 10s }", "", "", 25);
   expect(findRareReaction(run)).toContain("a rate limit block at s1 occurred 3 times");
 });
 
 it("counts only the retries that occur after the end of the run", () => {
-  const policy = "timeout: 100ms, retry: { attempts: 2 }";
+  const policy = "timeout: 100ms, retry: { maxAttempts: 2 }";
   const early = "{ at: 1s, pause: s, for: 300ms }";
   const run = runOf("", policy, early, 5);
   expect(findRareFeedback(run, runOf("", policy, early, 10))).toBeUndefined();

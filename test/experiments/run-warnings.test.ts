@@ -16,7 +16,7 @@ run: { until: 2s }
 `;
 const EARLY = "{ at: 1ms, crash: leader }";
 const LATE = "{ at: 1s, crash: leader }";
-const NEMESIS = "nemesis: { every: 50ms, quiet: 0s, kinds: [crash] }";
+const NEMESIS = "nemesis: { every: 50ms, quietPeriod: 0s, kinds: [crash] }";
 
 function rowsOf(lines: string, vary: Variations = []): SweepRow[] {
   const rows = runJobs({ file: "a.yaml", text: SOURCE + lines, set: [] }, planSweep(vary, ["1", "2"]));
@@ -32,7 +32,7 @@ function warningsOf(rows: readonly SweepRow[]): string[] {
 
 it.each([
   [`faults: [${EARLY}]`, "no fault had an effect"],
-  [`faults: [${EARLY}, { at: 1s, crash: leader, muted: true }]`, "no fault had an effect"],
+  [`faults: [${EARLY}, { at: 1s, crash: leader, disabled: true }]`, "no fault had an effect"],
   ["faults: [{ at: 1ms, every: 10ms, until: 100ms, crash: leader }]", "no fault had an effect"],
   [`faults: [${EARLY}, ${LATE}]`, "a fault had no effect"],
   [`faults: [${EARLY}]\n${NEMESIS}`, "a fault had no effect"],
@@ -46,7 +46,7 @@ it.each([
   "",
   `faults: [${LATE}]`,
   "faults: [{ at: 1ms, every: 1s, crash: leader }]",
-  "faults: [{ at: 1ms, crash: leader, muted: true }]",
+  "faults: [{ at: 1ms, crash: leader, disabled: true }]",
   NEMESIS,
 ])("does not warn about %j", (lines) => {
   expect(warningsOf(rowsOf(lines))).toEqual([]);
@@ -58,7 +58,7 @@ it("counts a repair as part of the fault that it ends", () => {
 });
 
 it("leaves out runs that stopped early", () => {
-  const rows = rowsOf(`faults: [${EARLY}]`, [["run.budget.events", ["10", "100000"]]]);
+  const rows = rowsOf(`faults: [${EARLY}]`, [["run.limits.events", ["10", "100000"]]]);
   expect(warningsOf(rows)).toEqual([expect.stringContaining("in 2 of 2 runs")]);
 });
 

@@ -34,10 +34,10 @@ describe.each(["full", "metrics"])("a latency objective, recording %s", (record)
   const run = `run: { until: 10s, record: ${record} }`;
 
   it.each([
-    ["timing out", "work: 20ms", "rate: 100/s, policy: { timeout: 150ms }", ""],
-    ["rejecting", "work: 15ms, room: 1", STEADY, ""],
-    ["starving", "work: 20ms, queue: lifo", STEADY, ""],
-    ["never answering", "work: 1ms", STEADY, "faults: [{ at: 9s, pause: s, for: 1h }]"],
+    ["timing out", "serviceTime: 20ms", "rate: 100/s, policy: { timeout: 150ms }", ""],
+    ["rejecting", "serviceTime: 15ms, maxInFlight: 1", STEADY, ""],
+    ["starving", "serviceTime: 20ms, queueDiscipline: lifo", STEADY, ""],
+    ["never answering", "serviceTime: 1ms", STEADY, "faults: [{ at: 9s, pause: s, for: 1h }]"],
   ])("cannot be met by %s", (_, service, clients, faults) => {
     for (const condition of [
       "metric(latency p99) < 200ms",
@@ -49,19 +49,21 @@ describe.each(["full", "metrics"])("a latency objective, recording %s", (record)
   });
 
   it("is met although healthy requests are in flight at the end", () => {
-    expect(evaluate("metric(latency max) < 2s", "work: 1s, slots: 200", STEADY, run).held).toBe(true);
+    expect(evaluate("metric(latency max) < 2s", "serviceTime: 1s, concurrency: 200", STEADY, run).held).toBe(
+      true,
+    );
   });
 
   it("counts a failed request as slower than all others", () => {
     // Every second request is rejected, and the others take 15 ms.
     const held = (statistic: string) =>
-      evaluate(`metric(latency ${statistic}) < 16ms`, "work: 15ms, room: 1", STEADY, run).held;
+      evaluate(`metric(latency ${statistic}) < 16ms`, "serviceTime: 15ms, maxInFlight: 1", STEADY, run).held;
     expect([held("p25"), held("p75")]).toEqual([true, false]);
   });
 
   it("leaves out failures that the condition limits explicitly", () => {
     const condition = "metric(latency p99) < 16ms and metric(availability) > 0.4";
-    expect(evaluate(condition, "work: 15ms, room: 1", STEADY, run).held).toBe(true);
+    expect(evaluate(condition, "serviceTime: 15ms, maxInFlight: 1", STEADY, run).held).toBe(true);
   });
 });
 
@@ -69,17 +71,17 @@ it("takes the percentile of all requests, not of the successful ones", () => {
   // With exponential(10ms) and a 20 ms timeout, 13.5% fail. The p75 is 10 ms · ln 4 = 13.9 ms; that of the others is 10.5 ms.
   const clients = "rate: 500/s, policy: { timeout: 20ms }";
   const condition = "metric(latency p75) > 13ms and metric(latency p75) < 15ms";
-  expect(evaluate(condition, "work: exponential(10ms), slots: 100", clients).held).toBe(true);
+  expect(evaluate(condition, "serviceTime: exponential(10ms), concurrency: 100", clients).held).toBe(true);
 });
 
 it("counts requests that never complete against availability", () => {
   const more = "faults: [{ at: 5s, pause: s, for: 1h }]\nrun: { until: 10s }";
-  expect(evaluate("metric(availability) > 0.6", "work: 1ms", STEADY, more).held).toBe(false);
+  expect(evaluate("metric(availability) > 0.6", "serviceTime: 1ms", STEADY, more).held).toBe(false);
 });
 
 it.each([
-  ["server", "work: 1ms, limit: { rate: 3000/min }", STEADY],
-  ["client", "work: 1ms", "rate: 100/s, policy: { limit: { rate: 3000/min } }"],
+  ["server", "serviceTime: 1ms, rateLimit: { rate: 3000/min }", STEADY],
+  ["client", "serviceTime: 1ms", "rate: 100/s, policy: { rateLimit: { rate: 3000/min } }"],
 ])("does not accept a load that is using up the burst allowance of the %s", (_, service, clients) => {
   // The allowance of 3,000 requests lasts for 60 s.
   const { held, evidence } = evaluate("metric(availability) > 0.99", service, clients);
@@ -87,9 +89,9 @@ it.each([
 });
 
 it("does not accept a size whose concurrency is leaking", () => {
-  const service = "slots: 20, work: 1ms, calls: d, policy: {} }, d: { work: 1ms";
-  const clients = "rate: 50/s, policy: { timeout: 200ms, retry: { attempts: 3 } }";
-  const more = "faults: [{ at: 0s, lossy: [s1, d1], probability: 0.5% }]\nrun: { until: 10s }";
+  const service = "concurrency: 20, serviceTime: 1ms, calls: d, policy: {} }, d: { serviceTime: 1ms";
+  const clients = "rate: 50/s, policy: { timeout: 200ms, retry: { maxAttempts: 3 } }";
+  const more = "faults: [{ at: 0s, packet-loss: [s1, d1], probability: 0.5% }]\nrun: { until: 10s }";
   expect(evaluate("metric(availability) > 0.99", service, clients, more).held).toBe(false);
 });
 
@@ -98,17 +100,17 @@ it.each([
   "metric(queue-length max) < 5000",
   "metric(in-flight mean) < 5000",
 ])("accepts %s only below the capacity", (condition) => {
-  expect(evaluate(condition, "work: 5ms", STEADY).held).toBe(true);
-  expect(evaluate(condition, "work: 20ms", STEADY).held).toBeUndefined();
+  expect(evaluate(condition, "serviceTime: 5ms", STEADY).held).toBe(true);
+  expect(evaluate(condition, "serviceTime: 20ms", STEADY).held).toBeUndefined();
 });
 
 it("counts requests that never complete against the error budget", () => {
   const more = "faults: [{ at: 5s, crash: s }]\nrun: { until: 10s }";
-  expect(evaluate("metric(error-budget) < 0.001", "work: 1ms", STEADY, more).held).toBe(false);
+  expect(evaluate("metric(error-budget) < 0.001", "serviceTime: 1ms", STEADY, more).held).toBe(false);
 });
 
 describe("an overload", () => {
-  const service = "work: 5ms, queue: priority";
+  const service = "serviceTime: 5ms, queueDiscipline: priority";
   const clients = (priority: number): string =>
     `rate: 20/s, priority: ${priority}, policy: {} }, batch: { calls: s, mix: { read: 1 }, rate: 300/s, policy: {}`;
 
@@ -120,7 +122,7 @@ describe("an overload", () => {
   });
 
   it("is reported as a warning while a buffer hides it from the named clients", () => {
-    const queue = "program: queue, room: 5000, calls: w }, w: { work: 20ms";
+    const queue = "program: queue, maxInFlight: 5000, calls: w }, w: { serviceTime: 20ms";
     expect(evaluate("metric(availability of users) > 0.99", queue, STEADY)).toMatchObject({
       held: true,
       growingBacklog: expect.stringMatching(
@@ -131,28 +133,31 @@ describe("an overload", () => {
 
   it("uses the actual latency of requests in a time span that ends before the overloaded run does", () => {
     // At twice the capacity, a request that starts at 8 s completes at 16 s.
-    expect(evaluate("metric(latency max from 0s to 8s) < 9s", "work: 20ms", STEADY).held).toBe(true);
+    expect(evaluate("metric(latency max from 0s to 8s) < 9s", "serviceTime: 20ms", STEADY).held).toBe(true);
   });
 });
 
 it.each(["metric(latency max) < 1s", "metric(availability) > 0.99"])(
   "leaves %s undecided without load",
   (condition) => {
-    const { held, evidence } = evaluate(condition, "work: 1ms", "rate: 0/s, policy: {}");
+    const { held, evidence } = evaluate(condition, "serviceTime: 1ms", "rate: 0/s, policy: {}");
     expect([held, evidence]).toEqual([undefined, expect.stringContaining("no request started")]);
   },
 );
 
 it("is undecided for a run that stopped early", () => {
-  const more = "run: { until: 10s, budget: { events: 500 } }";
-  const { held, evidence } = evaluate("metric(latency p99) < 1s", "work: 1ms", STEADY, more);
+  const more = "run: { until: 10s, limits: { events: 500 } }";
+  const { held, evidence } = evaluate("metric(latency p99) < 1s", "serviceTime: 1ms", STEADY, more);
   expect([held, evidence]).toEqual([undefined, expect.stringContaining("stopped early")]);
 });
 
 it("extends a run whose backlog is still draining", () => {
   // 400 requests queue up and drain at 11/s, which takes 36 s.
   const more = "faults: [{ at: 4s, pause: s, for: 4s }]\nrun: { until: 16s }";
-  expect(evaluate("recovered", "work: 9ms", STEADY, more)).toMatchObject({ held: true, extendedTo: "128s" });
+  expect(evaluate("recovered", "serviceTime: 9ms", STEADY, more)).toMatchObject({
+    held: true,
+    extendedTo: "128s",
+  });
 });
 
 describe("a run that is extended until it has recovered", () => {
@@ -161,7 +166,7 @@ describe("a run that is extended until it has recovered", () => {
   it("reports a count for the original duration", () => {
     const text = `lightcone: 1
 title: A service
-services: { s: { work: 9ms } }
+services: { s: { serviceTime: 9ms } }
 clients: { users: { calls: s, mix: { read: 1 }, ${STEADY} } }
 metrics: [recovered, operations]
 ${more}`;
@@ -176,7 +181,7 @@ ${more}`;
 
   it("does not fail a limit on a count because it is longer", () => {
     const condition = "metric(recovered) == 1 and metric(operations) < 1100";
-    expect(evaluate(condition, "work: 9ms", STEADY, more).held).not.toBe(false);
+    expect(evaluate(condition, "serviceTime: 9ms", STEADY, more).held).not.toBe(false);
   });
 });
 
@@ -184,10 +189,10 @@ describe.each(["full", "metrics"])("requests in flight at the end, recording %s"
   const run = (until: string): string => `run: { until: ${until}, record: ${record} }`;
 
   it.each([
-    ["twice the capacity", "work: 20ms", "5s", false],
+    ["twice the capacity", "serviceTime: 20ms", "5s", false],
     // In these two, the latency stays below 30 s even in the longest run.
-    ["25% above the capacity", "work: 12.5ms", "5s", undefined],
-    ["a backlog of few requests", "work: 20ms", "500ms", undefined],
+    ["25% above the capacity", "serviceTime: 12.5ms", "5s", undefined],
+    ["a backlog of few requests", "serviceTime: 20ms", "500ms", undefined],
   ])("meet no objective under overload: %s", (_, service, until, meetsLatency) => {
     for (const [condition, expected] of [
       ["metric(availability) > 0.99", undefined],
@@ -203,7 +208,7 @@ describe.each(["full", "metrics"])("requests in flight at the end, recording %s"
   });
 
   it("count with their eventual outcome", () => {
-    const service = 'work: "mix(95% 1ms, 5% 4s)", slots: 100';
+    const service = 'serviceTime: "mix(95% 1ms, 5% 4s)", concurrency: 100';
     for (const condition of [
       "metric(availability) == 1",
       "metric(latency max) > 3.9s and metric(latency max) < 4.1s",
@@ -212,22 +217,24 @@ describe.each(["full", "metrics"])("requests in flight at the end, recording %s"
   });
 
   it("are not mistaken for a backlog while a slow service fills up", () => {
-    expect(evaluate("metric(availability) == 1", "work: 4s, slots: 500", STEADY, run("3s")).held).toBe(true);
+    expect(
+      evaluate("metric(availability) == 1", "serviceTime: 4s, concurrency: 500", STEADY, run("3s")).held,
+    ).toBe(true);
   });
 
   it("do not include requests that start after the end", () => {
     const more = `faults: [{ at: 1s, pause: s, for: 500ms }]\n${run("1200ms")}`;
     // The 21 requests from 1 s on are slow, which is 17.5% of those in the run.
     const condition = "metric(latency p75) < 2ms and metric(latency p90) > 300ms";
-    expect(evaluate(condition, "work: 1ms, slots: 100", STEADY, more).held).toBe(true);
+    expect(evaluate(condition, "serviceTime: 1ms, concurrency: 100", STEADY, more).held).toBe(true);
   });
 
   it("stand for the requests that blocked closed-loop clients do not send", () => {
     const held = (condition: string, fault = "crash: s") =>
       evaluate(
         condition,
-        "work: 10ms, slots: 4",
-        "nodes: 4, think: 10ms, policy: {}",
+        "serviceTime: 10ms, concurrency: 4",
+        "count: 4, thinkTime: 10ms, policy: {}",
         `faults: [{ at: 5s, ${fault} }]\n${run("20s")}`,
       ).held;
     expect(held("metric(latency max) < 200ms")).toBe(false);
@@ -245,14 +252,14 @@ it.each([
   "metric(availability) < 0.99 and metric(latency p99) < 200ms",
   "(metric(availability) > 0.99 or metric(operations) > 0) and metric(latency p99) < 200ms",
 ])("counts failures as slow if nothing limits them: %s", (condition) => {
-  expect(evaluate(condition, "work: 15ms, room: 1", STEADY).held).toBe(false);
+  expect(evaluate(condition, "serviceTime: 15ms, maxInFlight: 1", STEADY).held).toBe(false);
 });
 
 it.each([
   ["20ms", false],
   ["5ms", true],
 ])("does not let a queue meet an objective by dropping messages: consumer at %s", (work, held) => {
-  const services = `program: queue, calls: w, room: 10, overflow: drop-newest }, w: { work: ${work}`;
+  const services = `program: queue, calls: w, maxInFlight: 10, overflow: drop-newest }, w: { serviceTime: ${work}`;
   for (const condition of [
     "metric(queue-age max) < 1s",
     "metric(latency p99) < 1s",
@@ -263,7 +270,7 @@ it.each([
 
 it("extends a run in which the age of the oldest message is below its limit, but still rising", () => {
   // The consumer takes half of the messages, so the oldest one is half as old as the run.
-  const services = "program: queue, calls: w }, w: { work: 20ms";
+  const services = "program: queue, calls: w }, w: { serviceTime: 20ms";
   expect(evaluate("metric(queue-age max) < 6s", services, STEADY)).toMatchObject({
     held: false,
     extendedTo: "20s",
@@ -272,7 +279,8 @@ it("extends a run in which the age of the oldest message is below its limit, but
 
 it("counts discarded messages as misses of a maximum, unless the condition allows them", () => {
   // The consumer takes 50 of the 100 messages per second, and the 10 that fit in the queue wait for about 200 ms.
-  const services = "program: queue, calls: w, room: 10, overflow: drop-newest }, w: { work: 20ms";
+  const services =
+    "program: queue, calls: w, maxInFlight: 10, overflow: drop-newest }, w: { serviceTime: 20ms";
   const withAge = (rest: string) => evaluate(`metric(queue-age max) < 1s${rest}`, services, STEADY);
   const { evidence } = withAge("");
   expect(evidence).not.toContain("unbounded");
@@ -284,8 +292,8 @@ it("counts discarded messages as misses of a maximum, unless the condition allow
 
 it("does not count a request twice if two queues discard its message", () => {
   // Both queues drop the same 20 of the 100 messages per second, so 80% of the requests are served.
-  const queue = (to: string) => `{ program: queue, calls: ${to}, room: 2, overflow: drop-newest }`;
-  const services = `slots: 99, work: 1ms, calls: [[a, b]] }, a: ${queue("v")}, b: ${queue("w")}, v: { work: 12ms }, w: { work: 12ms`;
+  const queue = (to: string) => `{ program: queue, consumer: ${to}, maxLength: 2, overflow: drop-newest }`;
+  const services = `concurrency: 99, serviceTime: 1ms, calls: [[a, b]] }, a: ${queue("v")}, b: ${queue("w")}, v: { serviceTime: 12ms }, w: { serviceTime: 12ms`;
   const above = (limit: number) => evaluate(`metric(availability) > ${limit}`, services, STEADY);
   expect(above(0.7).evidence).toContain("may have discarded messages of the same request");
   expect([above(0.5).held, above(0.9).held]).toEqual([true, false]);
@@ -294,14 +302,14 @@ it("does not count a request twice if two queues discard its message", () => {
 describe.each(["full", "metrics"])("a run with few requests, recording %s", (record) => {
   // The capacity is slots / work, and with constant arrivals nothing waits up to that rate.
   it.each([
-    ["work: 1s, slots: 1", "2/s", "15s", false],
-    ["work: 1s, slots: 2", "2/s", "15s", true],
-    ["work: 1s, slots: 1", "1.5/s", "30s", false],
+    ["serviceTime: 1s, concurrency: 1", "2/s", "15s", false],
+    ["serviceTime: 1s, concurrency: 2", "2/s", "15s", true],
+    ["serviceTime: 1s, concurrency: 1", "1.5/s", "30s", false],
     // The latency reaches only 12 s in the longest run, of 240 s.
-    ["work: 1s, slots: 1", "1.05/s", "30s", undefined],
-    ["work: 1s, slots: 1", "0.95/s", "30s", true],
-    ["work: 100ms, slots: 1", "11.5/s", "10s", undefined],
-    ["work: exponential(1s), slots: 1", "0.7/s", "30s", true],
+    ["serviceTime: 1s, concurrency: 1", "1.05/s", "30s", undefined],
+    ["serviceTime: 1s, concurrency: 1", "0.95/s", "30s", true],
+    ["serviceTime: 100ms, concurrency: 1", "11.5/s", "10s", undefined],
+    ["serviceTime: exponential(1s), concurrency: 1", "0.7/s", "30s", true],
   ])("meets an objective only within the capacity: %s at %s", (service, rate, until, held) => {
     const clients = `rate: ${rate}, arrivals: constant, policy: {}`;
     const run = `run: { until: ${until}, record: ${record} }`;
@@ -312,7 +320,7 @@ describe.each(["full", "metrics"])("a run with few requests, recording %s", (rec
 
 it("fails a limit on a growing queue with the length that it reached", () => {
   // 50 requests per second accumulate for 10 s.
-  const { held, evidence } = evaluate("metric(queue-length max) < 5", "work: 20ms", STEADY);
+  const { held, evidence } = evaluate("metric(queue-length max) < 5", "serviceTime: 20ms", STEADY);
   expect([held, evidence]).toEqual([false, "metric(queue-length max) is 500"]);
 });
 
@@ -321,22 +329,27 @@ describe.each(["full", "metrics"])("a service that is slower than the run, recor
   const open = "rate: 10/s, policy: {}";
 
   it.each([8, 15, 19])("is judged by its service time of %d s, since nothing waits", (seconds) => {
-    const held = (condition: string) => evaluate(condition, `work: ${seconds}s, slots: 1000`, open, run).held;
+    const held = (condition: string) =>
+      evaluate(condition, `serviceTime: ${seconds}s, concurrency: 1000`, open, run).held;
     expect(held(`metric(latency p99) < ${seconds + 1}s`)).toBe(true);
     expect(held(`metric(latency mean) < ${seconds + 1}s`)).toBe(true);
     expect(held(`metric(latency p99) < ${seconds - 1}s`)).toBe(false);
     expect(held("metric(availability) > 0.99")).toBe(true);
   });
 
-  const closed = "nodes: 4, think: 10ms, policy: {}";
+  const closed = "count: 4, thinkTime: 10ms, policy: {}";
 
   // Every request succeeds eventually. The longest run follows requests until 160 s.
   it.each([
-    ["work: 30s, slots: 1000", open, true],
-    ["work: 1h, slots: 100000", open, undefined],
-    ['work: "mix(90% 1ms, 10% 1h)", slots: 1000', open, undefined],
-    ["work: 1h, slots: 4", closed, undefined],
-    ["work: 1h, slots: 9999, calls: d, policy: {} }, d: { work: 1h, slots: 9999", open, undefined],
+    ["serviceTime: 30s, concurrency: 1000", open, true],
+    ["serviceTime: 1h, concurrency: 100000", open, undefined],
+    ['serviceTime: "mix(90% 1ms, 10% 1h)", concurrency: 1000', open, undefined],
+    ["serviceTime: 1h, concurrency: 4", closed, undefined],
+    [
+      "serviceTime: 1h, concurrency: 9999, calls: d, policy: {} }, d: { serviceTime: 1h, concurrency: 9999",
+      open,
+      undefined,
+    ],
   ])("does not count slow requests as lost: { %s } with { %s }", (service, clients, held) => {
     const row = evaluate("metric(availability) > 0.99", service, clients, run);
     expect(row.held, row.evidence).toBe(held);
@@ -345,35 +358,48 @@ describe.each(["full", "metrics"])("a service that is slower than the run, recor
   it("counts requests that a crash has lost", () => {
     const more = `faults: [{ at: 1s, crash: s }]\n${run}`;
     for (const clients of [open, closed])
-      expect(evaluate("metric(availability) > 0.99", "work: 30s, slots: 1000", clients, more).held).toBe(
-        false,
-      );
+      expect(
+        evaluate("metric(availability) > 0.99", "serviceTime: 30s, concurrency: 1000", clients, more).held,
+      ).toBe(false);
   });
 
   it("meets an objective although closed-loop clients wait for it", () => {
-    const clients = "nodes: 4, think: 10ms, policy: {}";
-    expect(evaluate("metric(latency p99) < 9s", "work: 8s, slots: 1000", clients, run).held).toBe(true);
+    const clients = "count: 4, thinkTime: 10ms, policy: {}";
+    expect(
+      evaluate("metric(latency p99) < 9s", "serviceTime: 8s, concurrency: 1000", clients, run).held,
+    ).toBe(true);
   });
 
   it("meets its objective however the number of requests in flight varies", () => {
     for (let seed = 1; seed <= 100; seed++) {
-      const row = evaluate("metric(latency p99) < 10s", "work: 8s, slots: 1000", open, run, String(seed));
+      const row = evaluate(
+        "metric(latency p99) < 10s",
+        "serviceTime: 8s, concurrency: 1000",
+        open,
+        run,
+        String(seed),
+      );
       expect([row.held, row.growingBacklog], row.evidence).toEqual([true, undefined]);
     }
   });
 
   it("reports the coverage of the requests that the value is computed from", () => {
-    const { evidence } = evaluate("metric(latency p99) < 1s", "work: 8s, slots: 1000", open, run);
+    const { evidence } = evaluate(
+      "metric(latency p99) < 1s",
+      "serviceTime: 8s, concurrency: 1000",
+      open,
+      run,
+    );
     expect(evidence).toMatch(/^metric\(latency p99\) is 8s( \(covers 100%.*)?$/);
   });
 });
 
 it.each([
-  ["write-behind cache", "program: cache, calls: w, writes: behind"],
+  ["write-behind cache", "program: cache, calls: w, writePolicy: write-behind"],
   ["queue", "program: queue, calls: w"],
   ["queue with a large prefetch", "program: queue, calls: w, prefetch: 1000"],
 ])("warns of the backlog of a %s, which clients do not wait for", (_, front) => {
-  const services = `${front} }, w: { work: 50ms, slots: 1`;
+  const services = `${front} }, w: { serviceTime: 50ms, concurrency: 1`;
   const clients = "rate: 50/s, keys: 100000, arrivals: constant, policy: {}";
   expect(evaluate("metric(latency p99) < 200ms", services, clients, "run: { until: 3s }")).toMatchObject({
     held: true,
@@ -382,9 +408,9 @@ it.each([
 });
 
 it.each([
-  ["work: 15ms, room: 1", "", /is unbounded \(500 of 1,000 requests failed\)/],
+  ["serviceTime: 15ms, maxInFlight: 1", "", /is unbounded \(500 of 1,000 requests failed\)/],
   [
-    "work: 1ms",
+    "serviceTime: 1ms",
     "faults: [{ at: 9s, pause: s, for: 1h }]",
     /\(10[01] of 1,000 requests had not completed at 40s\)/,
   ],
@@ -402,9 +428,9 @@ describe.each(["full", "metrics"])("a run that ends in a transient, recording %s
   const run = `run: { until: 4s, record: ${record} }`;
   const at = (rate: number) => `rate: ${rate}/s, arrivals: constant, policy: {}`;
   // The capacity is 25/s, so the queue is full after 200 / (rate - 25) seconds.
-  const bounded = "slots: 1, work: 40ms, room: 200";
+  const bounded = "concurrency: 1, serviceTime: 40ms, maxInFlight: 200";
   // At 50/s, the allowance lasts for 300 / 45 = 6.7 s. Then the throughput is 5/s.
-  const limited = "slots: 8, work: 1ms, limit: { rate: 5/s, burst: 300 }";
+  const limited = "concurrency: 8, serviceTime: 1ms, rateLimit: { rate: 5/s, burst: 300 }";
 
   it.each([
     ["metric(operations-fail) == 0", bounded, 24, true],
@@ -441,7 +467,7 @@ describe.each(["full", "metrics"])("a run that ends in a transient, recording %s
 
 describe("messages that an at-most-once consumer loses", () => {
   const services =
-    "program: queue, calls: w, acknowledges: before, prefetch: 1000, lease: 2s }, w: { work: 1ms, replicas: 2";
+    "program: queue, calls: w, delivery: at-most-once, prefetch: 1000, visibilityTimeout: 2s }, w: { serviceTime: 1ms, replicas: 2";
   const withCrash = (condition: string, end: string) =>
     evaluate(condition, services, STEADY, `faults: [{ at: 3s, crash: w1${end} }]\nrun: { until: 30s }`);
 
@@ -469,15 +495,15 @@ describe("messages that an at-most-once consumer loses", () => {
 });
 
 describe.each([
-  "program: queue, calls: w, acknowledges: before, prefetch: 1000, lease: 500ms",
-  "program: queue, calls: w, acknowledges: before, prefetch: 1000",
-  "program: stream, groups: { g: { calls: w, commit: before, inFlight: 1000, session: 2s } }",
+  "program: queue, calls: w, delivery: at-most-once, prefetch: 1000, visibilityTimeout: 500ms",
+  "program: queue, calls: w, delivery: at-most-once, prefetch: 1000",
+  "program: stream, consumerGroups: { g: { consumer: w, commit: before, maxPollRecords: 1000, sessionTimeout: 2s } }",
 ])("the availability of a time span with { %s }", (broker) => {
   const crash = "{ at: 8s, crash: w1, for: 400ms }";
   const held = (span: string, limit: number, faults = crash) =>
     evaluate(
       `metric(availability ${span}) > ${limit}`,
-      `${broker} }, w: { work: 1ms, slots: 10`,
+      `${broker} }, w: { serviceTime: 1ms, concurrency: 10`,
       STEADY,
       `faults: [${faults}]\nrun: { until: 30s }`,
     ).held;
@@ -499,7 +525,7 @@ describe.each([
 
 it("does not blame a queue for the requests in flight of clients that do not use it", () => {
   const services =
-    "work: 1ms }, q: { program: queue, calls: w, acknowledges: before, lease: 1s }, w: { work: 1ms";
+    "serviceTime: 1ms }, q: { program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 1s }, w: { serviceTime: 1ms";
   const clients = `${STEADY} }, producers: { calls: q, rate: 10/s, mix: { write: 1 }`;
   const faults = "faults: [{ at: 9s, pause: s, for: 1h }, { at: 2s, crash: w1 }]\nrun: { until: 10s }";
   const scoped = evaluate("metric(latency max of users) < 30m", services, clients, faults);
@@ -508,7 +534,7 @@ it("does not blame a queue for the requests in flight of clients that do not use
 
 it("does not let the loss of one consumer group hide that of another", () => {
   const group = (calls: string) => `{ calls: ${calls}, commit: before, inFlight: 1000, session: 2s }`;
-  const services = `program: stream, groups: { a: ${group("v")}, b: ${group("w")} } }, v: { work: 1ms }, w: { work: 1ms`;
+  const services = `program: stream, consumerGroups: { a: ${group("v")}, b: ${group("w")} } }, v: { serviceTime: 1ms }, w: { serviceTime: 1ms`;
   const more =
     "faults: [{ at: 5s, crash: v1, for: 500ms }, { at: 15s, crash: w1, for: 400ms }]\nrun: { until: 30s }";
   const held = (condition: string) =>
@@ -520,7 +546,7 @@ it("does not let the loss of one consumer group hide that of another", () => {
 
 it("allows for messages that an upstream queue holds at an end of a time span", () => {
   const services =
-    "program: queue, calls: m, delay: 5s }, m: { work: 1ms, calls: q }, q: { program: queue, calls: w, acknowledges: before, prefetch: 1000, lease: 500ms }, w: { work: 1ms";
+    "program: queue, calls: m, delay: 5s }, m: { serviceTime: 1ms, calls: q }, q: { program: queue, consumer: w, delivery: at-most-once, prefetch: 1000, visibilityTimeout: 500ms }, w: { serviceTime: 1ms";
   const more = "faults: [{ at: 10s, crash: w1, for: 400ms }]\nrun: { until: 30s }";
   const held = (span: string) => evaluate(`metric(availability ${span}) > 0.99`, services, STEADY, more).held;
   // The lost messages belong to the requests from 5 s to 5.4 s.
@@ -528,10 +554,10 @@ it("allows for messages that an upstream queue holds at an end of a time span", 
 });
 
 it.each([
-  "program: cache, writes: behind, delay: 5s, calls: q",
-  "program: single-node, nodes: 1, options: { publishes: { to: q, every: 5s } }",
+  "program: cache, writePolicy: write-behind, delay: 5s, calls: q",
+  "program: single-node, nodes: 1, options: { cdc: { to: q, pollInterval: 5s } }",
 ])("allows for writes that { %s } holds at the end of a time span", (front) => {
-  const services = `${front} }, q: { program: queue, calls: w, room: 2, overflow: drop-newest }, w: { work: 2s`;
+  const services = `${front} }, q: { program: queue, consumer: w, maxLength: 2, overflow: drop-newest }, w: { serviceTime: 2s`;
   const clients = "rate: 20/s, arrivals: constant, keys: 5000, from: 5500ms, until: 8s";
   const held = (span: string) =>
     evaluate(`metric(availability${span}) > 0.99`, services, clients, "run: { until: 30s }").held;
@@ -541,10 +567,11 @@ it.each([
 
 describe("the availability of a time span around a burst that overflows a queue", () => {
   const held = (span: string, startMs: number, latency = "0") => {
-    const services = "program: queue, calls: w, room: 10, overflow: drop-newest }, w: { work: 5ms";
+    const services =
+      "program: queue, calls: w, maxInFlight: 10, overflow: drop-newest }, w: { serviceTime: 5ms";
     const burst = `rate: 1000/s, arrivals: constant, mix: { write: 1 }, from: ${startMs}ms, until: ${startMs + 50}ms`;
     const clients = `rate: 2/s, arrivals: constant }, burst: { calls: s, ${burst}`;
-    const more = `faults: [{ at: 1s, slow: [burst, s], add: ${latency} }]`;
+    const more = `faults: [{ at: 1s, slow-link: [burst, s], add: ${latency} }]`;
     const run = `${latency === "0" ? "" : more}\nrun: { until: ${startMs + 10_000}ms }`;
     return evaluate(`metric(availability ${span}) > 0.99`, services, clients, run).held;
   };

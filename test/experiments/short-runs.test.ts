@@ -15,12 +15,12 @@ import {
   type Scenario,
 } from "../../src/scenario/index.ts";
 
-const PAUSES = "pauses: { every: 30s, for: 5s }";
+const PAUSES = "pauses: { interval: 30s, duration: 5s }";
 
 function document(service: string, until: string, policy = "timeout: 1h", more = ""): string {
   return `lightcone: 1
 title: A service
-services: { s: { work: 10ms, ${service} } }
+services: { s: { serviceTime: 10ms, ${service} } }
 clients: { p: { calls: s, rate: 10/s, policy: { ${policy} } } }
 run: { until: ${until} }
 ${more}`;
@@ -60,20 +60,22 @@ it("warns about pauses only if the first one is after the run", () => {
 
 it.each([
   ["", ['redelivery by "s"']],
-  ["deliveries: 2", ['redelivery by "s"']],
-  ["deliveries: 1, expiries: 2", ['redelivery by "s"']],
-  ["deliveries: 1", []],
+  ["maxDeliveries: 2", ['redelivery by "s"']],
+  ["maxDeliveries: 1, maxStalledCount: 2", ['redelivery by "s"']],
+  ["maxDeliveries: 1", []],
 ])("finds feedback in a queue with { %s } only if it can redeliver", (options, feedback) => {
   const text = document("", "5s").replace(
-    "s: { work: 10ms,  }",
-    `w: { work: 10ms }, s: { program: queue, calls: w, ${options} }`,
+    "s: { serviceTime: 10ms,  }",
+    `w: { serviceTime: 10ms }, s: { program: queue, consumer: w, ${options} }`,
   );
   expect(feedbackOf(text)).toEqual(feedback);
 });
 
 it("finds feedback in retries, but not in a timeout alone", () => {
   expect(feedbackOf(document("", "5s", "timeout: 1s"))).toEqual([]);
-  expect(feedbackOf(document("", "5s", "timeout: 1s, retry: { attempts: 3 }"))).toEqual(['retries by "p"']);
+  expect(feedbackOf(document("", "5s", "timeout: 1s, retry: { maxAttempts: 3 }"))).toEqual([
+    'retries by "p"',
+  ]);
 });
 
 it.each([
@@ -99,9 +101,9 @@ it.each([
 it.each([
   ["at: 0s", undefined],
   ["at: 0s, every: 9s", "`faults[0]` is scheduled every 9s"],
-  ["at: 0s, every: 9s, muted: true", undefined],
-])("a permanent fault with { %s } in a run of 5s is a scheduled change: %s", (when, change) => {
-  const faults = `faults: [{ ${when}, change: s, to: { slots: 2 } }]`;
+  ["at: 0s, every: 9s, disabled: true", undefined],
+])("a permanent fault with { %s } in a run of 5s is a scheduled reconfigure: %s", (when, change) => {
+  const faults = `faults: [{ ${when}, reconfigure: s, to: { concurrency: 2 } }]`;
   expect(findScheduledChange(parse(document("", "5s", undefined, faults)))).toBe(change);
 });
 

@@ -34,7 +34,7 @@ function estimateAll(variation: Variation): ReturnType<typeof steadyLatencies> {
   } = variation;
   const text = `lightcone: 1
 title: A queue
-services: { s: { work: "${work}", ${service} }, ${services} }
+services: { s: { serviceTime: "${work}", ${service} }, ${services} }
 clients: { users: { calls: ${calls}, mix: { read: 1 }, ${client} }, ${clients} }
 network: { latency: 0, ${network} }
 faults: [${faults}]
@@ -59,7 +59,7 @@ it("does not take a finished warm-up for a rising latency", async () => {
   // 200 closed-loop clients share one slot, so each request after the first round takes 200 × 1 ms.
   const mean = await estimate({
     work: "1ms",
-    client: "nodes: 200, think: 0ms, policy: {}",
+    client: "count: 200, thinkTime: 0ms, policy: {}",
     run: "until: 12s",
   });
   // The first round averages 100.5 ms, which lowers the mean of 12,000 requests by 1.7 ms.
@@ -68,7 +68,7 @@ it("does not take a finished warm-up for a rising latency", async () => {
 
 it("limits the interval to the observed time if contention can make the system collapse", async () => {
   const mean = await estimate({
-    service: "slots: 1000, contention: { at: 10, power: 2 }",
+    service: "concurrency: 1000, contention: { halfSpeedAt: 10, exponent: 2 }",
     run: "until: 250s",
   });
   expect(mean.kind === "found" && mean.caveat).toMatch(
@@ -78,7 +78,7 @@ it("limits the interval to the observed time if contention can make the system c
 
 it.each<[string, Variation]>([
   ["overloaded", { client: "rate: 120/s, policy: {}" }],
-  ["overloaded", { client: "rate: 150/s, policy: {}", service: "queue: lifo" }],
+  ["overloaded", { client: "rate: 150/s, policy: {}", service: "queueDiscipline: lifo" }],
   ["failed or are still in flight", { client: "rate: 50/s, policy: { timeout: 30ms }" }],
   ["failed or are still in flight", { service: "room: 2" }],
   ["no request succeeded", { client: "rate: 50/s", faults: "{ at: 0s, crash: s }" }],
@@ -86,26 +86,26 @@ it.each<[string, Variation]>([
   ["changes the system", { faults: "{ at: 5s, load: users, to: 20/s }" }],
   ['the request rate of "users" changes', { client: "rate: [[0s, 10/s], [20s, 50/s]]" }],
   ['"batch" sends requests during only part', { clients: "batch: { calls: s, rate: 5/s, from: 10s }" }],
-  ['"s" pauses about every', { service: "pauses: { every: 1h, for: 1s }" }],
+  ['"s" pauses about every', { service: "pauses: { interval: 1h, duration: 1s }" }],
   [
     '"c" is still filling',
     {
-      services: "c: { program: cache, calls: s, entries: 100000 }",
+      services: "c: { program: cache, calls: s, capacity: 100000 }",
       calls: "c",
       client: "rate: 50/s, keys: 100000, policy: {}",
     },
   ],
-  ["using up its burst allowance", { service: "limit: { rate: 1/s, burst: 100000 }" }],
+  ["using up its burst allowance", { service: "rateLimit: { rate: 1/s, burst: 100000 }" }],
   // Samples are ten times rarer after 600 s. The bucket is empty at 1200 s, and the quota at 2500 s.
   ...["rate: 1/s, burst: 1200", "rate: 5000/h, by: window"].map((limit): [string, Variation] => [
     "using up its burst allowance",
-    { service: `limit: { ${limit} }`, client: "rate: 2/s, policy: {}", run: "until: 1000s" },
+    { service: `rateLimit: { ${limit} }`, client: "rate: 2/s, policy: {}", run: "until: 1000s" },
   ]),
   ['"batch" sends requests during only part', { clients: "batch: { calls: s, rate: 5/s, until: 40s }" }],
-  ["has not settled", { service: "limit: { rate: 1/s, burst: 1, block: 1h }" }],
+  ["has not settled", { service: "rateLimit: { rate: 1/s, burst: 1, blockDuration: 1h }" }],
   ...[
-    ["mean latency changes", "slots: 10"],
-    ["later requests fail", "slots: 100, limit: { rate: 800/s, burst: 200 }"],
+    ["mean latency changes", "concurrency: 10"],
+    ["later requests fail", "concurrency: 100, rateLimit: { rate: 800/s, burst: 200 }"],
   ].map(([reason, service]): [string, Variation] => [
     reason!,
     {
@@ -120,7 +120,7 @@ it.each<[string, Variation]>([
   // About 1,500 requests: 50 per second for 30 s.
   [
     'the call from "s" to "t" is expected 0.03',
-    { service: "calls: { to: t, share: 0.002%, policy: {} }", services: "t: { work: 20s }" },
+    { service: "calls: { to: t, probability: 0.002%, policy: {} }", services: "t: { serviceTime: 20s }" },
   ],
   ...[
     "mix(99.99% 1ms, 0.01% 20s)",
@@ -141,7 +141,7 @@ it.each<[string, Variation]>([
   ],
   [
     'a request of "batch" is expected 0.0083 times',
-    { clients: "batch: { calls: s, think: exponential(1h) }" },
+    { clients: "batch: { calls: s, thinkTime: exponential(1h) }" },
   ],
   [
     "scripted operation at 20s",
@@ -149,30 +149,37 @@ it.each<[string, Variation]>([
   ],
   [
     "a fixed number of `operations`",
-    { clients: "batch: { calls: s, rate: 5/s, overrides: { batch1: { operations: 900 } } }" },
+    { clients: "batch: { calls: s, rate: 5/s, overrides: { batch1: { maxOperations: 900 } } }" },
   ],
-  ["the nemesis", { rest: "nemesis: { every: 100h, quiet: 0s }" }],
+  ["the nemesis", { rest: "nemesis: { every: 100h, quietPeriod: 0s }" }],
   ...["loss", "duplicate", "reorder"].flatMap((key): [string, Variation][] => [
     [`\`${key}\` is expected 0.00`, { network: `${key}: 0.000001` }],
     [`\`${key}\` is expected 0.00`, { network: `clients: { ${key}: 0.000001 }` }],
   ]),
-  ["`lossy` is expected 0.00", { faults: "{ at: 0s, lossy: [users, s], probability: 0.000001 }" }],
+  ["`lossy` is expected 0.00", { faults: "{ at: 0s, packet-loss: [users, s], probability: 0.000001 }" }],
   [
     'the tail of a distribution of "s"',
-    { faults: '{ at: 0s, change: s, to: { work: "mix(99.99% 1ms, 0.01% 20s)" } }' },
+    { faults: '{ at: 0s, reconfigure: s, to: { serviceTime: "mix(99.99% 1ms, 0.01% 20s)" } }' },
   ],
-  ["does not fire until 3600s", { service: "nodeOptions: { s1: { pauses: { every: 1h, for: 1s } } }" }],
-  ["less popular half of its keys", { client: "rate: 50/s, keys: 4, popularity: zipf(10), policy: {}" }],
+  [
+    "does not fire until 3600s",
+    { service: "nodeOptions: { s1: { pauses: { interval: 1h, duration: 1s } } }" },
+  ],
+  ["less popular half of its keys", { client: "rate: 50/s, keys: 4, keyDistribution: zipf(10), policy: {}" }],
   ...[
     ['a request from "b" to s2 is expected 0.01', "weights: { s2: 0.00001 }"],
-    ['the timer `every` of "b" is expected 7.5 times', "checks: { every: 4s }"],
+    ['the timer `every` of "b" is expected 7.5 times', "healthCheck: { every: 4s }"],
   ].map(([reason, option]): [string, Variation] => [
     reason!,
-    { service: "replicas: 2", services: `b: { program: balancer, calls: s, ${option} }`, calls: "b" },
+    { service: "replicas: 2", services: `b: { program: load-balancer, calls: s, ${option} }`, calls: "b" },
   ]),
   ...["rate: 5/s, from: 1h", "rate: [[0s, 0/s], [1h, 0/s], [2h, 5/s]]"].map((load): [string, Variation] => [
     '"late" starts sending requests at',
-    { service: "slots: 100", client: "rate: 500/s, policy: {}", clients: `late: { calls: s, ${load} }` },
+    {
+      service: "concurrency: 100",
+      client: "rate: 500/s, policy: {}",
+      clients: `late: { calls: s, ${load} }`,
+    },
   ]),
   // The beat periods are 1 / |30.001 − 30|, 1 / |60.01 − 2 × 30| and 1 / |2 × 45.001 − 3 × 30|.
   ...[
@@ -188,7 +195,7 @@ it.each<[string, Variation]>([
   ]),
   [
     'the pauses of "s" drift in and out of phase every 1000s',
-    { client: "rate: 5.001/s, arrivals: constant", service: "pauses: { every: 1s, for: 50ms }" },
+    { client: "rate: 5.001/s, arrivals: constant", service: "pauses: { interval: 1s, duration: 50ms }" },
   ],
   [
     "drift in and out of phase every 1000s",
@@ -202,7 +209,7 @@ it.each<[string, Variation]>([
   [
     "requests and needs about",
     {
-      services: "t: { work: 1ms }",
+      services: "t: { serviceTime: 1ms }",
       client: "rate: 30/s, arrivals: constant",
       clients: "batch: { calls: t, rate: 30.001/s, arrivals: constant, mix: { read: 1 } }",
     },
@@ -221,7 +228,7 @@ it.each<[string, Variation]>([
     "stay nearly in phase",
     {
       work: "1ms",
-      client: "nodes: 1, think: 9ms, policy: {}",
+      client: "count: 1, thinkTime: 9ms, policy: {}",
       clients: "batch: { calls: s, rate: 99.999/s, arrivals: constant, from: 5ms, mix: { read: 1 } }",
       run: "until: 2s",
     },
@@ -233,7 +240,11 @@ it.each<[string, Variation]>([
 });
 
 it("covers the mean when every branch is frequent", async () => {
-  const mean = await estimate({ work: "mix(90% 1ms, 10% 11ms)", service: "slots: 100", run: "until: 250s" });
+  const mean = await estimate({
+    work: "mix(90% 1ms, 10% 11ms)",
+    service: "concurrency: 100",
+    run: "until: 250s",
+  });
   // Without queueing, the mean is 0.9 × 1 ms + 0.1 × 11 ms.
   expect(mean.kind === "found" && [mean.low < 2, mean.high > 2]).toEqual([true, true]);
 });
@@ -242,7 +253,7 @@ it.each(["rate: 0/s", "rate: 5/s, from: 1h, until: 1h"])(
   "ignores an idle client group with %s",
   async (load) => {
     const means = await estimateAll({
-      service: "slots: 100",
+      service: "concurrency: 100",
       client: "rate: 500/s, policy: {}",
       clients: `idle: { calls: s, ${load} }`,
     });
@@ -254,16 +265,16 @@ it.each(["rate: 0/s", "rate: 5/s, from: 1h, until: 1h"])(
 );
 
 it.each([
-  "work: 'pareto(1ms, 1.5)'",
-  "work: 1ms, pauses: { every: 20s, for: 1s }",
-  "work: 1ms, pauses: { every: 2000.1ms, for: 1ms }",
+  "serviceTime: 'pareto(1ms, 1.5)'",
+  "serviceTime: 1ms, pauses: { interval: 20s, duration: 1s }",
+  "serviceTime: 1ms, pauses: { interval: 2000.1ms, duration: 1ms }",
   "program: cache, calls: s, ttl: 1h",
   "program: queue, calls: s, ttl: 1h",
-  "program: balancer, calls: s",
+  "program: load-balancer, calls: s",
   "program: raft, nodes: 3",
   "program: primary-backup, nodes: 3",
 ])("gives the same estimate beside an idle system with %s", async (options) => {
-  const base = { service: "slots: 100", client: "rate: 500/s, policy: {}" };
+  const base = { service: "concurrency: 100", client: "rate: 500/s, policy: {}" };
   const alone = await estimate(base);
   expect(alone.kind).toBe("found");
   const idle = { services: `unused: { ${options} }`, clients: "idle: { calls: unused, rate: 0/s }" };
@@ -288,7 +299,7 @@ it("is inconclusive if the only cold start is in the warm-up", async () => {
   // With 13.5 requests in flight on average, the service is idle about every e^13.5 / 135 = 5,400 s.
   const mean = await estimate({
     work: "exponential(100ms)",
-    service: "slots: 200, start: 1s",
+    service: "concurrency: 200, start: 1s",
     client: "rate: 135/s, policy: {}",
   });
   expect(mean.kind === "inconclusive" && mean.reason).toMatch(/a cold start at .* occurred 1 time in/);
@@ -308,8 +319,8 @@ it("covers the mean when cold starts are frequent", async () => {
 
 it("covers the mean if no call through a circuit breaker can fail", async () => {
   const mean = await estimate({
-    service: "slots: 100",
-    client: "rate: 500/s, policy: { breaker: { opens: 5, openFor: 30s } }",
+    service: "concurrency: 100",
+    client: "rate: 500/s, policy: { circuitBreaker: { consecutiveFailures: 5, openDuration: 30s } }",
     run: "until: 25s",
   });
   // With 100 slots no request waits, so the latency is the service time.
@@ -318,7 +329,7 @@ it("covers the mean if no call through a circuit breaker can fail", async () => 
 
 it("is inconclusive if a retry storm is within reach, although no request times out", async () => {
   const mean = await estimate({
-    client: "rate: 60/s, policy: { timeout: 290ms, retry: { attempts: 4, wait: 1ms } }",
+    client: "rate: 60/s, policy: { timeout: 290ms, retry: { maxAttempts: 4, initialBackoff: 1ms } }",
     run: "until: 300s",
   });
   expect(mean.kind === "inconclusive" && mean.reason).toContain("may be only metastable");
@@ -326,8 +337,9 @@ it("is inconclusive if a retry storm is within reach, although no request times 
 
 it("is inconclusive if a circuit breaker opens only a few times", async () => {
   const mean = await estimate({
-    service: "slots: 100",
-    client: "rate: 100/s, policy: { timeout: 60ms, breaker: { opens: 1, openFor: 10ms } }",
+    service: "concurrency: 100",
+    client:
+      "rate: 100/s, policy: { timeout: 60ms, circuitBreaker: { consecutiveFailures: 1, openDuration: 10ms } }",
   });
   expect(mean.kind === "inconclusive" && mean.reason).toContain("the opening of a circuit breaker");
 });
@@ -335,29 +347,32 @@ it("is inconclusive if a circuit breaker opens only a few times", async () => {
 it.each<[string, Variation]>([
   [
     "a rate limit block at s1 did not occur in 100s",
-    { service: "slots: 100, limit: { rate: 5000/s, block: 60s }" },
+    { service: "concurrency: 100, rateLimit: { rate: 5000/s, blockDuration: 60s }" },
   ],
   [
     "the opening of a circuit breaker at users1 did not occur in 100s",
-    { client: "rate: 500/s, policy: { timeout: 110ms, breaker: { opens: 5, openFor: 1s } }" },
+    {
+      client:
+        "rate: 500/s, policy: { timeout: 110ms, circuitBreaker: { consecutiveFailures: 5, openDuration: 1s } }",
+    },
   ],
   // The continuation has 37,500 requests, and e^-8.5 of them time out: about 8.
   [
     'a repeated request at "s" occurs',
-    { client: "rate: 500/s, policy: { timeout: 85ms, retry: { attempts: 3 } }" },
+    { client: "rate: 500/s, policy: { timeout: 85ms, retry: { maxAttempts: 3 } }" },
   ],
   // The cycle is 20.0001 ms, so the two groups first collide after about 1,800 s.
   [
     'the requests of "users" (every 20 ms per client) stay nearly in phase with the arrivals of "batch"',
     {
       work: "normal(1ms, 10us)",
-      client: "nodes: 1, think: 19.0001ms, policy: {}",
+      client: "count: 1, thinkTime: 19.0001ms, policy: {}",
       clients: "batch: { calls: s, rate: 50/s, arrivals: constant, from: 10ms, mix: { read: 1 } }",
     },
   ],
 ])("is inconclusive about an event that the run does not sample: %s", async (reason, variation) => {
   const mean = await estimate({
-    service: "slots: 100",
+    service: "concurrency: 100",
     client: "rate: 500/s, policy: {}",
     run: "until: 25s",
     ...variation,

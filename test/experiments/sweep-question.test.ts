@@ -31,10 +31,12 @@ it.each([
 ])("a sweep of %s with 2 cores and the slots %j has %i warnings", (metric, slots, count) => {
   const service = `lightcone: 1
 title: T
-services: { s: { work: 1ms, cores: 2 } }
+services: { s: { serviceTime: 1ms, cores: 2 } }
 clients: { p: { calls: s, rate: 10/s } }
 run: { until: 1s }
 metrics: [${metric}]`;
-  const prepared = prepareSweep({ file: "a.yaml", text: service, set: [] }, [["services.s.slots", slots]]);
+  const prepared = prepareSweep({ file: "a.yaml", text: service, set: [] }, [
+    ["services.s.concurrency", slots],
+  ]);
   expect(prepared).toHaveProperty("value.warnings.length", count);
 });

@@ -19,9 +19,9 @@ run: { until: 300ms }
 checks: [raft/election-safety]
 metrics: [time-to-leader]
 claims:
-  - { say: 'One leader, "at most"', expect: "check(raft/election-safety) == valid" }
-  - { say: seed, expect: "metric(time-to-leader) > 1h" }
-  - { say: seed, expect: "metric(time-to-leader) < 1h" }
+  - { description: 'One leader, "at most"', expect: "check(raft/election-safety) == valid" }
+  - { description: seed, expect: "metric(time-to-leader) > 1h" }
+  - { description: seed, expect: "metric(time-to-leader) < 1h" }
 `;
 const source = { file: "small.yaml", text, set: [] };
 
@@ -89,7 +89,7 @@ it("takes the points of a sample one by one, combined with whatever else varies"
 
 it("has no column for a self-check of the simulator", () => {
   const scenario = parseScenario(
-    "lightcone: 1\ntitle: T\nservices: { s: { work: 1ms } }\nclients: { c: { calls: s, rate: 5/s } }\nrun: { until: 1s }",
+    "lightcone: 1\ntitle: T\nservices: { s: { serviceTime: 1ms } }\nclients: { c: { calls: s, rate: 5/s } }\nrun: { until: 1s }",
     "service.yaml",
   );
   const columns = sweepColumns([], scenario.ok ? [scenario.value] : []);

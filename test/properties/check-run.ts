@@ -36,7 +36,7 @@ export function checkRun(data: Generated): Findings {
       const scenario = parse({ ...data, metrics: metrics.map(({ name }) => name) });
       warningsOf(scenario);
       const run = createRun(scenario);
-      run.advance({ maxEvents: scenario.budget.events / 2 });
+      run.advance({ maxEvents: scenario.limits.events / 2 });
       const halfwayUs = run.cluster.nowUs;
       const stoppedEarly = run.advance() === "budget";
       const result = run.result();

@@ -69,7 +69,7 @@ export function drawScenario(seed: number): Generated {
       clients,
       network: { latency: luck.pick(["1ms", "0.2ms..3ms", "lognormal(3ms, 0.8)"]) },
       faults: [],
-      run: { until: "2s", budget: { events: 40_000 } },
+      run: { until: "2s", limits: { events: 40_000 } },
     };
     if (tryParse(base) !== undefined) return applyValid(base, drawEdits(systems, clients, luck)) as Generated;
   }

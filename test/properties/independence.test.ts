@@ -147,7 +147,7 @@ describe("a neutral setting", () => {
   /** Limits that are never reached and mechanisms that never act. */
   const INERT: readonly Data[] = [
     { cores: 2 },
-    { warmUp: { for: "1s" } },
+    { warmUp: { duration: "1s" } },
     { start: "0" },
     { room: 100_000 },
     { limit: { rate: "1000000/s", burst: 100_000 } },
@@ -159,7 +159,9 @@ describe("a neutral setting", () => {
       lightcone: 1,
       title: "Overload with cancellation",
       services: { api: { slots: 2, work: "exponential(20ms)", cancels: true, ...settings } },
-      clients: { app: { calls: "api", rate: "150/s", policy: { timeout: "100ms", cancels: true } } },
+      clients: {
+        app: { calls: "api", rate: "150/s", policy: { timeout: "100ms", propagateCancellation: true } },
+      },
       network: NETWORK,
       run: { until: "3s" },
     });

@@ -6,26 +6,26 @@ import type { Data } from "./draw-value.ts";
 
 const POLICY = "clients.p.policy";
 const CACHE = { program: "cache", calls: "w", ttl: "100ms" };
-const BALANCER = { program: "balancer", calls: "w", timeout: "30ms" };
-const QUEUE = { program: "queue", calls: "w", lease: "30ms" };
+const BALANCER = { program: "load-balancer", calls: "w", timeout: "30ms" };
+const QUEUE = { program: "queue", consumer: "w", visibilityTimeout: "30ms" };
 const BACKEND = { slots: 2, work: "exponential(12ms)", replicas: 2 };
 const BREAKER = { opens: 2, openFor: "60ms" };
 
 /** An option, its value, the system `s`, and the policy of its clients. The siblings of each option may act while it does not. */
 const CASES: readonly (readonly [string, unknown, Data, Data?])[] = [
-  ["services.s.refresh", "80%", { ...CACHE, renews: true }],
-  ["services.s.renews", true, { ...CACHE, refresh: "80%" }],
+  ["services.s.refreshAhead", "80%", { ...CACHE, renews: true }],
+  ["services.s.slidingTtl", true, { ...CACHE, refresh: "80%" }],
   ["services.s.retries.onlyIdempotent", true, { ...BALANCER, retries: { most: 2 } }],
-  ["services.s.slowStart", "100ms", { ...BALANCER, ejects: { failures: 3, for: "10s" } }],
+  ["services.s.slowStart", "100ms", { ...BALANCER, ejects: { maxFailures: 3, ejectionDuration: "10s" } }],
   ["services.s.pause", "20ms", { ...QUEUE, ttl: "10ms" }],
-  ["services.s.room", 5, { ...QUEUE, ttl: "20ms" }],
-  ["services.s.deliveries", 3, QUEUE],
+  ["services.s.maxInFlight", 5, { ...QUEUE, ttl: "20ms" }],
+  ["services.s.maxDeliveries", 3, QUEUE],
   ["services.s.late", "refused", { ...QUEUE, ttl: "10ms" }],
-  [`${POLICY}.hedge.atFailure`, false, BACKEND, { timeout: "30ms", hedge: { after: "10ms" } }],
-  [`${POLICY}.hedge.attempts`, 3, BACKEND, { hedge: { after: "40ms" } }],
+  [`${POLICY}.hedge.atFailure`, false, BACKEND, { timeout: "30ms", hedge: { delay: "10ms" } }],
+  [`${POLICY}.hedge.attempts`, 3, BACKEND, { hedge: { delay: "40ms" } }],
   [`${POLICY}.retry.onlySafe`, true, BACKEND, { timeout: "30ms", retry: {} }],
   [`${POLICY}.retry.factor`, 5, BACKEND, { timeout: "40ms", retry: {} }],
-  [`${POLICY}.retry.capLast`, true, BACKEND, { timeout: "40ms", retry: { upTo: "60ms" } }],
+  [`${POLICY}.retry.capLast`, true, BACKEND, { timeout: "40ms", retry: { maxBackoff: "60ms" } }],
   [`${POLICY}.breaker.atSuccess`, true, BACKEND, { timeout: "30ms", breaker: BREAKER }],
   [`${POLICY}.breaker.goodCloses`, true, BACKEND, { timeout: "30ms", breaker: BREAKER }],
 ];

@@ -11,25 +11,25 @@ const NAMES = metrics
   .filter(({ name, isSampled }) => isSampled && !PHYSICAL.test(name))
   .map(({ name }) => name);
 
-const CHECKS = "checks: { every: 20ms, timeout: 15ms }";
+const CHECKS = "healthCheck: { interval: 20ms, timeout: 15ms }";
 const PROXY =
-  "program: balancer, calls: back, timeout: 100ms, connections: { most: 2, wait: 50ms }, retries: { most: 1, on: [timeout, refused, unreachable] }";
+  "program: load-balancer, calls: back, timeout: 100ms, connections: { max: 2, queueTimeout: 50ms }, retries: { most: 1, on: [timeout, rejected, unreachable] }";
 
 /** Senders of health checks and heartbeats, directly and through a balancer. */
 const FRONTS = [
-  `front: { program: balancer, calls: back, ${CHECKS} }`,
-  `front: { program: balancer, calls: lb, ${CHECKS} }\nlb: { ${PROXY}, limit: { rate: 40/s } }`,
-  `front: { program: queue, calls: lb }\nlb: { ${PROXY} }`,
+  `front: { program: load-balancer, calls: back, ${CHECKS} }`,
+  `front: { program: load-balancer, calls: lb, ${CHECKS} }\nlb: { ${PROXY}, rateLimit: { rate: 40/s } }`,
+  `front: { program: queue, consumer: lb }\nlb: { ${PROXY} }`,
 ];
 
 const BACKS = [
-  "replicas: 2, work: 5ms",
-  "replicas: 2, work: 50ms, room: 4, patience: 120ms, limit: { rate: 30/s }",
-  "work: 30ms, slots: 8, cores: 1, cpu: 10ms",
-  "work: 30ms, shed: { by: codel }",
-  "program: cache, calls: db, work: 30ms",
+  "replicas: 2, serviceTime: 5ms",
+  "replicas: 2, serviceTime: 50ms, maxInFlight: 4, queueTimeout: 120ms, rateLimit: { rate: 30/s }",
+  "serviceTime: 30ms, concurrency: 8, cores: 1, cpuPerEvent: 10ms",
+  "serviceTime: 30ms, loadShedding: { algorithm: codel }",
+  "program: cache, calls: db, serviceTime: 30ms",
   "program: queue, calls: db",
-  "program: stream, groups: { g: { calls: db } }",
+  "program: stream, consumerGroups: { g: { consumer: db } }",
 ];
 
 const FAULTS = `faults:
@@ -41,7 +41,7 @@ it.each(FRONTS.flatMap((front) => BACKS.map((back) => [front, back])))(
   "counts no request in a run with probes only: %s → %s",
   (front, back) => {
     const run = runOf(
-      `${front}\nback: { ${back} }${back.includes("db") ? "\ndb: { work: 1ms }" : ""}`,
+      `${front}\nback: { ${back} }${back.includes("db") ? "\ndb: { serviceTime: 1ms }" : ""}`,
       "p: { calls: front, rate: 1/s, from: 1h }",
       `${FAULTS}\nmetrics: [${NAMES.join(", ")}]`,
       "3s",
@@ -60,9 +60,9 @@ it.each(FRONTS.flatMap((front) => BACKS.map((back) => [front, back])))(
 
 it("does not dilute wasted work with the responses to health checks", () => {
   // Both writes outlast the balancer's timeout, and no check does.
-  const services = `s: { program: balancer, calls: back, timeout: 100ms, retries: 0, ${CHECKS} }
-back: { slots: 4, work: 1ms, calls: db }
-db: { work: 200ms }`;
+  const services = `s: { program: load-balancer, calls: back, timeout: 100ms, retries: 0, ${CHECKS} }
+requeue: { concurrency: 4, serviceTime: 1ms, calls: db }
+db: { serviceTime: 200ms }`;
   const writes = script(["write: [x, 1]", "write: [x, 2]"]);
   expect(metricsOf(["late-responses", "wasted-work"], services, writes, "", "3s")).toEqual([2, 1]);
 });

@@ -46,9 +46,9 @@ function scenarioOf(s: Data, p: Data = CLIENTS, others: Data = {}): Data {
 
 /** The stores for the workloads that a key-value store does not support. */
 const STORES: Partial<Record<string, Data>> = {
-  counter: { program: "multi-leader", options: { data: "pn-counter" } },
-  set: { program: "multi-leader", options: { data: "or-set" } },
-  text: { program: "multi-leader", options: { data: "text" } },
+  counter: { program: "multi-leader", options: { crdt: "pn-counter" } },
+  set: { program: "multi-leader", options: { crdt: "or-set" } },
+  text: { program: "multi-leader", options: { crdt: "text" } },
   transactions: { program: "transactional" },
 };
 
@@ -61,7 +61,7 @@ const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
     }),
   ),
   sentinel: [
-    scenarioOf({ program: "redis" }, CLIENTS, { m: { program: "sentinel", options: { watches: "s" } } }),
+    scenarioOf({ program: "redis" }, CLIENTS, { m: { program: "sentinel", options: { monitor: "s" } } }),
     ["services", "m", "options"],
   ],
   ...Object.fromEntries(
@@ -71,7 +71,7 @@ const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
     ]),
   ),
   outbox: [
-    scenarioOf({ program: "single-node", nodes: 1, options: { publishes: { to: "w" } } }, CLIENTS, {
+    scenarioOf({ program: "single-node", nodes: 1, options: { cdc: { to: "w" } } }, CLIENTS, {
       w: BACKEND,
     }),
     [...S, "options", "publishes"],
@@ -88,19 +88,19 @@ const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
   ),
   clients: [scenarioOf(BACKEND), ["clients", "p"]],
   service: [scenarioOf({ ...BACKEND, calls: "w" }, CLIENTS, { w: BACKEND }), S],
-  balancer: [scenarioOf({ program: "balancer", calls: "w" }, CLIENTS, { w: BACKEND }), S],
+  balancer: [scenarioOf({ program: "load-balancer", calls: "w" }, CLIENTS, { w: BACKEND }), S],
   cache: [scenarioOf({ program: "cache", calls: "w" }, CLIENTS, { w: BACKEND }), S],
   "cache with a TTL": [
     scenarioOf({ program: "cache", calls: "w", ttl: "400ms" }, CLIENTS, { w: BACKEND }),
     S,
   ],
   "policy with retries": [
-    scenarioOf(BACKEND, { ...CLIENTS, policy: { timeout: "200ms", retry: { attempts: 3 } } }),
+    scenarioOf(BACKEND, { ...CLIENTS, policy: { timeout: "200ms", retry: { maxAttempts: 3 } } }),
     ["clients", "p", "policy"],
   ],
-  queue: [scenarioOf({ program: "queue", calls: "w" }, { ...PRODUCERS, keys: 1 }, { w: BACKEND }), S],
+  queue: [scenarioOf({ program: "queue", consumer: "w" }, { ...PRODUCERS, keys: 1 }, { w: BACKEND }), S],
   stream: [
-    scenarioOf({ program: "stream", partitions: 4, groups: { g: { calls: "w" } } }, PRODUCERS, {
+    scenarioOf({ program: "stream", partitions: 4, consumerGroups: { g: { calls: "w" } } }, PRODUCERS, {
       w: BACKEND,
     }),
     S,

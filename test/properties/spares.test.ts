@@ -3,11 +3,19 @@ import { formatRecovery } from "../../src/metrics/index.ts";
 import { createRun, untriggeredSettings, warningsOf } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
 
-const STREAM = "program: stream, partitions: 6, groups: { g: { calls: w, session: 3s, pause: 100ms } }";
-const QUEUE = "program: queue, calls: w, prefetch: 3, lease: 2s";
-const BALANCER = "program: balancer, calls: w, checks: { every: 500ms, timeout: 200ms }";
-const RULES = ["round-robin", "random", "two-choices", "least-connections", "hash", "consistent-hash"];
-const SPARES = "replicas: 4, down: 2";
+const STREAM =
+  "program: stream, partitions: 6, consumerGroups: { g: { consumer: w, sessionTimeout: 3s, rebalanceDuration: 100ms } }";
+const QUEUE = "program: queue, calls: w, prefetch: 3, visibilityTimeout: 2s";
+const BALANCER = "program: load-balancer, calls: w, healthCheck: { interval: 500ms, timeout: 200ms }";
+const RULES = [
+  "round-robin",
+  "random",
+  "power-of-two-choices",
+  "least-connections",
+  "hash",
+  "consistent-hash",
+];
+const SPARES = "replicas: 4, initiallyDown: 2";
 const METRICS = [
   "latency max",
   "availability",
@@ -24,7 +32,7 @@ const METRICS = [
 function scenarioOf(front: string, workers: string, faults = "", calls = "front") {
   return open(`lightcone: 1
 title: T
-services: { ${front && `front: { ${front} },`} w: { ${workers}, work: 20ms } }
+services: { ${front && `front: { ${front} },`} w: { ${workers}, serviceTime: 20ms } }
 clients: { p: { calls: ${calls}, rate: 30/s, keys: 100, mix: { write: 1 }, policy: { timeout: 1s } } }
 network: { latency: 1ms }
 faults: [${faults}]
@@ -41,7 +49,7 @@ function observe(front: string, workers: string, faults: string) {
 }
 
 describe("a spare that never starts", () => {
-  const fronts = [STREAM, QUEUE, ...RULES.map((rule) => `${BALANCER}, rule: ${rule}`)];
+  const fronts = [STREAM, QUEUE, ...RULES.map((rule) => `${BALANCER}, algorithm: ${rule}`)];
   const faults = ["", "{ at: 8s, crash: w1, for: 2s }", "{ at: 8s, crash: front, for: 1s }"];
 
   it.each(fronts)("changes no result behind %s", (front) => {
@@ -51,8 +59,8 @@ describe("a spare that never starts", () => {
   });
 
   it.each([
-    ["program: balancer, calls: w", "front", '"front" has a static member list'],
-    [`${BALANCER}, shards: 2`, "front", '"front" has static shards'],
+    ["program: load-balancer, calls: w", "front", '"front" has a static member list'],
+    [`${BALANCER}, shuffleShardSize: 2`, "front", '"front" has static shards'],
     ["calls: w", "front", '"front" has a static member list'],
     ["program: cache, calls: w", "front", '"front" has a static member list'],
     ["", "w", '"p" has a static member list'],
@@ -86,19 +94,19 @@ describe("a spare that starts later", () => {
 });
 
 it.each([
-  ["down: [s2]", false],
-  ["down: []", true],
+  ["initiallyDown: [s2]", false],
+  ["initiallyDown: []", true],
 ])(
   "lists health checks as untriggered only if they keep no spare out of rotation: %s",
   (spares, isListed) => {
     const scenario = open(`lightcone: 1
 title: T
-services: { lb: { program: balancer, calls: s, checks: {} }, s: { replicas: 2, ${spares} } }
+services: { lb: { program: load-balancer, calls: s, healthCheck: {} }, s: { replicas: 2, ${spares} } }
 clients: { p: { calls: lb, rate: 20/s } }
 run: { until: 5s }`);
     const run = createRun(scenario);
     run.advance();
     const listed = untriggeredSettings(scenario, run.cluster, []).map(({ setting }) => setting);
-    expect(listed.includes("services.lb.checks")).toBe(isListed);
+    expect(listed.includes("services.lb.healthCheck")).toBe(isListed);
   },
 );

@@ -5,7 +5,7 @@ import { protocols } from "../../src/protocols/index.ts";
 export function runCluster(name: string, options: unknown, count: number, untilUs: number): Cluster {
   const { program, options: schema } = protocols[name]!;
   const latency = { kind: "constant", us: 5_000 } as const;
-  const none = { loss: 0, duplicate: 0, reorder: 0, reorderBy: latency, fifo: false };
+  const none = { loss: 0, duplicate: 0, reorder: 0, reorderDelay: latency, fifo: false };
   const cluster = Cluster.create(
     {
       nodes: Array.from({ length: count }, (_, index) => ({
@@ -15,7 +15,7 @@ export function runCluster(name: string, options: unknown, count: number, untilU
         options: schema.parse(options),
       })),
       network: { defaults: { latency, ...none }, overrides: [] },
-      disk: { sync: latency },
+      disk: { fsyncLatency: latency },
       faults: [],
       invariants: (program.invariants ?? []).map((invariant) => `${name}/${invariant.name}`),
       untilUs,

@@ -7,9 +7,11 @@ import { answersOf, metricsOf, runOf, script } from "../services/answers-of.ts";
 it.each([false, true])(
   "a breaker without trial calls closes after its open duration (whenAsked: %s)",
   (whenAsked) => {
-    const policy = `policy: { timeout: 50ms, breaker: { opens: 1, openFor: 1500ms, tries: 0, whenAsked: ${whenAsked} } }`;
+    const policy = `policy: { timeout: 50ms, circuitBreaker: { consecutiveFailures: 1, openDuration: 1500ms, halfOpenCalls: 0, whenAsked: ${whenAsked} } }`;
     const clients = script(["read: a", "read: b", "read: c", "read: d"], policy);
-    expect(answersOf("s: { work: 0 }", clients, "faults: [{ at: 900ms, pause: s, for: 300ms }]")).toEqual([
+    expect(
+      answersOf("s: { serviceTime: 0 }", clients, "faults: [{ at: 900ms, pause: s, for: 300ms }]"),
+    ).toEqual([
       ["a", 1050, "timed-out"],
       ["b", 2000, "breaker-open"],
       ["c", 3000],
@@ -21,9 +23,9 @@ it.each([false, true])(
 describe.each(["random", "sticky"])("hedging with target %s", (target) => {
   it.each([3, 5])("reaches the only live replica of %i with as many copies", (count) => {
     const down = Array.from({ length: count - 1 }, (_, index) => `s${index + 1}`).join(", ");
-    const policy = `{ timeout: 100ms, hedge: { after: 10ms, attempts: ${count} } }`;
-    const clients = `p: { calls: s, rate: 100/s, operations: 100, mix: { read: 1 }, target: ${target}, policy: ${policy} }`;
-    const services = `s: { work: 0, replicas: ${count} }`;
+    const policy = `{ timeout: 100ms, hedging: { delay: 10ms, maxAttempts: ${count} } }`;
+    const clients = `p: { calls: s, rate: 100/s, maxOperations: 100, mix: { read: 1 }, target: ${target}, policy: ${policy} }`;
+    const services = `s: { serviceTime: 0, replicas: ${count} }`;
     const found = metricsOf(
       ["operations-ok", "requests"],
       services,
@@ -34,26 +36,31 @@ describe.each(["random", "sticky"])("hedging with target %s", (target) => {
   });
 });
 
-it.each(["", ", order: [room, retry]"])("a call leaves a bulkhead's queue after its timeout%s", (order) => {
-  const clients = script(
-    ["read: a", "read: b"],
-    `policy: { room: { calls: 1, queue: 1, wait: 300ms }${order} }`,
-  );
-  expect(answersOf("s: { work: 5s }", clients)).toEqual([
-    ["b", 2300, "no-room"],
-    ["a", 6000],
-  ]);
-});
+it.each(["", ", order: [bulkhead, retry]"])(
+  "a call leaves a bulkhead's queue after its timeout%s",
+  (order) => {
+    const clients = script(
+      ["read: a", "read: b"],
+      `policy: { bulkhead: { maxConcurrent: 1, queueSize: 1, queueTimeout: 300ms }${order} }`,
+    );
+    expect(answersOf("s: { serviceTime: 5s }", clients)).toEqual([
+      ["b", 2300, "no-room"],
+      ["a", 6000],
+    ]);
+  },
+);
 
 describe("a timeout around a bulkhead", () => {
-  const policy = (settings: string): string => `policy: { ${settings}, order: [timeout, room] }`;
+  const policy = (settings: string): string => `policy: { ${settings}, order: [timeout, bulkhead] }`;
 
   it("grows with each attempt", () => {
     const clients = script(
       ["read: a"],
-      policy("timeout: 100ms, grows: [1, 4], retry: { wait: 1ms, jitter: 100% }, room: 1"),
+      policy(
+        "timeout: 100ms, timeoutMultipliers: [1, 4], retry: { initialBackoff: 1ms, jitter: 100% }, room: 1",
+      ),
     );
-    expect(answersOf("s: { slots: 9, work: constant(300ms) }", clients)).toEqual([["a", 1401]]);
+    expect(answersOf("s: { concurrency: 9, serviceTime: constant(300ms) }", clients)).toEqual([["a", 1401]]);
   });
 
   it.each([
@@ -62,20 +69,20 @@ describe("a timeout around a bulkhead", () => {
   ])("is independent of a queue timeout of %s", (wait, expected) => {
     const clients = script(
       ["read: a", "read: b"],
-      policy(`timeout: 9s, room: { calls: 1, queue: 1, wait: ${wait} }`),
+      policy(`timeout: 9s, room: { maxConcurrent: 1, queueSize: 1, queueTimeout: ${wait} }`),
     );
-    expect(answersOf("s: { work: constant(1500ms) }", clients)).toContainEqual(expected);
+    expect(answersOf("s: { serviceTime: constant(1500ms) }", clients)).toContainEqual(expected);
   });
 });
 
 it("a retry joins a bulkhead's queue at the end", () => {
   // b waits from 2 s to 3.2 s and again from 3.3 s. c has waited since 3 s when a ends at 3.5 s.
-  const retry = "retry: { attempts: 2, wait: 100ms, jitter: 100%, on: [room] }";
+  const retry = "retry: { maxAttempts: 2, initialBackoff: 100ms, jitter: 100%, retryOn: [bulkhead-full] }";
   const clients = script(
     ["read: a", "read: b", "read: c"],
-    `policy: { room: { calls: 1, queue: 9, wait: 1200ms }, ${retry} }`,
+    `policy: { bulkhead: { maxConcurrent: 1, queueSize: 9, queueTimeout: 1200ms }, ${retry} }`,
   );
-  expect(answersOf("s: { work: constant(2500ms) }", clients)).toEqual([
+  expect(answersOf("s: { serviceTime: constant(2500ms) }", clients)).toEqual([
     ["a", 3500],
     ["b", 4500, "no-room"],
     ["c", 6000],
@@ -86,20 +93,19 @@ describe.each(["breaker, limit", "breaker, retry", "breaker, limit, retry"])("wi
   it.each([
     [false, "over-limit"],
     [true, "breaker-open"],
-  ])("a breaker counts rejections by the rate limit: %s", (countsFull, error) => {
-    const policy = `policy: { limit: 1/min, retry: {}, breaker: { opens: 1, countsFull: ${countsFull} }, order: [${order}] }`;
-    expect(answersOf("s: { work: 0 }", script(["read: a", "read: b", "read: c"], policy)).at(-1)).toEqual([
-      "c",
-      3000,
-      error,
-    ]);
+  ])("a breaker counts rejections by the rate rateLimit: %s", (countsFull, error) => {
+    const policy = `policy: { rateLimit: 1/min, retry: {}, circuitBreaker: { consecutiveFailures: 1, countsFull: ${countsFull} }, order: [${order}] }`;
+    expect(
+      answersOf("s: { serviceTime: 0 }", script(["read: a", "read: b", "read: c"], policy)).at(-1),
+    ).toEqual(["c", 3000, error]);
   });
 });
 
 it("a breaker without trial calls stays open longer after each opening", () => {
-  const policy = "policy: { timeout: 50ms, breaker: { opens: 1, openFor: [500ms, 5s], tries: 0 } }";
+  const policy =
+    "policy: { timeout: 50ms, circuitBreaker: { consecutiveFailures: 1, openDuration: [500ms, 5s], halfOpenCalls: 0 } }";
   const answers = answersOf(
-    "s: { work: constant(100ms) }",
+    "s: { serviceTime: constant(100ms) }",
     script(["read: a", "read: b", "read: c"], policy),
   );
   expect(answers.map(([, , error]) => error)).toEqual(["timed-out", "timed-out", "breaker-open"]);
@@ -109,11 +115,11 @@ describe("adaptive throttling", () => {
   const counts = (policy: string): (number | null)[] =>
     metricsOf(
       ["operations-ok", "requests"],
-      "s: { slots: 999, work: constant(1s) }",
-      `p: { calls: s, rate: 100/s, operations: 300, mix: { read: 1 }, policy: { throttle: {}, ${policy} } }`,
+      "s: { concurrency: 999, serviceTime: constant(1s) }",
+      `p: { calls: s, rate: 100/s, maxOperations: 300, mix: { read: 1 }, policy: { adaptiveThrottling: {}, ${policy} } }`,
     );
 
-  it.each(["", "hedge: { after: 1ms, attempts: 3 }"])(
+  it.each(["", "hedging: { delay: 1ms, maxAttempts: 3 }"])(
     "rejects nothing while a slow server accepts everything { %s }",
     (policy) => {
       expect(counts(policy)[0]).toBe(300);
@@ -127,10 +133,10 @@ describe("adaptive throttling", () => {
 });
 
 it.each<[Parameters<typeof callPolicy.parse>[0], string]>([
-  [{ limit: { rate: "1.5/s", by: "log" } }, "such as 3/2s"],
+  [{ limit: { rate: "1.5/s", algorithm: "sliding-log" } }, "such as 3/2s"],
   [{ like: "rate-limiter-flexible" }, "needs its `rate`"],
-  [{ like: "kafkajs", retry: { factor: "linear" } }, "`factor` must be a number"],
-  [{ breaker: { opens: 5, of: 3 } }, "never opens"],
+  [{ like: "kafkajs", retry: { multiplier: "linear" } }, "`factor` must be a number"],
+  [{ breaker: { consecutiveFailures: 5, window: 3 } }, "never opens"],
 ])("rejects the policy %j", (policy, problem) => {
   expect(callPolicy.safeParse(policy).error?.issues[0]?.message).toContain(problem);
 });

@@ -37,7 +37,7 @@ describe("a call under a policy", () => {
 
   it("spreads its waits by the kind of jitter that the policy names", () => {
     const waitsOf = (jitter: string, upTo = "20s"): number[] => {
-      const policy = callPolicy.parse({ retry: { wait: "10ms", factor: 3, jitter, upTo } });
+      const policy = callPolicy.parse({ retry: { initialBackoff: "10ms", multiplier: 3, jitter, upTo } });
       return [0, 0.5, 0.999].map((spread) => retryWaitUs(policy.retry!, 2, false, 20_000, spread, 0));
     };
     expect(waitsOf("50%..100%")).toEqual([15_000, 22_500, expect.closeTo(29_985)]);
@@ -52,7 +52,9 @@ describe("a call under a policy", () => {
   });
 
   it("draws the jitter of each retry anew", () => {
-    const lone = withPolicy({ retry: { attempts: 3, wait: "1s", factor: 1, jitter: "0%..100%" } });
+    const lone = withPolicy({
+      retry: { maxAttempts: 3, initialBackoff: "1s", multiplier: 1, jitter: "0%..100%" },
+    });
     lone.begin("write");
     lone.hear(0, { ...failed, attempt: 1 });
     const first = lone.timers.get("backoff 0");
@@ -73,7 +75,7 @@ describe("a call under a policy", () => {
   });
 
   it("has an unknown outcome if it changes something and any attempt was not answered", () => {
-    const lone = withPolicy({ timeout: "100us", retry: { ...retry, attempts: 2 } });
+    const lone = withPolicy({ timeout: "100us", retry: { ...retry, maxAttempts: 2 } });
     lone.begin("write");
     lone.fire("timeout");
     lone.fire("backoff");
@@ -92,17 +94,17 @@ describe("a call under a policy", () => {
 
   it("waits for as long as the server says, or gives up where that is too long", () => {
     const busy = { ...failed, error: "throttled", attempt: 1 };
-    const patient = withPolicy({ retry: { ...retry, retryAfter: { over: "1ms" } } });
+    const patient = withPolicy({ retry: { ...retry, retryAfter: { maxExtra: "1ms" } } });
     patient.begin("read");
     patient.hear(0, { ...busy, retryAfterUs: 700 });
     expect([...patient.timers]).toEqual([["backoff 0", 700]]);
-    const hasty = withPolicy({ retry: { ...retry, retryAfter: { upTo: "500us", beyond: "give-up" } } });
+    const hasty = withPolicy({ retry: { ...retry, retryAfter: { max: "500us", onExceeded: "fail" } } });
     hasty.begin("read");
     expect(hasty.hear(0, { ...busy, retryAfterUs: 700 })).toMatchObject({ error: "throttled" });
   });
 
   it("tells the server for how long its answer is waited for", () => {
-    const lone = withPolicy({ timeout: "100us", deadline: "150us", propagates: true, retry });
+    const lone = withPolicy({ timeout: "100us", deadline: "150us", propagateDeadline: true, retry });
     lone.begin("read");
     lone.fire("timeout");
     lone.localUs = 120;
@@ -138,7 +140,7 @@ describe("hedges", () => {
 
 describe("the layers of a caller", () => {
   it("refuse without a request, and the call ends in an event of its own", () => {
-    const lone = withPolicy({ breaker: { opens: 1, openFor: "1ms" } });
+    const lone = withPolicy({ circuitBreaker: { consecutiveFailures: 1, openDuration: "1ms" } });
     lone.begin("read");
     lone.hear(0, { ...failed, attempt: 1 });
     lone.asked();
@@ -151,7 +153,7 @@ describe("the layers of a caller", () => {
   });
 
   it("let a call in that waits for room when another ends", () => {
-    const lone = withPolicy({ room: { calls: 1, queue: 1, wait: "500us" } });
+    const lone = withPolicy({ bulkhead: { maxConcurrent: 1, queueSize: 1, queueTimeout: "500us" } });
     lone.begin("read");
     lone.begin("read");
     lone.begin("read");
@@ -162,7 +164,7 @@ describe("the layers of a caller", () => {
   });
 
   it("let nobody wait for longer than the policy says", () => {
-    const lone = withPolicy({ room: { calls: 1, queue: 1, wait: "500us" } });
+    const lone = withPolicy({ bulkhead: { maxConcurrent: 1, queueSize: 1, queueTimeout: "500us" } });
     lone.begin("read");
     lone.begin("read");
     expect(lone.fire("timeout", 1)).toMatchObject({ type: "fail", error: "no-room" });
@@ -181,15 +183,15 @@ describe("the layers of a caller", () => {
     };
     const twice = { ...retry, attempts: 2 };
     expect(failAll(withPolicy({ retry: twice, breaker }))).toBe("open");
-    expect(failAll(withPolicy({ retry: twice, breaker, order: ["breaker", "retry"] }))).toBe("closed");
+    expect(failAll(withPolicy({ retry: twice, breaker, order: ["circuitBreaker", "retry"] }))).toBe("closed");
   });
 
   it("let retries through only while the budget pays for them", () => {
-    const lone = withPolicy({ retry, budget: { tokens: 7, retry: 5 } });
+    const lone = withPolicy({ retry, retryBudget: { maxTokens: 7, retryCost: 5 } });
     lone.begin("read");
     lone.hear(0, { ...failed, attempt: 1 });
     lone.fire("backoff");
     expect(lone.hear(1, { ...failed, attempt: 2 })).toMatchObject({ type: "fail" });
-    expect(lone.caller.layers).toMatchObject({ counts: { budget: 1 }, budget: { tokens: 2 } });
+    expect(lone.caller.layers).toMatchObject({ counts: { retryBudget: 1 }, retryBudget: { maxTokens: 2 } });
   });
 });

@@ -72,7 +72,7 @@ export function link(changes: Partial<LinkSpec> = {}): LinkSpec {
     loss: 0,
     duplicate: 0,
     reorder: 0,
-    reorderBy: distribution("10ms"),
+    reorderDelay: distribution("10ms"),
     fifo: false,
     ...changes,
   };
@@ -91,7 +91,7 @@ export function specOf(
       options: {},
     })),
     network: { defaults: link(), overrides: [] },
-    disk: { sync: distribution("uniform(1ms, 4ms)") },
+    disk: { fsyncLatency: distribution("uniform(1ms, 4ms)") },
     faults: [],
     invariants: [],
     untilUs: 2_000_000,

@@ -29,10 +29,10 @@ const fault: fc.Arbitrary<Fault> = fc.oneof(
     .map((what): Fault => ({ do: "heal", what })),
   fc
     .tuple(node, span)
-    .map(([from, more]): Fault => ({ do: "slow", from, to: all, factor: 3, addUs: 500, ...more })),
+    .map(([from, more]): Fault => ({ do: "slow-link", from, to: all, factor: 3, addUs: 500, ...more })),
   fc
     .tuple(
-      fc.constantFrom("lossy" as const, "duplicate" as const, "reorder" as const),
+      fc.constantFrom("packet-loss" as const, "duplicate" as const, "reorder" as const),
       node,
       probability,
       span,
@@ -45,7 +45,7 @@ const fault: fc.Arbitrary<Fault> = fc.oneof(
     .tuple(node, fc.integer({ min: -200_000, max: 200_000 }))
     .map(([nodes, ppm]): Fault => ({ do: "clock-drift", nodes, ppm })),
   node.map((nodes): Fault => ({ do: "disk-stall", nodes, forUs: 50_000 })),
-  fc.tuple(node, span).map(([nodes, more]): Fault => ({ do: "disk-lose", nodes, ...more })),
+  fc.tuple(node, span).map(([nodes, more]): Fault => ({ do: "disk-lose-writes", nodes, ...more })),
   fc
     .tuple(node, span)
     .map(([nodes, more]): Fault => ({ do: "slow-node", nodes, costUs: 700, factor: 2, ...more })),
@@ -63,7 +63,7 @@ const network = fc
       bandwidth: 0.05,
       bufferBytes: 2_000,
     };
-    const connections = { silenceUs: 150_000, resendUs: 20_000 };
+    const connections = { timeoutUs: 150_000, resendUs: 20_000 };
     const settings = { plain: {}, careful, connected: { ...careful, connections } };
     return { defaults: link(settings[kind]), overrides: [] };
   });

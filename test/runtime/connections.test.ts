@@ -54,7 +54,7 @@ const talker: Program<TalkerState, Sent> = {
   describe: () => ({ rows: [] }),
 };
 
-const connections = { silenceUs: 50_000, resendUs: 20_000 };
+const connections = { timeoutUs: 50_000, resendUs: 20_000 };
 
 type Faults = readonly (readonly [atMs: number, fault: Fault])[];
 
@@ -152,7 +152,7 @@ describe("a connection", () => {
 });
 
 describe("retransmission", () => {
-  const patient = { connections: { ...connections, silenceUs: 3_600_000_000 } };
+  const patient = { connections: { ...connections, timeoutUs: 3_600_000_000 } };
   const forward = { from: ["n1"], to: ["n2"] };
   const backward = { from: ["n2"], to: ["n1"] };
 
@@ -173,7 +173,7 @@ describe("retransmission", () => {
       for (const atMs of [35, 40.5])
         for (const forUs of [200, 10_000, 30_000, 150_000]) {
           const cut = run([[atMs, { do: "cut", ...links, forUs }]], 400);
-          const lossy = run([[atMs, { do: "lossy", ...links, probability: 1, forUs }]], 400);
+          const lossy = run([[atMs, { do: "packet-loss", ...links, probability: 1, forUs }]], 400);
           for (const node of [0, 1]) expect(stateOf(lossy, node)).toEqual(stateOf(cut, node));
         }
   });
@@ -189,7 +189,7 @@ describe("retransmission", () => {
     ["only the transmission that gets through", 70, 40, 601],
     ["all transmissions", 36, 100, 601],
   ])("takes the delay of the link as it is then: a slow fault covers %s", (_, fromMs, forMs, atMs) => {
-    const slow: Fault = { do: "slow", ...forward, factor: 1, addUs: 500_000, forUs: forMs * 1000 };
+    const slow: Fault = { do: "slow-link", ...forward, factor: 1, addUs: 500_000, forUs: forMs * 1000 };
     const faults: Faults = [
       [35, { do: "cut", ...forward, forUs: 30_000 }],
       [fromMs, slow],
@@ -198,7 +198,7 @@ describe("retransmission", () => {
   });
 
   it("never delivers a message sooner than a slow link allows", () => {
-    const spec = specWith([[0, { do: "slow", ...forward, factor: 1, addUs: 300_000 }]], 2000, {
+    const spec = specWith([[0, { do: "slow-link", ...forward, factor: 1, addUs: 300_000 }]], 2000, {
       ...patient,
       loss: 0.5,
     });
@@ -212,7 +212,7 @@ describe("retransmission", () => {
 
   it("succeeds at the first attempt after a lossy fault has ended", () => {
     const spec = specWith(
-      [[35, { do: "lossy", ...forward, probability: 0.8, forUs: 100_000 }]],
+      [[35, { do: "packet-loss", ...forward, probability: 0.8, forUs: 100_000 }]],
       300,
       patient,
     );
@@ -264,7 +264,7 @@ describe("any connection, whatever strikes", () => {
     span.map((forUs): Fault => ({ ...part, forUs })),
     fc.tuple(ends, span).map(([links, forUs]): Fault => ({ do: "cut", ...links, forUs })),
     fc
-      .tuple(fc.constantFrom("lossy" as const, "duplicate" as const, "reorder" as const), ends, span)
+      .tuple(fc.constantFrom("packet-loss" as const, "duplicate" as const, "reorder" as const), ends, span)
       .map(([kind, links, forUs]): Fault => ({ do: kind, ...links, probability: 0.4, forUs })),
   );
   const plan = fc.array(fc.tuple(fc.integer({ min: 0, max: 400 }), fault), { maxLength: 6 });

@@ -83,15 +83,15 @@ describe("faults", () => {
 
   it("slow, lossy, duplicate and reorder do what they say to one link", () => {
     const on = { from: ["n1"], to: ["n2"] };
-    expect(heard(runWith([[0, { do: "lossy", ...on, probability: 1 }]]), 1)).toEqual([]);
+    expect(heard(runWith([[0, { do: "packet-loss", ...on, probability: 1 }]]), 1)).toEqual([]);
     expect(heard(runWith([[0, { do: "duplicate", ...on, probability: 1 }]]), 1)).toHaveLength(18);
-    const slow = runWith([[0, { do: "slow", ...on, factor: 4, addUs: 500 }]]);
+    const slow = runWith([[0, { do: "slow-link", ...on, factor: 4, addUs: 500 }]]);
     expect((slow.nodes[1]!.state as BeatState).heard[0]![2]).toBe(14_500);
-    const over = runWith([[0, { do: "slow", ...on, factor: 4, addUs: 500, forUs: 5_000 }]]);
+    const over = runWith([[0, { do: "slow-link", ...on, factor: 4, addUs: 500, forUs: 5_000 }]]);
     expect((over.nodes[1]!.state as BeatState).heard[0]![2]).toBe(11_000);
     const mixed = runWith([[0, { do: "reorder", ...on, probability: 0.5 }]], 400_000, {
       ...still,
-      defaults: link({ latency: distribution("1ms"), reorderBy: distribution("30ms") }),
+      defaults: link({ latency: distribution("1ms"), reorderDelay: distribution("30ms") }),
     });
     const order = heard(mixed, 1);
     expect(order).not.toEqual(order.slice().sort((a, b) => a - b));
@@ -178,7 +178,7 @@ const writer: Program<{ next: number; found: number[] }, never> = {
 
 describe("disk", () => {
   const after = (faults: readonly (readonly [number, Fault])[], sync = "1ms"): number[] => {
-    const disk = { sync: distribution(sync) };
+    const disk = { fsyncLatency: distribution(sync) };
     const spec = specOf(writer, { count: 1, faults: planned(...faults), disk, untilUs: 200_000 });
     const cluster = Cluster.create(spec, "1", "off");
     cluster.run(Infinity);
@@ -235,13 +235,13 @@ describe("disk", () => {
   it("lose: while it lies, what it acknowledged is gone after a crash", () => {
     expect(
       after([
-        [35_000, { do: "disk-lose", nodes: ["n1"] }],
+        [35_000, { do: "disk-lose-writes", nodes: ["n1"] }],
         [95_000, crash],
       ]),
     ).toEqual([1, 2]);
     expect(
       after([
-        [35_000, { do: "disk-lose", nodes: ["n1"], forUs: 40_000 }],
+        [35_000, { do: "disk-lose-writes", nodes: ["n1"], forUs: 40_000 }],
         [95_000, crash],
       ]),
     ).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
@@ -250,7 +250,7 @@ describe("disk", () => {
   it("does not find again what it had lost, once it is honest", () => {
     expect(
       after([
-        [35_000, { do: "disk-lose", nodes: ["n1"], forUs: 80_000 }],
+        [35_000, { do: "disk-lose-writes", nodes: ["n1"], forUs: 80_000 }],
         [95_000, crash],
         [130_000, crash],
       ]),
@@ -330,7 +330,7 @@ describe("overlapping faults", () => {
   it("heal all ends what degrades a node too", () => {
     const cluster = runWith([
       [10_000, { do: "slow-node", nodes: ["n2"], costUs: 100, factor: 1 }],
-      [10_000, { do: "disk-lose", nodes: ["n2"] }],
+      [10_000, { do: "disk-lose-writes", nodes: ["n2"] }],
       [20_000, { do: "heal", what: "all" }],
     ]);
     expect(slowness(cluster)).toEqual([0, 1]);

@@ -36,7 +36,7 @@ describe("targets", () => {
 
   it.each(["follower", "followers"])("does not count a service as %s", (word) => {
     const { missedFaults } = run(`services:
-  api: { work: 1ms, calls: [db] }
+  api: { serviceTime: 1ms, calls: [db] }
   db: { program: raft, nodes: 3, options: { initialLeader: db1 } }
 clients: { users: { calls: api, rate: 100/s } }
 faults: [{ at: 500ms, crash: ${word} }, { at: 1s, restart: api1 }, { at: 1s, restart: db2 }]
@@ -67,7 +67,7 @@ describe("links", () => {
   });
 
   it.each(["duplicate", "reorder"] as const)("combines %s of 50%% and 50%% to 75%%", (kind) => {
-    const network = networkOf({ latency: distribution("0"), reorderBy: distribution("1ms"), [kind]: 0.5 });
+    const network = networkOf({ latency: distribution("0"), reorderDelay: distribution("1ms"), [kind]: 0.5 });
     network.lay({ id: 1, kind, links: linksAcross([0], [1], 2), probability: 0.5 });
     let affected = 0;
     for (let i = 0; i < 10_000; i++) {
@@ -80,13 +80,13 @@ describe("links", () => {
 
   it("describes a reconfiguration with its values", () => {
     const settings = { slots: 8, work: { kind: "constant", us: 40_000 }, limit: { calls: 100, perUs: 1e6 } };
-    expect(describeFault({ do: "change", nodes: ["s"], settings })).toBe(
+    expect(describeFault({ do: "reconfigure", nodes: ["s"], settings })).toBe(
       "change s: slots 8, work 40ms, limit 100/s",
     );
   });
 
   it("does not describe a small probability as 0%", () => {
-    expect(describeFault({ do: "lossy", from: ["a"], to: ["b"], probability: 1e-4 })).toBe(
+    expect(describeFault({ do: "packet-loss", from: ["a"], to: ["b"], probability: 1e-4 })).toBe(
       "lossy a to b 0.01%",
     );
   });
@@ -109,8 +109,8 @@ describe("disks", () => {
     ["factor: 10", "add: 5ms"],
   ])("multiplies only the disk's own latency with %s and then %s", (first, second) => {
     expect(
-      metricsOf(`cluster: { nodes: 1, program: single-node, disk: { sync: 2ms } }
-workload: { clients: 1, think: 50ms, mix: { write: 1 } }
+      metricsOf(`cluster: { nodes: 1, program: single-node, disk: { fsyncLatency: 2ms } }
+workload: { clients: 1, thinkTime: 50ms, mix: { write: 1 } }
 faults: [{ at: 0, disk-slow: n1, ${first} }, { at: 0, disk-slow: n1, ${second} }]
 run: { until: 1s }
 metrics: [latency p50]`),
@@ -122,9 +122,9 @@ metrics: [latency p50]`),
     ["2500ms", 0],
   ])("with a flush at 2s and disk-lose from %s, loses %i writes", (at, lost) => {
     expect(
-      metricsOf(`cluster: { nodes: 1, program: raft, disk: { sync: 1ms, flush: 1s }, options: { initialLeader: n1 } }
+      metricsOf(`cluster: { nodes: 1, program: raft, disk: { fsyncLatency: 1ms, flushInterval: 1s }, options: { initialLeader: n1 } }
 workload: { clients: [c], script: [{ at: 1200ms, client: c, write: [x, 1] }] }
-faults: [{ at: ${at}, disk-lose: n1 }, { at: 3500ms, crash: n1, for: 100ms }]
+faults: [{ at: ${at}, disk-lose-writes: n1 }, { at: 3500ms, crash: n1, for: 100ms }]
 run: { until: 6s }
 metrics: [discarded-writes]`),
     ).toEqual([lost]);
@@ -140,7 +140,10 @@ clients: { p: { calls: s, script: [{ at: 1s, client: p1, write: [x, 1] }], timeo
 faults: [${faults}]
 metrics: [latency max]
 run: { until: 8s }`);
-  const [SERVICE, STORE] = ["{ work: 1s }", "{ program: single-node, nodes: 1, disk: { sync: 10ms } }"];
+  const [SERVICE, STORE] = [
+    "{ serviceTime: 1s }",
+    "{ program: single-node, nodes: 1, disk: { fsyncLatency: 10ms } }",
+  ];
 
   it.each([
     ["{ at: 1.5s, pause: s, for: 2s }, { at: 2.5s, pause: s, for: 2s }", SERVICE, 1002 + 3000],
@@ -152,7 +155,11 @@ run: { until: 8s }`);
       1002 + 3500,
     ],
     ["{ at: 0.1s, crash: s, for: 0.5s }, { at: 0.2s, slow-node: s, factor: 3 }", SERVICE, 3002],
-    ["{ at: 0.1s, crash: s, for: 0.5s }, { at: 0.2s, change: s, to: { work: 2s } }", SERVICE, 2002],
+    [
+      "{ at: 0.1s, crash: s, for: 0.5s }, { at: 0.2s, reconfigure: s, to: { serviceTime: 2s } }",
+      SERVICE,
+      2002,
+    ],
     ["{ at: 0.5s, disk-stall: s, for: 4s }, { at: 0.6s, crash: s, for: 0.1s }", STORE, 3500 + 11],
     ["{ at: 0.5s, disk-stall: s, for: 4s }, { at: 0.6s, disk-slow: s, factor: 3 }", STORE, 3500 + 31],
   ])("all have an effect: %s", (faults, system, latencyMs) => {
@@ -162,16 +169,16 @@ run: { until: 8s }`);
 
   it("does not report a disk-lose whose writes are lost during a later one", () => {
     const faults =
-      "{ at: 0.5s, disk-lose: s, for: 2s }, { at: 2s, disk-lose: s }, { at: 3s, crash: s, for: 1s }";
+      "{ at: 0.5s, disk-lose-writes: s, for: 2s }, { at: 2s, disk-lose-writes: s }, { at: 3s, crash: s, for: 1s }";
     expect(once(faults, STORE).missedFaults).toEqual([]);
   });
 
   it("starts the ramp of a paused client at the time of the fault", () => {
     // The rate rises from 50/s at 6 s to 70/s at 8 s.
     expect(
-      metricsOf(`services: { s: { work: 1ms } }
+      metricsOf(`services: { s: { serviceTime: 1ms } }
 clients: { p: { calls: s, rate: 10/s, arrivals: constant } }
-faults: [{ at: 1s, pause: p, for: 4s }, { at: 2s, load: p, to: 110/s, over: 10s }]
+faults: [{ at: 1s, pause: p, for: 4s }, { at: 2s, load: p, to: 110/s, ramp: 10s }]
 metrics: [requests from 6s to 8s]
 run: { until: 9s }`),
     ).toEqual([120]);
@@ -180,10 +187,10 @@ run: { until: 9s }`),
 
 it("divides a load among the clients that have a rate", () => {
   expect(
-    metricsOf(`services: { s: { work: 0 } }
+    metricsOf(`services: { s: { serviceTime: 0 } }
 clients:
   open: { calls: s, rate: 100/s, arrivals: constant }
-  closed: { calls: s, think: 1h }
+  closed: { calls: s, thinkTime: 1h }
 faults: [{ at: 1s, load: [open, closed], to: 1000/s }]
 run: { until: 4s }
 metrics: [goodput from 2s to 3s]`),
@@ -193,7 +200,7 @@ metrics: [goodput from 2s to 3s]`),
 describe("plans", () => {
   it("does not restart nodes for a nemesis that cannot start", () => {
     expect(
-      metricsOf(`services: { s: { down: 1 } }
+      metricsOf(`services: { s: { initiallyDown: 1 } }
 clients: { users: { calls: s, rate: 100/s } }
 nemesis: {}
 run: { until: 3s }

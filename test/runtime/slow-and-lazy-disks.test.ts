@@ -4,9 +4,9 @@ import { open, resultOf } from "../scenario/open.ts";
 it("a slow disk's syncs take longer for a while, and nothing else does", () => {
   const source = `lightcone: 1
 title: T
-cluster: { nodes: 1, program: single-node, disk: { sync: 2ms } }
+cluster: { nodes: 1, program: single-node, disk: { fsyncLatency: 2ms } }
 network: { latency: 1ms }
-workload: { clients: 1, think: 50ms, mix: { write: 1 } }
+workload: { clients: 1, thinkTime: 50ms, mix: { write: 1 } }
 faults: [{ at: 1s, disk-slow: n1, factor: 10, add: 5ms, for: 1s }]
 run: { until: 3s }
 metrics: [latency max to 990ms, latency p50 from 1010ms to 1900ms, latency max from 2100ms]
@@ -17,7 +17,7 @@ metrics: [latency max to 990ms, latency p50 from 1010ms to 1900ms, latency max f
 /** All nodes lose power at 2.5 s. */
 const POWER = `lightcone: 1
 title: T
-cluster: { nodes: 3, program: raft, disk: { sync: 1ms, flush: FLUSH }, options: { initialLeader: n1, voteSync: 1ms, candidateSync: 1ms } }
+cluster: { nodes: 3, program: raft, disk: { fsyncLatency: 1ms, flushInterval: FLUSH }, options: { initialLeader: n1, voteSync: 1ms, candidateSync: 1ms } }
 workload: { clients: 1, rate: 200/s, mix: { write: 1 }, until: 2490ms }
 faults: [{ at: 2500ms, crash: all, for: 100ms }]
 run: { until: 5s }
@@ -44,7 +44,7 @@ it("does not flush a stalled disk until the stall ends", () => {
     resultOf(
       open(`lightcone: 1
 title: T
-cluster: { nodes: 1, program: raft, disk: { sync: 1ms, flush: 1s }, options: { initialLeader: n1 } }
+cluster: { nodes: 1, program: raft, disk: { fsyncLatency: 1ms, flushInterval: 1s }, options: { initialLeader: n1 } }
 workload: { clients: [c], script: [{ at: 1200ms, client: c, write: [x, 1] }] }
 faults: [{ at: 1500ms, disk-stall: n1, for: ${stall} }, { at: 3500ms, crash: n1, for: 100ms }]
 run: { until: 6s }
@@ -64,9 +64,9 @@ it.each([
 ])("keeps the flush schedule after `disk-lose` for %s, with a crash at %s", (span, crashAt, lost) => {
   const source = `lightcone: 1
 title: T
-cluster: { nodes: 1, program: raft, disk: { sync: 1ms, flush: 1s }, options: { initialLeader: n1 } }
+cluster: { nodes: 1, program: raft, disk: { fsyncLatency: 1ms, flushInterval: 1s }, options: { initialLeader: n1 } }
 workload: { clients: [c], script: [{ at: 1200ms, client: c, write: [x, 1] }] }
-faults: [{ at: 1100ms, disk-lose: n1, for: ${span} }, { at: ${crashAt}, crash: n1, for: 100ms }]
+faults: [{ at: 1100ms, disk-lose-writes: n1, for: ${span} }, { at: ${crashAt}, crash: n1, for: 100ms }]
 run: { until: 5s }
 metrics: [discarded-writes]
 `;

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { createRun, parseScenario, type RunResult } from "../../src/scenario/index.ts";
 
 /** One client writes three keys in the first second. The consumers, "w", have no store behind them. */
-function run(front: string, faults: string, worker = "work: 5ms", rest = ""): RunResult {
+function run(front: string, faults: string, worker = "serviceTime: 5ms", rest = ""): RunResult {
   const text = `lightcone: 1
 title: Test
 network: { latency: 1ms }
@@ -20,10 +20,11 @@ ${rest}`;
 }
 
 const QUEUE = "program: queue, calls: w";
-const cache = (delay: string): string => `program: cache, calls: w, writes: behind, delay: ${delay}`;
+const cache = (delay: string): string =>
+  `program: cache, calls: w, writePolicy: write-behind, delay: ${delay}`;
 const stream = (group = ""): string =>
-  `program: stream, partitions: 1, groups: { g: { calls: w, ${group} } }`;
-const PUBLISHER = "program: single-node, nodes: 1, options: { publishes: { to: w } }";
+  `program: stream, partitions: 1, consumerGroups: { g: { consumer: w, ${group} } }`;
+const PUBLISHER = "program: single-node, nodes: 1, options: { cdc: { to: w } }";
 const CLEAN = { status: "ok", title: "3 of 3 requests succeeded", others: [] };
 
 describe("a write-behind cache in front of a plain service", () => {
@@ -47,11 +48,15 @@ describe("acknowledged work without a store behind it", () => {
   it.each([
     ["a cache crashes during a flush", cache("100ms"), "{ at: 2s, crash: q, for: 1s }"],
     ["a volatile queue crashes", `${QUEUE}, durable: false, prefetch: 3`, "{ at: 2s, crash: q, for: 1s }"],
-    ["a lease expires", `${QUEUE}, acknowledges: before, prefetch: 3, lease: 2s`, "{ at: 2s, crash: w }"],
+    [
+      "a lease expires",
+      `${QUEUE}, delivery: at-most-once, prefetch: 3, visibilityTimeout: 2s`,
+      "{ at: 2s, crash: w }",
+    ],
     ["a session expires", stream("commit: before, inFlight: 3, session: 3s"), "{ at: 2s, crash: w }"],
     ["a stream crashes", stream("commit: before, inFlight: 3"), "{ at: 2s, crash: q, for: 10s }"],
   ])("is unconfirmed if %s", (_, front, faults) => {
-    expect(run(front, faults, "work: 3s, slots: 3").summary).toMatchObject({
+    expect(run(front, faults, "serviceTime: 3s, concurrency: 3").summary).toMatchObject({
       status: "unknown",
       title: "3 deliveries unconfirmed",
     });
@@ -72,7 +77,7 @@ describe("acknowledged work without a store behind it", () => {
     });
 
     it("is pending if its holder is paused", () => {
-      expect(run(front, "{ at: 900ms, pause: q }", "work: 3s").summary).toMatchObject(pending);
+      expect(run(front, "{ at: 900ms, pause: q }", "serviceTime: 3s").summary).toMatchObject(pending);
     });
 
     it("is not reported once it is delivered", () => {
@@ -81,7 +86,7 @@ describe("acknowledged work without a store behind it", () => {
   });
 
   it.each([QUEUE, stream(), PUBLISHER])("is pending on the disk of a crashed node: %s", (front) => {
-    expect(run(front, "{ at: 2s, crash: q }", "work: 3s").summary.title).toBe(
+    expect(run(front, "{ at: 2s, crash: q }", "serviceTime: 3s").summary.title).toBe(
       "3 messages pending at the end",
     );
   });
@@ -99,7 +104,12 @@ describe("a consumer with `commit: before` whose session expires", () => {
     ["may still process its messages while it is silent", "pause: w", null],
   ])("%s", (_, fault, lost) => {
     const front = stream("commit: before, inFlight: 3, session: 3s");
-    const result = run(front, `{ at: 2s, ${fault} }`, "work: 3s, slots: 3", "metrics: [messages-lost]");
+    const result = run(
+      front,
+      `{ at: 2s, ${fault} }`,
+      "serviceTime: 3s, concurrency: 3",
+      "metrics: [messages-lost]",
+    );
     expect(result.metrics["messages-lost"]).toBe(lost);
   });
 });

@@ -3,7 +3,7 @@ import { createRun, type RunResult, type Verdict } from "../../src/scenario/inde
 import { open } from "./open.ts";
 
 const service = (rate: string, policy: string, faults: string): string => `
-services: { s: { work: 10ms } }
+services: { s: { serviceTime: 10ms } }
 clients: { users: { calls: s, rate: ${rate}, mix: { read: 1 }, policy: { ${policy} } } }
 faults: [${faults}]
 checks: []
@@ -20,7 +20,9 @@ describe.each([undefined, "least"] as const)("record: %s", (record) => {
     );
     run.advance();
     const result = run.result({ isObjective });
-    expect(Object.fromEntries(result.claims.map(({ say, verdict }) => [say, verdict]))).toEqual(expected);
+    expect(
+      Object.fromEntries(result.claims.map(({ description, verdict }) => [description, verdict])),
+    ).toEqual(expected);
     return result;
   }
 
@@ -57,7 +59,7 @@ describe.each([undefined, "least"] as const)("record: %s", (record) => {
 
   it("does not confirm a limit on a message age that is still rising", () => {
     const queue = (fault: string): string => `
-services: { q: { program: queue, calls: w }, w: { work: 10ms } }
+services: { q: { program: queue, consumer: w }, w: { serviceTime: 10ms } }
 clients: { users: { calls: q, rate: 20/s, mix: { write: 1 } } }
 faults: [{ at: 10s, pause: w1${fault} }]
 checks: []

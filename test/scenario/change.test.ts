@@ -6,7 +6,7 @@ import { runOf } from "../services/answers-of.ts";
 /** Answers in time in each of six spans of ten seconds; the service can do 20 a second. */
 function served(fault: string, clients = "policy: { timeout: 1s }", rate = "26/s"): number[] {
   const { cluster } = runOf(
-    "s: { slots: 1, work: exponential(50ms) }",
+    "s: { concurrency: 1, serviceTime: exponential(50ms) }",
     `people: { calls: s, rate: ${rate}, mix: { read: 100 }, ${clients} }`,
     `faults: [${fault}]`,
   );
@@ -19,8 +19,8 @@ function served(fault: string, clients = "policy: { timeout: 1s }", rate = "26/s
 describe("a service that is changed while it runs", () => {
   it("has no answers in time under overload until its queue is turned round, or shorter, or it has more slots", () => {
     expect(served("")[4]).toBe(0);
-    for (const to of ["queue: lifo", "room: 4", "patience: 200ms", "slots: 3"]) {
-      const spans = served(`{ at: 30s, change: s, to: { ${to} } }`);
+    for (const to of ["queueDiscipline: lifo", "maxInFlight: 4", "queueTimeout: 200ms", "concurrency: 3"]) {
+      const spans = served(`{ at: 30s, reconfigure: s, to: { ${to} } }`);
       expect(spans[2], to).toBeLessThan(20);
       expect(spans[4], to).toBeGreaterThan(120);
     }
@@ -29,22 +29,28 @@ describe("a service that is changed while it runs", () => {
 
 it("a changed setting survives a restart, and is there after one", () => {
   for (const at of ["5s", "11s"]) {
-    const spans = served(`{ at: ${at}, change: s, to: { slots: 3 } }, { at: 10s, crash: s, for: 3s }`);
+    const spans = served(
+      `{ at: ${at}, reconfigure: s, to: { concurrency: 3 } }, { at: 10s, crash: s, for: 3s }`,
+    );
     expect(spans[4], at).toBeGreaterThan(220);
   }
 });
 
 describe("clients whose policy is changed while they run", () => {
   const storm = "{ at: 10s, pause: s, for: 3s }";
-  const three = "policy: { timeout: 1s, retry: { attempts: 3 }, breaker: { atLeast: 100000 } }";
+  const three = "policy: { timeout: 1s, retry: { maxAttempts: 3 }, circuitBreaker: { minCalls: 100000 } }";
 
   it("end a storm when they ask no more than once", () => {
     expect(served(storm, three, "12/s")[5]).toBe(0);
     for (const policy of [
       "{ timeout: 1s }",
-      "{ timeout: 1s, retry: { attempts: 3 }, budget: { tokens: 10 } }",
+      "{ timeout: 1s, retry: { maxAttempts: 3 }, budget: { maxTokens: 10 } }",
     ]) {
-      const cured = served(`${storm}, { at: 16s, change: people, to: { policy: ${policy} } }`, three, "12/s");
+      const cured = served(
+        `${storm}, { at: 16s, reconfigure: people, to: { policy: ${policy} } }`,
+        three,
+        "12/s",
+      );
       expect(cured.slice(0, 3).at(-1), policy).toBeLessThan(80);
       expect(cured[5], policy).toBeGreaterThan(100);
     }
@@ -56,15 +62,15 @@ it("what cannot be changed is an error with its place", () => {
     `lightcone: 1
 title: Wrong changes
 services:
-  s: { work: 1ms, calls: store }
+  s: { serviceTime: 1ms, calls: store }
   store: { program: raft, nodes: 3 }
 clients: { people: { calls: s, rate: 10/s } }
 faults:
-  - { at: 1s, change: s, to: { policy: { timeout: 1s } } }
-  - { at: 1s, change: store, to: { room: 3 } }
-  - { at: 1s, change: people, to: { policy: { timeout: 1s } } }
-  - { at: 1s, change: s, to: { rom: 3 } }
-  - { at: 1s, change: s, to: {} }
+  - { at: 1s, reconfigure: s, to: { policy: { timeout: 1s } } }
+  - { at: 1s, reconfigure: store, to: { maxInFlight: 3 } }
+  - { at: 1s, reconfigure: people, to: { policy: { timeout: 1s } } }
+  - { at: 1s, reconfigure: s, to: { rom: 3 } }
+  - { at: 1s, reconfigure: s, to: {} }
 run: { until: 2s }
 `,
     "wrong.yaml",
@@ -82,9 +88,9 @@ it("does not reject a change because another service has an error", () => {
   const parsed = parseScenario(
     `lightcone: 1
 title: Typo
-services: { q: { program: queue, calls: s, late: ignored }, s: { work: 5ms } }
+services: { q: { program: queue, consumer: s, lateAck: ignored }, s: { serviceTime: 5ms } }
 clients: { p: { calls: q, rate: 1/s } }
-faults: [{ at: 1s, change: s, to: { work: 200ms } }]
+faults: [{ at: 1s, reconfigure: s, to: { serviceTime: 200ms } }]
 run: { until: 2s }
 `,
     "typo.yaml",

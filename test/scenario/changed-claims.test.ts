@@ -4,17 +4,17 @@ import { applyChange } from "../../src/session/change.ts";
 
 const TEXT = `lightcone: 1
 title: Test
-services: { api: { slots: 100, work: 5ms } }
+services: { api: { concurrency: 100, serviceTime: 5ms } }
 clients: { users: { calls: api, rate: 20/s, mix: { read: 100 } } }
 network: { latency: 1ms }
 run: { until: 1s }
-params: { work: { path: services.api.work, range: [1ms, 1s] } }
+params: { serviceTime: { path: services.api.serviceTime, range: [1ms, 1s] } }
 claims:
-  - { say: "Requests are fast.", expect: "metric(latency p50) < 10ms" }
-  - { say: "Slow work is fast.", with: { work: 50ms, clients.users.policy.timeout: 1s }, expect: "metric(latency p50) < 10ms" }
+  - { description: "Requests are fast.", expect: "metric(latency p50) < 10ms" }
+  - { description: "Slow work is fast.", with: { serviceTime: 50ms, clients.users.policy.timeout: 1s }, expect: "metric(latency p50) < 10ms" }
 `;
 const WITH: readonly SettingText[] = [
-  ["services.api.work", "50ms"],
+  ["services.api.serviceTime", "50ms"],
   ["clients.users.policy.timeout", "1s"],
 ];
 

@@ -39,7 +39,7 @@ describe("checks by the names of consistency levels", () => {
 
   it("lets a claim ask for a level that is not checked, without the run being bad for it", () => {
     const expected = "check(linearizable) == invalid and check(sequential) == valid";
-    const claims = `claims: [{ say: The past is read, expect: ${expected} }]\n`;
+    const claims = `claims: [{ description: The past is read, expect: ${expected} }]\n`;
     const result = resultOf(open(withChecks("causal", claims)));
     expect(result.checks.map(({ name }) => name)).toEqual(["causal"]);
     expect(result.claims[0]).toMatchObject({ verdict: "valid" });
@@ -47,7 +47,7 @@ describe("checks by the names of consistency levels", () => {
   });
 
   it("lets a claim ask for a property of the program that is not checked", () => {
-    const claims = `claims: [{ say: Logs match, expect: "check(raft/log-matching) == valid" }]\n`;
+    const claims = `claims: [{ description: Logs match, expect: "check(raft/log-matching) == valid" }]\n`;
     const result = resultOf(open(withChecks("causal", claims)));
     expect(result.claims[0]).toMatchObject({ verdict: "valid" });
   });

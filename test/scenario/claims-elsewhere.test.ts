@@ -11,9 +11,9 @@ claims:
 ${claims}
 `;
 
-const claims = `  - { say: "Ten come", expect: "metric(operations) < 30" }
-  - { say: "A hundred come", with: { load: 100/s }, expect: "metric(operations) > 30" }
-  - { say: "One node answers them, too", with: { "cluster.nodes": 1, load: 100/s }, expect: "metric(operations-ok) > 30" }`;
+const claims = `  - { description: "Ten come", expect: "metric(operations) < 30" }
+  - { description: "A hundred come", with: { load: 100/s }, expect: "metric(operations) > 30" }
+  - { description: "One node answers them, too", with: { "cluster.nodes": 1, load: 100/s }, expect: "metric(operations-ok) > 30" }`;
 
 function judge(set: readonly (readonly [string, string])[]): { own: string[]; elsewhere: string[] } {
   const parsed = parseScenario(text(claims), "claims.yaml", { set });
@@ -21,8 +21,8 @@ function judge(set: readonly (readonly [string, string])[]): { own: string[]; el
   const run = createRun(parsed.value);
   run.advance();
   return {
-    own: run.result().claims.map(({ say, verdict }) => `${verdict}: ${say}`),
-    elsewhere: parsed.value.claimsElsewhere.map(({ say }) => say),
+    own: run.result().claims.map(({ description, verdict }) => `${verdict}: ${description}`),
+    elsewhere: parsed.value.claimsElsewhere.map(({ description }) => description),
   };
 }
 
@@ -44,7 +44,7 @@ describe("a claim that names settings", () => {
   });
 
   it("names a parameter or a path, with the nearest one when it does not", () => {
-    const wrong = `  - { say: "x", with: { laod: 100/s }, expect: "metric(operations) > 30" }`;
+    const wrong = `  - { description: "x", with: { laod: 100/s }, expect: "metric(operations) > 30" }`;
     const parsed = parseScenario(text(wrong), "claims.yaml");
     expect(parsed.ok ? [] : parsed.error).toMatchObject([{ line: 8, column: 25, nearest: "load" }]);
   });

@@ -10,8 +10,8 @@ run: { until: 2s }
 checks: [linearizable]
 metrics: [operations, operations to 1s]
 claims:
-  - { say: n1 leads, expect: leader() == n1 }
-  - { say: n1 leads, expect: leader() == n2 }
+  - { description: n1 leads, expect: leader() == n1 }
+  - { description: n1 leads, expect: leader() == n2 }
 `;
 
 test("a scenario's table has a column for each metric, check and claim, each with a name of its own", () => {

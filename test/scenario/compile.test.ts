@@ -23,12 +23,12 @@ describe("a cluster", () => {
       open(`${HEAD}cluster:
   program: raft
   nodes: [a, b]
-  options: { heartbeat: 40ms }
+  options: { heartbeatInterval: 40ms }
   nodeOptions: { b: { electionTimeout: 1s..2s } }
   clocks: { b: { offset: -5ms, drift: 100ppm }, c1: { offset: 1s } }
-  cpu: { a: 10us }
-  disk: { sync: 3ms }
-workload: { clients: 2, think: 1s, target: b, overrides: { c2: { target: sticky } } }
+  cpuPerEvent: { a: 10us }
+  disk: { fsyncLatency: 3ms }
+workload: { clients: 2, thinkTime: 1s, target: b, overrides: { c2: { target: sticky } } }
 `),
     );
     expect(spec.nodes.map(({ name, kind }) => `${name} ${kind}`)).toEqual([
@@ -48,7 +48,7 @@ workload: { clients: 2, think: 1s, target: b, overrides: { c2: { target: sticky 
     });
     expect(spec.nodes[2]).toMatchObject({ clockOffsetUs: 1_000_000, options: { target: 1 } });
     expect(spec.nodes[3]).toMatchObject({ options: { target: "sticky" } });
-    expect(spec.disk.sync).toEqual({ kind: "constant", us: 3_000 });
+    expect(spec.disk.fsyncLatency).toEqual({ kind: "constant", us: 3_000 });
   });
 
   it("watches the invariants that its checks name", () => {
@@ -63,7 +63,9 @@ workload: { clients: 2, think: 1s, target: b, overrides: { c2: { target: sticky 
     ["[n2]", ["n2"]],
   ])("starts with %s down, before anything else of the plan", (down, nodes) => {
     const { faults } = compile(
-      open(`${HEAD}cluster: { program: raft, nodes: 5, down: ${down} }\nfaults: [{ at: 0, pause: n1 }]\n`),
+      open(
+        `${HEAD}cluster: { program: raft, nodes: 5, initiallyDown: ${down} }\nfaults: [{ at: 0, pause: n1 }]\n`,
+      ),
     );
     expect(faults[0]).toEqual({ atUs: 0, fault: { do: "crash", nodes } });
   });
@@ -71,7 +73,7 @@ workload: { clients: 2, think: 1s, target: b, overrides: { c2: { target: sticky 
 
 describe("links", () => {
   const text = `cluster: { program: raft, nodes: 5 }
-workload: { clients: 2, think: 1s }
+workload: { clients: 2, thinkTime: 1s }
 network:
   latency: 1ms
   clients: { latency: 2ms }
@@ -137,20 +139,20 @@ describe("a fault plan", () => {
   - { at: 1s, partition: bridge }
   - { at: 1s, cut: { from: n1, to: [n2, n3] } }
   - { at: 1s, heal: links }
-  - { at: 1s, slow: all, factor: 3, add: 5ms }
-  - { at: 1s, lossy: [n1, n2], probability: 50% }
+  - { at: 1s, slow-link: all, factor: 3, add: 5ms }
+  - { at: 1s, packet-loss: [n1, n2], probability: 50% }
   - { at: 1s, duplicate: all, probability: 0.1 }
   - { at: 1s, reorder: all, probability: 0.1 }
   - { at: 1s, clock-step: n1, by: -5s }
   - { at: 1s, clock-drift: n1, by: 0.1% }
   - { at: 1s, disk-stall: n1, for: 1s }
-  - { at: 1s, disk-lose: n1 }
+  - { at: 1s, disk-lose-writes: n1 }
   - { at: 1s, slow-node: n1, add: 1ms }
-  - { at: 1s, ask: leader, to: transfer-leadership, about: n2 }
+  - { at: 1s, admin: leader, command: transfer-leadership, target: n2 }
   - { at: 1s, operation: c1, do: { cas: [x, 7, nine] } }
   - { at: 1s, drop-message: [n1, n2], sent: 0.9s, type: AppendEntries, nth: 2 }
   - { at: 1s, delay-message: { from: n1, to: c1 }, sent: 999.999ms, by: 50ms }
-workload: { think: 1s }
+workload: { thinkTime: 1s }
 `,
       "1",
     ).map(({ fault }) => fault);
@@ -164,16 +166,16 @@ workload: { think: 1s }
       { do: "partition", groups: "bridge" },
       { do: "cut", from: ["n1"], to: ["n2", "n3"] },
       { do: "heal", what: "links" },
-      { do: "slow", from: ["all"], to: ["all"], factor: 3, addUs: 5_000 },
-      { do: "lossy", from: ["n1"], to: ["n2"], probability: 0.5 },
+      { do: "slow-link", from: ["all"], to: ["all"], factor: 3, addUs: 5_000 },
+      { do: "packet-loss", from: ["n1"], to: ["n2"], probability: 0.5 },
       { do: "duplicate", from: ["all"], to: ["all"], probability: 0.1 },
       { do: "reorder", from: ["all"], to: ["all"], probability: 0.1 },
       { do: "clock-step", nodes: ["n1"], byUs: -5_000_000 },
       { do: "clock-drift", nodes: ["n1"], ppm: 1_000 },
       { do: "disk-stall", nodes: ["n1"], forUs: 1_000_000 },
-      { do: "disk-lose", nodes: ["n1"] },
+      { do: "disk-lose-writes", nodes: ["n1"] },
       { do: "slow-node", nodes: ["n1"], costUs: 1_000, factor: 1 },
-      { do: "ask", nodes: ["leader"], request: "transfer-leadership", about: ["n2"] },
+      { do: "admin", nodes: ["leader"], request: "transfer-leadership", about: ["n2"] },
       { do: "operation", nodes: ["c1"], f: "cas", key: "x", value: [7, "nine"] },
       { do: "drop-message", from: ["n1"], to: ["n2"], sentUs: 900_000, type: "AppendEntries", nth: 2 },
       { do: "delay-message", from: ["n1"], to: ["c1"], sentUs: 999_999, byUs: 50_000 },

@@ -21,18 +21,22 @@ it.each([
   ],
   [
     "register writes that change data capture sends to a store of lists",
-    "services: { src: { program: single-node, options: { publishes: db } }, db: { program: spanner } }\nclients: { a: { calls: db, kind: transactions, rate: 1/s }, b: { calls: src, rate: 1/s } }",
+    "services: { src: { program: single-node, options: { cdc: db } }, db: { program: spanner } }\nclients: { a: { calls: db, kind: transactions, rate: 1/s }, b: { calls: src, rate: 1/s } }",
     '"db" is already called by clients of the kind "transactions"',
   ],
   [
     "register writes that reach a store of counters",
-    "services: { api: { calls: db }, db: { program: multi-leader, options: { data: g-counter } } }\nclients: { a: { calls: db, kind: counter, rate: 1/s }, b: { calls: api, rate: 1/s } }",
+    "services: { api: { calls: db }, db: { program: multi-leader, options: { crdt: g-counter } } }\nclients: { a: { calls: db, kind: counter, rate: 1/s }, b: { calls: api, rate: 1/s } }",
     '"db" is already called by clients of the kind "counter"',
   ],
-  ["a period of 0", "cluster: { program: spanner, options: { inquiry: 0 } }", "must be greater than 0"],
+  [
+    "a period of 0",
+    "cluster: { program: spanner, options: { retransmitInterval: 0 } }",
+    "must be greater than 0",
+  ],
   [
     "a distribution of periods that is always 0",
-    "cluster: { program: clocks, options: { wait: 0 } }",
+    "cluster: { program: clocks, options: { interval: 0 } }",
     "must be greater than 0",
   ],
 ])("rejects %s", (_what, body, message) => {

@@ -11,7 +11,7 @@ function convergence(more: Record<string, unknown>, program: object = {}): Check
     cluster: {
       program: "multi-leader",
       nodes: 3,
-      options: { data: "g-counter", replication: "state", interval: "100ms", ...program },
+      options: { crdt: "g-counter", replication: "state", gossipInterval: "100ms", ...program },
     },
     network: { latency: "1ms" },
     workload: {
@@ -44,7 +44,7 @@ describe("convergence", () => {
 
   it.each([1, 3])("does not apply to %i replicas without keys", (nodes) => {
     const workload = { kind: "counter", clients: 1, script: [{ at: "1s", client: "c1", read: "x" }] };
-    const cluster = { program: "multi-leader", nodes, options: { data: "g-counter" } };
+    const cluster = { program: "multi-leader", nodes, options: { crdt: "g-counter" } };
     expect(convergence({ workload, cluster }).verdict).toBe("inapplicable");
   });
 

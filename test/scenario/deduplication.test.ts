@@ -3,15 +3,15 @@ import { createRun, warningsOf } from "../../src/scenario/index.ts";
 import { open } from "./open.ts";
 
 const STORE = "d: { program: single-node, nodes: 1 }";
-const QUEUE = `q: { program: queue, calls: d, deduplicates: 1h }, ${STORE}`;
+const QUEUE = `q: { program: queue, consumer: d, deduplicationWindow: 1h }, ${STORE}`;
 const IDEMPOTENT_STORE = "d: { program: single-node, nodes: 1, options: { idempotency: 1h } }";
-const SERVICE = `q: { work: 1ms, calls: d }, ${IDEMPOTENT_STORE}`;
+const SERVICE = `q: { serviceTime: 1ms, calls: d }, ${IDEMPOTENT_STORE}`;
 
 function scenarioText(services: string, clients: string, faults = ""): string {
   return `lightcone: 1
 title: T
 services: { ${services} }
-clients: { p: { calls: q, nodes: 1, ${clients} } }
+clients: { p: { calls: q, count: 1, ${clients} } }
 faults: [${faults}]
 run: { until: 10s }`;
 }
@@ -80,7 +80,7 @@ it.each([
   ["deletions", SERVICE, "mix: { delete: 1 }", "", 0],
   [
     "compare-and-sets behind a queue",
-    `q: { program: queue, calls: d }, ${IDEMPOTENT_STORE}`,
+    `q: { program: queue, consumer: d }, ${IDEMPOTENT_STORE}`,
     "mix: { cas: 1 }",
     "",
     1,
@@ -92,7 +92,13 @@ it.each([
     "",
     1,
   ],
-  ["a store without idempotency keys", `q: { program: queue, calls: d }, ${STORE}`, "mix: { cas: 1 }", "", 0],
+  [
+    "a store without idempotency keys",
+    `q: { program: queue, consumer: d }, ${STORE}`,
+    "mix: { cas: 1 }",
+    "",
+    0,
+  ],
   [
     "a store that receives only reads",
     `q: { calls: [{ to: d, only: reads }] }, ${IDEMPOTENT_STORE}`,
@@ -108,7 +114,7 @@ it("drops a retry that waits at a full queue for longer than the deduplication w
   const run = createRun(
     open(
       scenarioText(
-        `q: { program: queue, calls: d, deduplicates: 3s, room: 1, overflow: wait, delay: 1s }, ${STORE}`,
+        `q: { program: queue, consumer: d, deduplicationWindow: 3s, maxLength: 1, overflow: block, deliveryDelay: 1s }, ${STORE}`,
         "rate: 10/s, arrivals: constant, until: 2050ms, mix: { write: 1 }",
       ).replace("until: 10s", "until: 100s"),
     ),
@@ -128,7 +134,7 @@ it("stores a retry that is blocked again after the deduplication window has pass
   const run = createRun(
     open(
       scenarioText(
-        `q: { program: queue, calls: d, deduplicates: 3s, room: 1, overflow: wait, delay: 1s }, ${STORE}`,
+        `q: { program: queue, consumer: d, deduplicationWindow: 3s, maxLength: 1, overflow: block, deliveryDelay: 1s }, ${STORE}`,
         `timeout: 6s, deadline: 9s, script: [${steps.join(", ")}]`,
         "{ at: 1500ms, cut: [q1, p1], for: 1s }",
       ),

@@ -17,11 +17,11 @@ const STORES = [
 ];
 
 const FRONTS = [
-  "s: { work: 1ms, slots: 999, calls: db }",
-  "s: { work: 1ms, slots: 999, calls: [db, b] }, b: { program: single-node, nodes: 1 }",
-  "s: { program: queue, calls: w, lease: 500ms }, w: { slots: 99, work: exponential(150ms), calls: db }",
-  "s: { program: stream, groups: { g: { calls: w } } }, w: { work: 5ms, calls: db }",
-  "s: { program: cache, calls: db, writes: behind }",
+  "s: { serviceTime: 1ms, concurrency: 999, calls: db }",
+  "s: { serviceTime: 1ms, concurrency: 999, calls: [db, b] }, b: { program: single-node, nodes: 1 }",
+  "s: { program: queue, consumer: w, visibilityTimeout: 500ms }, w: { concurrency: 99, serviceTime: exponential(150ms), calls: db }",
+  "s: { program: stream, consumerGroups: { g: { consumer: w } } }, w: { serviceTime: 5ms, calls: db }",
+  "s: { program: cache, calls: db, writePolicy: write-behind }",
 ];
 
 const SHORT_MS = 10_000;

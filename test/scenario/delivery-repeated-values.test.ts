@@ -4,18 +4,18 @@ import { expect, it } from "vitest";
 import { isThorough } from "../thorough.ts";
 import { open, resultOf } from "./open.ts";
 
-const WORKER = "w: { replicas: 2, slots: 9, work: exponential(200ms), calls: db }";
+const WORKER = "w: { replicas: 2, concurrency: 9, serviceTime: exponential(200ms), calls: db }";
 
 const FRONTS = [
-  "s: { work: exponential(50ms), slots: 9, calls: db }",
-  "s: { work: 1ms, slots: 9, calls: [db, b] }, b: { program: single-node, nodes: 1 }",
-  "s: { program: balancer, calls: w }, " + WORKER,
-  "s: { program: queue, calls: w, lease: 400ms }, " + WORKER,
-  "s: { program: queue, calls: w, acknowledges: before }, " + WORKER,
-  "s: { program: queue, calls: w, deduplicates: 1s, durable: false }, " + WORKER,
-  "s: { program: stream, groups: { g: { calls: w } } }, " + WORKER,
-  "s: { program: cache, calls: db, writes: behind, delay: 150ms }",
-  "s: { program: single-node, nodes: 1, options: { publishes: db } }",
+  "s: { serviceTime: exponential(50ms), concurrency: 9, calls: db }",
+  "s: { serviceTime: 1ms, concurrency: 9, calls: [db, b] }, b: { program: single-node, nodes: 1 }",
+  "s: { program: load-balancer, calls: w }, " + WORKER,
+  "s: { program: queue, consumer: w, visibilityTimeout: 400ms }, " + WORKER,
+  "s: { program: queue, consumer: w, delivery: at-most-once }, " + WORKER,
+  "s: { program: queue, consumer: w, deduplicationWindow: 1s, durable: false }, " + WORKER,
+  "s: { program: stream, consumerGroups: { g: { consumer: w } } }, " + WORKER,
+  "s: { program: cache, calls: db, writePolicy: write-behind, flushInterval: 150ms }",
+  "s: { program: single-node, nodes: 1, options: { cdc: db } }",
 ];
 
 const STORES = [
@@ -48,7 +48,7 @@ function generate(index: number): [unique: string, repeated: string] {
     const kind = pick([
       `crash: ${pick(["s", caller, "db"])}`,
       "cut: [s, c]",
-      `slow: [${caller}, db], add: 2s`,
+      `slow-link: [${caller}, db], add: 2s`,
     ]);
     return `{ at: ${between(1000, lastMs)}ms, ${kind}, for: 300ms }`;
   });
@@ -56,7 +56,7 @@ function generate(index: number): [unique: string, repeated: string] {
   const text = (values: readonly (number | null)[]): string => `lightcone: 1
 title: T
 services: { ${front}, db: { ${store} } }
-clients: { p: { calls: s, nodes: [c], script: [${steps.map(({ atMs }, at) => `{ at: ${atMs}ms, client: c, write: [k, ${values[at]}] }`).join(", ")}] } }
+clients: { p: { calls: s, count: [c], script: [${steps.map(({ atMs }, at) => `{ at: ${atMs}ms, client: c, write: [k, ${values[at]}] }`).join(", ")}] } }
 faults: [${faults.join(", ")}]
 checks: [at-least-once, at-most-once, ordered-delivery]
 metrics: [updates-undelivered, updates-duplicated, updates-reordered, discarded-writes]

@@ -29,21 +29,24 @@ const people = (...steps: string[]): string =>
 
 describe("the fate of updates behind a queue", () => {
   it("is good where nothing happens", () => {
-    const found = judged(`s: { program: queue, calls: bank }, ${BANK}`, people(step(1000, 1), step(1100, 2)));
+    const found = judged(
+      `s: { program: queue, consumer: bank }, ${BANK}`,
+      people(step(1000, 1), step(1100, 2)),
+    );
     expect(found).toEqual(CHECKS.map(() => ["valid", "it holds for bank"]));
   });
 
   it("is told by name: lost, doubled, in another order", () => {
-    const before = `s: { program: queue, calls: w, acknowledges: before }, w: { work: 1s, calls: bank }, ${BANK}`;
+    const before = `s: { program: queue, consumer: w, delivery: at-most-once }, w: { serviceTime: 1s, calls: bank }, ${BANK}`;
     expect(judged(before, people(step(1000, 1)), "{ at: 1500ms, crash: w, for: 1s }")[0]).toEqual([
       "invalid",
       "write k 1 (at 1 s) lost in bank",
     ]);
-    const slow = `s: { program: queue, calls: w, lease: 500ms }, w: { replicas: 2, work: 1s, calls: bank }, ${BANK}`;
+    const slow = `s: { program: queue, consumer: w, visibilityTimeout: 500ms }, w: { replicas: 2, serviceTime: 1s, calls: bank }, ${BANK}`;
     expect(judged(slow, people(step(1000, 1)))[1]![1]).toBe(
       "write k 1 (at 1 s) took effect more than once in bank",
     );
-    const two = `s: { program: queue, calls: w }, w: { replicas: 2, work: 100ms, calls: bank }, ${BANK}`;
+    const two = `s: { program: queue, consumer: w }, w: { replicas: 2, serviceTime: 100ms, calls: bank }, ${BANK}`;
     const found = judged(two, people(step(1000, 1), step(1050, 2)), "{ at: 1010ms, pause: w1, for: 1s }");
     expect(found[2]).toEqual(["invalid", "write k 1 (at 1 s) took effect after a later one in bank"]);
   });
@@ -53,11 +56,11 @@ describe("the fate of updates behind a queue", () => {
       `{ at: ${atMs}ms, client: c, cas: [k, ${from}, ${to}] }`;
     const verdicts = (queue: string, work: string, ...steps: string[]): string[] =>
       judged(
-        `s: { program: queue, calls: w, ${queue} }, w: { replicas: 2, work: ${work}, calls: bank }, ${BANK}`,
+        `s: { program: queue, consumer: w, ${queue} }, w: { replicas: 2, serviceTime: ${work}, calls: bank }, ${BANK}`,
         people(...steps),
       ).map(([verdict]) => verdict);
     // The comparison fails in all five deliveries, some of which come after the later write.
-    expect(verdicts("deliveries: 5", "100ms", cas(1000, 9, 1), step(1150, 2))).toEqual([
+    expect(verdicts("maxDeliveries: 5", "100ms", cas(1000, 9, 1), step(1150, 2))).toEqual([
       "valid",
       "valid",
       "valid",
@@ -65,12 +68,12 @@ describe("the fate of updates behind a queue", () => {
   });
 
   it("is open while a message waits somewhere", () => {
-    const dead = `s: { program: queue, calls: w }, w: { work: 100ms, calls: bank }, ${BANK}`;
+    const dead = `s: { program: queue, consumer: w }, w: { serviceTime: 100ms, calls: bank }, ${BANK}`;
     expect(judged(dead, people(step(1000, 1)), "{ at: 500ms, crash: w }")[0]![0]).toBe("valid");
   });
 
   it("is that of the newest value, where a cache writes only that to the store", () => {
-    const cache = `s: { program: cache, calls: bank, writes: behind, delay: 1s }, ${BANK}`;
+    const cache = `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 1s }, ${BANK}`;
     const steps = people(step(1000, 1), step(1100, 2), step(1200, 3));
     expect(judged(cache, steps)[0]).toEqual(["valid", "it holds for bank"]);
     expect(judged(cache, steps, "{ at: 1300ms, crash: s, for: 1s }")[0]).toEqual([
@@ -81,14 +84,14 @@ describe("the fate of updates behind a queue", () => {
 
   it("is valid for repeated deletions of a key", () => {
     const clients =
-      "people: { calls: s, nodes: [c], think: 20ms, until: 3s, keys: 2, mix: { read: 0, write: 50, delete: 50 } }";
+      "people: { calls: s, count: [c], thinkTime: 20ms, until: 3s, keys: 2, mix: { read: 0, write: 50, delete: 50 } }";
     expect(
-      judged(`s: { program: queue, calls: bank }, ${BANK}`, clients).map(([verdict]) => verdict),
+      judged(`s: { program: queue, consumer: bank }, ${BANK}`, clients).map(([verdict]) => verdict),
     ).toEqual(CHECKS.map(() => "valid"));
   });
 
   it("is judged for each system that clients call, although both lead to one store", () => {
-    const both = `s: { program: queue, calls: bank }, db: { nodes: 1, program: single-node, options: { publishes: bank } }, ${BANK}`;
+    const both = `s: { program: queue, consumer: bank }, db: { nodes: 1, program: single-node, options: { cdc: bank } }, ${BANK}`;
     const others = "others: { calls: db, nodes: [d], script: [{ at: 2s, client: d, write: [k, 9] }] }";
     expect(judged(both, `${people(step(1000, 1))}, ${others}`).map(([verdict]) => verdict)).toEqual(
       CHECKS.map(() => "valid"),
@@ -103,7 +106,7 @@ describe.each([
 ])("retries that a store with { %s } logs but cannot commit", (store, fault) => {
   const deliveredOnce = (duration: string) =>
     judged(
-      `s: { work: 1ms, slots: 9, calls: bank }, bank: { ${store} }`,
+      `s: { serviceTime: 1ms, concurrency: 9, calls: bank }, bank: { ${store} }`,
       people(step(3000, 1)),
       `{ at: 2s, ${fault}, for: ${duration} }`,
     )[1];
@@ -166,7 +169,7 @@ it.each(["crash", "pause"])(
   "does not forget duplicates after a %s of the replicas that applied them",
   (stop) => {
     const [delivered, once] = judged(
-      "s: { program: queue, calls: w, lease: 400ms }, w: { work: 1ms, calls: db }, db: { program: raft, nodes: 3, options: { initialLeader: db1 } }",
+      "s: { program: queue, consumer: w, visibilityTimeout: 400ms }, w: { serviceTime: 1ms, calls: db }, db: { program: raft, nodes: 3, options: { initialLeader: db1 } }",
       people(step(6100, 1)),
       `{ at: 2s, isolate: db1 }, { at: 6s, cut: [w1, s1], for: 2s }, { at: 19s, ${stop}: [db2, db3] }`,
     );
@@ -228,10 +231,10 @@ it("counts the writes of an isolated old primary as lost once the partition has 
   expect(Object.values(metrics)).toEqual([70, 70, 70]);
 });
 
-describe.each(["db", "{ to: db, share: 99% }"])("a duplicate from the call %s", (call) => {
+describe.each(["db", "{ to: db, probability: 99% }"])("a duplicate from the call %s", (call) => {
   const deliveredOnce = (faults: string) =>
     judged(
-      `s: { program: queue, calls: w, lease: 500ms }, w: { replicas: 2, work: 700ms, calls: [${call}] }, db: { program: redis, nodes: 1 }`,
+      `s: { program: queue, consumer: w, visibilityTimeout: 500ms }, w: { replicas: 2, serviceTime: 700ms, calls: [${call}] }, db: { program: redis, nodes: 1 }`,
       people(step(1000, 1)),
       faults,
     )[1];
@@ -252,7 +255,7 @@ it.each(["program: raft, nodes: 3", "program: chain, nodes: 4"])(
   "counts a duplicate that { %s } has committed",
   (store) => {
     const [, once] = judged(
-      `s: { program: queue, calls: w, lease: 500ms }, w: { replicas: 2, work: 700ms, calls: db }, db: { ${store} }`,
+      `s: { program: queue, consumer: w, visibilityTimeout: 500ms }, w: { replicas: 2, serviceTime: 700ms, calls: db }, db: { ${store} }`,
       people(step(1000, 1)),
     );
     expect(once).toEqual(["invalid", "write k 1 (at 1 s) took effect more than once in db"]);
@@ -265,7 +268,7 @@ it.each([
 ])("does not count a duplicate that is the first unapplied entry of { %s }", (store, fault) => {
   // The two deliveries reach the store at 1.7 s and 2.2 s.
   const [, once] = judged(
-    `s: { program: queue, calls: w, lease: 500ms }, w: { replicas: 2, work: 700ms, calls: db }, db: { ${store} }`,
+    `s: { program: queue, consumer: w, visibilityTimeout: 500ms }, w: { replicas: 2, serviceTime: 700ms, calls: db }, db: { ${store} }`,
     people(step(1000, 1)),
     `{ at: 2s, ${fault} }`,
   );
@@ -295,7 +298,7 @@ it.each(["raft", "primary-backup"])(
   "does not require the uncommitted updates of %s in a second store",
   (program) => {
     const [delivered] = judged(
-      `s: { work: 1ms, slots: 9, calls: [db, bank] }, db: { program: ${program}, nodes: 3 }, ${BANK}`,
+      `s: { serviceTime: 1ms, concurrency: 9, calls: [db, bank] }, db: { program: ${program}, nodes: 3 }, ${BANK}`,
       people(step(3000, 1)),
       "{ at: 2990ms, crash: db.followers }",
     );
@@ -328,9 +331,9 @@ it("counts the writes that a failover loses although another replica lags", () =
 
 it.each([9, 7])("finds a stale flush if the coalesced first write is %d and the last is 7", (first) => {
   const [, , inOrder] = judged(
-    `s: { program: cache, calls: bank, writes: behind, delay: 100ms, policy: { timeout: 5s } }, ${BANK}`,
+    `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 100ms, policy: { timeout: 5s } }, ${BANK}`,
     people(step(1000, first), step(1020, 1), step(2000, 2), step(2500, 7), step(15_000, 3, "other")),
-    "{ at: 2s, slow: [s, bank], add: 8s, for: 200ms }",
+    "{ at: 2s, slow-link: [s, bank], add: 8s, for: 200ms }",
   );
   expect(inOrder![0]).toBe("invalid");
 });
@@ -339,7 +342,7 @@ it("does not count coalesced writes as lost while a restarted store has yet to a
   const run = createRun(
     open(`lightcone: 1
 title: T
-services: { s: { program: cache, calls: db, writes: behind, delay: 1s }, db: { program: raft, nodes: 3 } }
+services: { s: { program: cache, calls: db, writePolicy: write-behind, flushInterval: 1s }, db: { program: raft, nodes: 3 } }
 clients: { p: { calls: s, rate: 20/s, keys: 3, mix: { write: 1 }, until: 5s } }
 faults: [{ at: 9s, crash: db, for: 900ms }]
 metrics: [lost-updates]
@@ -354,7 +357,7 @@ describe("a write that is in flight at the end and repeats a lost value", () => 
     const run = createRun(
       open(`lightcone: 1
 title: T
-services: { s: { program: cache, calls: bank, writes: behind, delay: 1s }, ${BANK} }
+services: { s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 1s }, ${BANK} }
 clients: { ${people(...steps)} }
 faults: [{ at: 1500ms, crash: s }]
 metrics: [updates-undelivered, lost-updates]
@@ -377,7 +380,7 @@ run: { until: 1700ms }`),
 
 it("does not take the last of two equal writes for the coalesced first one", () => {
   const [, , inOrder] = judged(
-    `s: { program: cache, calls: bank, writes: behind, delay: 150ms }, ${BANK}`,
+    `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 150ms }, ${BANK}`,
     people(step(1000, 7), step(1050, 1), step(2000, 7)),
   );
   expect(inOrder![0]).toBe("valid");
@@ -385,8 +388,8 @@ it("does not take the last of two equal writes for the coalesced first one", () 
 
 it("does not let a write-behind cache excuse a loss in a store that is not behind it", () => {
   const [delivered] = judged(
-    `s: { work: 1ms, calls: [cache, jobs] }, cache: { program: cache, calls: bank, writes: behind, delay: 5s }, ${BANK},
-  jobs: { program: queue, calls: w, acknowledges: before }, w: { work: 100ms, calls: audit }, audit: { program: single-node, nodes: 1 }`,
+    `s: { serviceTime: 1ms, calls: [cache, jobs] }, cache: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 5s }, ${BANK},
+  jobs: { program: queue, consumer: w, delivery: at-most-once }, w: { serviceTime: 100ms, calls: audit }, audit: { program: single-node, nodes: 1 }`,
     people(step(1000, 1), step(3000, 2)),
     "{ at: 1050ms, crash: w, for: 100ms }",
   );
@@ -395,7 +398,7 @@ it("does not let a write-behind cache excuse a loss in a store that is not behin
 
 it("does not take coalesced writes of one value for a possible loss", () => {
   const [delivered] = judged(
-    `s: { program: cache, calls: bank, writes: behind, delay: 1s }, ${BANK}`,
+    `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 1s }, ${BANK}`,
     people(step(1100, 1), step(1200, 2), step(1300, 1), step(1400, 3)),
   );
   expect(delivered![0]).toBe("valid");
@@ -403,7 +406,7 @@ it("does not take coalesced writes of one value for a possible loss", () => {
 
 it("does not let a deduplicated redelivery excuse the loss of a later write", () => {
   const [delivered] = judged(
-    `s: { program: queue, calls: w, lease: 500ms, durable: false }, w: { replicas: 2, work: 700ms, calls: db },
+    `s: { program: queue, consumer: w, visibilityTimeout: 500ms, durable: false }, w: { replicas: 2, serviceTime: 700ms, calls: db },
   db: { program: single-node, nodes: 1, options: { idempotency: 2s } }`,
     people(step(1000, 1), step(8000, 1)),
     "{ at: 8100ms, crash: [s, w], for: 100ms }",
@@ -413,7 +416,7 @@ it("does not let a deduplicated redelivery excuse the loss of a later write", ()
 
 it("does not let an indeterminate write hide the loss of an equal one", () => {
   const [delivered] = judged(
-    `s: { program: cache, calls: bank, writes: behind, delay: 1s }, ${BANK}`,
+    `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 1s }, ${BANK}`,
     people(step(1000, 1), step(5000, 1)),
     "{ at: 1500ms, crash: s, for: 100ms }, { at: 4s, cut: [s, c] }",
   );
@@ -424,8 +427,8 @@ it.each(["", ", options: { idempotency: 1h }"])(
   "finds the write that a cache replaces with a redelivered older one%s",
   (options) => {
     const [delivered] = judged(
-      `s: { program: queue, calls: w, lease: 500ms, prefetch: 5 }, w: { work: 1ms, slots: 5, calls: cache },
-  cache: { program: cache, calls: db, writes: behind, delay: 400ms }, db: { program: single-node, nodes: 1${options} }`,
+      `s: { program: queue, consumer: w, visibilityTimeout: 500ms, prefetch: 5 }, w: { serviceTime: 1ms, concurrency: 5, calls: cache },
+  cache: { program: cache, calls: db, writePolicy: write-behind, flushInterval: 400ms }, db: { program: single-node, nodes: 1${options} }`,
       people(step(1000, 1), step(1450, 2)),
       "{ at: 990ms, cut: [w, s], for: 100ms }",
     );
@@ -438,7 +441,7 @@ it.each([
   [1, ["valid", "it holds for s, view"]],
 ])("compares the effect of a compare-and-set if another client writes %d to one store", (value, expected) => {
   const [delivered] = judged(
-    "s: { program: single-node, nodes: 1, options: { publishes: view } }, view: { program: single-node, nodes: 1 }",
+    "s: { program: single-node, nodes: 1, options: { cdc: view } }, view: { program: single-node, nodes: 1 }",
     `${people(step(1000, 1), "{ at: 3s, client: c, cas: [k, 1, 2] }")},
   other: { calls: view, nodes: [d], script: [{ at: 2s, client: d, write: [k, ${value}] }] }`,
   );
@@ -447,8 +450,8 @@ it.each([
 
 it("treats a message that is blocked at a full queue as pending, although its sender has given up", () => {
   const [delivered] = judged(
-    `s: { program: queue, calls: w, acknowledges: before }, w: { work: 1ms, slots: 9, calls: full },
-  full: { program: queue, calls: bank, room: 1, overflow: wait, delay: 1h }, ${BANK}`,
+    `s: { program: queue, consumer: w, delivery: at-most-once }, w: { serviceTime: 1ms, concurrency: 9, calls: full },
+  full: { program: queue, consumer: bank, maxLength: 1, overflow: block, deliveryDelay: 1h }, ${BANK}`,
     people(step(1000, 1), step(2000, 2), step(3000, 3)),
   );
   expect(delivered).toEqual(["valid", "it holds for bank; 3 updates not delivered yet"]);
@@ -458,9 +461,9 @@ it.each(["[bank, full, slow]", "[bank, [full, slow]]"])(
   "finds a loss behind one of the calls %s while another is in progress",
   (calls) => {
     const [delivered] = judged(
-      `s: { work: 1ms, slots: 9, calls: ${calls}, policy: { timeout: 1h } }, ${BANK},
-  full: { program: queue, calls: u, room: 1, overflow: drop-newest, delay: 2s }, u: { program: single-node, nodes: 1 },
-  slow: { work: 1min, slots: 9, calls: v }, v: { program: single-node, nodes: 1 }`,
+      `s: { serviceTime: 1ms, concurrency: 9, calls: ${calls}, policy: { timeout: 1h } }, ${BANK},
+  full: { program: queue, consumer: u, maxLength: 1, overflow: drop-newest, deliveryDelay: 2s }, u: { program: single-node, nodes: 1 },
+  slow-link: { serviceTime: 1min, concurrency: 9, calls: v }, v: { program: single-node, nodes: 1 }`,
       people(step(1000, 1), step(2000, 2)).replace("calls: s", "calls: s, retry: false"),
     );
     expect(delivered).toEqual(["invalid", "write k 2 (at 2 s) lost in u"]);
@@ -469,7 +472,7 @@ it.each(["[bank, full, slow]", "[bank, [full, slow]]"])(
 
 it("finds a compare-and-set that fails in its first store and succeeds in the next", () => {
   const [delivered] = judged(
-    "s: { program: single-node, nodes: 1, options: { publishes: view } }, view: { program: single-node, nodes: 1 }",
+    "s: { program: single-node, nodes: 1, options: { cdc: view } }, view: { program: single-node, nodes: 1 }",
     `${people("{ at: 3s, client: c, cas: [k, 1, 2] }")},
   other: { calls: view, nodes: [d], script: [{ at: 2s, client: d, write: [k, 1] }] }`,
   );
@@ -477,10 +480,10 @@ it("finds a compare-and-set that fails in its first store and succeeds in the ne
 });
 
 it.each([
-  ["a service", "s: { work: 1ms, calls: [first, bank] }"],
+  ["a service", "s: { serviceTime: 1ms, calls: [first, bank] }"],
   [
     "a service behind a queue",
-    "s: { program: queue, calls: w, acknowledges: before }, w: { work: 1ms, calls: [first, bank] }",
+    "s: { program: queue, consumer: w, delivery: at-most-once }, w: { serviceTime: 1ms, calls: [first, bank] }",
   ],
 ])(
   "does not require a compare-and-set in a second store if %s stops after it fails in the first",
@@ -496,16 +499,16 @@ it.each([
 describe("an update that a service holds behind an at-most-once queue", () => {
   const behindQueue = (services: string, faults = "") =>
     judged(
-      `s: { program: queue, calls: w, acknowledges: before }, ${services}, ${BANK}`,
+      `s: { program: queue, consumer: w, delivery: at-most-once }, ${services}, ${BANK}`,
       people(step(1000, 1)),
       faults,
     )[0];
   const LOST = ["invalid", "write k 1 (at 1 s) lost in bank"];
-  const DROPPING = "lossy: { program: queue, calls: bank, delay: 2s, durable: false }";
+  const DROPPING = "packet-loss: { program: queue, consumer: bank, deliveryDelay: 2s, durable: false }";
 
   it("is pending while the call is retried", () => {
     const worker =
-      "w: { work: 1ms, calls: bank, policy: { timeout: 1s, retry: { attempts: 50, wait: 1s } } }";
+      "w: { serviceTime: 1ms, calls: bank, policy: { timeout: 1s, retry: { maxAttempts: 50, initialBackoff: 1s } } }";
     expect(behindQueue(worker, "{ at: 500ms, cut: [w, bank] }")).toEqual([
       "valid",
       "it holds for bank; 1 update not delivered yet",
@@ -518,7 +521,7 @@ describe("an update that a service holds behind an at-most-once queue", () => {
   ])("is lost if only reads can reach the store through the rest of %s", (calls, slowCalls) => {
     expect(
       behindQueue(
-        `w: { work: 1ms, calls: ${calls}, policy: { timeout: 1h } }, ${DROPPING}, slow: { work: 1h, ${slowCalls} }`,
+        `w: { serviceTime: 1ms, calls: ${calls}, policy: { timeout: 1h } }, ${DROPPING}, slow-link: { serviceTime: 1h, ${slowCalls} }`,
         "{ at: 2s, crash: lossy, for: 1s }",
       ),
     ).toEqual(LOST);
@@ -526,8 +529,10 @@ describe("an update that a service holds behind an at-most-once queue", () => {
 
   it("is lost if the request has failed before the call to the store, while a parallel call continues", () => {
     const worker =
-      "w: { work: 1ms, calls: [[{ to: down, policy: { timeout: 1s } }, slow], bank], policy: { timeout: 1h } }";
-    expect(behindQueue(`${worker}, down: { work: 1h }, slow: { work: 1h }`)).toEqual(LOST);
+      "w: { serviceTime: 1ms, calls: [[{ to: down, policy: { timeout: 1s } }, slow], bank], policy: { timeout: 1h } }";
+    expect(
+      behindQueue(`${worker}, initiallyDown: { serviceTime: 1h }, slow-link: { serviceTime: 1h }`),
+    ).toEqual(LOST);
   });
 });
 
@@ -535,7 +540,7 @@ it.each(["100ms", "1s"])(
   "finds the write that a client's retry replaces in a cache with a delay of %s",
   (delay) => {
     const [delivered] = judged(
-      `s: { program: cache, calls: bank, writes: behind, delay: ${delay} }, bank: { program: single-node, nodes: 1, options: { idempotency: 1h } }`,
+      `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: ${delay} }, bank: { program: single-node, nodes: 1, options: { idempotency: 1h } }`,
       `people: { calls: s, nodes: [c, d], script: [${step(1000, 1)}, { at: 1450ms, client: d, write: [k, 2] }] }`,
       "{ at: 990ms, cut: [s, c], for: 100ms }",
     );
@@ -546,9 +551,9 @@ it.each(["100ms", "1s"])(
 it("finds an old write that overwrites the replacement of a newer, coalesced write", () => {
   // The cache receives the writes in the order 3, 2, 1. Write 2 is concurrent with the others, and replaces write 3.
   const [delivered, , inOrder] = judged(
-    `s: { program: queue, calls: cache, lease: 5s, prefetch: 9 }, cache: { program: cache, calls: bank, writes: behind, delay: 2s }, ${BANK}`,
+    `s: { program: queue, consumer: cache, visibilityTimeout: 5s, prefetch: 9 }, cache: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 2s }, ${BANK}`,
     `people: { calls: s, nodes: [c, d], timeout: 9s, deadline: 9s, script: [${step(1000, 1)}, { at: 900ms, client: d, write: [k, 2] }, ${step(1200, 3)}] }`,
-    "{ at: 990ms, cut: [s, cache], for: 100ms }, { at: 800ms, slow: [d, s], add: 1s, for: 200ms }",
+    "{ at: 990ms, cut: [s, cache], for: 100ms }, { at: 800ms, slow-link: [d, s], add: 1s, for: 200ms }",
   );
   expect([delivered![0], inOrder]).toEqual([
     "valid",
@@ -558,7 +563,7 @@ it("finds an old write that overwrites the replacement of a newer, coalesced wri
 
 it("follows replacements through two caches if the second one also has clients of its own", () => {
   const [delivered] = judged(
-    `s: { program: cache, calls: second, writes: behind, delay: 500ms }, second: { program: cache, calls: bank, writes: behind, delay: 5s }, ${BANK}`,
+    `s: { program: cache, calls: second, writePolicy: write-behind, flushInterval: 500ms }, second: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 5s }, ${BANK}`,
     `${people(step(1000, 1), step(1100, 2), step(2000, 3))},
   other: { calls: second, nodes: [d], script: [{ at: 500ms, client: d, write: [j, 1] }] }`,
   );
@@ -568,16 +573,16 @@ it("follows replacements through two caches if the second one also has clients o
 it("finds a write that an older one replaces by way of a concurrent one", () => {
   // The cache receives the writes in the order 3, 2, 1, and flushes only the last. Write 2 is concurrent with the others.
   const [delivered] = judged(
-    `s: { program: queue, calls: cache, lease: 5s, prefetch: 9 }, cache: { program: cache, calls: bank, writes: behind, delay: 9s }, ${BANK}`,
+    `s: { program: queue, consumer: cache, visibilityTimeout: 5s, prefetch: 9 }, cache: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 9s }, ${BANK}`,
     `people: { calls: s, nodes: [c, d], timeout: 9s, deadline: 9s, script: [${step(1000, 1)}, { at: 900ms, client: d, write: [k, 2] }, ${step(1200, 3)}] }`,
-    "{ at: 990ms, cut: [s, cache], for: 100ms }, { at: 800ms, slow: [d, s], add: 1s, for: 200ms }",
+    "{ at: 990ms, cut: [s, cache], for: 100ms }, { at: 800ms, slow-link: [d, s], add: 1s, for: 200ms }",
   );
   expect(delivered).toEqual(["invalid", "write k 3 (at 1.2 s) lost in bank"]);
 });
 
 it("treats a replaced write as pending while the cache still retries its flush", () => {
   const [delivered] = judged(
-    `s: { program: cache, calls: bank, writes: behind, delay: 100ms, policy: { timeout: 1s, retry: { attempts: 50, wait: 1s } } }, ${BANK}`,
+    `s: { program: cache, calls: bank, writePolicy: write-behind, flushInterval: 100ms, policy: { timeout: 1s, retry: { maxAttempts: 50, initialBackoff: 1s } } }, ${BANK}`,
     `people: { calls: s, nodes: [c, d], timeout: 2s, deadline: 9s, script: [${step(1000, 1)}, { at: 2s, client: d, write: [k, 2] }] }`,
     "{ at: 990ms, cut: [s, c], for: 100ms }, { at: 1500ms, cut: [s, bank] }",
   );
@@ -598,10 +603,11 @@ it.each([
 });
 
 describe("a request that arrives after a later one of the restarted caller", () => {
-  const FAULTS = "{ at: 990ms, slow: [api, db], add: 2s, for: 30ms }, { at: 1050ms, crash: api, for: 100ms }";
+  const FAULTS =
+    "{ at: 990ms, slow-link: [api, db], add: 2s, for: 30ms }, { at: 1050ms, crash: api, for: 100ms }";
   const verdicts = (queue: string, store: string) =>
     judged(
-      `s: { program: queue, calls: api, lease: 300ms${queue} }, api: { work: 1ms, calls: db, policy: { timeout: 100ms } }, db: { ${store} }`,
+      `s: { program: queue, consumer: api, visibilityTimeout: 300ms${queue} }, api: { serviceTime: 1ms, calls: db, policy: { timeout: 100ms } }, db: { ${store} }`,
       people(step(1000, 1), step(2500, 2)),
       FAULTS,
     ).map(([verdict]) => verdict);
@@ -610,7 +616,7 @@ describe("a request that arrives after a later one of the restarted caller", () 
     "has no effect in { %s }",
     (store) => {
       expect(verdicts("", store)).toEqual(["valid", "valid", "valid"]);
-      expect(verdicts(", acknowledges: before", store)[0]).toBe("invalid");
+      expect(verdicts(", delivery: at-most-once", store)[0]).toBe("invalid");
     },
   );
 
@@ -618,7 +624,7 @@ describe("a request that arrives after a later one of the restarted caller", () 
     const run = createRun(
       open(`lightcone: 1
 title: T
-services: { s: { program: queue, calls: api, acknowledges: before, lease: 300ms }, api: { work: 1ms, calls: bank }, ${BANK} }
+services: { s: { program: queue, consumer: api, delivery: at-most-once, visibilityTimeout: 300ms }, api: { serviceTime: 1ms, calls: bank }, ${BANK} }
 clients: { ${people(step(1000, 1), step(2500, 2, "other"))} }
 faults: [${FAULTS.replace("db", "bank")}]
 metrics: [lost-updates]
@@ -635,7 +641,7 @@ run: { until: 20s }`),
     ["was applied before a restart of the store", ", { at: 2700ms, crash: db, for: 100ms }"],
   ])("does not use up its idempotency key if the later one %s", (_, fault) => {
     const [delivered] = judged(
-      `s: { program: queue, calls: api, lease: 5s, prefetch: 9 }, api: { work: 1ms, calls: db }, db: { program: single-node, nodes: 1, options: { idempotency: 1h } }`,
+      `s: { program: queue, consumer: api, visibilityTimeout: 5s, prefetch: 9 }, api: { serviceTime: 1ms, calls: db }, db: { program: single-node, nodes: 1, options: { idempotency: 1h } }`,
       people(step(1000, 1), step(2500, 2)),
       FAULTS + fault,
     );
@@ -649,7 +655,7 @@ run: { until: 20s }`),
 
 it("does not count a failed compare-and-set as lost while a queue will redeliver it", () => {
   const [delivered] = judged(
-    `s: { program: single-node, nodes: 1, options: { publishes: q } }, q: { program: queue, calls: bank, pause: 1h }, ${BANK}`,
+    `s: { program: single-node, nodes: 1, options: { cdc: q } }, q: { program: queue, consumer: bank, redeliveryDelay: 1h }, ${BANK}`,
     `${people(step(1000, 1), "{ at: 3s, client: c, cas: [k, 1, 2] }")},
   other: { calls: bank, nodes: [d], script: [{ at: 2s, client: d, write: [k, 9] }] }`,
   );
@@ -661,9 +667,9 @@ it("treats a message as pending while a heartbeat response that causes its redel
     resultOf(
       open(`lightcone: 1
 title: T
-services: { s: { program: stream, partitions: 1, groups: { g: { calls: api, commit: before } } }, api: { work: 5ms, calls: bank }, ${BANK} }
+services: { s: { program: stream, partitions: 1, consumerGroups: { g: { consumer: api, commit: before } } }, api: { serviceTime: 5ms, calls: bank }, ${BANK} }
 clients: { ${people(step(3200, 1))} }
-faults: [{ at: 2700ms, crash: api, for: 100ms }, { at: 2900ms, slow: [api, s], add: 900ms, for: 200ms }, { at: 3400ms, crash: api, for: 100ms }]
+faults: [{ at: 2700ms, crash: api, for: 100ms }, { at: 2900ms, slow-link: [api, s], add: 900ms, for: 200ms }, { at: 3400ms, crash: api, for: 100ms }]
 metrics: [updates-undelivered]
 run: { until: ${until} }`),
     ).metrics["updates-undelivered"];
@@ -672,8 +678,8 @@ run: { until: ${until} }`),
 
 it("finds a compare-and-set that one branch loses while it fails in another", () => {
   const [delivered] = judged(
-    `s: { work: 1ms, calls: [a, b] }, a: { program: queue, calls: audit, deliveries: 2 }, audit: { program: single-node, nodes: 1 },
-  b: { program: queue, calls: w, acknowledges: before }, w: { work: 1s, calls: bank }, ${BANK}`,
+    `s: { serviceTime: 1ms, calls: [a, b] }, a: { program: queue, consumer: audit, maxDeliveries: 2 }, audit: { program: single-node, nodes: 1 },
+  b: { program: queue, consumer: w, delivery: at-most-once }, w: { serviceTime: 1s, calls: bank }, ${BANK}`,
     people("{ at: 3s, client: c, cas: [k, 1, 2] }"),
     "{ at: 3500ms, crash: w, for: 1s }",
   );
@@ -688,9 +694,9 @@ it.each([
   "excuses a failed compare-and-set only in the stores that the skipped calls of %s write to",
   (calls, verdict) => {
     const [delivered] = judged(
-      `s: { work: 1ms, calls: [a, b] }, a: { program: queue, calls: v, acknowledges: before }, v: { work: 1ms, calls: ${calls} },
+      `s: { serviceTime: 1ms, calls: [a, b] }, a: { program: queue, consumer: v, delivery: at-most-once }, v: { serviceTime: 1ms, calls: ${calls} },
   audit: { program: single-node, nodes: 1 }, other: { program: single-node, nodes: 1 }, ${BANK},
-  b: { program: queue, calls: w, acknowledges: before }, w: { work: 1s, calls: bank }`,
+  b: { program: queue, consumer: w, delivery: at-most-once }, w: { serviceTime: 1s, calls: bank }`,
       people("{ at: 3s, client: c, cas: [k, 1, 2] }"),
       "{ at: 3500ms, crash: w, for: 1s }",
     );
@@ -704,7 +710,7 @@ it.each(["single-node, nodes: 1", "multi-paxos, nodes: 3"])(
     const { metrics } = resultOf(
       open(`lightcone: 1
 title: T
-services: { s: { program: queue, calls: db, acknowledges: before }, db: { program: ${store} } }
+services: { s: { program: queue, consumer: db, delivery: at-most-once }, db: { program: ${store} } }
 clients: { ${people(step(2000, 7), "{ at: 3s, client: c, cas: [k, 1, 2] }")} }
 metrics: [lost-updates]
 run: { until: 10s }`),
@@ -717,9 +723,9 @@ it("counts one deletion that is retried three times as one duplicated update", (
   const run = createRun(
     open(`lightcone: 1
 title: T
-services: { s: { work: 1ms, calls: bank }, ${BANK} }
+services: { s: { serviceTime: 1ms, calls: bank }, ${BANK} }
 network: { latency: 1ms }
-clients: { p: { calls: s, nodes: 1, think: 1s, operations: 10, keys: 1, mix: { delete: 1 } } }
+clients: { p: { calls: s, count: 1, thinkTime: 1s, maxOperations: 10, keys: 1, mix: { delete: 1 } } }
 faults: [{ at: 3.5s, cut: [s1, p1], for: 2s }]
 metrics: [updates-duplicated]
 run: { until: 20s }`),
@@ -732,7 +738,7 @@ it("does not count the equal deletions of an unconnected system as discarded", (
   const run = createRun(
     open(`lightcone: 1
 title: T
-services: { ${BANK}, q: { program: queue, calls: db, room: 1, overflow: drop-newest }, db: { program: single-node, nodes: 1 } }
+services: { ${BANK}, q: { program: queue, consumer: db, maxLength: 1, overflow: drop-newest }, db: { program: single-node, nodes: 1 } }
 clients:
   p: { calls: bank, rate: 100/s, keys: 1, mix: { delete: 1 }, until: 8s }
   r: { calls: q, rate: 10/s, keys: 1, mix: { delete: 1 }, until: 8s }
@@ -750,7 +756,7 @@ it.each([
   ["the clients only read", "{ at: 1s, client: c, read: k }", ""],
   ["no write arrives", step(1000, 1), "{ at: 0s, cut: [c, s] }"],
 ])("has nothing to check if %s", (_, operation, faults) => {
-  expect(judged(`s: { work: 1ms, calls: bank }, ${BANK}`, people(operation), faults)).toEqual(
+  expect(judged(`s: { serviceTime: 1ms, calls: bank }, ${BANK}`, people(operation), faults)).toEqual(
     CHECKS.map(() => ["inapplicable", "no update was acknowledged or applied"]),
   );
 });

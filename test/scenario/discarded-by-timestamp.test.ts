@@ -8,8 +8,8 @@ function outcome(store: string, first: string, second: string, faults: string) {
 title: T
 services: { db: { nodes: 3, ${store} } }
 clients:
-  a: { calls: db, nodes: [c], target: db2, script: [${first}] }
-  b: { calls: db, nodes: [d], target: leader-hint, script: [${second}] }
+  a: { calls: db, count: [c], target: db2, script: [${first}] }
+  b: { calls: db, count: [d], target: leader-hint, script: [${second}] }
 faults: [${faults}]
 metrics: [discarded-writes]
 run: { until: 20s }`),
@@ -60,9 +60,9 @@ describe.each(["program: quorum, options: { w: 1 }", "program: multi-leader"])(
       );
 
     it("is missing if the replica's disk loses it", () => {
-      expect(lostWith("{ at: 500ms, disk-lose: db2, for: 2s }, { at: 2s, crash: db2, for: 1s }")).toContain(
-        "missing from the final state",
-      );
+      expect(
+        lostWith("{ at: 500ms, disk-lose-writes: db2, for: 2s }, { at: 2s, crash: db2, for: 1s }"),
+      ).toContain("missing from the final state");
     });
 
     it("is not discarded if the replica restarts with it", () => {
@@ -80,8 +80,8 @@ it("does not count a write as discarded while a queue may still redeliver it", (
     resultOf(
       open(`lightcone: 1
 title: T
-services: { q: { program: queue, calls: db, lease: 1min }, db: { nodes: 3, ${QUORUM} } }
-clients: { p: { calls: q, nodes: [c], script: [${write("c", 1, 1)}, ${write("c", 2, 2)}] } }
+services: { q: { program: queue, consumer: db, visibilityTimeout: 1min }, db: { nodes: 3, ${QUORUM} } }
+clients: { p: { calls: q, count: [c], script: [${write("c", 1, 1)}, ${write("c", 2, 2)}] } }
 faults: [{ at: 1500ms, clock-step: db, by: -5s }, ${faults}]
 metrics: [discarded-writes]
 run: { until: 3s }`),
@@ -97,19 +97,20 @@ describe.each(["quorum, nodes: 3", "multi-leader, nodes: 2", "single-node, nodes
         open(`lightcone: 1
 title: T
 network: { latency: 1ms }
-services: { ${queue} m: { program: cache, calls: db, writes: behind, delay: 510ms }, db: { program: ${store} }, idle: { program: quorum, nodes: 3 } }
+services: { ${queue} m: { program: cache, calls: db, writePolicy: write-behind, flushInterval: 510ms }, db: { program: ${store} }, idle: { program: quorum, nodes: 3 } }
 clients:
-  p: { calls: ${calls}, nodes: [c, d], script: [${script}] }
-  r: { calls: idle, nodes: [e], script: [{ at: 1s, client: e, read: k }] }
+  p: { calls: ${calls}, count: [c, d], script: [${script}] }
+  r: { calls: idle, count: [e], script: [{ at: 1s, client: e, read: k }] }
 faults: [${faults}]
 metrics: [discarded-writes]
 run: { until: 20s }`),
       ).metrics["discarded-writes"];
 
     it("does not discard a write that was already being flushed when a duplicate replaced it", () => {
-      const queue = "q: { program: queue, calls: m, lease: 1500ms, prefetch: 9 },";
+      const queue = "q: { program: queue, consumer: m, visibilityTimeout: 1500ms, prefetch: 9 },";
       const script = [write("c", 1, 1), write("c", 1.8, 2), write("c", 8, 3)].join(", ");
-      const faults = "{ at: 990ms, cut: [m, q], for: 100ms }, { at: 2s, slow: [db, m], add: 300ms, for: 1s }";
+      const faults =
+        "{ at: 990ms, cut: [m, q], for: 100ms }, { at: 2s, slow-link: [db, m], add: 300ms, for: 1s }";
       expect(discardedBy(queue, "q", script, faults)).toBe(0);
     });
 
@@ -124,8 +125,8 @@ it("does not count a write as discarded while it is queued for a last-write-wins
   const { metrics } = resultOf(
     open(`lightcone: 1
 title: T
-services: { q: { program: queue, calls: db, delay: 1h }, db: { program: quorum, nodes: 3 } }
-clients: { p: { calls: q, nodes: [c], script: [${write("c", 1, 1)}] } }
+services: { q: { program: queue, consumer: db, deliveryDelay: 1h }, db: { program: quorum, nodes: 3 } }
+clients: { p: { calls: q, count: [c], script: [${write("c", 1, 1)}] } }
 metrics: [discarded-writes]
 run: { until: 3s }`),
   );

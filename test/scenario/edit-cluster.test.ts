@@ -154,7 +154,7 @@ const flat = Object.keys(services).filter((name) => services[name]!.isFlat === t
 
 it.each(flat)("a %s has a node more, and its own key for it", (program) => {
   const text = doc(
-    `services:\n  s: { program: ${program}${program === "service" ? "" : ", calls: t"} }\n  t: { slots: 2 }\nclients:\n  people: { calls: s, rate: 1/s }\n  others: { calls: t, rate: 1/s }\n`,
+    `services:\n  s: { program: ${program}${program === "service" ? "" : ", calls: t"} }\n  t: { concurrency: 2 }\nclients:\n  people: { calls: s, rate: 1/s }\n  others: { calls: t, rate: 1/s }\n`,
   );
   expect(open(done(addNode(text, "f.yaml", "s"))).replicas).toEqual(["s1", "s2", "t1"]);
   expect(open(done(addNode(text, "f.yaml", "t"))).replicas).toEqual(["s1", "t1", "t2"]);

@@ -8,7 +8,7 @@ clients:
     rate: 200/s
     calls: orders
 services:
-  orders: { slots: 16, calls: [stock, store] }
+  orders: { concurrency: 16, calls: [stock, store] }
   stock: {}
   store: { program: raft }
 faults:
@@ -39,7 +39,7 @@ describe("a document's text follows its data", () => {
       text.replace("calls: orders\n", "calls: orders\n    policy: { timeout: 1s }\n"),
     );
     expect(edited((data) => setAt(data, ["services", "mail"], { slots: 4 }))).toBe(
-      text.replace("program: raft }\n", "program: raft }\n  mail: { slots: 4 }\n"),
+      text.replace("program: raft }\n", "program: raft }\n  mail: { concurrency: 4 }\n"),
     );
   });
   it("in lists", () => {
@@ -67,7 +67,9 @@ describe("a document's text follows its data", () => {
     expect(renamed).toBe(text.replace("people:", "visitors:"));
   });
   it("not where that would need another layout", () => {
-    const aliased = text.replace("stock: {}", "stock: &a { slots: 1 }").replace("{ program: raft }", "*a");
+    const aliased = text
+      .replace("stock: {}", "stock: &a { concurrency: 1 }")
+      .replace("{ program: raft }", "*a");
     expect(edited((data) => setAt(data, ["services", "stock", "slots"], 2), aliased)).toContain(
       "edit it as text",
     );

@@ -31,7 +31,7 @@ function problemOf(edited: Edited): string {
 function planOf(text: string): string[] {
   const scenario = open(text);
   return plannedFaults(scenario, scenario.seed).map(
-    ({ atUs, text: words, muted }) => `${atUs / 1e6} ${words}${muted ? " muted" : ""}`,
+    ({ atUs, text: words, disabled }) => `${atUs / 1e6} ${words}${disabled ? " muted" : ""}`,
   );
 }
 
@@ -90,7 +90,7 @@ describe.each(LAYOUTS)("a plan in %s", (_name, faults) => {
     ["{ crash: n2, for: 2s }", "crash n2 for 2s"],
     ["restart: n1", "restart n1"],
     ["partition: [[n1, leader], [rest]]\nfor: 4ms", "partition n1 leader | rest for 4ms"],
-    ["{ slow: all, factor: 3, add: 2ms, for: 1s }", "slow all to all ×3 +2ms for 1s"],
+    ["{ slow-link: all, factor: 3, add: 2ms, for: 1s }", "slow all to all ×3 +2ms for 1s"],
   ])("has each fault replaced by %s, its time and muting kept", (yaml, words) => {
     [0, 1, 2].forEach((index) => {
       const after = textOf(replaceFault(before, "f", index, yaml));
@@ -146,13 +146,15 @@ describe("a fault that is edited", () => {
     expect(textOf(replaceFault(before, "f", 0, "{ for: 2s, pause: n2 }"))).toBe(
       before.replace("crash: n1", "pause: n2"),
     );
-    expect(textOf(replaceFault(before, "f", 1, "{ slow: [n1, n2], factor: 2 }"))).toBe(
+    expect(textOf(replaceFault(before, "f", 1, "{ slow-link: [n1, n2], factor: 2 }"))).toBe(
       before.replace("cut:", "slow:").replace("for: 1s #", "factor: 2 #"),
     );
-    expect(textOf(replaceFault(before, "f", 1, "{ slow: [n1, n2], factor: 2, add: 1ms, for: 1s }"))).toBe(
-      before.replace("cut:", "slow:").replace("# long\n", "# long\n    factor: 2\n    add: 1ms\n"),
+    expect(
+      textOf(replaceFault(before, "f", 1, "{ slow-link: [n1, n2], factor: 2, add: 1ms, for: 1s }")),
+    ).toBe(before.replace("cut:", "slow:").replace("# long\n", "# long\n    factor: 2\n    add: 1ms\n"));
+    expect(textOf(replaceFault(before, "f", 0, "{ at: 9s, disabled: true, crash: n1, for: 2s }"))).toBe(
+      before,
     );
-    expect(textOf(replaceFault(before, "f", 0, "{ at: 9s, muted: true, crash: n1, for: 2s }"))).toBe(before);
   });
 
   it("goes where it is an alias, from every layout", () => {
@@ -286,9 +288,9 @@ describe("an entry in one line", () => {
 
 describe("what a timeline marks", () => {
   it("is the document's faults with their entries, then what nobody wrote", () => {
-    const scenario = open(`${HEAD.replace("raft", "raft, nodes: 3, down: [n3]")}faults:
+    const scenario = open(`${HEAD.replace("raft", "raft, nodes: 3, initiallyDown: [n3]")}faults:
   - { at: 1s, every: 4s, cut: { from: n1, to: [n2] }, for: 1ms }
-  - { at: "uniform(1s, 2s)", crash: leader, muted: true }
+  - { at: "uniform(1s, 2s)", crash: leader, disabled: true }
 nemesis: { kinds: [pause-leader], every: 2s, for: 1s, until: 3s }
 `);
     const marks = plannedFaults(scenario, "7");
@@ -312,7 +314,7 @@ nemesis: { kinds: [pause-leader], every: 2s, for: 1s, until: 3s }
   });
 
   it("names entries as they stand after settings, each to be put back as it was", () => {
-    const scenario = open(`${HEAD}faults: [{ at: 1s, lossy: all, probability: 50% }]\n`, [
+    const scenario = open(`${HEAD}faults: [{ at: 1s, packet-loss: all, probability: 50% }]\n`, [
       ["faults[0].probability", "10%"],
     ]);
     const [mark] = plannedFaults(scenario, "1");

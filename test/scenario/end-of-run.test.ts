@@ -16,7 +16,7 @@ const verdicts = ({ claims }: RunResult): string[] => claims.map(({ verdict }) =
 
 describe.each([undefined, "least"] as const)("claims with requests in flight, record: %s", (record) => {
   const paused = (at: string): string => `
-services: { api: { slots: 100, work: 1ms } }
+services: { api: { concurrency: 100, serviceTime: 1ms } }
 clients: { users: { calls: api, rate: 100/s, mix: { read: 100 }, policy: {} } }
 network: { latency: 1ms }
 faults: [{ at: ${at}, pause: api }]
@@ -92,8 +92,8 @@ run: { until: 4s }`;
 describe("the summary of a run with a queue", () => {
   const services = `
 services:
-  orders: { program: queue, calls: worker, back: front }
-  worker: { work: 1ms, calls: store }
+  orders: { program: queue, consumer: worker, requeue: head }
+  worker: { serviceTime: 1ms, calls: store }
   store: { program: single-node, nodes: 1 }
 network: { latency: 1ms }`;
 
@@ -102,7 +102,7 @@ network: { latency: 1ms }`;
     (checks) => {
       const writes = [1, 2, 3].map((value) => `{ at: ${value + 1}00ms, client: c, write: [k2, ${value}] }`);
       const { summary } = run(`${services}
-clients: { users: { calls: orders, nodes: [c], script: [{ at: 100ms, client: c, cas: [k1, 999, 1] }, ${writes.join(", ")}] } }
+clients: { users: { calls: orders, count: [c], script: [{ at: 100ms, client: c, cas: [k1, 999, 1] }, ${writes.join(", ")}] } }
 checks: ${checks}
 run: { until: 3s }`);
       expect(summary).toMatchObject({ status: "degraded", title: "3 updates undelivered" });
@@ -112,7 +112,7 @@ run: { until: 3s }`);
   it("does not say that a permanently slower consumer has recovered", () => {
     const { summary } = run(`${services}
 clients: { users: { calls: orders, rate: 3/s, mix: { write: 100 } } }
-faults: [{ at: 10s, change: worker, to: { work: 40ms } }]
+faults: [{ at: 10s, reconfigure: worker, to: { serviceTime: 40ms } }]
 run: { until: 40s }`);
     expect(summary.title).toBe("Keeping up");
     expect(summary.detail).toBe("the fault or change persists");
@@ -124,7 +124,7 @@ it.each([
   ["", /^no fault took effect$/],
 ])("explains a missing time to detect with %j", (faults, reason) => {
   const { whyUnknown } = run(`
-services: { s: { work: 1ms } }
+services: { s: { serviceTime: 1ms } }
 clients: { c: { calls: s, rate: 10/s, policy: { timeout: 100ms } } }
 ${faults}
 metrics: [time-to-detect 1h]
@@ -134,7 +134,7 @@ run: { until: 8s }`);
 
 it("says that an immediate recovery does not cover the failures during a burst", () => {
   const { summary } = run(`
-services: { api: { slots: 100, work: 1ms, limit: { rate: 100/s, by: bucket } } }
+services: { api: { concurrency: 100, serviceTime: 1ms, rateLimit: { rate: 100/s, algorithm: token-bucket } } }
 clients: { robot: { calls: api, rate: [[0s, 5/s], [2s, 5/s], [2s, 1000/s], [3s, 1000/s], [3s, 5/s]], mix: { read: 100 }, policy: {} } }
 run: { until: 8s }`);
   expect(summary.title).toBe("Recovered immediately");

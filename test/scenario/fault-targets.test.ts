@@ -17,9 +17,9 @@ it.each([
   ["[edge1, edge3]", [true, false, true]],
 ])("drains every backend in about: %s", (about, isIdle) => {
   const { metrics } =
-    run(`services: { lb: { program: balancer, calls: edge }, edge: { replicas: 3, work: 1ms } }
+    run(`services: { lb: { program: load-balancer, calls: edge }, edge: { replicas: 3, serviceTime: 1ms } }
 clients: { c: { calls: lb, rate: 50/s } }
-faults: [{ at: 1s, ask: lb, to: drain, about: ${about} }]
+faults: [{ at: 1s, admin: lb, command: drain, target: ${about} }]
 run: { until: 3s }
 metrics: [requests of edge1 from 2s, requests of edge2 from 2s, requests of edge3 from 2s]`);
   expect(Object.values(metrics).map((count) => count === 0)).toEqual(isIdle);
@@ -33,14 +33,14 @@ it.each([
 ])("rejects %s %s about %s", (program, command, about, problem) => {
   const scenario = parse(`services: { db: { program: ${program}, nodes: 3 } }
 clients: { c: { calls: db, rate: 1/s } }
-faults: [{ at: 1s, ask: db1, to: ${command}, about: ${about} }]
+faults: [{ at: 1s, admin: db1, command: ${command}, target: ${about} }]
 run: { until: 2s }`);
   expect(!scenario.ok && scenario.error[0]!.problem).toContain(problem);
 });
 
 it("fires the timer of every named node", () => {
   const scenario = parse(`cluster: { program: raft, nodes: 3 }
-faults: [{ at: 1ms, fire: [n1, n3], timer: election }]
+faults: [{ at: 1ms, fire-timer: [n1, n3], timer: election }]
 run: { until: 1001us }`);
   if (!scenario.ok) throw new Error(JSON.stringify(scenario.error));
   const simulation = createRun(scenario.value);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { open, resultOf } from "./open.ts";
 
 const STORE = "{ program: single-node, nodes: 1 }";
-const outbox = (to: string): string => `{ program: single-node, nodes: 1, options: { publishes: ${to} } }`;
+const outbox = (to: string): string => `{ program: single-node, nodes: 1, options: { cdc: ${to} } }`;
 const DIRECT = `d: ${outbox("v")}, v: ${STORE}`;
 const CUT = "{ at: 1.5s, partition: [[d1], [v1]], for: 10s }";
 
@@ -39,7 +39,7 @@ describe("the readers of a store behind an outbox", () => {
   it("see the writes of its source", () => {
     expect(outcome(DIRECT, steps)).toEqual(["valid", 0]);
     expect(
-      outcome(`d: ${outbox("q")}, q: { program: queue, calls: v }, v: { program: raft, nodes: 3 }`, steps),
+      outcome(`d: ${outbox("q")}, q: { program: queue, consumer: v }, v: { program: raft, nodes: 3 }`, steps),
     ).toEqual(["valid", 0]);
   });
 
@@ -62,7 +62,7 @@ describe("the readers of a store behind an outbox", () => {
 
   it.each(["0.01%", "99.99%"])("cannot be checked if writes are forwarded with a share of %s", (share) => {
     expect(
-      outcome(`d: ${outbox("w")}, w: { calls: [{ to: v, share: ${share} }] }, v: ${STORE}`, steps),
+      outcome(`d: ${outbox("w")}, w: { calls: [{ to: v, probability: ${share} }] }, v: ${STORE}`, steps),
     ).toEqual(["unknown", null]);
   });
 

@@ -5,7 +5,7 @@ import { createRun, untriggeredSettings, warningsOf, type SettingText } from "..
 import { open, resultOf } from "./open.ts";
 
 const DB = "db: { program: single-node, nodes: 1 }";
-const BACKEND = "b: { replicas: 2, work: 30ms }";
+const BACKEND = "b: { replicas: 2, serviceTime: 30ms }";
 const store = (program: string, options = ""): string =>
   `s: { program: ${program}, options: { ${options} } }`;
 
@@ -13,7 +13,7 @@ function scenarioText(services: string, clients = "", rest = ""): string {
   const data = parse(`lightcone: 1
 title: T
 services: { ${services} }
-clients: { p: { calls: s, nodes: 2, rate: 100/s, keys: 5, mix: { read: 1, write: 1 } } }
+clients: { p: { calls: s, count: 2, rate: 100/s, keys: 5, mix: { read: 1, write: 1 } } }
 run: { until: 600ms }
 checks: []
 ${rest}`) as { clients: { p: object } };
@@ -22,7 +22,7 @@ ${rest}`) as { clients: { p: object } };
 }
 
 const TIMEOUT = "policy: { timeout: 20ms }";
-const CANCELS = "policy: { timeout: 20ms, cancels: true }";
+const CANCELS = "policy: { timeout: 20ms, propagateCancellation: true }";
 const READS = "mix: { read: 1 }";
 const SET = "kind: set, elements: 1";
 const RESTART = "faults=[{ at: 100ms, crash: s, for: 50ms }]";
@@ -33,50 +33,65 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ["services.s.warmUp={ for: 1s, from: 100% }", scenarioText("s: { start: 1ms }")],
   [
     "services.s.weights={ a: 5 }",
-    scenarioText("s: { slots: 4, cores: 1 }", "tenant: a"),
+    scenarioText("s: { concurrency: 4, cores: 1 }", "tenant: a"),
     "clients.q={ calls: s, rate: 50/s }",
   ],
   [
     "services.s.partitions=4",
-    scenarioText(`s: { program: stream, groups: { g: { calls: b } } }, ${BACKEND}`, READS),
+    scenarioText(`s: { program: stream, consumerGroups: { g: { consumer: b } } }, ${BACKEND}`, READS),
     "clients.p.mix={ write: 1 }",
   ],
   [
-    "services.s.options.publishes={ to: b, every: 1s }",
-    scenarioText(`${store("single-node", "publishes: { to: b }")}, ${BACKEND}`, READS),
+    "services.s.options.cdc={ to: b, every: 1s }",
+    scenarioText(`${store("single-node", "cdc: { to: b }")}, ${BACKEND}`, READS),
     "clients.p.mix={ write: 1 }",
   ],
   [
-    "services.s.drawsSame=true",
+    "services.s.withReplacement=true",
     scenarioText(
-      `s: { program: balancer, calls: b, rule: two-choices, connections: { most: 1 } }, b: { replicas: 3, work: 15ms }`,
+      `s: { program: load-balancer, calls: b, algorithm: power-of-two-choices, connections: { max: 1 } }, b: { replicas: 3, serviceTime: 15ms }`,
     ),
-    "services.s.connections.most=9",
+    "services.s.connections.max=9",
   ],
-  ["services.s.cancels=true", scenarioText("s: {}", TIMEOUT), "clients.p.policy.cancels=true"],
-  ["services.b.cancels=true", scenarioText(`s: { slots: 99, calls: b }, ${BACKEND}`, CANCELS)],
-  ["services.s.cores=4", scenarioText("s: { slots: 4, work: 50ms }"), "services.s.slots=8"],
   [
-    "services.b.slots=8",
-    scenarioText("s: { program: queue, calls: b }, b: { work: 50ms }", "mix: { write: 1 }"),
+    "services.s.cancellable=true",
+    scenarioText("s: {}", TIMEOUT),
+    "clients.p.policy.propagateCancellation=true",
+  ],
+  ["services.b.cancellable=true", scenarioText(`s: { concurrency: 99, calls: b }, ${BACKEND}`, CANCELS)],
+  [
+    "services.s.cores=4",
+    scenarioText("s: { concurrency: 4, serviceTime: 50ms }"),
+    "services.s.concurrency=8",
+  ],
+  [
+    "services.b.concurrency=8",
+    scenarioText("s: { program: queue, consumer: b }, b: { serviceTime: 50ms }", "mix: { write: 1 }"),
     "services.s.prefetch=8",
   ],
-  ["services.s.patience=1ms", scenarioText("s: { slots: 2, room: 2 }"), "services.s.room=9"],
   [
-    "clients.p.policy.deadline=21ms",
-    scenarioText("s: { work: 30ms, slots: 99 }", "policy: { timeout: 20ms, propagates: true }"),
-    "clients.p.policy.retry={}",
-    "clients.p.policy.hedge={ after: 5ms }",
-    "clients.p.policy.room={ calls: 1, queue: 9 }",
-    "clients.p.policy.grows=[2]",
+    "services.s.queueTimeout=1ms",
+    scenarioText("s: { concurrency: 2, maxInFlight: 2 }"),
+    "services.s.maxInFlight=9",
   ],
   [
     "clients.p.policy.deadline=21ms",
     scenarioText(
-      "s: { work: 200ms, slots: 99, replicas: 3 }",
-      "target: leader-hint, policy: { timeout: 20ms, retry: { attempts: 1 } }",
+      "s: { serviceTime: 30ms, concurrency: 99 }",
+      "policy: { timeout: 20ms, propagateDeadline: true }",
     ),
-    "faults=[{ at: 100ms, every: 50ms, change: p, to: { policy: { timeout: 20ms, retry: { wait: 1ms } } } }]",
+    "clients.p.policy.retry={}",
+    "clients.p.policy.hedging={ after: 5ms }",
+    "clients.p.policy.bulkhead={ calls: 1, queue: 9 }",
+    "clients.p.policy.timeoutMultipliers=[2]",
+  ],
+  [
+    "clients.p.policy.deadline=21ms",
+    scenarioText(
+      "s: { serviceTime: 200ms, concurrency: 99, replicas: 3 }",
+      "target: leader-hint, policy: { timeout: 20ms, retry: { maxAttempts: 1 } }",
+    ),
+    "faults=[{ at: 100ms, every: 50ms, reconfigure: p, to: { policy: { timeout: 20ms, retry: { initialBackoff: 1ms } } } }]",
   ],
   [
     "services.s.options.uncertainty=50ms",
@@ -127,42 +142,52 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ],
   ...["delay=9ms", "durable=false", "acknowledges=before"].map(
     (option) =>
-      [`services.s.${option}`, scenarioText(`s: { program: queue, calls: b }, ${BACKEND}`, READS)] as const,
+      [
+        `services.s.${option}`,
+        scenarioText(`s: { program: queue, consumer: b }, ${BACKEND}`, READS),
+      ] as const,
   ),
   [
     "services.s.durable=true",
-    scenarioText(`s: { program: stream, groups: { g: { calls: b } } }, ${BACKEND}`, READS),
+    scenarioText(`s: { program: stream, consumerGroups: { g: { consumer: b } } }, ${BACKEND}`, READS),
     "clients.p.mix={ write: 1 }",
   ],
-  ["services.s.shed=codel", scenarioText("s: { slots: 1, room: 3, work: 50ms }"), "services.s.room=4"],
   [
-    "clients.p.policy.breaker.tries=3",
-    scenarioText(
-      "s: { slots: 99, work: exponential(30ms) }",
-      "rate: null, think: 1ms, policy: { timeout: 20ms, breaker: { opens: 2, openFor: 10ms } }",
-    ).replace('"rate":null,', ""),
-    "clients.p.policy.breaker.triesFail=50%",
-    "clients.p.policy.hedge={ after: 2ms }",
+    "services.s.loadShedding=codel",
+    scenarioText("s: { concurrency: 1, maxInFlight: 3, serviceTime: 50ms }"),
+    "services.s.maxInFlight=4",
   ],
-  ["services.s.queue=priority", scenarioText("s: {}")],
-  ["services.s.queue=fair", scenarioText("s: {}", "nodes: 1"), "clients.p.nodes=5"],
-  ["services.s.weights.gold=5", scenarioText("s: { queue: fair, weights: {} }")],
+  [
+    "clients.p.policy.circuitBreaker.halfOpenCalls=3",
+    scenarioText(
+      "s: { concurrency: 99, serviceTime: exponential(30ms) }",
+      "rate: null, thinkTime: 1ms, policy: { timeout: 20ms, circuitBreaker: { consecutiveFailures: 2, openDuration: 10ms } }",
+    ).replace('"rate":null,', ""),
+    "clients.p.policy.circuitBreaker.halfOpenFailureThreshold=50%",
+    "clients.p.policy.hedging={ after: 2ms }",
+  ],
+  ["services.s.queueDiscipline=priority", scenarioText("s: {}")],
+  ["services.s.queueDiscipline=fair", scenarioText("s: {}", "nodes: 1"), "clients.p.count=5"],
+  ["services.s.weights.gold=5", scenarioText("s: { queueDiscipline: fair, weights: {} }")],
   ...["queue=lifo", "room=2", "patience=2ms"].flatMap((setting) => [
     [
       `services.b.${setting}`,
-      scenarioText("s: { program: queue, calls: b }, b: { slots: 2, work: 50ms }", "mix: { write: 1 }"),
+      scenarioText(
+        "s: { program: queue, consumer: b }, b: { concurrency: 2, serviceTime: 50ms }",
+        "mix: { write: 1 }",
+      ),
       // The order of messages that differ only in their payload does not change the fingerprint.
       ...(setting === "queue=lifo" ? [] : ["services.s.prefetch=9"]),
     ] as const,
     [
       `services.s.${setting}`,
-      scenarioText("s: { slots: 2 }", "think: 1ms, policy: {}").replace('"rate":"100/s",', ""),
-      "clients.p.nodes=9",
+      scenarioText("s: { concurrency: 2 }", "thinkTime: 1ms, policy: {}").replace('"rate":"100/s",', ""),
+      "clients.p.count=9",
     ] as const,
   ]),
   [
     "services.s.weights={ b1: 2, b2: 2 }",
-    scenarioText(`s: { program: balancer, calls: b }, ${BACKEND}`),
+    scenarioText(`s: { program: load-balancer, calls: b }, ${BACKEND}`),
     "services.b.replicas=3",
   ],
   [
@@ -175,17 +200,17 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     "network.links=[{ from: p, to: s, latency: 2ms }]",
     "network.links=[{ between: [p, s], loss: 1% }]",
   ],
-  ["services.s.holds=false", scenarioText("s: {}")],
+  ["services.s.blocking=false", scenarioText("s: {}")],
   ["services.s.policy={ timeout: 1ms }", scenarioText("s: {}")],
   [
-    "services.s.limit.burst=1",
-    scenarioText("s: { limit: { rate: 50/s, by: window } }"),
-    "services.s.limit.by=bucket",
+    "services.s.rateLimit.burst=1",
+    scenarioText("s: { rateLimit: { rate: 50/s, algorithm: fixed-window } }"),
+    "services.s.rateLimit.algorithm=bucket",
   ],
-  ["services.s.disk.sync=5ms", scenarioText("s: {}")],
+  ["services.s.disk.fsyncLatency=5ms", scenarioText("s: {}")],
   [
-    "services.s.disk.sync=5ms",
-    scenarioText(`s: { program: queue, calls: db, durable: false }, ${DB}`),
+    "services.s.disk.fsyncLatency=5ms",
+    scenarioText(`s: { program: queue, consumer: db, durable: false }, ${DB}`),
     "services.s.durable=true",
   ],
   ["services.s.clocks.s1={ drift: 10% }", scenarioText("s: {}")],
@@ -196,45 +221,47 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     "services.s.options.versions=physical",
   ],
   [
-    "services.s.draws=3",
-    scenarioText("s: { program: balancer, calls: b }, b: { replicas: 4, work: 30ms }"),
-    "services.s.rule=two-choices",
+    "services.s.choiceCount=3",
+    scenarioText("s: { program: load-balancer, calls: b }, b: { replicas: 4, serviceTime: 30ms }"),
+    "services.s.algorithm=power-of-two-choices",
   ],
   [
     "services.s.weights={ b1: 5 }",
-    scenarioText(`s: { program: balancer, calls: b, rule: consistent-hash }, ${BACKEND}`),
-    "services.s.rule=random",
+    scenarioText(`s: { program: load-balancer, calls: b, algorithm: consistent-hash }, ${BACKEND}`),
+    "services.s.algorithm=random",
   ],
   [
     "services.s.weights.b2=5",
-    scenarioText("s: { program: balancer, calls: b, rule: hash, weights: { b1: 0 } }, b: { replicas: 3 }"),
-    "services.s.rule=random",
+    scenarioText(
+      "s: { program: load-balancer, calls: b, algorithm: hash, weights: { b1: 0 } }, b: { replicas: 3 }",
+    ),
+    "services.s.algorithm=random",
   ],
   ...["weights={ b1: 9 }", "rule=hash", "retries={ most: 1, to: another }"].map(
     (setting) =>
       [
         `services.s.${setting}`,
         scenarioText(
-          "s: { program: balancer, calls: b, shards: 1, timeout: 20ms }, b: { replicas: 2, work: 30ms }",
+          "s: { program: load-balancer, calls: b, shuffleShardSize: 1, timeout: 20ms }, b: { replicas: 2, serviceTime: 30ms }",
         ),
-        "services.s.shards=2",
+        "services.s.shuffleShardSize=2",
       ] as const,
   ),
   [
-    "services.s.rule=hash",
-    scenarioText(`s: { program: balancer, calls: b, weights: { b1: 0 } }, ${BACKEND}`),
+    "services.s.algorithm=hash",
+    scenarioText(`s: { program: load-balancer, calls: b, weights: { b1: 0 } }, ${BACKEND}`),
     "services.b.replicas=3",
   ],
   [
     "services.s.retries.most=2",
     scenarioText(
-      `s: { program: balancer, calls: b, timeout: 20ms, retries: { most: 1, to: another } }, ${BACKEND}`,
+      `s: { program: load-balancer, calls: b, timeout: 20ms, retries: { most: 1, to: another } }, ${BACKEND}`,
     ),
     "services.b.replicas=3",
   ],
   [
     "services.s.retries={ most: 2, to: another }",
-    scenarioText("s: { program: balancer, calls: b, timeout: 20ms }, b: { work: 30ms }"),
+    scenarioText("s: { program: load-balancer, calls: b, timeout: 20ms }, b: { serviceTime: 30ms }"),
     "services.b.replicas=3",
   ],
   ...["retries={ most: 2, on: [unreachable] }", "ejects={ on: [unreachable] }"].map(
@@ -242,7 +269,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
       [
         `services.s.${setting}`,
         scenarioText(
-          `s: { program: balancer, calls: b }, ${BACKEND}`,
+          `s: { program: load-balancer, calls: b }, ${BACKEND}`,
           "",
           "faults: [{ at: 100ms, crash: b1 }]",
         ),
@@ -250,32 +277,34 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
       ] as const,
   ),
   [
-    "services.s.ejects.of=1us",
-    scenarioText(`s: { program: balancer, calls: b, timeout: 20ms, ejects: {} }, ${BACKEND}`),
-    "services.s.ejects.failures=2",
+    "services.s.passiveHealthCheck.window=1us",
+    scenarioText(
+      `s: { program: load-balancer, calls: b, timeout: 20ms, passiveHealthCheck: {} }, ${BACKEND}`,
+    ),
+    "services.s.passiveHealthCheck.maxFailures=2",
   ],
   [
-    "services.s.entries=1",
+    "services.s.capacity=1",
     scenarioText(`s: { program: cache, calls: db }, ${DB}`, "mix: { write: 1 }"),
     "clients.p.mix.read=1",
   ],
-  ["services.s.slowStart=1s", scenarioText(`s: { program: balancer, calls: b }, ${BACKEND}`)],
+  ["services.s.slowStart=1s", scenarioText(`s: { program: load-balancer, calls: b }, ${BACKEND}`)],
   [
     "services.s.retries.wait=9ms",
-    scenarioText(`s: { program: balancer, calls: b, timeout: 20ms, retries: { most: 2 } }, ${BACKEND}`),
+    scenarioText(`s: { program: load-balancer, calls: b, timeout: 20ms, retries: { most: 2 } }, ${BACKEND}`),
     "services.s.retries.to=same",
   ],
   [
     "services.s.delay=5ms",
     scenarioText(`s: { program: cache, calls: db }, ${DB}`),
-    "services.s.writes=behind",
+    "services.s.writePolicy=behind",
   ],
-  ["services.s.order=priority", scenarioText(`s: { program: queue, calls: b }, ${BACKEND}`)],
+  ["services.s.order=priority", scenarioText(`s: { program: queue, consumer: b }, ${BACKEND}`)],
   [
-    "services.s.policy.propagates=true",
+    "services.s.policy.propagateDeadline=true",
     scenarioText(
       `s: { program: cache, calls: b, policy: {} }, ${BACKEND}`,
-      "policy: { timeout: 20ms, propagates: true }",
+      "policy: { timeout: 20ms, propagateDeadline: true }",
     ),
     "services.s.policy.timeout=20ms",
   ],
@@ -293,12 +322,12 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ["services.s.options.w=3", scenarioText(store("quorum"), "mix: { read: 1 }"), "clients.p.mix.write=1"],
   ["services.s.options.sloppy=true", scenarioText(store("quorum"), "", "faults: [{ at: 0s, crash: s1 }]")],
   [
-    "services.s.options.heartbeat=9ms",
-    scenarioText(store("multi-paxos", "proposers: anyone")),
+    "services.s.options.heartbeatInterval=9ms",
+    scenarioText(store("multi-paxos", "proposers: any")),
     "services.s.options.proposers=distinguished",
   ],
   [
-    "services.s.options.patience=1ms",
+    "services.s.options.queueTimeout=1ms",
     scenarioText(store("causal"), "target: random", "network: { links: [{ within: s, latency: 50ms }] }"),
     "clients.p.session=token",
   ],
@@ -317,55 +346,62 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ),
   [
     "services.s.options.initialLeader=s2",
-    scenarioText(store("multi-paxos", "proposers: anyone")),
+    scenarioText(store("multi-paxos", "proposers: any")),
     "services.s.options.proposers=distinguished",
   ],
   ["services.s.options.bug=forget-vote-on-restart", scenarioText(store("raft"))],
   ["services.s.options.bug=ack-before-backup", scenarioText(store("primary-backup", "acks: 0"))],
   ["services.s.options.bug=ignore-epoch", scenarioText(store("primary-backup", "fencing: false"))],
   ["services.s.options.minReplicas=2", scenarioText(store("redis", "maxLag: 0"))],
-  ["services.s.options.tombstones=1ms", scenarioText(store("quorum"))],
+  ["services.s.options.tombstoneTtl=1ms", scenarioText(store("quorum"))],
   ["services.s.options.maxLag=1ms", scenarioText(store("redis")), "services.s.options.minReplicas=1"],
-  ["clients.p.policy.cancels=true", scenarioText("s: {}", TIMEOUT), "services.s.cancels=true"],
   [
-    "clients.p.policy.cancels=true",
-    scenarioText("s: { program: balancer, calls: b }, b: { cancels: true }", "policy: {}"),
+    "clients.p.policy.propagateCancellation=true",
+    scenarioText("s: {}", TIMEOUT),
+    "services.s.cancellable=true",
+  ],
+  [
+    "clients.p.policy.propagateCancellation=true",
+    scenarioText("s: { program: load-balancer, calls: b }, b: { cancels: true }", "policy: {}"),
     "clients.p.policy.timeout=20ms",
   ],
-  ["clients.p.policy.propagates=true", scenarioText(`s: { program: cache, calls: b }, ${BACKEND}`, TIMEOUT)],
   [
-    "clients.p.policy.budget={ tokens: 5 }",
-    scenarioText("s: {}", "policy: { timeout: 20ms, retry: { attempts: 1 } }"),
-    "clients.p.policy.retry.attempts=3",
+    "clients.p.policy.propagateDeadline=true",
+    scenarioText(`s: { program: cache, calls: b }, ${BACKEND}`, TIMEOUT),
   ],
   [
-    "clients.p.policy.room.wait=1ms",
-    scenarioText("s: {}", "policy: { room: { calls: 1 } }"),
-    "clients.p.policy.room.queue=5",
+    "clients.p.policy.retryBudget={ tokens: 5 }",
+    scenarioText("s: {}", "policy: { timeout: 20ms, retry: { maxAttempts: 1 } }"),
+    "clients.p.policy.retry.maxAttempts=3",
   ],
   [
-    "clients.p.policy.grows=[1, 4]",
+    "clients.p.policy.bulkhead.queueTimeout=1ms",
+    scenarioText("s: {}", "policy: { bulkhead: { maxConcurrent: 1 } }"),
+    "clients.p.policy.bulkhead.queueSize=5",
+  ],
+  [
+    "clients.p.policy.timeoutMultipliers=[1, 4]",
     scenarioText("s: {}", "policy: { retry: {} }"),
     "clients.p.policy.timeout=20ms",
   ],
   ["clients.p.tenant=gold", scenarioText("s: {}")],
   ["clients.p.priority=0", scenarioText("s: {}")],
-  ["clients.p.popularity=zipf(2)", scenarioText("s: {}", "keys: 1"), "clients.p.keys=9"],
+  ["clients.p.keyDistribution=zipf(2)", scenarioText("s: {}", "keys: 1"), "clients.p.keys=9"],
   ["clients.p.backoff=1ms", scenarioText(store("raft"), "retry: false"), "clients.p.retry=true"],
   [
     "clients.p.session=token",
-    scenarioText("s: { work: 0, calls: db }, db: { program: causal }"),
-    "services.s={ program: balancer, calls: db }",
+    scenarioText("s: { serviceTime: 0, calls: db }, db: { program: causal }"),
+    "services.s={ program: load-balancer, calls: db }",
   ],
-  ["network.reorderBy=1s", scenarioText("s: {}"), "network.reorder=50%"],
+  ["network.reorderDelay=1s", scenarioText("s: {}"), "network.reorder=50%"],
   ["network.buffer=100B", scenarioText("s: {}"), "network.bandwidth=8kbit/s"],
   ["network.duplicate=50%", scenarioText("s: {}", "", "network: { connections: {} }")],
   ["network.links=[{ within: s, latency: 1s }]", scenarioText("s: { replicas: 2 }")],
-  ...["nodeOptions={ s2: { work: 1ms } }", "cpu={ s2: 9ms }"].map(
+  ...["nodeOptions={ s2: { serviceTime: 1ms } }", "cpu={ s2: 9ms }"].map(
     (setting) =>
       [
         `services.s.${setting}`,
-        scenarioText("s: { replicas: 2, down: 1 }"),
+        scenarioText("s: { replicas: 2, initiallyDown: 1 }"),
         "faults=[{ at: 9ms, restart: s2 }]",
       ] as const,
   ),
@@ -388,37 +424,40 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     // Two attempts of 20ms, with a backoff of 10ms between them.
     "clients.p.policy.deadline=51ms",
     scenarioText(
-      "s: { work: 200ms, slots: 99 }",
-      "policy: { timeout: 20ms, retry: { attempts: 2, wait: 10ms, jitter: 100% } }",
+      "s: { serviceTime: 200ms, concurrency: 99 }",
+      "policy: { timeout: 20ms, retry: { maxAttempts: 2, initialBackoff: 10ms, jitter: 100% } }",
     ),
-    "clients.p.policy.retry.attempts=3",
-    "clients.p.policy.retry.wait=12ms",
-    "clients.p.policy.retry.extra=5ms",
+    "clients.p.policy.retry.maxAttempts=3",
+    "clients.p.policy.retry.initialBackoff=12ms",
+    "clients.p.policy.retry.additiveJitter=5ms",
     "clients.p.policy.retry.jitter=exponential",
-    "clients.p.policy.grows=[1, 2]",
-    "services.s.limit=5/s",
+    "clients.p.policy.timeoutMultipliers=[1, 2]",
+    "services.s.rateLimit=5/s",
   ],
   [
-    "clients.p.policy.retry.upTo=10ms",
-    scenarioText("s: { work: 200ms }", "policy: { timeout: 20ms, retry: { attempts: 3, wait: 5ms } }"),
-    "clients.p.policy.retry.attempts=4",
+    "clients.p.policy.retry.maxBackoff=10ms",
+    scenarioText(
+      "s: { serviceTime: 200ms }",
+      "policy: { timeout: 20ms, retry: { maxAttempts: 3, initialBackoff: 5ms } }",
+    ),
+    "clients.p.policy.retry.maxAttempts=4",
   ],
   ...["throttledWait=300ms", "retryAfter={ upTo: 1ms }"].map(
     (setting) =>
       [
         `clients.p.policy.retry.${setting}`,
-        scenarioText(`s: { program: balancer, calls: b }, ${BACKEND}`, "policy: { retry: {} }"),
-        "services.s.limit=5/s",
+        scenarioText(`s: { program: load-balancer, calls: b }, ${BACKEND}`, "policy: { retry: {} }"),
+        "services.s.rateLimit=5/s",
       ] as const,
   ),
   [
-    "clients.p.policy.grows=[1, 1, 4]",
-    scenarioText("s: { work: 200ms }", "policy: { timeout: 20ms, retry: { attempts: 2 } }"),
-    "clients.p.policy.retry.attempts=3",
+    "clients.p.policy.timeoutMultipliers=[1, 1, 4]",
+    scenarioText("s: { serviceTime: 200ms }", "policy: { timeout: 20ms, retry: { maxAttempts: 2 } }"),
+    "clients.p.policy.retry.maxAttempts=3",
   ],
   [
     "clients.p.deadline=61ms",
-    scenarioText("s: { work: 200ms }", "timeout: 20ms, retry: false"),
+    scenarioText("s: { serviceTime: 200ms }", "timeout: 20ms, retry: false"),
     "clients.p.retry=true",
   ],
   [
@@ -429,27 +468,31 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   [
     "clients.p.timeout=5ms",
     scenarioText("s: {}", "overrides: { p1: { timeout: 1s }, p2: { timeout: 1s } }"),
-    "clients.p.nodes=3",
+    "clients.p.count=3",
   ],
-  ["services.s.nodeOptions={ s1: { warmUp: { for: 1s } } }", scenarioText("s: { replicas: 2 }"), RESTART],
+  [
+    "services.s.nodeOptions={ s1: { warmUp: { duration: 1s } } }",
+    scenarioText("s: { replicas: 2 }"),
+    RESTART,
+  ],
   [
     "services.s.nodeOptions={ s1: { clockDriftBound: 9 } }",
     scenarioText(store("raft", "initialLeader: s1")),
     "services.s.options.reads=lease",
   ],
   [
-    "services.s.nodeOptions={ s1: { queue: priority } }",
-    scenarioText("s: { replicas: 2, work: 50ms }"),
-    "services.s.queue=lifo",
+    "services.s.nodeOptions={ s1: { queueDiscipline: priority } }",
+    scenarioText("s: { replicas: 2, serviceTime: 50ms }"),
+    "services.s.queueDiscipline=lifo",
   ],
   [
-    "services.s.work=50ms",
-    scenarioText("s: { nodeOptions: { s1: { work: 1ms } } }"),
+    "services.s.serviceTime=50ms",
+    scenarioText("s: { nodeOptions: { s1: { serviceTime: 1ms } } }"),
     "services.s.replicas=2",
   ],
   [
-    "services.s.evicts=fifo",
-    scenarioText(`s: { program: cache, calls: db, entries: 5, writes: update }, ${DB}`),
+    "services.s.eviction=fifo",
+    scenarioText(`s: { program: cache, calls: db, capacity: 5, writePolicy: write-through }, ${DB}`),
     "clients.p.keys=9",
   ],
 ];
@@ -497,9 +540,12 @@ describe.for(CASES)("%s (%#)", ([text, source, ...enablers]) => {
 
 it.each([
   ["nemesis: {}", "`nemesis` has no effect"],
-  ["nemesis: { quiet: 0s, every: 1h }", "`nemesis` has no effect"],
-  ["nemesis: { quiet: 0s, kinds: [crash, disk-stall] }", "`nemesis.kinds[1]` (disk-stall) has no effect"],
-  ["nemesis: { quiet: 0s, kinds: [partition] }", "`nemesis.kinds[0]` (partition) has no effect"],
+  ["nemesis: { quietPeriod: 0s, every: 1h }", "`nemesis` has no effect"],
+  [
+    "nemesis: { quietPeriod: 0s, kinds: [crash, disk-stall] }",
+    "`nemesis.kinds[1]` (disk-stall) has no effect",
+  ],
+  ["nemesis: { quietPeriod: 0s, kinds: [partition] }", "`nemesis.kinds[0]` (partition) has no effect"],
   ["faults: [{ at: 1ms, isolate: s1 }]", "only links between replicas"],
   ["faults: [{ at: 1ms, disk-stall: s, for: 1s }]", "does not use a disk"],
   ["faults: [{ at: 500ms, load: p, to: 9/s }]", "these clients stop at 400ms"],
@@ -510,18 +556,18 @@ it.each([
 });
 
 it.each<[target: string, to: string, service: string, reported: string | undefined]>([
-  ["s", "queue: priority", "", "queue"],
-  ["s", "queue: priority", "queue: lifo", undefined],
-  ["s", "queue: lifo", "", undefined],
-  ["s", "queue: lifo", "room: 1", "queue"],
-  ["s", "queue: lifo, room: 9", "room: 1", undefined],
-  ["s", "patience: 1ms", "room: 1", "patience"],
-  ["s", "slots: 3", "slots: 3", "slots"],
-  ["s", "slots: 3", "", undefined],
-  ["s", "limit: { rate: 9/s, by: window, burst: 2 }", "", "limit.burst"],
-  ["p", "policy: { grows: [1, 2] }", "", "policy.grows"],
+  ["s", "queueDiscipline: priority", "", "queue"],
+  ["s", "queueDiscipline: priority", "queueDiscipline: lifo", undefined],
+  ["s", "queueDiscipline: lifo", "", undefined],
+  ["s", "queueDiscipline: lifo", "room: 1", "queue"],
+  ["s", "queueDiscipline: lifo, room: 9", "room: 1", undefined],
+  ["s", "queueTimeout: 1ms", "room: 1", "patience"],
+  ["s", "concurrency: 3", "concurrency: 3", "slots"],
+  ["s", "concurrency: 3", "", undefined],
+  ["s", "rateLimit: { rate: 9/s, algorithm: fixed-window, burst: 2 }", "", "limit.burst"],
+  ["p", "policy: { timeoutMultipliers: [1, 2] }", "", "policy.timeoutMultipliers"],
 ])("checks a change of %s to { %s } with { %s }", (target, to, service, reported) => {
-  const faults = `faults: [{ at: 100ms, change: ${target}, to: { ${to} } }]`;
+  const faults = `faults: [{ at: 100ms, reconfigure: ${target}, to: { ${to} } }]`;
   const warnings = warningsOf(open(scenarioText(`s: { ${service} }`, "policy: {}", faults)));
   expect(warnings.map((warning) => warning.split(" has no effect")[0])).toEqual(
     reported === undefined ? [] : [`\`faults[0].to.${reported}\``],
@@ -529,18 +575,21 @@ it.each<[target: string, to: string, service: string, reported: string | undefin
 });
 
 it.each([
-  ["retry: { attempts: 2, factor: 5 }", "retry.factor"],
-  ["retry: { jitter: decorrelated, capLast: true }", "retry.capLast"],
-  ["retry: { retryAfter: { beyond: give-up } }", "retry.retryAfter.beyond"],
-  ["breaker: { opens: 3, reached: true }", "breaker.reached"],
-  ["breaker: { of: 20, countsRefused: true }", "breaker.countsRefused"],
-  ["breaker: { opens: 3, keeps: all }", "breaker.keeps"],
-  ["breaker: { triesFail: 50% }", "breaker.triesFail"],
-  ["breaker: { tries: 2, triesFail: 50% }", undefined],
-  ["breaker: { tries: 0, keeps: all }", "breaker.keeps"],
-  ["retry: {}, order: [breaker, retry]", "order"],
-  ["retry: {}, breaker: {}, order: [breaker, retry]", undefined],
-  ["timeout: 100ms, grows: [1, 4], retry: {}, hedge: { after: 200ms, atFailure: false }", undefined],
+  ["retry: { maxAttempts: 2, multiplier: 5 }", "retry.factor"],
+  ["retry: { jitter: decorrelated, capAfterJitter: true }", "retry.capLast"],
+  ["retry: { retryAfter: { onExceeded: fail } }", "retry.retryAfter.beyond"],
+  ["circuitBreaker: { consecutiveFailures: 3, reached: true }", "breaker.reached"],
+  ["circuitBreaker: { window: 20, countsRefused: true }", "breaker.countsRefused"],
+  ["circuitBreaker: { consecutiveFailures: 3, keeps: all }", "breaker.keeps"],
+  ["circuitBreaker: { halfOpenFailureThreshold: 50% }", "breaker.triesFail"],
+  ["circuitBreaker: { halfOpenCalls: 2, halfOpenFailureThreshold: 50% }", undefined],
+  ["circuitBreaker: { halfOpenCalls: 0, keeps: all }", "breaker.keeps"],
+  ["retry: {}, order: [circuitBreaker, retry]", "order"],
+  ["retry: {}, circuitBreaker: {}, order: [circuitBreaker, retry]", undefined],
+  [
+    "timeout: 100ms, timeoutMultipliers: [1, 4], retry: {}, hedging: { delay: 200ms, onFailure: false }",
+    undefined,
+  ],
 ])("checks the policy { %s }", (policy, reported) => {
   const warnings = warningsOf(open(scenarioText("s: {}", `policy: { ${policy} }`)));
   expect(warnings.map((warning) => warning.split(" has no effect")[0])).toEqual(
@@ -551,25 +600,25 @@ it.each([
 it.each([
   [
     "constant(0.4us)",
-    ["`services.s.work` is rounded from 0.4us to 0: simulated time has a resolution of 1us."],
+    ["`services.s.serviceTime` is rounded from 0.4us to 0: simulated time has a resolution of 1us."],
   ],
   ["1.2345ms", []],
 ])("checks the rounding of the duration %s", (work, warnings) => {
-  expect(warningsOf(open(scenarioText(`s: { work: ${work} }`)))).toEqual(warnings);
+  expect(warningsOf(open(scenarioText(`s: { serviceTime: ${work} }`)))).toEqual(warnings);
 });
 
 it.each([
   [5, ["`services.s.retries` never applies"]],
   [1, []],
 ])("checks the shorthand `retries: %i` with a preset that tries each node once", (retries, expected) => {
-  const services = `s: { program: balancer, calls: b, like: nginx, retries: ${retries} }, ${BACKEND}`;
+  const services = `s: { program: load-balancer, calls: b, preset: nginx, retries: ${retries} }, ${BACKEND}`;
   expect(warningsOf(open(scenarioText(services))).map((warning) => warning.split(":")[0])).toEqual(expected);
 });
 
 it.each([
-  ["shards", `s: { program: balancer, calls: b, shards: 2 }, ${BACKEND}`],
-  ["rule", "s: { program: balancer, calls: b, rule: random }, b: {}"],
-  ["calls", `s: { calls: { to: b, share: 0 } }, ${BACKEND}`],
+  ["shards", `s: { program: load-balancer, calls: b, shuffleShardSize: 2 }, ${BACKEND}`],
+  ["rule", "s: { program: load-balancer, calls: b, algorithm: random }, b: {}"],
+  ["calls", `s: { calls: { to: b, probability: 0 } }, ${BACKEND}`],
 ])(
   "does not say that `%s` has no effect if it still changes the order of draws or nodes",
   (key, services) => {
@@ -580,15 +629,15 @@ it.each([
 );
 
 it.each([
-  ["change: s, to: { limit: 20/s, slots: 2 }", "`faults[0].to.limit` never applies"],
-  ["load: p, to: 9/s, over: 100ms, for: 0s", "`faults[0]` never applies"],
+  ["reconfigure: s, to: { rateLimit: 20/s, concurrency: 2 }", "`faults[0].to.rateLimit` never applies"],
+  ["load: p, to: 9/s, ramp: 100ms, for: 0s", "`faults[0]` never applies"],
 ])("does not say that { %s } has no effect, because it resets state", (fault, expected) => {
-  const scenario = open(scenarioText("s: { limit: 20/s }", "", `faults: [{ at: 300ms, ${fault} }]`));
+  const scenario = open(scenarioText("s: { rateLimit: 20/s }", "", `faults: [{ at: 300ms, ${fault} }]`));
   expect(warningsOf(scenario)).toEqual([expect.stringContaining(expected)]);
 });
 
 it("warns that clients lose their identity behind a balancer, unless they name a tenant", () => {
-  const services = "s: { program: balancer, calls: b }, b: { limit: { rate: 20/s, per: tenant } }";
+  const services = "s: { program: load-balancer, calls: b }, b: { rateLimit: { rate: 20/s, per: tenant } }";
   expect(warningsOf(open(scenarioText(services)))).toEqual([
     expect.stringContaining('behind "s", clients without `tenant` count as one'),
   ]);
@@ -600,15 +649,15 @@ it("warns that clients lose their identity behind a balancer, unless they name a
 });
 
 it.each([
-  ["policy.retry.wait=1min", "policy: { retry: { upTo: 200ms } }", "never applies"],
-  ["policy.retry.throttledWait=1min", "policy: { retry: { upTo: 200ms } }", "never applies"],
-  ["policy.retry.on=[timeout]", "policy: { retry: {} }", undefined],
-  ["policy.retry.on=[disconnected, breaker]", "policy: { retry: {} }", undefined],
-  ["policy.retry.on=[]", "policy: { retry: {} }", undefined],
-  ["policy.cancels=true", TIMEOUT, "never applies"],
+  ["policy.retry.initialBackoff=1min", "policy: { retry: { maxBackoff: 200ms } }", "never applies"],
+  ["policy.retry.throttledBackoff=1min", "policy: { retry: { maxBackoff: 200ms } }", "never applies"],
+  ["policy.retry.retryOn=[timeout]", "policy: { retry: {} }", undefined],
+  ["policy.retry.retryOn=[disconnected, breaker]", "policy: { retry: {} }", undefined],
+  ["policy.retry.retryOn=[]", "policy: { retry: {} }", undefined],
+  ["policy.propagateCancellation=true", TIMEOUT, "never applies"],
   ["timeout=2s", "deadline: 1s, rate: 5/s", "never applies"],
 ])("does not call %s ineffective, because it changes the run", (text, clients, wording) => {
-  const service = text.includes("retry") ? "limit: { rate: 50/s }" : "work: 2s";
+  const service = text.includes("retry") ? "rateLimit: { rate: 50/s }" : "serviceTime: 2s";
   const source = scenarioText(`s: { ${service} }`, clients).replace("600ms", "2s");
   const setting = settingOf(`clients.p.${text}`);
   expect(resultOf(open(source, [setting])).fingerprint).not.toBe(resultOf(open(source)).fingerprint);
@@ -618,7 +667,7 @@ it.each([
 });
 
 it("does not call `disk.flush` ineffective if a node crashes without restarting", () => {
-  const services = `s: { program: queue, calls: db, disk: { flush: 5s } }, ${DB}`;
+  const services = `s: { program: queue, consumer: db, disk: { flushInterval: 5s } }, ${DB}`;
   const warnings = (rest: string) => warningsOf(open(scenarioText(services, "mix: { write: 1 }", rest)));
   expect(warnings("")).toEqual([expect.stringContaining("no node crashes")]);
   expect(warnings("faults: [{ at: 300ms, crash: s1 }]")).toEqual([]);
@@ -662,34 +711,40 @@ it.each([
     const stepped = source("faults: [{ at: 1ms, clock-step: s, by: 1h }]");
     expect(warningsOf(stepped)).toHaveLength(Number(isReported));
     expect(resultOf(stepped).missedFaults).toHaveLength(Number(isReported));
-    const nemesis = source("nemesis: { quiet: 0s, every: 100ms, kinds: [clock-step] }");
+    const nemesis = source("nemesis: { quietPeriod: 0s, every: 100ms, kinds: [clock-step] }");
     expect(warningsOf(nemesis)).toHaveLength(Number(isReported));
   },
 );
 
 it.each([
-  ["deadline: 50ms, retry: { wait: 60ms, jitter: 100% }", true],
-  ["deadline: 50ms, retry: { wait: 40ms, jitter: 100%, on: [timeout] }", true],
-  ["deadline: 50ms, retry: { wait: 60ms }", false],
+  ["deadline: 50ms, retry: { initialBackoff: 60ms, jitter: 100% }", true],
+  ["deadline: 50ms, retry: { initialBackoff: 40ms, jitter: 100%, retryOn: [timeout] }", true],
+  ["deadline: 50ms, retry: { initialBackoff: 60ms }", false],
 ])("reports the retries of { %s } only if none is sent", (policy, isReported) => {
   const scenario = open(
-    scenarioText("s: { work: 200ms }", `policy: { timeout: 20ms, ${policy} }`, "metrics: [requests-retried]"),
+    scenarioText(
+      "s: { serviceTime: 200ms }",
+      `policy: { timeout: 20ms, ${policy} }`,
+      "metrics: [requests-retried]",
+    ),
   );
   expect(warningsOf(scenario).some((warning) => warning.includes("before the first retry"))).toBe(isReported);
   expect(resultOf(scenario).metrics["requests-retried"] === 0).toBe(isReported);
 });
 
 it("does not call a timer of a single node ineffective if it takes CPU time", () => {
-  const source = scenarioText("s: { program: raft, nodes: 1, cpu: 1ms, options: { heartbeat: 2ms } }");
+  const source = scenarioText(
+    "s: { program: raft, nodes: 1, cpuPerEvent: 1ms, options: { heartbeatInterval: 2ms } }",
+  );
   expect(warningsOf(open(source))).toEqual([expect.stringContaining("heartbeat` never applies")]);
 });
 
 it("warns that a change of the queue discipline disables `newestFirst`", () => {
-  const service = "s: { shed: { by: timeout, newestFirst: true } }";
+  const service = "s: { loadShedding: { algorithm: timeout, adaptiveLifo: true } }";
   const faults =
-    "faults: [{ at: 100ms, change: s, to: { queue: fair } }, { at: 200ms, change: s, to: { queue: fifo } }]";
+    "faults: [{ at: 100ms, reconfigure: s, to: { queueDiscipline: fair } }, { at: 200ms, reconfigure: s, to: { queueDiscipline: fifo } }]";
   expect(warningsOf(open(scenarioText(service, "", faults)))).toEqual([
-    expect.stringContaining("`faults[0].to.queue` disables `services.s.shed.newestFirst`"),
+    expect.stringContaining("`faults[0].to.queueDiscipline` disables `services.s.loadShedding.adaptiveLifo`"),
   ]);
 });
 
@@ -698,8 +753,8 @@ it("applies `cpu` to a client that it names", () => {
     resultOf(
       open(
         scenarioText(
-          `s: { work: 1ms, cpu: ${cpu} }`,
-          "nodes: 1, rate: 5/s, arrivals: constant",
+          `s: { serviceTime: 1ms, cpuPerEvent: ${cpu} }`,
+          "count: 1, rate: 5/s, arrivals: constant",
           "metrics: [latency p50]",
         ),
       ),
@@ -719,7 +774,7 @@ it.each([
 });
 
 it("does not report a retry schedule that updates follow after a conflict", () => {
-  const policy = "policy: { deadline: 50ms, retry: { wait: 60ms, jitter: 100% } }";
+  const policy = "policy: { deadline: 50ms, retry: { initialBackoff: 60ms, jitter: 100% } }";
   const [updates, writes] = ["update", "write"].map((f) =>
     warningsOf(open(scenarioText(store("single-node"), `${policy}, mix: { ${f}: 1 }`))),
   );
@@ -732,7 +787,7 @@ it("runs a Spanner node without peers identically for every `inquiry`", () => {
       resultOf(
         open(
           scenarioText(
-            `s: { program: spanner, nodes: 1, options: { uncertainty: 20ms, inquiry: ${inquiry} } }`,
+            `s: { program: spanner, nodes: 1, options: { clockUncertainty: 20ms, retransmitInterval: ${inquiry} } }`,
           ),
         ),
       ).fingerprint,
@@ -745,7 +800,7 @@ it("warns if a stream leaves some slots unused", () => {
     warningsOf(
       open(
         scenarioText(
-          `s: { program: stream, partitions: 3, groups: { g: { calls: b, inFlight: 2 } } }, b: { slots: ${slots} }`,
+          `s: { program: stream, partitions: 3, consumerGroups: { g: { consumer: b, maxPollRecords: 2 } } }, b: { concurrency: ${slots} }`,
           "mix: { write: 1 }",
         ),
       ),
@@ -759,7 +814,7 @@ it("warns if `prefetch` leaves some slots unused", () => {
     warningsOf(
       open(
         scenarioText(
-          `s: { program: queue, calls: b, prefetch: 5 }, b: { slots: ${slots} }`,
+          `s: { program: queue, consumer: b, prefetch: 5 }, b: { concurrency: ${slots} }`,
           "mix: { write: 1 }",
         ),
       ),
@@ -775,84 +830,91 @@ it("warns about `retryAfter` only if no rate limit is behind the call", () => {
     warningsOf(
       open(
         scenarioText(
-          `s: { program: balancer, calls: b }, b: { replicas: 2, ${limit} }`,
-          "policy: { retry: { retryAfter: { upTo: 5ms } } }",
+          `s: { program: load-balancer, calls: b }, b: { replicas: 2, ${limit} }`,
+          "policy: { retry: { retryAfter: { max: 5ms } } }",
         ),
       ),
     );
   expect(warnings("")).toEqual([
     expect.stringMatching(/^`clients.p.policy.retry.retryAfter.upTo` has no effect/),
   ]);
-  expect(warnings("limit: 5/s")).toEqual([]);
+  expect(warnings("rateLimit: 5/s")).toEqual([]);
 });
 
 it("does not list an `until` that the run passes after its last event", () => {
   const scenario = open(
-    scenarioText("s: { work: 1ms }", "nodes: 1, rate: 4/s, arrivals: constant, until: 590ms"),
+    scenarioText("s: { serviceTime: 1ms }", "count: 1, rate: 4/s, arrivals: constant, until: 590ms"),
   );
   const run = createRun(scenario);
   run.advance();
   expect(untriggeredSettings(scenario, run.cluster, [])).toEqual([]);
 });
 
-const THROTTLED = scenarioText("s: { limit: { rate: 10/s, burst: 1 } }", "policy: { retry: { wait: 1ms } }");
-const SHEDDING = scenarioText("s: { slots: 1, work: 15ms, shed: { by: timeout, interval: 30ms } }");
-const ADAPTIVE = scenarioText("s: { work: 15ms, room: { by: aimd, start: 2, least: 1, timeout: 40ms } }");
-const consumed = (work: string, stream = "program: stream, groups: { g: { calls: b } }"): string =>
+const THROTTLED = scenarioText(
+  "s: { rateLimit: { rate: 10/s, burst: 1 } }",
+  "policy: { retry: { initialBackoff: 1ms } }",
+);
+const SHEDDING = scenarioText(
+  "s: { concurrency: 1, serviceTime: 15ms, loadShedding: { algorithm: timeout, interval: 30ms } }",
+);
+const ADAPTIVE = scenarioText(
+  "s: { serviceTime: 15ms, maxInFlight: { algorithm: aimd, initialLimit: 2, minLimit: 1, latencyThreshold: 40ms } }",
+);
+const consumed = (work: string, stream = "program: stream, consumerGroups: { g: { consumer: b } }"): string =>
   scenarioText(
-    `s: { ${stream} }, b: { slots: 9, work: ${work} }`,
+    `s: { ${stream} }, b: { concurrency: 9, serviceTime: ${work} }`,
     "nodes: 1, mix: { write: 1 }, arrivals: constant",
   );
-const BLOCKING = consumed("30ms", "program: queue, calls: b, overflow: wait, room: 999");
+const BLOCKING = consumed("30ms", "program: queue, calls: b, overflow: block, room: 999");
 const failing = (backend: string): string =>
   scenarioText(
-    `s: { program: balancer, calls: b, timeout: 20ms, retries: { most: 2 } }, b: { slots: 99, ${backend} }`,
-    "nodes: 1, rate: 20/s, arrivals: constant",
+    `s: { program: load-balancer, calls: b, timeout: 20ms, retries: { most: 2 } }, b: { concurrency: 99, ${backend} }`,
+    "count: 1, rate: 20/s, arrivals: constant",
     "faults: [{ at: 0s, crash: b1 }]",
   );
 
 it.each<[setting: string, scenario: string, isReported: boolean]>([
-  ["services.s.room.most=150", ADAPTIVE, true],
-  ["services.s.room.most=2", ADAPTIVE, false],
-  ["services.s.room.least=2", ADAPTIVE.replace("15ms", "50ms"), false],
-  ["services.s.room.timeout=1ms", ADAPTIVE, false],
-  ["services.s.holds=false", scenarioText(`s: { room: 1, calls: b }, ${BACKEND}`), true],
-  ["services.s.holds=false", scenarioText(`s: { room: 2, calls: b }, ${BACKEND}`), false],
-  ["services.s.groups.g.inFlight=5", consumed("1ms").replace("100/s", "20/s"), true],
-  ["services.s.groups.g.inFlight=5", consumed("30ms"), false],
-  ["services.s.groups.g.interval=1s", consumed("1ms"), true],
-  ["services.s.groups.g.interval=50ms", consumed("1ms"), false],
-  ["services.s.room=500", BLOCKING, true],
-  ["services.s.room=2", BLOCKING, false],
-  ["services.s.retries.most=5", failing("replicas: 2, work: 1ms"), true],
-  ["services.s.retries.most=5", failing("replicas: 2, work: 30ms"), false],
-  ["clients.p.operations=999", scenarioText("s: {}"), true],
-  ["clients.p.operations=3", scenarioText("s: {}"), false],
+  ["services.s.maxInFlight.maxLimit=150", ADAPTIVE, true],
+  ["services.s.maxInFlight.maxLimit=2", ADAPTIVE, false],
+  ["services.s.maxInFlight.minLimit=2", ADAPTIVE.replace("15ms", "50ms"), false],
+  ["services.s.maxInFlight.latencyThreshold=1ms", ADAPTIVE, false],
+  ["services.s.blocking=false", scenarioText(`s: { room: 1, calls: b }, ${BACKEND}`), true],
+  ["services.s.blocking=false", scenarioText(`s: { room: 2, calls: b }, ${BACKEND}`), false],
+  ["services.s.consumerGroups.g.maxPollRecords=5", consumed("1ms").replace("100/s", "20/s"), true],
+  ["services.s.consumerGroups.g.maxPollRecords=5", consumed("30ms"), false],
+  ["services.s.consumerGroups.g.commitInterval=1s", consumed("1ms"), true],
+  ["services.s.consumerGroups.g.commitInterval=50ms", consumed("1ms"), false],
+  ["services.s.maxInFlight=500", BLOCKING, true],
+  ["services.s.maxInFlight=2", BLOCKING, false],
+  ["services.s.retries.most=5", failing("replicas: 2, serviceTime: 1ms"), true],
+  ["services.s.retries.most=5", failing("replicas: 2, serviceTime: 30ms"), false],
+  ["clients.p.maxOperations=999", scenarioText("s: {}"), true],
+  ["clients.p.maxOperations=3", scenarioText("s: {}"), false],
   ["clients.p.until=1s", scenarioText("s: {}"), true],
   [
     "clients.p.until=550ms",
-    scenarioText("s: { work: 1ms }", "nodes: 1, rate: 7/s, arrivals: constant"),
+    scenarioText("s: { serviceTime: 1ms }", "count: 1, rate: 7/s, arrivals: constant"),
     false,
   ],
-  ["clients.p.policy.retry.retryAfter.upTo=1s", THROTTLED, true],
-  ["clients.p.policy.retry.retryAfter.upTo=5ms", THROTTLED, false],
-  ["clients.p.policy.retry.retryAfter.over=1s", THROTTLED, true],
-  ["clients.p.policy.retry.retryAfter.over=5ms", THROTTLED, false],
+  ["clients.p.policy.retry.retryAfter.max=1s", THROTTLED, true],
+  ["clients.p.policy.retry.retryAfter.max=5ms", THROTTLED, false],
+  ["clients.p.policy.retry.retryAfter.maxExtra=1s", THROTTLED, true],
+  ["clients.p.policy.retry.retryAfter.maxExtra=5ms", THROTTLED, false],
   ...[true, false].map((isLate): [string, string, boolean] => [
-    "clients.p.policy.breaker.atLeast=3",
+    "clients.p.policy.circuitBreaker.minCalls=3",
     scenarioText(
-      "s: { slots: 9, work: 1ms }",
-      "policy: { timeout: 20ms, breaker: { of: 20 } }",
+      "s: { concurrency: 9, serviceTime: 1ms }",
+      "policy: { timeout: 20ms, circuitBreaker: { window: 20 } }",
       `faults: [{ at: ${isLate ? "300ms" : "0s"}, crash: s }]`,
     ).replace("600ms", "1s"),
     isLate,
   ]),
-  ["services.s.shed.target=20ms", SHEDDING, false],
-  ["services.s.shed.newestFirst=true", SHEDDING, false],
+  ["services.s.loadShedding.target=20ms", SHEDDING, false],
+  ["services.s.loadShedding.adaptiveLifo=true", SHEDDING, false],
   ["services.s.options.bug=minority-quorum", scenarioText(store("abd"), "mix: { cas: 1 }"), true],
   ["services.s.options.bug=minority-quorum", scenarioText(store("abd")), false],
   ...[true, false].map((aborts): [string, string, boolean] => [
-    "services.s.options.bug=tell-before-sync",
+    "services.s.options.bug=send-before-sync",
     `{ lightcone: 1, title: T, services: { ${store("two-phase", aborts ? "timeout: 5ms" : "")} }, run: { until: 1s } }`,
     aborts,
   ]),

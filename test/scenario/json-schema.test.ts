@@ -75,7 +75,7 @@ describe("the JSON Schema for editors", () => {
     const base = {
       lightcone: 1,
       title: "T",
-      cluster: { program: "raft", nodes: 3, options: { heartbeat: "50ms", preVote: true } },
+      cluster: { program: "raft", nodes: 3, options: { heartbeatInterval: "50ms", preVote: true } },
       network: { loss: 0.1, links: [{ from: "n1", to: ["n2"], latency: "5ms" }] },
       workload: { clients: 2, think: "1s", script: [{ at: "1ms", client: "c1", write: ["x", 1] }] },
       faults: [

@@ -23,7 +23,7 @@ describe("the load of clients", () => {
     const plan = `faults:
   - { at: 10s, load: clients, to: 200/s }
   - { at: 30s, load: [c1, c2], to: 300/s, for: 10s }
-  - { at: 40s, load: clients, to: 0/s, over: 10s }
+  - { at: 40s, load: clients, to: 0/s, ramp: 10s }
 `.replaceAll("clients", "[c1, c2, c3, c4]");
     expect(begun(plan)).toEqual([1000, 2000, 2000, 4000, 2000, 0]);
   });

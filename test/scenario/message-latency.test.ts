@@ -21,16 +21,16 @@ function roundTripUs(network: string): number {
 
 it("some kinds of message take another time than the rest of the link's", () => {
   expect(roundTripUs("{ latency: 3ms }")).toBe(6_000);
-  expect(roundTripUs("{ latency: 3ms, latencyOf: { Request: 10ms } }")).toBe(13_000);
-  expect(roundTripUs("{ latency: 3ms, clients: { latencyOf: { Request: 10ms, Response: 1ms } } }")).toBe(
-    11_000,
-  );
-  const links = "links: [{ from: n1, to: c1, latencyOf: { Response: 20ms } }]";
+  expect(roundTripUs("{ latency: 3ms, latencyByMessage: { Request: 10ms } }")).toBe(13_000);
+  expect(
+    roundTripUs("{ latency: 3ms, clients: { latencyByMessage: { Request: 10ms, Response: 1ms } } }"),
+  ).toBe(11_000);
+  const links = "links: [{ from: n1, to: c1, latencyByMessage: { Response: 20ms } }]";
   expect(roundTripUs(`{ latency: 3ms, ${links} }`)).toBe(23_000);
 });
 
 it("a kind of message that nobody sends is refused, and the nearest is named", () => {
-  const parsed = parseScenario(scenario("{ latencyOf: { Requst: 1ms } }"), "f.yaml");
+  const parsed = parseScenario(scenario("{ latencyByMessage: { Requst: 1ms } }"), "f.yaml");
   expect(parsed.ok ? [] : parsed.error).toMatchObject([
     { line: 4, problem: 'unknown kind of message "Requst"', nearest: "Request" },
   ]);

@@ -10,10 +10,10 @@ import { tries } from "../thorough.ts";
 
 const SOURCE = `lightcone: 1
 title: T
-cluster: { program: raft, nodes: 5, disk: { sync: "uniform(1ms, 3ms)" } }
+cluster: { program: raft, nodes: 5, disk: { fsyncLatency: "uniform(1ms, 3ms)" } }
 network: { latency: "lognormal(5ms, 0.4)", loss: 0.02 }
 workload: { clients: 3, rate: 60/s, keys: 2 }
-nemesis: { kinds: [crash-leader, partition, pause-leader, cut], every: exponential(700ms), for: exponential(500ms), quiet: 1s }
+nemesis: { kinds: [crash-leader, partition, pause-leader, cut], every: exponential(700ms), for: exponential(500ms), quietPeriod: 1s }
 run: { until: 6s }
 `;
 

@@ -38,7 +38,7 @@ it.each([
 it("what a node that is down cannot do is told with its line", () => {
   const down = "{ at: 1s, crash: n2 }";
   expect(missed(down, "{ at: 2s, pause: n2 }")).toEqual([[7, "pause n2", "n2 is down", 1]]);
-  expect(missed(down, "{ at: 2s, ask: n2, to: transfer-leadership }")).toEqual([
+  expect(missed(down, "{ at: 2s, admin: n2, command: transfer-leadership }")).toEqual([
     [7, "ask n2 to transfer-leadership", "n2 is down", 1],
   ]);
 });
@@ -46,7 +46,7 @@ it("what a node that is down cannot do is told with its line", () => {
 it("explains that a link fault on `all` does not reach clients", () => {
   const scenario = (link: string) =>
     open(
-      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, rate: 10/s } }\nfaults: [{ at: 1s, lossy: ${link}, probability: 15% }]\nmetrics: [recovered]\nrun: { until: 2s }`,
+      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, rate: 10/s } }\nfaults: [{ at: 1s, packet-loss: ${link}, probability: 15% }]\nmetrics: [recovered]\nrun: { until: 2s }`,
     );
   const hint: unknown = expect.stringContaining("`all` does not include clients");
   expect(warningsOf(scenario("all"))).toContainEqual(hint);
@@ -107,7 +107,7 @@ it.each([
     "clients: 1, rate: 10/s",
     "clients: 3, rate: 200/s, keys: 1, mix: { read: 1, write: 1 }",
   );
-  const [plain, stepped] = ["muted: true", "muted: false"].map((muted) => {
+  const [plain, stepped] = ["disabled: true", "disabled: false"].map((muted) => {
     const run = createRun(
       open(source.replace("FAULTS", `  - { at: 2100ms, clock-step: [n1, n2], by: 1h, ${muted} }`)),
     );
@@ -121,9 +121,9 @@ it.each([
 });
 
 it.each([
-  ["operations: 2", 1],
+  ["maxOperations: 2", 1],
   ["until: 1s", 1],
-  ["operations: 100", 0],
+  ["maxOperations: 100", 0],
 ])("reports a load on clients with %s only if they have finished", (limit, count) => {
   const source = SOURCE.replace("10/s", `10/s, ${limit}`);
   const [plain, loaded] = ["  []", "  - { at: 2s, load: c1, to: 100/s }"].map((faults) =>
@@ -144,7 +144,7 @@ it.each([
 
 it.each([
   ["isolate: s1", null],
-  ["lossy: all, probability: 50%", null],
+  ["packet-loss: all, probability: 50%", null],
   ["disk-stall: s1", 1],
 ])("has a recovery verdict only if a fault without effect can be injected: %s", (fault, comesBack) => {
   const { metrics, missedFaults, recovery } = resultOf(
@@ -161,8 +161,8 @@ describe("faults on a node that is down or paused", () => {
     open(`lightcone: 1
 title: T
 services:
-  b: { program: balancer, calls: s, timeout: 200ms, checks: {} }
-  s: { work: 10ms, slots: 4, replicas: 2 }
+  b: { program: load-balancer, calls: s, timeout: 200ms, healthCheck: {} }
+  s: { serviceTime: 10ms, concurrency: 4, replicas: 2 }
 clients:
   c: { calls: b, rate: 10/s, policy: { timeout: 1s } }
   d: { calls: b, rate: 5/s, policy: { timeout: 1s } }
@@ -172,7 +172,7 @@ metrics: [recovery-time, recovered]`);
   const run = (faults: string[]) => resultOf(scenario(faults));
   const CRASH = "at: 10s, crash: s1";
   const change = (at: string, nodes: string, work = "1s") =>
-    `at: ${at}, change: ${nodes}, to: { work: ${work} }`;
+    `at: ${at}, reconfigure: ${nodes}, to: { serviceTime: ${work} }`;
 
   // The oracle is the same run without the faults in question.
   it.each([
@@ -213,7 +213,11 @@ metrics: [recovery-time, recovered]`);
       [CRASH],
       ["at: 50s, disk-stall: s1, for: 8s", "at: 58s, disk-slow: s1, add: 1s"],
     ],
-    ["overlapping disk losses", [CRASH], ["at: 50s, disk-lose: s1, for: 8s", "at: 55s, disk-lose: s1"]],
+    [
+      "overlapping disk losses",
+      [CRASH],
+      ["at: 50s, disk-lose-writes: s1, for: 8s", "at: 55s, disk-lose-writes: s1"],
+    ],
   ])("reports %s and leaves the verdict alone", (_, effective, unapplied) => {
     const [plain, result] = [run(effective), run([...effective, ...unapplied])];
     expect(plain.missedFaults).toEqual([]);
@@ -249,7 +253,7 @@ metrics: [recovery-time, recovered]`);
     const { missedFaults, recovery } = resultOf(
       open(`lightcone: 1
 title: T
-services: { s: { work: 10ms, replicas: 2, down: [s2] } }
+services: { s: { serviceTime: 10ms, replicas: 2, initiallyDown: [s2] } }
 clients: { c: { calls: s, rate: 50/s, target: s1 } }
 faults: [{ ${change("20s", "s2")} }]
 run: { until: 60s }`),
@@ -285,7 +289,7 @@ it.each([
   const { missedFaults } = resultOf(
     open(`lightcone: 1
 title: T
-services: { s: { slots: 4, work: 10ms } }
+services: { s: { concurrency: 4, serviceTime: 10ms } }
 clients: { c: { calls: s, rate: 0.1/s, arrivals: constant } }
 faults: [{ at: 12s, pause: c1, for: 2s }${other}]
 run: { until: 16s }`),
@@ -295,7 +299,9 @@ run: { until: 16s }`),
 
 it("attributes equal faults at the same time to their own entries", () => {
   const counts = (...faults: string[]) => missed(...faults).map(([line, , , count]) => [line, count]);
-  expect(counts("{ at: 1ms, crash: leader }", "{ at: 1ms, crash: leader, muted: true }")).toEqual([[6, 1]]);
+  expect(counts("{ at: 1ms, crash: leader }", "{ at: 1ms, crash: leader, disabled: true }")).toEqual([
+    [6, 1],
+  ]);
   expect(counts("{ at: 1s, crash: n1 }", "{ at: 1s, crash: n1 }")).toEqual([[7, 1]]);
   expect(counts("{ at: 1s, every: 1s, resume: n1 }", "{ at: 2s, resume: n1 }")).toEqual([
     [6, 2],
@@ -303,7 +309,7 @@ it("attributes equal faults at the same time to their own entries", () => {
   ]);
 });
 
-it.each(["lossy: [c1, [n1, n2, n3]], probability: 50%", "slow: [c1, [n1, n2, n3]], add: 100ms"])(
+it.each(["packet-loss: [c1, [n1, n2, n3]], probability: 50%", "slow-link: [c1, [n1, n2, n3]], add: 100ms"])(
   "reports a link fault only if a partition hides it throughout: %s",
   (fault) => {
     const lines = (duration: string) =>
@@ -326,10 +332,10 @@ it.each(
     resultOf(
       open(`lightcone: 1
 title: T
-services: { s: { slots: 10, work: 10ms } }
+services: { s: { concurrency: 10, serviceTime: 10ms } }
 clients: { c: { calls: s, rate: 20/s, policy: { timeout: 100s } } }
 network: { latency: 1ms, ${network} }
-faults: [{ at: 10s, cut: [c1, s1], for: 2s }, { at: 10.5s, ${fault}, for: 1s, muted: ${muted} }]
+faults: [{ at: 10s, cut: [c1, s1], for: 2s }, { at: 10.5s, ${fault}, for: 1s, disabled: ${muted} }]
 run: { until: 30s }
 metrics: [latency mean]`),
     ),
@@ -344,7 +350,7 @@ it.each([
   ["pause: n1", "pause: n1"],
   ["cut: [c1, [n1, n2, n3]]", "cut: [c1, [n1, n2, n3]]"],
   ["isolate: n1", "cut: [[n1, n2], [n1, n2]]"],
-  ["lossy: [c1, [n1, n2, n3]], probability: 100%", "slow: [c1, [n1, n2, n3]], add: 10ms"],
+  ["packet-loss: [c1, [n1, n2, n3]], probability: 100%", "slow-link: [c1, [n1, n2, n3]], add: 10ms"],
 ])("reports a fault only if an earlier one has its effect throughout: %s, then %s", (first, second) => {
   const lines = (duration: string) =>
     missed(`{ at: 100ms, ${first}, for: 1900ms }`, `{ at: 500ms, ${second}, for: ${duration} }`).map(
@@ -355,14 +361,14 @@ it.each([
 });
 
 describe("two outages that overlap", () => {
-  const OUTAGES = ["cut: [c1, s1]", "lossy: [c1, s1], probability: 100%", "pause: s1", "crash: s1"];
+  const OUTAGES = ["cut: [c1, s1]", "packet-loss: [c1, s1], probability: 100%", "pause: s1", "crash: s1"];
   const SPANS = ["at: 5s, for: 3s", "at: 6s, for: 2s", "at: 5010ms, for: 1s"];
 
   function simulate(faults: readonly string[]) {
     const run = createRun(
       open(`lightcone: 1
 title: T
-services: { s: { slots: 100, work: 10ms } }
+services: { s: { concurrency: 100, serviceTime: 10ms } }
 clients: { c: { calls: s, rate: 50/s, arrivals: constant, policy: { timeout: 1s } } }
 network: { latency: 100ms }
 faults: [${faults.join(", ")}]

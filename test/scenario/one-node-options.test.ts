@@ -15,7 +15,7 @@ interface Setup {
 function compare(program: string, setting: string, { options = "", workload = "", faults = RESTART }: Setup) {
   const text = `lightcone: 1
 title: T
-cluster: { program: ${program}, nodes: 1, disk: { sync: 2ms..9ms }, options: { ${options} } }
+cluster: { program: ${program}, nodes: 1, disk: { fsyncLatency: 2ms..9ms }, options: { ${options} } }
 workload: { clients: 3, keys: 2, rate: 60/s, ${workload} }
 faults: ${faults}
 checks: []
@@ -47,7 +47,7 @@ const INEFFECTIVE: readonly (readonly [program: string, settings: string, setup?
   ["multi-leader", "bug=remove-by-value", { options: "data: or-set", workload: "kind: set" }],
   ["multi-leader", "bug=no-causal-order", { options: "data: text", workload: "kind: text" }],
   ["multi-paxos", "heartbeat=5ms resend=1ms bug=accept-anything"],
-  ["multi-paxos", "backoff=1ms bug=ignore-accepted", { options: "proposers: anyone", faults: "[]" }],
+  ["multi-paxos", "backoff=1ms bug=ignore-accepted", { options: "proposers: any", faults: "[]" }],
   ["primary-backup", "failover=manual heartbeat=5ms fencing=false", { workload: TOKENS }],
   ["primary-backup", "failoverTimeout=60ms reads=any", { faults: "[]" }],
   ["raft", "heartbeat=5ms checkQuorum=true bug=ack-before-sync bug=skip-log-check bug=commit-most-frequent"],

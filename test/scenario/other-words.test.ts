@@ -14,16 +14,20 @@ it("leads from every word of another tool to a key, value or metric that the for
 
 it.each([
   ["c: { program: cache, calls: s, capacity: 5 }", "", '"nearest":"entries"'],
-  ["b: { program: balancer, calls: s, unhealthyThreshold: 2 }", "", "use down in checks"],
+  ["b: { program: load-balancer, calls: s, unhealthyThreshold: 2 }", "", "use down in checks"],
   ["c: { program: cache, calls: s }", "faults: [{ at: 1s, flush: c }]", "use ask with to: purge"],
-  ["", "faults: [{ at: 1s, change: s, to: { replicas: 3 } }]", "list spare nodes in down"],
-  ["k: { program: stream, groups: { g: { calls: s, sessionTimeout: 9s } } }", "", '"nearest":"session"'],
+  ["", "faults: [{ at: 1s, reconfigure: s, to: { replicas: 3 } }]", "list spare nodes in down"],
+  [
+    "k: { program: stream, consumerGroups: { g: { consumer: s, sessionTimeout: 9s } } }",
+    "",
+    '"nearest":"session"',
+  ],
   ["k: { program: stream, sessionTimeout: 9s }", "", "use session in one of the groups"],
   ["k: { program: stream, acks: async }", "", "durable decides"],
   ["db: { program: primary-backup, options: { acks: async } }", "", "use mode: async"],
   ["db: { program: primary-backup, options: { acks: all } }", "", "use mode: sync"],
   ["", "faults: [{ at: 1s, load: u, rate: 5/s }]", '"nearest":"to"'],
-  ["", "faults: [{ at: 1s, change: s, set: { slots: 2 } }]", '"nearest":"to"'],
+  ["", "faults: [{ at: 1s, reconfigure: s, set: { concurrency: 2 } }]", '"nearest":"to"'],
   ["k: { program: kafka }", "", '"nearest":"stream"'],
   ["c: { program: memcached, calls: s }", "", '"nearest":"cache"'],
   ["db: { latency: 5ms }", "", '"nearest":"work"'],
@@ -34,7 +38,7 @@ it.each([
   ["a: { calls: s, timeout: 1s }", "", "use timeout in policy"],
   ["a: { distribution: exponential(1ms) }", "", '"nearest":"work"'],
   ["c: { program: cache, calls: s, maxItems: 5 }", "", '"nearest":"entries"'],
-  ["b: { program: balancer, calls: s, maxConnections: 5 }", "", '"nearest":"connections"'],
+  ["b: { program: load-balancer, calls: s, maxConnections: 5 }", "", '"nearest":"connections"'],
   ["", "params: { n: 10 }", "a map with keys from { path, range, choices, label }"],
 ])("suggests a correction for %s%s", (service, rest, suggestion) => {
   const parsed = parseScenario(

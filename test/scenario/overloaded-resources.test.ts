@@ -25,32 +25,36 @@ run: { until: 20s }`),
 }
 
 const WRITES = "mix: { read: 0, write: 100 }";
-const API = "api: { slots: 1000, work: 1ms }";
-const LINK: Model = { services: "s: { slots: 1000, work: 1ms }", network: "bandwidth: 10kB/s" };
+const API = "api: { concurrency: 1000, serviceTime: 1ms }";
+const LINK: Model = { services: "s: { concurrency: 1000, serviceTime: 1ms }", network: "bandwidth: 10kB/s" };
 const ASYNC = "program: primary-backup, nodes: 2, options: { mode: async }";
 
 /** None of these can handle more than 100 requests per second. */
 const MODELS: readonly (readonly [name: string, model: Model, backlog: string])[] = [
   [
     "the CPU of a store",
-    { services: "s: { program: single-node, nodes: 1, cpu: 10ms }" },
+    { services: "s: { program: single-node, nodes: 1, cpuPerEvent: 10ms }" },
     "the CPU backlog of s1",
   ],
   [
     "the CPU of a cache",
     {
-      services: `s: { program: cache, cpu: 10ms, calls: api }, ${API}`,
+      services: `s: { program: cache, cpuPerEvent: 10ms, calls: api }, ${API}`,
       client: "mix: { read: 100 }, policy: {}",
     },
     "the CPU backlog of s1",
   ],
   [
     "the CPU of a balancer",
-    { services: `s: { program: balancer, cpu: 5ms, calls: api }, ${API}` },
+    { services: `s: { program: load-balancer, cpuPerEvent: 5ms, calls: api }, ${API}` },
     // The backlog of a balancer includes the requests that wait for its CPU.
     'the backlog of "s"',
   ],
-  ["the CPU of a backup", { services: `s: { ${ASYNC}, cpu: { s2: 10ms } }` }, "the CPU backlog of s2"],
+  [
+    "the CPU of a backup",
+    { services: `s: { ${ASYNC}, cpuPerEvent: { s2: 10ms } }` },
+    "the CPU backlog of s2",
+  ],
   ["the link of a client", LINK, "the network backlog of users1"],
   [
     "a replication link",
@@ -59,14 +63,14 @@ const MODELS: readonly (readonly [name: string, model: Model, backlog: string])[
   ],
   [
     "a disk without group commit",
-    { services: "s: { program: abd, nodes: 1, disk: { sync: 10ms } }" },
+    { services: "s: { program: abd, nodes: 1, disk: { fsyncLatency: 10ms } }" },
     "the disk backlog of s1",
   ],
   [
     "the bulkhead of a client",
     {
-      services: "s: { slots: 100, work: 8ms }",
-      client: `${WRITES}, policy: { room: { calls: 1, queue: 100000 } }`,
+      services: "s: { concurrency: 100, serviceTime: 8ms }",
+      client: `${WRITES}, policy: { bulkhead: { maxConcurrent: 1, queueSize: 100000 } }`,
     },
     'the number of write requests of "users" in flight',
   ],
@@ -100,6 +104,9 @@ it("reports the work that exceeds the capacity", () => {
 });
 
 it("does not mistake a service time that is longer than the run for a backlog", () => {
-  const { summary } = run({ services: "s: { slots: 100000, work: exponential(60s) }" }, "110/s").result();
+  const { summary } = run(
+    { services: "s: { concurrency: 100000, serviceTime: exponential(60s) }" },
+    "110/s",
+  ).result();
   expect(JSON.stringify(summary)).not.toContain("Backlog");
 });

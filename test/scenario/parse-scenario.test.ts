@@ -77,7 +77,7 @@ const malformed: readonly (readonly [
   ],
   [
     "words of other tools",
-    "lightcone: 1\ntitle: T\nservices:\n  orders: { program: server, work: 1ms }\n" +
+    "lightcone: 1\ntitle: T\nservices:\n  orders: { program: server, serviceTime: 1ms }\n" +
       "clients:\n  people: { calls: orders, qps: 5/s, policy: { retries: 3 } }\n" +
       "faults: [{ at: 1s, kill: orders1 }]\nrun: { duration: 9s }\n",
     [
@@ -101,7 +101,7 @@ const malformed: readonly (readonly [
   ],
   [
     "wrong options",
-    "lightcone: 1\ntitle: T\ncluster:\n  program: raft\n  options:\n    electionTimeout: 300ms..150ms\n    heartbeat: fast\n    raeds: log\nrun: { until: 1s }\n",
+    "lightcone: 1\ntitle: T\ncluster:\n  program: raft\n  options:\n    electionTimeout: 300ms..150ms\n    heartbeatInterval: fast\n    raeds: log\nrun: { until: 1s }\n",
     [
       '6:22 the range "300ms..150ms" runs backwards',
       '7:16 "fast" is not a duration',
@@ -115,7 +115,7 @@ const malformed: readonly (readonly [
   ],
   [
     "options of one node",
-    "lightcone: 1\ntitle: T\ncluster: { program: raft, nodeOptions: { n9: {}, n1: { heartbeat: 3, hartbeat: 1ms } } }\nrun: { until: 1s }\n",
+    "lightcone: 1\ntitle: T\ncluster: { program: raft, nodeOptions: { n9: {}, n1: { heartbeatInterval: 3, hartbeat: 1ms } } }\nrun: { until: 1s }\n",
     [
       '3:42 unknown node "n9" ~n1',
       "3:67 the duration 3 has no unit",
@@ -175,7 +175,7 @@ const malformed: readonly (readonly [
   ],
   [
     "names twice",
-    "lightcone: 1\ntitle: T\ncluster: { program: raft, nodes: [a, b, a, leader] }\nrun: { until: 1s }\nworkload: { clients: [b], think: 1ms }\n",
+    "lightcone: 1\ntitle: T\ncluster: { program: raft, nodes: [a, b, a, leader] }\nrun: { until: 1s }\nworkload: { clients: [b], thinkTime: 1ms }\n",
     [
       '3:41 a second node is called "a"',
       '3:44 "leader" cannot be a node\'s name: it means something in faults and links',
@@ -200,7 +200,7 @@ const malformed: readonly (readonly [
   ],
   [
     "a client that crashes",
-    `${HEAD}workload: { think: 10ms }\nfaults: [{ at: 10ms, crash: c1 }, { at: 20ms, pause: c1 }]\n`,
+    `${HEAD}workload: { thinkTime: 10ms }\nfaults: [{ at: 10ms, crash: c1 }, { at: 20ms, pause: c1 }]\n`,
     ['6:29 "c1" is a client; this can only happen to replicas'],
   ],
   [
@@ -221,7 +221,7 @@ const malformed: readonly (readonly [
   ],
   [
     "a fault of no kind, and names in others",
-    `${HEAD}faults:\n  - { at: 1ms, crush: n1 }\n  - { at: 1ms, crash: n9 }\n  - { at: 1ms, ask: n1, to: nothing }\n  - { at: 9s, crash: n1 }\n`,
+    `${HEAD}faults:\n  - { at: 1ms, crush: n1 }\n  - { at: 1ms, crash: n9 }\n  - { at: 1ms, admin: n1, command: nothing }\n  - { at: 9s, crash: n1 }\n`,
     [
       '6:16 unknown key "crush" ~crash',
       '7:23 unknown node "n9" ~n1',
@@ -231,12 +231,12 @@ const malformed: readonly (readonly [
   ],
   [
     "a link with one end",
-    `${HEAD}faults:\n  - { at: 1ms, lossy: { from: n1 }, probability: 0.5 }\n`,
+    `${HEAD}faults:\n  - { at: 1ms, packet-loss: { from: n1 }, probability: 0.5 }\n`,
     ['6:16 "to" is missing'],
   ],
   [
     "operations by hand",
-    `${HEAD}workload: { clients: 2, think: 10ms }\nfaults:\n  - { at: 1ms, operation: c3, do: { read: x } }\n  - { at: 1ms, operation: n1, do: { rite: [x, 1] } }\n  - { at: 1ms, operation: c1 }\n  - { at: 1ms, operation: c1, do: { write: x } }\n  - { at: 1ms, operation: c1, do: { read: x } }\n`,
+    `${HEAD}workload: { clients: 2, thinkTime: 10ms }\nfaults:\n  - { at: 1ms, operation: c3, do: { read: x } }\n  - { at: 1ms, operation: n1, do: { rite: [x, 1] } }\n  - { at: 1ms, operation: c1 }\n  - { at: 1ms, operation: c1, do: { write: x } }\n  - { at: 1ms, operation: c1, do: { read: x } }\n`,
     [
       '7:27 unknown client "c3" ~c1',
       '8:37 unknown key "rite" ~write',
@@ -246,7 +246,7 @@ const malformed: readonly (readonly [
   ],
   [
     "an operation by hand in another workload's form",
-    `${HEAD}workload: { think: 10ms }\nfaults: [{ at: 1ms, operation: c1, do: { delete: x } }, { at: 1ms, operation: c1, do: { delete: [x, 0, 2] } }]\n`,
+    `${HEAD}workload: { thinkTime: 10ms }\nfaults: [{ at: 1ms, operation: c1, do: { delete: x } }, { at: 1ms, operation: c1, do: { delete: [x, 0, 2] } }]\n`,
     ["6:97 delete has another form for these clients"],
   ],
   [
@@ -298,7 +298,7 @@ const malformed: readonly (readonly [
   ],
   [
     "a nemesis without a pause",
-    `${HEAD}nemesis: { every: exponential(99us), quiet: 0 }\n`,
+    `${HEAD}nemesis: { every: exponential(99us), quietPeriod: 0 }\n`,
     ["5:19 the nemesis would draw 10101 faults, more than 10000"],
   ],
   [
@@ -308,7 +308,7 @@ const malformed: readonly (readonly [
   ],
   [
     "a workload of both kinds",
-    `${HEAD}workload: { rate: 3/s, think: 1s }\n`,
+    `${HEAD}workload: { rate: 3/s, thinkTime: 1s }\n`,
     ["5:24 clients are either open loop (rate) or closed loop (think), not both"],
   ],
   [
@@ -318,7 +318,7 @@ const malformed: readonly (readonly [
   ],
   [
     "wrong targets",
-    `${HEAD}workload: { think: 1s, target: n4, overrides: { c2: {}, c1: { target: ledger-hint } } }\n`,
+    `${HEAD}workload: { thinkTime: 1s, target: n4, overrides: { c2: {}, c1: { target: ledger-hint } } }\n`,
     [
       '5:32 unknown target "n4" ~n1',
       '5:53 unknown client "c2" ~c1',
@@ -349,7 +349,7 @@ const malformed: readonly (readonly [
   ],
   [
     "clients, roles and requests that the program does not have",
-    "lightcone: 1\ntitle: T\ncluster: { program: ping }\nrun: { until: 1s }\nworkload: { think: 10ms }\nnemesis: { kinds: [crash, pause-leader] }\nfaults:\n  - { at: 1ms, crash: [n1, leader] }\n  - { at: 1ms, partition: [[followers], [rest]] }\n  - { at: 1ms, ask: n1, to: transfer-leadership }\n",
+    "lightcone: 1\ntitle: T\ncluster: { program: ping }\nrun: { until: 1s }\nworkload: { thinkTime: 10ms }\nnemesis: { kinds: [crash, pause-leader] }\nfaults:\n  - { at: 1ms, crash: [n1, leader] }\n  - { at: 1ms, partition: [[followers], [rest]] }\n  - { at: 1ms, admin: n1, command: transfer-leadership }\n",
     [
       '5:1 the program "ping" answers no clients, so a workload would get no answer',
       '6:27 the program "ping" has no roles, so no node is "pause-leader"',
@@ -382,7 +382,7 @@ const malformed: readonly (readonly [
   ],
   [
     "a request that the program does not know",
-    `${HEAD}faults: [{ at: 1ms, ask: leader, to: transfer-leader }, { at: 2ms, ask: leader, to: transfer-leadership }]\n`,
+    `${HEAD}faults: [{ at: 1ms, admin: leader, command: transfer-leader }, { at: 2ms, admin: leader, command: transfer-leadership }]\n`,
     ['5:38 unknown request "transfer-leader" ~transfer-leadership'],
   ],
   [
@@ -404,12 +404,12 @@ const malformed: readonly (readonly [
   ],
   [
     "links from a node to itself",
-    `${HEAD}faults: [{ at: 1ms, cut: [n1, n1] }, { at: 1ms, lossy: [leader, leader], probability: 1 }, { at: 1ms, cut: [random, random] }]\n`,
+    `${HEAD}faults: [{ at: 1ms, cut: [n1, n1] }, { at: 1ms, packet-loss: [leader, leader], probability: 1 }, { at: 1ms, cut: [random, random] }]\n`,
     ['5:21 there is no link from "n1" to itself', '5:49 there is no link from "leader" to itself'],
   ],
   [
     "faults that change nothing",
-    `${HEAD}faults: [{ at: 1ms, slow: all }, { at: 1ms, slow-node: n1, add: 0 }]\n`,
+    `${HEAD}faults: [{ at: 1ms, slow-link: all }, { at: 1ms, slow-node: n1, add: 0 }]\n`,
     [
       '5:21 "slow" needs a "factor" other than 1 or an "add" above 0',
       '5:45 "slow-node" needs a "factor" other than 1 or an "add" above 0',
@@ -422,12 +422,12 @@ const malformed: readonly (readonly [
   ],
   [
     "waits that are over at once",
-    `${HEAD}workload: { think: 1ms, timeout: 0, overrides: { c1: { deadline: 0s } } }\n`,
+    `${HEAD}workload: { thinkTime: 1ms, timeout: 0, overrides: { c1: { deadline: 0s } } }\n`,
     ["5:34 the duration must be greater than 0", "5:66 the duration must be greater than 0"],
   ],
   [
     "a prediction without its answer",
-    `${HEAD}predict: { ask: Why?, choices: [a, b], answer: 3 }\n`,
+    `${HEAD}predict: { question: Why?, choices: [a, b], answer: 3 }\n`,
     ["5:48 answer is 3, but there are only 2 choices"],
   ],
   [
@@ -466,7 +466,7 @@ describe("a malformed document", () => {
   });
 
   it("lists every form of a field that has several", () => {
-    const [error] = errorsOf(HEAD.replace("raft", "raft, options: { heartbeat: 50 }"));
+    const [error] = errorsOf(HEAD.replace("raft", "raft, options: { heartbeatInterval: 50 }"));
     expect(error).toMatchObject({
       problem: "the duration 50 has no unit",
       accepted: ["150ms", "2s", "400us", "1.5s", "5min", "1h", "50%"],
@@ -486,7 +486,7 @@ describe("a document that can be read", () => {
     const parsed = parseScenario(HEAD, "f.yaml");
     expect(parsed.ok).toBe(true);
     if (!parsed.ok) return;
-    const { replicas, clients, seed, untilUs, checks, budget, document } = parsed.value;
+    const { replicas, clients, seed, untilUs, checks, limits, document } = parsed.value;
     expect({ replicas, clients, seed, untilUs }).toEqual({
       replicas: ["n1", "n2", "n3"],
       clients: [],
@@ -495,7 +495,7 @@ describe("a document that can be read", () => {
     });
     expect(checks).toContain("raft/election-safety");
     expect(checks).not.toContain("linearizable");
-    expect(budget).toEqual({ events: 20_000_000, memoryBytes: 1e9, underWay: 50 });
+    expect(limits).toEqual({ events: 20_000_000, memoryBytes: 1e9, underWay: 50 });
     expect(document.network.latency).toEqual({ kind: "constant", us: 1_000 });
   });
 

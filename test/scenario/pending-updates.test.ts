@@ -39,15 +39,15 @@ function writes(values: readonly (number | null)[], calls = "q", group = "p"): s
 
 const NONE = [0, 0, 0, 0, 0];
 const VALID = ["valid", "valid", "valid"];
-const SLOW_WORKER = `w: { work: 1h, calls: db }, ${store("db")}`;
+const SLOW_WORKER = `w: { serviceTime: 1h, calls: db }, ${store("db")}`;
 
 describe("updates that are pending at the end of a run", () => {
   it.each([
-    ["a durable queue", "{ program: queue, calls: w }", 0],
-    ["a durable stream", "{ program: stream, durable: true, groups: { g: { calls: w } } }", 0],
+    ["a durable queue", "{ program: queue, consumer: w }", 0],
+    ["a durable stream", "{ program: stream, durable: true, consumerGroups: { g: { consumer: w } } }", 0],
     // The first of the three is still with the worker.
-    ["a queue without a disk", "{ program: queue, calls: w, durable: false }", 2],
-  ])("in %s that is down: %s loses %i", (_, broker, lost) => {
+    ["a queue without a disk", "{ program: queue, consumer: w, durable: false }", 2],
+  ])("in %s that is initiallyDown: %s loses %i", (_, broker, lost) => {
     const { verdicts, counts } = outcome(
       `q: ${broker}, ${SLOW_WORKER}`,
       writes([1, 2, 3]),
@@ -58,16 +58,20 @@ describe("updates that are pending at the end of a run", () => {
   });
 
   it("are lost if the disk did not keep them", () => {
-    const faults = "{ at: 1500ms, disk-lose: q }, { at: 5s, crash: q }";
-    const { counts } = outcome(`q: { program: queue, calls: w }, ${SLOW_WORKER}`, writes([1, 2, 3]), faults);
+    const faults = "{ at: 1500ms, disk-lose-writes: q }, { at: 5s, crash: q }";
+    const { counts } = outcome(
+      `q: { program: queue, consumer: w }, ${SLOW_WORKER}`,
+      writes([1, 2, 3]),
+      faults,
+    );
     expect(counts[0]).toBe(2);
   });
 
   it.each([
-    `q: { slots: 100, work: 1ms, calls: [a, b] }`,
-    `q: { slots: 100, work: 1ms, calls: [a, lb] }, lb: { program: balancer, work: 90ms, calls: b }`,
-    `q: { slots: 100, work: 1ms, calls: [a, c] }, c: { program: cache, work: 90ms, calls: b }`,
-    `q: { program: queue, acknowledges: before, prefetch: 99, calls: w }, w: { slots: 99, work: 90ms, calls: [a, b] }`,
+    `q: { concurrency: 100, serviceTime: 1ms, calls: [a, b] }`,
+    `q: { concurrency: 100, serviceTime: 1ms, calls: [a, lb] }, lb: { program: load-balancer, serviceTime: 90ms, calls: b }`,
+    `q: { concurrency: 100, serviceTime: 1ms, calls: [a, c] }, c: { program: cache, serviceTime: 90ms, calls: b }`,
+    `q: { program: queue, delivery: at-most-once, prefetch: 99, consumer: w }, w: { concurrency: 99, serviceTime: 90ms, calls: [a, b] }`,
   ])("are not lost while in flight, even if the client has timed out: %s", (front) => {
     const clients = "p: { calls: q, rate: 100/s, mix: { write: 1 }, policy: { timeout: 3ms } }";
     const { counts } = outcome(`${front}, ${store("a")}, ${store("b")}`, clients, "", "1s");
@@ -75,15 +79,15 @@ describe("updates that are pending at the end of a run", () => {
   });
 
   it("do not hide a loss in another store", () => {
-    const groups = "slow: { calls: w }, careless: { calls: v, commit: before }";
-    const services = `q: { program: stream, groups: { ${groups} } }, ${SLOW_WORKER}, v: { work: 500ms, calls: b }, ${store("b")}`;
+    const groups = "slow-link: { calls: w }, careless: { calls: v, commit: before }";
+    const services = `q: { program: stream, consumerGroups: { ${groups} } }, ${SLOW_WORKER}, v: { serviceTime: 500ms, calls: b }, ${store("b")}`;
     expect(outcome(services, writes([1]), "{ at: 1200ms, crash: v, for: 1s }").counts[0]).toBe(1);
   });
 
   it("are not lost if only a lagging replica is up", () => {
     const faults = "{ at: 0s, isolate: db3 }, { at: 5s, crash: [db1, db2] }";
     const { counts } = outcome(
-      "q: { program: queue, lease: 200ms, calls: db }, db: { program: raft }",
+      "q: { program: queue, visibilityTimeout: 200ms, consumer: db }, db: { program: raft }",
       writes([1, 2]),
       faults,
     );
@@ -92,8 +96,8 @@ describe("updates that are pending at the end of a run", () => {
 });
 
 describe("updates that repeat a value", () => {
-  const queue = (options = ""): string => `q: { program: queue, calls: w${options} }`;
-  const worker = `w: { replicas: 2, work: 100ms, calls: db }, ${store("db")}`;
+  const queue = (options = ""): string => `q: { program: queue, consumer: w${options} }`;
+  const worker = `w: { replicas: 2, serviceTime: 100ms, calls: db }, ${store("db")}`;
 
   it.each([[[1, 0, 1]], [[1, 1, 1]], [[1, null, 1, null, 0, 1]]])(
     "are valid if each is applied once: %j",
@@ -115,7 +119,7 @@ describe("updates that repeat a value", () => {
 
   it("show a loss", () => {
     const found = outcome(
-      `${queue(", acknowledges: before")}, ${worker}`,
+      `${queue(", delivery: at-most-once")}, ${worker}`,
       writes([1, 0, 1]),
       "{ at: 3050ms, crash: w }",
     );
@@ -146,7 +150,7 @@ describe("updates that repeat a value", () => {
   it("do not hide a stale read", () => {
     const steps = ["write: [x, 1]", "read: x", "write: [x, 0]", "read: x", "write: [x, 1]", "read: x"];
     const script = steps.map((step, index) => `{ at: ${index + 1}s, client: p1, ${step} }`).join(", ");
-    const services = `q: { program: cache, writes: around, calls: db }, ${store("db")}`;
+    const services = `q: { program: cache, writePolicy: write-around, calls: db }, ${store("db")}`;
     expect(outcome(services, `p: { calls: q, script: [${script}] }`).metrics["stale-reads"]).toBe(1);
   });
 });
@@ -165,12 +169,13 @@ run: { until: 8s }`),
       ).metrics,
     );
   const LOSSES = "updates-undelivered, messages-lost";
-  const QUEUE = "q: { program: queue, calls: w, acknowledges: before }";
+  const QUEUE = "q: { program: queue, consumer: w, delivery: at-most-once }";
 
   it("agree if a message expires while a stream retransmits it", () => {
-    const stream = "q: { program: stream, partitions: 4, retention: 2s, groups: { g: { calls: w } } }";
+    const stream =
+      "q: { program: stream, partitions: 4, retention: 2s, consumerGroups: { g: { consumer: w } } }";
     const [updates, messages] = metricsOf(
-      `${stream}, w: { replicas: 2, work: 5ms, calls: db }`,
+      `${stream}, w: { replicas: 2, serviceTime: 5ms, calls: db }`,
       "{ at: 1s, crash: w1 }",
       LOSSES,
     );
@@ -178,13 +183,13 @@ run: { until: 8s }`),
     expect(messages).toBe(updates);
   });
 
-  it.each(["session: 2s", "maxPoll: 500ms"])(
+  it.each(["session: 2s", "maxPollInterval: 500ms"])(
     "agree if a consumer processes an expired message after it has left its group: %s",
     (limit) => {
-      const stream = `q: { program: stream, partitions: 2, retention: 1s, groups: { g: { calls: w, ${limit} } } }`;
+      const stream = `q: { program: stream, partitions: 2, retention: 1s, consumerGroups: { g: { consumer: w, ${limit} } } }`;
       const fault = limit.startsWith("session") ? "pause: w" : "slow-node: w, factor: 700";
       const [updates, messages] = metricsOf(
-        `${stream}, w: { work: 5ms, slots: 2, calls: db }`,
+        `${stream}, w: { serviceTime: 5ms, concurrency: 2, calls: db }`,
         `{ at: 1s, ${fault}, for: 4s }`,
         LOSSES,
       );
@@ -194,8 +199,9 @@ run: { until: 8s }`),
   );
 
   it("include the at-most-once deliveries of a restarted consumer before the stream notices", () => {
-    const stream = "q: { program: stream, partitions: 2, groups: { g: { calls: w, commit: before } } }";
-    const services = `${stream}, w: { work: 5s, slots: 2, calls: db }`;
+    const stream =
+      "q: { program: stream, partitions: 2, consumerGroups: { g: { consumer: w, commit: before } } }";
+    const services = `${stream}, w: { serviceTime: 5s, concurrency: 2, calls: db }`;
     // The consumer holds one message of each partition, and the next heartbeat is at 9 s.
     expect(metricsOf(services, "{ at: 6500ms, crash: w, for: 500ms }", "updates-undelivered")).toEqual([2]);
   });
@@ -204,22 +210,22 @@ run: { until: 8s }`),
     "are not 0 lost messages while a delivery that was dropped at %s has a lease",
     (at) => {
       const fault = `{ at: ${at}, cut: [q, w] }`;
-      expect(metricsOf(`${QUEUE}, w: { work: 1ms, calls: db }`, fault, LOSSES)).toEqual([1, null]);
+      expect(metricsOf(`${QUEUE}, w: { serviceTime: 1ms, calls: db }`, fault, LOSSES)).toEqual([1, null]);
     },
   );
 
   it.each(["[q, w]", "[w, q]"])("are 0 while an at-most-once delivery is in flight on %s", (link) => {
-    const fault = `{ at: 7s, slow: ${link}, add: 3s }`;
-    expect(metricsOf(`${QUEUE}, w: { work: 1ms, calls: db }`, fault, LOSSES)).toEqual([0, 0]);
+    const fault = `{ at: 7s, slow-link: ${link}, add: 3s }`;
+    expect(metricsOf(`${QUEUE}, w: { serviceTime: 1ms, calls: db }`, fault, LOSSES)).toEqual([0, 0]);
   });
 
   it("are 0 while a slow consumer holds an at-most-once delivery", () => {
-    expect(metricsOf(`${QUEUE}, w: { work: 5s, calls: db }`, "", LOSSES)).toEqual([0, 0]);
+    expect(metricsOf(`${QUEUE}, w: { serviceTime: 5s, calls: db }`, "", LOSSES)).toEqual([0, 0]);
   });
 
   it("include late responses to an outbox", () => {
     const outbox =
-      "q: { program: single-node, nodes: 1, options: { publishes: w } }, w: { work: 1ms, calls: db }";
+      "q: { program: single-node, nodes: 1, options: { cdc: w } }, w: { serviceTime: 1ms, calls: db }";
     expect(metricsOf(outbox, "", "late-responses")).toEqual([0]);
     expect(metricsOf(outbox, "{ at: 1s, pause: w, for: 5s }", "late-responses")[0]).toBeGreaterThan(0);
   });

@@ -5,7 +5,7 @@ import { open, resultOf } from "./open.ts";
 
 const scenario = (policy: string, beside = ""): string => `lightcone: 1
 title: A database that pauses
-cluster: { nodes: 1, program: single-node, cpu: 2ms }
+cluster: { nodes: 1, program: single-node, cpuPerEvent: 2ms }
 workload:
   clients: 10
   rate: 300/s
@@ -16,15 +16,15 @@ run: { until: 20s, record: metrics }
 `;
 
 const FULL = `
-    like: aws-sdk
+    preset: aws-sdk
     timeout: 1s
     deadline: 10s
-    retry: { attempts: 3, wait: 50ms, factor: 2, upTo: 20s, jitter: 0%..100%, on: [error, throttled, timeout] }
-    budget: { tokens: 500, retry: 14, success: 1 }
-    breaker: { opens: 50%, of: 10s, openFor: 30s }
-    limit: 10/s
+    retry: { maxAttempts: 3, initialBackoff: 50ms, multiplier: 2, maxBackoff: 20s, jitter: 0%..100%, retryOn: [error, throttled, timeout] }
+    budget: { maxTokens: 500, retryCost: 14, successCredit: 1 }
+    circuitBreaker: { failureRateThreshold: 50%, window: 10s, openDuration: 30s }
+    rateLimit: 10/s
     room: 10
-    hedge: { after: 50ms, attempts: 2 }`;
+    hedging: { delay: 50ms, maxAttempts: 2 }`;
 
 function errorsOf(source: string): string {
   const parsed = parseScenario(source, "test.yaml");
@@ -41,33 +41,36 @@ describe("a policy in a document", () => {
       const { operations } = resultOf(open(scenario(policy)));
       return operations.ok / operations.invoke;
     };
-    const retries = "retry: { attempts: 10, wait: 10ms, jitter: 100%, factor: 1 }";
+    const retries = "retry: { maxAttempts: 10, initialBackoff: 10ms, jitter: 100%, multiplier: 1 }";
     const storm = answered(`{ timeout: 100ms, ${retries} }`);
-    const spared = answered(`{ timeout: 100ms, ${retries}, budget: { tokens: 10, retry: 5 } }`);
+    const spared = answered(`{ timeout: 100ms, ${retries}, budget: { maxTokens: 10, retryCost: 5 } }`);
     expect(storm).toBeLessThan(0.3);
     expect(spared).toBeGreaterThan(0.7);
   });
 
   it.each([
-    ["{ like: aws-skd }", /7:19: unknown preset "aws-skd"\n {2}did you mean "aws-sdk"\?/],
-    ["{ like: aws-sdk@2 }", /version 2 of aws-sdk is not known here[^]*aws-sdk@3/],
+    ["{ preset: aws-skd }", /7:19: unknown preset "aws-skd"\n {2}did you mean "aws-sdk"\?/],
+    ["{ preset: aws-sdk@2 }", /version 2 of aws-sdk is not known here[^]*aws-sdk@3/],
     ["{ timeout: 5s, deadline: 1s }", /7:22: no attempt can time out: the deadline of 1s/],
-    ["{ retry: {}, budget: { tokens: 5, retry: 14 } }", /the retry budget never allows a retry/],
-    ["{ order: [breaker, retri] }", /unknown order "retri"\n {2}did you mean "retry"/],
+    ["{ retry: {}, budget: { maxTokens: 5, retryCost: 14 } }", /the retry budget never allows a retry/],
+    ["{ order: [circuitBreaker, retri] }", /unknown order "retri"\n {2}did you mean "retry"/],
     ["{ retry: { atempts: 3 } }", /unknown key "atempts"\n {2}did you mean "attempts"/],
     ["{ retry: { jitter: ful } }", /"ful" is neither a range of shares nor a kind[^]*expected: 0%..100%/],
     [
-      "{ retry: { jitter: decorrelated, factor: linear } }",
+      "{ retry: { jitter: decorrelated, multiplier: linear } }",
       /7:52: decorrelated jitter multiplies the last wait/,
     ],
-    ["{ breaker: { opens: 0.5 } }", /neither a number of failures nor a share[^]*expected: 5, 50%/],
+    [
+      "{ circuitBreaker: { failureRateThreshold: 0.5 } }",
+      /neither a number of failures nor a share[^]*expected: 5, 50%/,
+    ],
   ])("is refused with its place: %s", (policy, message) => {
     expect(errorsOf(scenario(policy))).toMatch(message);
   });
 
   it("takes the place of the settings that it has in its own words", () => {
     const beside = "  backoff: 10ms\n  overrides: { c1: { timeout: 1s } }";
-    const errors = errorsOf(scenario("{ like: aws-sdk }", beside));
+    const errors = errorsOf(scenario("{ preset: aws-sdk }", beside));
     expect(errors).toMatch(/8:3: "backoff" has no effect beside "policy"\n {2}expected: policy.retry.wait/);
     expect(errors).toMatch(/9:22: "timeout" has no effect beside "policy"/);
   });

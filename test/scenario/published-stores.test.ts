@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { open, resultOf } from "./open.ts";
 
 const STORE = "{ program: single-node, nodes: 1 }";
-const outbox = (to: string): string => `{ program: single-node, nodes: 1, options: { publishes: ${to} } }`;
+const outbox = (to: string): string => `{ program: single-node, nodes: 1, options: { cdc: ${to} } }`;
 const WRITER =
   "c: { calls: d, script: [{ client: c1, at: 1s, write: [x, 1] }, { client: c1, at: 5s, write: [x, 2] }] }";
 const other = (calls: string, operation: string): string =>
@@ -25,7 +25,7 @@ metrics: [${record === "full" ? "discarded-writes" : ""}]`),
 describe("a store behind an outbox", () => {
   const direct = `d: ${outbox("v")}, v: ${STORE}`;
   const queued = (options: string): string =>
-    `d: ${outbox("q")}, q: { program: queue, calls: v, ${options} }, v: ${STORE}`;
+    `d: ${outbox("q")}, q: { program: queue, consumer: v, ${options} }, v: ${STORE}`;
   const CRASH = "{ at: 5.5s, crash: q1, for: 1s }";
 
   it.each([
@@ -59,7 +59,7 @@ describe("a store behind an outbox", () => {
     ["unpublished", `d: ${outbox("{ to: v, every: 1min }")}, v: ${STORE}`, ""],
     ["queued", queued("delay: 1min"), ""],
     ["on the disk of a crashed queue", queued("delay: 1s"), "{ at: 5.5s, crash: q1 }"],
-    ["in service", `d: ${outbox("w")}, w: { work: 1h, calls: v }, v: ${STORE}`, ""],
+    ["in service", `d: ${outbox("w")}, w: { serviceTime: 1h, calls: v }, v: ${STORE}`, ""],
   ])("has neither diverged nor lost a write that is %s", (_, services, faults) => {
     expect(outcome(services, WRITER, faults)).toEqual(["unknown", 0]);
   });
@@ -73,7 +73,7 @@ describe("a store behind an outbox", () => {
     ["a second source", `${direct}, e: ${outbox("v")}`, other("e", "write: [y, 3]")],
     [
       "a sample of the writes",
-      `d: ${outbox("w")}, w: { work: 1ms, calls: [{ to: v, share: 1% }] }, v: ${STORE}`,
+      `d: ${outbox("w")}, w: { serviceTime: 1ms, calls: [{ to: v, probability: 1% }] }, v: ${STORE}`,
       WRITER,
     ],
   ])("may differ from its source if it has %s", (_, services, clients) => {
@@ -89,16 +89,16 @@ describe("a store behind an outbox", () => {
 
 describe("a dual write", () => {
   const services = (call: string): string =>
-    `d: { work: 1ms, calls: [a, ${call}] }, a: ${STORE}, b: ${STORE}`;
+    `d: { serviceTime: 1ms, calls: [a, ${call}] }, a: ${STORE}, b: ${STORE}`;
 
   it("discards the write that one side loses", () => {
-    const queued = `${services("q")}, q: { program: queue, calls: b, durable: false, delay: 1s }`;
+    const queued = `${services("q")}, q: { program: queue, consumer: b, durable: false, deliveryDelay: 1s }`;
     expect(outcome(queued, WRITER, "{ at: 5.5s, crash: q1, for: 1s }")).toEqual(["invalid", 1]);
     expect(outcome(queued)).toEqual(["valid", 0]);
   });
 
   it.each([
-    ["a sample of the writes", services("{ to: b, share: 1% }"), WRITER],
+    ["a sample of the writes", services("{ to: b, probability: 1% }"), WRITER],
     ["only reads", services("{ to: b, only: reads }"), WRITER],
     ["its own writer", services("b"), other("b", "write: [y, 3]")],
   ])("may leave the sides different if one has %s", (_, all, clients) => {
@@ -111,7 +111,7 @@ describe("a store without a log beside one with a log", () => {
     resultOf(
       open(`lightcone: 1
 title: A store without a log
-services: { d: ${outbox("q")}, q: { program: queue, calls: v, durable: false, delay: 1s }, v: { program: ${program}, nodes: 3 } }
+services: { d: ${outbox("q")}, q: { program: queue, consumer: v, durable: false, deliveryDelay: 1s }, v: { program: ${program}, nodes: 3 } }
 clients: { ${WRITER} }
 faults: [${faults}]
 run: { until: 20s }

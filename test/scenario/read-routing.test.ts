@@ -5,8 +5,8 @@ it("spreads reads with `reads: leader-hint` over replicas that have no leader", 
   const { metrics } = resultOf(
     open(`lightcone: 1
 title: T
-services: { s: { work: 1ms, replicas: 3 } }
-clients: { p: { calls: s, rate: 300/s, mix: { read: 1 }, reads: leader-hint } }
+services: { s: { serviceTime: 1ms, replicas: 3 } }
+clients: { p: { calls: s, rate: 300/s, mix: { read: 1 }, readTarget: leader-hint } }
 run: { until: 10s }
 metrics: [requests of s1, requests of s2, requests of s3]`),
   );

@@ -107,7 +107,7 @@ services:
   store: { program: raft, nodes: 3 }
   backup: { program: primary-backup, nodes: 2 }
 clients:
-  people: { calls: store, nodes: 2, rate: 50/s, keys: 2 }
+  people: { calls: store, count: 2, rate: 50/s, keys: 2 }
   robots: { calls: backup, rate: 50/s, keys: 2 }
 run: { until: 3s }
 `;
@@ -162,16 +162,16 @@ run: { until: 2s }
     };
     expect(samplesOf("metrics: [latency mean]\n")).toBe(0);
     expect(samplesOf("metrics: [requests-queued]\n")).toBeGreaterThan(0);
-    expect(samplesOf("claims: [{ say: a, expect: 'metric(utilization) < 1' }]\n")).toBeGreaterThan(0);
+    expect(samplesOf("claims: [{ description: a, expect: 'metric(utilization) < 1' }]\n")).toBeGreaterThan(0);
   });
 
   it.each([
     "",
     "checks: []\nmetrics: [latency p50]\n",
     "checks: []\nmetrics: [latency mean of c1]\n",
-    "checks: []\nclaims: [{ say: a, expect: 'outcome(c1, 1) == ok' }]\n",
-    "checks: []\nclaims: [{ say: a, expect: 'check(sequential) == valid' }]\n",
-    "checks: []\nclaims: [{ say: a, expect: 'metric(stale-reads) == 0' }]\n",
+    "checks: []\nclaims: [{ description: a, expect: 'outcome(c1, 1) == ok' }]\n",
+    "checks: []\nclaims: [{ description: a, expect: 'check(sequential) == valid' }]\n",
+    "checks: []\nclaims: [{ description: a, expect: 'metric(stale-reads) == 0' }]\n",
   ])("keeps it for %s", (more) => {
     expect(run(more).length).toBeGreaterThan(0);
   });

@@ -5,10 +5,10 @@ import { open, resultOf } from "./open.ts";
 const SOURCE = `lightcone: 1
 title: Regions
 services:
-  lb: { program: balancer, calls: web }
-  web: { replicas: 3, work: 5ms, calls: db }
+  lb: { program: load-balancer, calls: web }
+  web: { replicas: 3, serviceTime: 5ms, calls: db }
   db: { program: quorum }
-clients: { p: { calls: lb, nodes: 2, rate: 40/s, mix: { write: 1 } } }
+clients: { p: { calls: lb, count: 2, rate: 40/s, mix: { write: 1 } } }
 network: { regions: { east: [web1, web2, db1, p1], west: [lb, db2, db3], edge: [p] } }
 run: { until: 1s }
 checks: []
@@ -27,16 +27,20 @@ it.each([
   ],
   [
     "faults",
-    "[{ at: 200ms, slow: [edge, west], add: 9ms }]",
-    "[{ at: 200ms, slow: [p, [lb, db2, db3]], add: 9ms }]",
+    "[{ at: 200ms, slow-link: [edge, west], add: 9ms }]",
+    "[{ at: 200ms, slow-link: [p, [lb, db2, db3]], add: 9ms }]",
   ],
   ["faults", "[{ at: 200ms, load: east, to: 90/s }]", "[{ at: 200ms, load: p1, to: 90/s }]"],
-  ["services.db.down", "[east]", "[db1]"],
+  ["services.db.initiallyDown", "[east]", "[db1]"],
   ["services.db.clocks", "{ west: { drift: 50% } }", "{ db2: { drift: 50% }, db3: { drift: 50% } }"],
-  ["services.web.cpu", "{ web2: 1ms, east: 3ms }", "{ web1: 3ms, web2: 1ms }"],
-  ["services.web.nodeOptions", "{ east: { work: 9ms } }", "{ web1: { work: 9ms }, web2: { work: 9ms } }"],
+  ["services.web.cpuPerEvent", "{ web2: 1ms, east: 3ms }", "{ web1: 3ms, web2: 1ms }"],
+  [
+    "services.web.nodeOptions",
+    "{ east: { serviceTime: 9ms } }",
+    "{ web1: { serviceTime: 9ms }, web2: { serviceTime: 9ms } }",
+  ],
   ["services.lb.weights", "{ east: 4 }", "{ web1: 4, web2: 4 }"],
-  ["clients.p.overrides", "{ east: { operations: 1 } }", "{ p1: { operations: 1 } }"],
+  ["clients.p.overrides", "{ east: { maxOperations: 1 } }", "{ p1: { maxOperations: 1 } }"],
 ])("a region in %s stands for its nodes: %s", (path, withRegion, withNodes) => {
   const fingerprint = (value: string): string => resultOf(open(SOURCE, [[path, value]])).fingerprint;
   expect(fingerprint(withRegion)).toBe(fingerprint(withNodes));

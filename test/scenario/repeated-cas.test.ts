@@ -9,7 +9,7 @@ it.each([
 ])("warns only if calls: %s repeats a compare-and-set of the mix %s", (calls, mix, count) => {
   const scenario = open(`lightcone: 1
 title: T
-services: { app: { work: 10ms, calls: ${calls} }, db: { program: single-node, nodes: 1 } }
+services: { app: { serviceTime: 10ms, calls: ${calls} }, db: { program: single-node, nodes: 1 } }
 clients: { p: { calls: app, rate: 10/s, mix: ${mix} } }
 run: { until: 10s }`);
   expect(warningsOf(scenario).filter((text) => text.includes("conflict with itself"))).toHaveLength(count);

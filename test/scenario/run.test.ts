@@ -14,12 +14,12 @@ workload: { clients: 2, rate: 40/s }
 run: { until: 4s }
 checks: [linearizable, raft/*]
 metrics: [latency p99, elections]
-claims: [{ say: It works, expect: check(linearizable) == valid }]
+claims: [{ description: It works, expect: check(linearizable) == valid }]
 `;
 
 const TWO_PAUSES = `lightcone: 1
 title: T
-services: { s: { slots: 1, work: 5ms } }
+services: { s: { concurrency: 1, serviceTime: 5ms } }
 clients: { p: { calls: s, rate: 100/s, policy: { timeout: 100s } } }
 network: { latency: 1ms }
 faults: [{ at: 5s, pause: s1, for: 100ms }, { at: 15s, pause: s1, for: 3s }]
@@ -111,7 +111,7 @@ describe("a run", () => {
     const text = readFileSync(file, "utf8");
     const scenario = open(text, [["cluster.options.backoff", "exponential(50ms)"]], file);
     const untraced = resultOf(scenario);
-    const claim = untraced.claims.find(({ say }) => say === "No slot was chosen.");
+    const claim = untraced.claims.find(({ description }) => description === "No slot was chosen.");
     expect(claim).toMatchObject({ verdict: "invalid" });
     const traced = createRun(scenario, { trace: "full" });
     traced.advance();
@@ -142,7 +142,7 @@ describe("a run", () => {
 const DOUBLING = `lightcone: 1
 title: T
 services:
-${Array.from("abcdefghijklmnop", (name, index) => `  ${name}: { slots: 100000, work: 1ms, calls: [[${"bcdefghijklmnopz"[index]}, ${"bcdefghijklmnopz"[index]}]] }\n`).join("")}  z: { slots: 100000, work: 1ms }
+${Array.from("abcdefghijklmnop", (name, index) => `  ${name}: { concurrency: 100000, serviceTime: 1ms, calls: [[${"bcdefghijklmnopz"[index]}, ${"bcdefghijklmnopz"[index]}]] }\n`).join("")}  z: { concurrency: 100000, serviceTime: 1ms }
 clients: { people: { calls: a, rate: 5/s } }
 run: { until: 5s }
 `;
@@ -151,7 +151,7 @@ describe("a budget", () => {
   it("ends a run whose virtual time stands still, from a checkpoint at the same event", () => {
     const scenario = open(`lightcone: 1
 title: T
-cluster: { nodes: 2, program: ping, options: { wait: 0ms } }
+cluster: { nodes: 2, program: ping, options: { interval: 0ms } }
 network: { latency: 0ms }
 run: { until: 1s }
 `);
@@ -180,7 +180,7 @@ run: { until: 1s }
   it("leaves a long queue alone", () => {
     const text = `lightcone: 1
 title: T
-services: { web: { work: 1s, patience: 1h } }
+services: { web: { serviceTime: 1s, queueTimeout: 1h } }
 clients: { people: { calls: web, rate: 60000/s, timeout: 10s, deadline: 10s } }
 run: { until: 1s, record: metrics }
 `;
@@ -192,7 +192,7 @@ run: { until: 1s, record: metrics }
   it("counts what nodes keep", () => {
     const settings = [
       ["cluster.options.initialLog", "[20000, 20000, 20000]"],
-      ["run.budget", "{ memory: 2MB }"],
+      ["run.limits", "{ memory: 2MB }"],
     ] as const;
     const run = createRun(open(RAFT, settings));
     expect(run.advance()).toBe("budget");
@@ -200,7 +200,7 @@ run: { until: 1s, record: metrics }
   });
 
   it("of events ends a run as unknown, and says so", () => {
-    const run = createRun(open(RAFT, [["run.budget", "{ events: 500 }"]]));
+    const run = createRun(open(RAFT, [["run.limits", "{ events: 500 }"]]));
     expect(run.advance()).toBe("budget");
     expect(run.advance()).toBe("budget");
     expect(run.result()).toMatchObject({ events: 500, verdict: "unknown", budget: "500 events" });
@@ -208,7 +208,7 @@ run: { until: 1s, record: metrics }
   });
 
   it("of memory does, too", () => {
-    const run = createRun(open(RAFT, [["run.budget", "{ memory: 1kB }"]]), { trace: "full" });
+    const run = createRun(open(RAFT, [["run.limits", "{ memory: 1kB }"]]), { trace: "full" });
     let events = 0;
     let how = run.advance({ maxEvents: (events += 100) });
     while (how === "running") how = run.advance({ maxEvents: (events += 100) });
@@ -224,7 +224,7 @@ run: { until: 1s, record: metrics }
 
   it("keeps a program that never ends from hanging: no time passes, events do", () => {
     const endless = open(
-      "lightcone: 1\ntitle: T\ncluster: { program: ping, options: { wait: 0 } }\nnetwork: { latency: 0 }\nrun: { until: 1s, budget: { events: 10000 } }\n",
+      "lightcone: 1\ntitle: T\ncluster: { program: ping, options: { interval: 0 } }\nnetwork: { latency: 0 }\nrun: { until: 1s, budget: { events: 10000 } }\n",
     );
     expect(createRun(endless).advance()).toBe("budget");
     expect(resultOf(endless)).toMatchObject({ virtualTimeUs: 0, verdict: "unknown", budget: "10000 events" });
@@ -297,9 +297,9 @@ it("a run that is the same twice has the fingerprint that a run has", () => {
 });
 
 it("a comparison that a budget ends is not known to be the same", () => {
-  const events = verify(open(RAFT, [["run.budget", "{ events: 500 }"]]));
+  const events = verify(open(RAFT, [["run.limits", "{ events: 500 }"]]));
   expect(events).toMatchObject({ same: null, events: 500, budget: "500 events" });
-  const memory = verify(open(RAFT, [["run.budget", "{ memory: 1kB }"]]));
+  const memory = verify(open(RAFT, [["run.limits", "{ memory: 1kB }"]]));
   expect(memory).toMatchObject({ same: null, budget: expect.stringMatching(/memory/) });
   expect(verify(open(RAFT), { shouldStop: () => true })).toMatchObject({ same: null, budget: "wall time" });
 });

@@ -49,7 +49,7 @@ describe("settings", () => {
 
   it("may be whole lists and maps", () => {
     expect(open(SOURCE, [["checks", "[raft/log-matching]"]]).checks).toEqual(["raft/log-matching"]);
-    expect(open(SOURCE, [["workload", "{ think: 10ms, clients: 2 }"]]).clients).toEqual(["c1", "c2"]);
+    expect(open(SOURCE, [["workload", "{ thinkTime: 10ms, clients: 2 }"]]).clients).toEqual(["c1", "c2"]);
   });
 
   it("stand in the text, which reads the same again", () => {
@@ -74,7 +74,7 @@ run: {until: 1s}
 `;
     const { text } = open(source, [
       ["network.loss", "5%"],
-      ["cluster.options.heartbeat", "20ms"],
+      ["cluster.options.heartbeatInterval", "20ms"],
       ["faults[0].at", "200ms"],
       ["faults[0].crash[1]", "n3"],
       ["network.clients.loss", "0.1"],
@@ -83,7 +83,7 @@ run: {until: 1s}
     expect(text).toBe(
       source
         .replace("loss: 0", "loss: 5%\n  clients: { loss: 0.1 }")
-        .replace("nodes: 5 }", "nodes: 5, options: { heartbeat: 20ms } }")
+        .replace("nodes: 5 }", "nodes: 5, options: { heartbeatInterval: 20ms } }")
         .replace("100ms", "200ms")
         .replace("n1,n2", "n1,n3")
         .replace("{until: 1s}", "{until: 1s}\nseed: 4"),
@@ -107,7 +107,7 @@ run: {until: 1s}
     const read = (path: string) => parseScenario(text, "f.yaml", { set: [[path, "5"]] });
     expect(read("services.store.nodes").ok).toBe(true);
     expect(read("services.stroe.nodes")).toMatchObject({ error: [{ nearest: "services.store.nodes" }] });
-    expect(read("clients.peopel.nodes")).toMatchObject({ error: [{ nearest: "clients.people.nodes" }] });
+    expect(read("clients.peopel.count")).toMatchObject({ error: [{ nearest: "clients.people.count" }] });
   });
 
   it("leave the text as it was when there are none", () => {

@@ -5,7 +5,9 @@ import { open, resultOf } from "./open.ts";
 function expectVerdicts(text: string, expected: Record<string, Verdict>, seed?: string): RunResult {
   const claims = JSON.stringify(Object.keys(expected).map((claim) => ({ say: claim, expect: claim })));
   const result = resultOf(open(`lightcone: 1\ntitle: Test\n${text}\nclaims: ${claims}`), seed);
-  expect(Object.fromEntries(result.claims.map(({ say, verdict }) => [say, verdict]))).toEqual(expected);
+  expect(Object.fromEntries(result.claims.map(({ description, verdict }) => [description, verdict]))).toEqual(
+    expected,
+  );
   return result;
 }
 
@@ -43,7 +45,7 @@ describe("claim expressions", () => {
   it("does not round the evidence onto the limit", () => {
     const { claims } = expectVerdicts(
       `cluster: { program: single-node }
-workload: { kind: key-value, clients: 1, think: 1ms, mix: { read: 1 }, operations: 1 }
+workload: { kind: key-value, clients: 1, thinkTime: 1ms, mix: { read: 1 }, maxOperations: 1 }
 run: { until: 10000s }`,
       { "metric(goodput) == 0/s": "invalid" },
     );
@@ -113,7 +115,7 @@ describe("store metrics", () => {
       for (const seed of ["1", "2", "3", "4", "5", "6"])
         expectVerdicts(
           `cluster: { program: ${program}, nodes: 3 }
-workload: { kind: key-value, clients: 1, keys: 1, think: 1ms, mix: { write: 1 } }
+workload: { kind: key-value, clients: 1, keys: 1, thinkTime: 1ms, mix: { write: 1 } }
 faults: [{ at: 600ms, crash: leader }]
 checks: []
 run: { until: 650ms }`,
@@ -128,7 +130,7 @@ run: { until: 650ms }`,
     ["text", "text"],
   ])("does not call the reads of an isolated %s fresh", (data, kind) => {
     expectVerdicts(
-      `cluster: { program: multi-leader, nodes: 3, options: { data: ${data} } }
+      `cluster: { program: multi-leader, nodes: 3, options: { crdt: ${data} } }
 workload: { kind: ${kind}, clients: 3, rate: 50/s }
 faults: [{ at: 0s, isolate: n1 }]
 run: { until: 1s }`,
@@ -150,7 +152,7 @@ run: { until: 1s }`,
 
   it("accepts writes with `maxLag: 0`, which disables the limit in Redis", () => {
     expectVerdicts(
-      `cluster: { program: redis, nodes: 2, down: [n2], options: { minReplicas: 1, maxLag: 0 } }
+      `cluster: { program: redis, nodes: 2, initiallyDown: [n2], options: { minReplicas: 1, maxLag: 0 } }
 workload: { clients: 1, rate: 50/s, mix: { write: 1 } }
 run: { until: 1s }`,
       { "metric(availability) == 1": "valid" },
@@ -159,7 +161,7 @@ run: { until: 1s }`,
 
   it("does not report divergence while a queue still delivers updates", () => {
     const behindQueue = (options: string, until: string): string => `
-services: { q: { program: queue, calls: db, prefetch: 1 }, db: { program: multi-leader, nodes: 3, options: { ${options} } } }
+services: { q: { program: queue, consumer: db, prefetch: 1 }, db: { program: multi-leader, nodes: 3, options: { ${options} } } }
 clients: { u: { calls: q, kind: key-value, rate: 1000/s, until: 500ms, mix: { write: 1 } } }
 network: { latency: 10ms }
 checks: [convergence]

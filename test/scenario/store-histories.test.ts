@@ -26,7 +26,7 @@ it("merges stores that a later system connects", () => {
 
 it("names the keys of independent systems without scanning all nodes for each", () => {
   const { cluster } = runOf(
-    Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`s${index}x`, "{ work: 1ms }"])),
+    Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`s${index}x`, "{ serviceTime: 1ms }"])),
   );
   let reads = 0;
   const nodes = new Proxy(cluster.nodes, {

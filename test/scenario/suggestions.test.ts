@@ -3,24 +3,24 @@ import { parseScenario } from "../../src/scenario/index.ts";
 
 const SOURCE = `lightcone: 1
 title: T
-services: { shop: { work: 1ms } }
+services: { shop: { serviceTime: 1ms } }
 clients: { p: { calls: shop, rate: 1/s } }
 faults: [{ at: 1ms, crash: shop }]
 run: { until: 1s }
 `;
 
 it.each([
-  ["services.shop.concurrency", "services.shop.slots"],
-  ["services.shop.slot", "services.shop.slots"],
-  ["services.shop.maxQueue", "services.shop.room"],
-  ["servces.shp.threads", "services.shop.slots"],
-  ["services.shop.retries", "services.shop.policy.retry.attempts"],
-  ["services.shop.breaker", "services.shop.policy.breaker"],
-  ["clients.p.policy.retry.maxAttempts", "clients.p.policy.retry.attempts"],
+  ["services.shop.concurrency", "services.shop.concurrency"],
+  ["services.shop.slot", "services.shop.concurrency"],
+  ["services.shop.maxQueue", "services.shop.maxInFlight"],
+  ["servces.shp.threads", "services.shop.concurrency"],
+  ["services.shop.retries", "services.shop.policy.retry.maxAttempts"],
+  ["services.shop.circuitBreaker", "services.shop.policy.circuitBreaker"],
+  ["clients.p.policy.retry.maxAttempts", "clients.p.policy.retry.maxAttempts"],
   ["clients.p.rps", "clients.p.rate"],
   ["faults[0].crsh", "faults[0].crash"],
   ["services.shop.banana", undefined],
-  ["services.warehouse.slots", undefined],
+  ["services.warehouse.concurrency", undefined],
 ])("suggests for the path %s: %s", (path, nearest) => {
   for (const parsed of [
     parseScenario(SOURCE, "t.yaml", { set: [[path, "4"]] }),
@@ -52,7 +52,7 @@ it.each([
   ["latency", "latency mean"],
   ["queue_depth", "queue-length max"],
 ])("suggests for the metric %s: %s", (name, nearest) => {
-  const source = `${SOURCE}metrics: [${name}]\nclaims: [{ say: S, expect: "metric(${name}) > 0" }]`;
+  const source = `${SOURCE}metrics: [${name}]\nclaims: [{ description: S, expect: "metric(${name}) > 0" }]`;
   expect(errorsOf(source).map((error) => error.nearest)).toEqual([nearest, nearest]);
 });
 
@@ -61,9 +61,9 @@ it("explains that the error rate is the complement of the suggested metric", () 
 });
 
 it.each([
-  ["program: balancer, calls: shop, algorithm: random", "rule"],
+  ["program: load-balancer, calls: shop, algorithm: random", "rule"],
   ["program: cache, calls: shop, algorithm: lru", "evicts"],
-  ["work: 1ms, limit: { rate: 1/s, algorithm: bucket }", "by"],
+  ["serviceTime: 1ms, rateLimit: { rate: 1/s, algorithm: token-bucket }", "by"],
   ["algorithm: raft", "program"],
 ])("suggests for the unknown key in { %s }: %s", (settings, nearest) => {
   const errors = errorsOf(SOURCE.replace("services: {", `services: { front: { ${settings} },`));
@@ -71,7 +71,7 @@ it.each([
 });
 
 it("suggests slow-node when slow names a node", () => {
-  const parsed = parseScenario(SOURCE.replace("crash: shop", "slow: shop1, factor: 2"), "test.yaml");
+  const parsed = parseScenario(SOURCE.replace("crash: shop", "slow-link: shop1, factor: 2"), "test.yaml");
   expect(parsed.ok ? "" : parsed.error[0]!.problem).toContain('use "slow-node"');
 });
 
@@ -95,9 +95,9 @@ it.each([
   ["[lb1, c]", ["work"]],
   ["p", ["policy"]],
 ])("lists the settings that a change of %s accepts", (target, accepted) => {
-  const source = SOURCE.replace("crash: shop", `change: ${target}, to: { timeout: 5ms }`).replace(
+  const source = SOURCE.replace("crash: shop", `reconfigure: ${target}, to: { timeout: 5ms }`).replace(
     "services: {",
-    "services: { lb: { program: balancer, calls: c }, c: { program: cache, calls: shop },",
+    "services: { lb: { program: load-balancer, calls: c }, c: { program: cache, calls: shop },",
   );
   expect(errorsOf(source).map((error) => error.accepted)).toEqual([accepted]);
 });

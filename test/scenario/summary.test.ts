@@ -65,7 +65,7 @@ describe("the main result of a run", () => {
 
   it("is an outage, not a passing self-check, when every request times out without a fault", () => {
     for (const record of ["full", "metrics"]) {
-      const text = service("work: 200ms, slots: 100", "rate: 20/s, policy: { timeout: 100ms }");
+      const text = service("serviceTime: 200ms, concurrency: 100", "rate: 20/s, policy: { timeout: 100ms }");
       const { summary, checks } = run(text.replace("until: 10s", `until: 10s, record: ${record}`));
       expect(summary).toMatchObject({ status: "failed", title: "No request succeeded", others: [] });
       expect([checks.map(({ name }) => name), reportedChecks(checks)]).toEqual([["service/littles-law"], []]);
@@ -74,7 +74,7 @@ describe("the main result of a run", () => {
 
   it("counts a growing backlog although no request fails", () => {
     // One server completes 10 requests per second of the 40 that arrive.
-    const { summary, operations } = run(service("work: 100ms", "rate: 40/s, policy: {}"));
+    const { summary, operations } = run(service("serviceTime: 100ms", "rate: 40/s, policy: {}"));
     const { invoke, ok } = operations;
     expect([summary.status, summary.title]).toEqual([
       "failed",
@@ -98,7 +98,7 @@ describe("the main result of a run", () => {
 
   it("is a growing backlog when a queue accepts every request and its consumer cannot keep up", () => {
     const queue = (work: string): string =>
-      `services: { q: { program: queue, calls: s }, s: { work: ${work} } }
+      `services: { q: { program: queue, consumer: s }, s: { serviceTime: ${work} } }
 clients: { c: { calls: q, rate: 50/s, mix: { write: 1 } } }
 run: { until: 10s }`;
     expect(run(queue("100ms")).summary).toMatchObject({
@@ -110,7 +110,7 @@ run: { until: 10s }`;
 
   it("is a growing backlog only if the flushes of a write-behind cache are overdue", () => {
     const summaryOf = (cache: string, work: string) =>
-      run(`services: { q: { program: cache, calls: s, writes: behind, ${cache} }, s: { work: ${work} } }
+      run(`services: { q: { program: cache, calls: s, writePolicy: write-behind, ${cache} }, s: { serviceTime: ${work} } }
 clients: { c: { calls: q, rate: 50/s, keys: 2, mix: { write: 1 } } }
 checks: []
 run: { until: 10s }`).summary;
@@ -123,18 +123,18 @@ run: { until: 10s }`).summary;
 
   it("is the recovery of a service after a fault", () => {
     const fault = "faults: [{ at: 3s, pause: s, for: 1s }]";
-    expect(run(service("work: 5ms", "rate: 50/s, policy: {}", fault)).summary.title).toMatch(
+    expect(run(service("serviceTime: 5ms", "rate: 50/s, policy: {}", fault)).summary.title).toMatch(
       /^Recovered after/,
     );
     const crash = "faults: [{ at: 3s, crash: s }]";
-    expect(run(service("work: 5ms", "rate: 50/s, policy: { timeout: 100ms }", crash)).summary.title).toBe(
-      "No recovery within 7 s",
-    );
+    expect(
+      run(service("serviceTime: 5ms", "rate: 50/s, policy: { timeout: 100ms }", crash)).summary.title,
+    ).toBe("No recovery within 7 s");
   });
 
   it("does not mark requests as healthy when clients stay blocked after a fault", () => {
     const crash = "faults: [{ at: 5s, crash: s, for: 1s }]";
-    const text = service("work: 1ms", "nodes: 10, think: 100ms, policy: {}", crash);
+    const text = service("serviceTime: 1ms", "count: 10, thinkTime: 100ms, policy: {}", crash);
     const { summary } = run(text.replace("until: 10s", "until: 60s"));
     expect(summary.title).toMatch(/^No recovery/);
     expect(summary.others).toMatchObject([
@@ -143,14 +143,14 @@ run: { until: 10s }`).summary;
   });
 
   it("is unknown for a run that has not reached its end", () => {
-    expect(run(service("work: 1ms", "rate: 50/s"), 500).summary).toMatchObject({
+    expect(run(service("serviceTime: 1ms", "rate: 50/s"), 500).summary).toMatchObject({
       status: "unknown",
       title: "Stopped early",
     });
   });
 
   it("lists a self-check that the scenario names", () => {
-    const { checks } = run(service("work: 1ms", "rate: 5/s", "checks: [service/littles-law]"));
+    const { checks } = run(service("serviceTime: 1ms", "rate: 5/s", "checks: [service/littles-law]"));
     expect(reportedChecks(checks).map(({ name }) => name)).toEqual(["service/littles-law"]);
   });
 
@@ -159,7 +159,7 @@ run: { until: 10s }`).summary;
     ["{ read: 100 }", "5/s", /^Recovered immediately$/],
     ["{ read: 99, write: 1 }", "150/s", /^Linearizable$/],
   ])("leads with the recovery only if the check is vacuous: mix %s at %s", (mix, rate, title) => {
-    const { summary } = run(`cluster: { nodes: 1, program: single-node, cpu: 5ms }
+    const { summary } = run(`cluster: { nodes: 1, program: single-node, cpuPerEvent: 5ms }
 network: { latency: 1ms }
 workload: { clients: 10, rate: ${rate}, mix: ${mix}, timeout: 300ms, retry: false }
 faults: [{ at: 5s, pause: n1, for: 1s }]
@@ -227,7 +227,7 @@ checks: [linearizable]`);
   it("counts thousands of false claims in one finding", () => {
     const claims = Array.from(
       { length: 10_000 },
-      (_, at) => ({ say: `C${at}`, expect: "", verdict: "invalid", found: "" }) as const,
+      (_, at) => ({ description: `C${at}`, expect: "", verdict: "invalid", found: "" }) as const,
     );
     expect(summarize({ claims }).others).toEqual([
       {
@@ -241,7 +241,7 @@ checks: [linearizable]`);
   it("abridges the nodes of a fault", () => {
     const pause = "faults: [{ at: 3s, pause: [s1, s2, s3, s4, s5, s6, s7], for: 2s }]";
     const { summary } = run(
-      service("replicas: 8, work: 200ms", "rate: 20/s, arrivals: constant, policy: {}", pause).replace(
+      service("replicas: 8, serviceTime: 200ms", "rate: 20/s, arrivals: constant, policy: {}", pause).replace(
         "until: 10s",
         "until: 40s",
       ),
@@ -250,7 +250,7 @@ checks: [linearizable]`);
   });
 
   it("is followed by every reason why the run's verdict is not valid", () => {
-    const claims = [{ say: "It is slow", expect: "", verdict: "invalid", found: "" } as const];
+    const claims = [{ description: "It is slow", expect: "", verdict: "invalid", found: "" } as const];
     const { title, others } = summarize({ checks: [check("linearizable", "valid", expected)], claims });
     expect([title, ...others.map((one) => one.title)]).toEqual([
       "Linearizable",
@@ -295,7 +295,7 @@ describe("a store behind a service", () => {
     const text = `lightcone: 1
 title: Test
 services:
-  app: { slots: 50, work: 1ms, calls: ${calls} }
+  app: { concurrency: 50, serviceTime: 1ms, calls: ${calls} }
   db: { program: primary-backup, nodes: 3, options: { mode: async, fencing: false, failoverTimeout: 1s } }
 clients: { c: { calls: app, rate: 30/s, keys: 20, mix: { read: 1, write: 1 } } }
 run: { until: ${seconds}s, record: ${record} }
@@ -314,7 +314,7 @@ ${rest}`;
   });
 
   it("leads with lost data even if the system does not recover", () => {
-    const faults = SPLIT.replace(/]\s*$/, ", { at: 2s, change: app, to: { work: 100ms } }]");
+    const faults = SPLIT.replace(/]\s*$/, ", { at: 2s, reconfigure: app, to: { serviceTime: 100ms } }]");
     const { summary } = judged("db", faults, "full", 20);
     expect(summary.title).toMatch(/^\d+ acknowledged updates discarded$/);
     expect(summary.others[0]!.title).toMatch(/^No recovery/);
@@ -329,7 +329,7 @@ ${rest}`;
   });
 
   it("is marked as unchecked when lost updates cannot be counted", () => {
-    for (const { summary } of [judged("db", SPLIT, "metrics"), judged("{ to: db, share: 50% }", "")]) {
+    for (const { summary } of [judged("db", SPLIT, "metrics"), judged("{ to: db, probability: 50% }", "")]) {
       expect(summary.title).not.toContain("lost");
       expect(summary.others.at(-1)).toMatchObject({
         status: "unknown",
@@ -346,10 +346,10 @@ describe("a count in the summary", () => {
   };
   const titles = (text: string): string[] => findings(text).map(({ title }) => title);
   const stream = (settings: string, work: string): string => `services:
-  s: { program: stream, partitions: 1, ${settings} groups: { g: { calls: u }, h: { calls: v }, i: { calls: w } } }
-  u: { work: ${work} }
-  v: { work: ${work} }
-  w: { work: ${work} }
+  s: { program: stream, partitions: 1, ${settings} consumerGroups: { g: { consumer: u }, h: { consumer: v }, i: { consumer: w } } }
+  u: { serviceTime: ${work} }
+  v: { serviceTime: ${work} }
+  w: { serviceTime: ${work} }
 clients: { c: { calls: s, rate: 10/s, arrivals: constant, mix: { write: 1 } } }
 run: { until: 35s }`;
 
@@ -368,8 +368,8 @@ run: { until: 35s }`;
     ],
   ])("names the fate of the messages of a queue with %j", (settings, title, detail) => {
     // Every delivery fails after 200 ms. All 10 messages arrive during the first one, and `room` counts only those that wait.
-    const text = `services: { q: { program: queue, calls: w, ${settings} prefetch: 1, deliveries: 1 }, w: { calls: db, policy: { timeout: 200ms } }, db: { work: 1h } }
-clients: { c: { calls: q, rate: 100/s, arrivals: constant, operations: 10, mix: { write: 1 } } }
+    const text = `services: { q: { program: queue, consumer: w, ${settings} prefetch: 1, maxDeliveries: 1 }, w: { calls: db, policy: { timeout: 200ms } }, db: { serviceTime: 1h } }
+clients: { c: { calls: q, rate: 100/s, arrivals: constant, maxOperations: 10, mix: { write: 1 } } }
 run: { until: 20s }`;
     expect(findings(text)).toContainEqual(expect.objectContaining({ title, detail }));
   });
@@ -380,16 +380,16 @@ run: { until: 20s }`;
 
   it("does not include refused sends among the discarded messages", () => {
     // One message is delivered and one waits. The third is refused once, and accepted 1 s later.
-    const text = `services: { q: { program: queue, calls: w, room: 1, overflow: refuse }, w: { work: 500ms } }
+    const text = `services: { q: { program: queue, consumer: w, maxLength: 1, overflow: reject }, w: { serviceTime: 500ms } }
 clients:
-  c: { calls: q, rate: 100/s, arrivals: constant, operations: 3, mix: { write: 1 }, policy: { retry: { wait: 1s, jitter: 100% } } }
+  c: { calls: q, rate: 100/s, arrivals: constant, maxOperations: 3, mix: { write: 1 }, policy: { retry: { initialBackoff: 1s, jitter: 100% } } }
 run: { until: 10s }`;
     expect(titles(text)).toEqual(["3 of 3 requests succeeded", "1 send refused"]);
   });
 
   it("includes the updates that a store applied twice", () => {
-    const text = `services: { s: { work: 1ms, calls: [db, db] }, db: { program: single-node, nodes: 1 } }
-clients: { c: { calls: s, rate: 10/s, operations: 5, mix: { write: 1 } } }
+    const text = `services: { s: { serviceTime: 1ms, calls: [db, db] }, db: { program: single-node, nodes: 1 } }
+clients: { c: { calls: s, rate: 10/s, maxOperations: 5, mix: { write: 1 } } }
 run: { until: 10s }`;
     expect(titles(text)[0]).toBe("5 updates applied more than once");
   });
@@ -404,7 +404,7 @@ run: { until: 2s, record: ${record} }`);
 
   it("does not include the writes that `share` keeps from a store", () => {
     const { discarded } = run(`services:
-  s: { work: 1ms, calls: { to: db, share: 50% } }
+  s: { serviceTime: 1ms, calls: { to: db, probability: 50% } }
   db: { program: single-node, nodes: 1 }
 clients: { c: { calls: s, rate: 10/s, mix: { write: 1 } } }
 run: { until: 5s }`);
@@ -412,36 +412,42 @@ run: { until: 5s }`);
   });
 
   it("includes the clients that a lost message has blocked in a run without faults", () => {
-    const text = service("work: 1ms", "nodes: 5, think: 10ms, policy: {}", "network: { loss: 0.2% }");
+    const text = service(
+      "serviceTime: 1ms",
+      "count: 5, thinkTime: 10ms, policy: {}",
+      "network: { loss: 0.2% }",
+    );
     expect(titles(text.replace("until: 10s", "until: 60s"))).toEqual([
       "100% of completed requests succeeded, but 5 are overdue",
     ]);
   });
 
   it("does not count against a healthy service whose latency is most of the run", () => {
-    expect(run(service("work: 6s, slots: 1000", "rate: 10/s, policy: {}")).summary.status).toBe("unknown");
+    expect(run(service("serviceTime: 6s, concurrency: 1000", "rate: 10/s, policy: {}")).summary.status).toBe(
+      "unknown",
+    );
   });
 
-  it.each(["program: queue, calls: w", "program: stream, partitions: 1, groups: { g: { calls: w } }"])(
-    "includes a large backlog that does not grow, with %s",
-    (settings) => {
-      const text = (until: string): string => `services: { q: { ${settings} }, w: { work: 100ms } }
+  it.each([
+    "program: queue, calls: w",
+    "program: stream, partitions: 1, consumerGroups: { g: { consumer: w } }",
+  ])("includes a large backlog that does not grow, with %s", (settings) => {
+    const text = (until: string): string => `services: { q: { ${settings} }, w: { serviceTime: 100ms } }
 network: { latency: 0ms }
 clients:
-  burst: { calls: q, nodes: 200, script: [${Array.from({ length: 200 }, (_, index) => `{ at: 1ms, client: burst${index + 1}, write: [k, ${index}] }`).join(", ")}] }
+  burst: { calls: q, count: 200, script: [${Array.from({ length: 200 }, (_, index) => `{ at: 1ms, client: burst${index + 1}, write: [k, ${index}] }`).join(", ")}] }
 run: { until: ${until} }`;
-      // By 10.05 s, 100 of the 200 messages are done and one is being processed.
-      expect(run(text("10050ms")).summary).toMatchObject({
-        status: "degraded",
-        title: "Large backlog remains at the end",
-        detail: expect.stringMatching(/^the backlog of "q" is (99|100) at 10/),
-      });
-      expect(run(text("19s")).summary.status).toBe("ok");
-    },
-  );
+    // By 10.05 s, 100 of the 200 messages are done and one is being processed.
+    expect(run(text("10050ms")).summary).toMatchObject({
+      status: "degraded",
+      title: "Large backlog remains at the end",
+      detail: expect.stringMatching(/^the backlog of "q" is (99|100) at 10/),
+    });
+    expect(run(text("19s")).summary.status).toBe("ok");
+  });
 
   it("includes the growing backlog of an outbox", () => {
-    const text = `services: { db: { program: single-node, nodes: 1, options: { publishes: v } }, v: { work: 100ms } }
+    const text = `services: { db: { program: single-node, nodes: 1, options: { cdc: v } }, v: { serviceTime: 100ms } }
 clients: { c: { calls: db, rate: 50/s, mix: { write: 1 } } }
 run: { until: 10s }`;
     expect(titles(text)[0]).toBe("Backlog is still growing at the end");
@@ -467,7 +473,7 @@ it("names at most five systems in a finding, including the one with the largest 
 });
 
 it("leads with the recovery rather than a passed check if the concept is overload", () => {
-  const text = `cluster: { nodes: 1, program: single-node, cpu: 2ms }
+  const text = `cluster: { nodes: 1, program: single-node, cpuPerEvent: 2ms }
 workload: { clients: 5, rate: 100/s, mix: { read: 90, write: 10 } }
 faults: [{ at: 2s, pause: n1, for: 100ms }]
 checks: [linearizable]
@@ -548,8 +554,8 @@ checks: [monotonic-reads]`);
 
 it("counts the messages that expire between the last event and the end of the run", () => {
   const { summary, metrics } = run(`services:
-  q: { program: stream, retention: 1s, groups: { g: { calls: w } } }
-  w: { work: 1min }
+  q: { program: stream, retention: 1s, consumerGroups: { g: { consumer: w } } }
+  w: { serviceTime: 1min }
 clients: { a: { calls: q, rate: 100/s, arrivals: constant, until: 500ms, mix: { write: 100 } } }
 run: { until: 2500ms }
 metrics: [messages-lost, writes-ok]`);
@@ -562,7 +568,7 @@ it.each([
   ["", "none succeeded after 4 s"],
   [", for: 5s", undefined],
 ])("says since when no request has succeeded, after a crash%s", (duration, expected) => {
-  const { summary } = run(`services: { s: { work: 1ms } }
+  const { summary } = run(`services: { s: { serviceTime: 1ms } }
 clients: { p: { calls: s, rate: 50/s, arrivals: constant, policy: { timeout: 1s } } }
 faults: [{ at: 3990ms, crash: s${duration} }]
 run: { until: 20s }`);
@@ -573,7 +579,7 @@ describe("a default check that covers only one of two stores", () => {
   const text = (rate: string): string => `services:
   a: { program: single-node, nodes: 1 }
   b: { program: single-node, nodes: 1 }
-  s: { work: 1ms, calls: b }
+  s: { serviceTime: 1ms, calls: b }
 clients: { x: { calls: a, rate: 5/s }, y: { calls: s, rate: ${rate} } }
 run: { until: 2s }`;
   const titles = ({ summary }: RunResult): string[] => [summary, ...summary.others].map(({ title }) => title);

@@ -9,7 +9,7 @@ services:
   store: { program: raft, nodes: 3 }
   backup: { program: primary-backup, nodes: 2 }
 clients:
-  people: { calls: store, nodes: 2, rate: 50/s, keys: 2 }
+  people: { calls: store, count: 2, rate: 50/s, keys: 2 }
   robots: { calls: backup, rate: 50/s, keys: 2 }
 `;
 
@@ -97,10 +97,10 @@ clients: { people: { calls: web, rate: 5/s }, robots: { calls: mail, rate: 5/s }
     const result = resultOf(
       open(`${HEAD}
 services:
-  bad: { program: primary-backup, nodes: [n1, n2, n3], options: { bug: ack-before-backup }, disk: { sync: 1ms } }
+  bad: { program: primary-backup, nodes: [n1, n2, n3], options: { bug: ack-before-backup }, disk: { fsyncLatency: 1ms } }
   spare: { program: primary-backup, nodes: 2, options: { mode: async } }
 clients:
-  shop: { calls: bad, nodes: [c1], target: n1, retry: false, script: [{ at: 300ms, client: c1, write: [x, 1] }] }
+  shop: { calls: bad, count: [c1], target: n1, retry: false, script: [{ at: 300ms, client: c1, write: [x, 1] }] }
   job: { calls: spare, rate: 10/s }
 network: { latency: 5ms }
 faults:
@@ -186,7 +186,7 @@ describe("a document of several systems is refused", () => {
     ],
     [
       "with the clients of a single one",
-      "services:\n  web: { work: 1ms }\nworkload: { rate: 1/s }\n",
+      "services:\n  web: { serviceTime: 1ms }\nworkload: { rate: 1/s }\n",
       '6: beside "services", clients are described by "clients"',
     ],
     [
@@ -206,7 +206,7 @@ describe("a document of several systems is refused", () => {
     ],
     [
       "with a directory that names no nodes",
-      `${store}clients:\n  people: { calls: store, directory: store, rate: 1/s }\n`,
+      `${store}clients:\n  people: { calls: store, discovery: store, rate: 1/s }\n`,
       '7: "store" is no directory: its program "raft" names no node to ask',
     ],
     [
@@ -216,7 +216,7 @@ describe("a document of several systems is refused", () => {
     ],
     [
       "with more clients in all than one system may have",
-      `${store}clients:\n  people: { calls: store, nodes: 1000, rate: 1/s }\n  robots: { calls: store, nodes: 1001, rate: 1/s }\n`,
+      `${store}clients:\n  people: { calls: store, count: 1000, rate: 1/s }\n  robots: { calls: store, count: 1001, rate: 1/s }\n`,
       "7: the systems have 2001 nodes in total, which is too many",
     ],
     ["without a system", "faults: []\n", '1: "cluster" is missing'],

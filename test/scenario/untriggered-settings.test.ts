@@ -23,13 +23,13 @@ run: { until: 2s }`);
 }
 
 /** These serve 1000 and 20 requests per second. */
-const [FAST, SLOW] = ["work: 1ms", "work: 50ms"];
+const [FAST, SLOW] = ["serviceTime: 1ms", "serviceTime: 50ms"];
 
 describe("untriggered settings", () => {
   it.each([
-    ["services.s.slots", "slots: 4", ""],
-    ["services.s.cores", "slots: 4, cores: 2", ""],
-    ["services.s.connections", "program: balancer, calls: w, connections: 1", "w"],
+    ["services.s.concurrency", "concurrency: 4", ""],
+    ["services.s.cores", "concurrency: 4, cores: 2", ""],
+    ["services.s.connections", "program: load-balancer, calls: w, connections: 1", "w"],
   ])("include %s only if requests never overlap", (setting, options, backend) => {
     const services = (work: string): string =>
       backend === "" ? `s: { ${options}, ${work} }` : `s: { ${options} }, w: { ${work} }`;
@@ -37,56 +37,64 @@ describe("untriggered settings", () => {
     expect(run(services(SLOW))).not.toContain(setting);
   });
 
-  const LIMITED = `${FAST}, limit: 20/s`;
+  const LIMITED = `${FAST}, rateLimit: 20/s`;
 
   it.each([
-    ["like: aws-sdk", FAST, true],
-    ["like: aws-sdk", LIMITED, false],
-    ["like: aws-sdk, limit: 10/s", FAST, true],
-    ["like: [aws-sdk, opossum]", FAST, true],
-    ["like: opossum", LIMITED, false],
-    ["like: ky, timeout: 10ms", SLOW, true],
-    ["like: grpc", FAST, true],
-    ["like: grpc, timeout: 10ms", SLOW, false],
+    ["preset: aws-sdk", FAST, true],
+    ["preset: aws-sdk", LIMITED, false],
+    ["preset: aws-sdk, rateLimit: 10/s", FAST, true],
+    ["preset: [aws-sdk, opossum]", FAST, true],
+    ["preset: opossum", LIMITED, false],
+    ["preset: ky, timeout: 10ms", SLOW, true],
+    ["preset: grpc", FAST, true],
+    ["preset: grpc, timeout: 10ms", SLOW, false],
     // The preset's `retry.on` prevents the retries.
-    ["like: undici, timeout: 10ms, retry: { attempts: 2 }", SLOW, false],
+    ["preset: undici, timeout: 10ms, retry: { maxAttempts: 2 }", SLOW, false],
   ])("include the preset of { %s } in front of { %s }: %s", (policy, service, isListed) => {
-    expect(run(`s: { ${service} }`, `{ ${policy} }`).includes("clients.p.policy.like")).toBe(isListed);
-    const caller = `s: { slots: 1000, calls: [{ to: w, policy: { ${policy} } }] }, w: { ${service} }`;
-    expect(run(caller).includes("services.s.calls[0].policy.like")).toBe(isListed);
+    expect(run(`s: { ${service} }`, `{ ${policy} }`).includes("clients.p.policy.preset")).toBe(isListed);
+    const caller = `s: { concurrency: 1000, calls: [{ to: w, policy: { ${policy} } }] }, w: { ${service} }`;
+    expect(run(caller).includes("services.s.calls[0].policy.preset")).toBe(isListed);
   });
 
   it.each([
-    ["like: bullmq", FAST, "like"],
-    ["like: bullmq", LIMITED, undefined],
-    ["like: bullmq, deliveries: 1, expiries: 5", LIMITED, "like"],
-    ["like: rabbitmq", LIMITED, undefined],
-    ["like: rabbitmq, back: end, lease: 1s, late: refused", LIMITED, "like"],
-    ["nodeOptions: { s1: { like: bullmq } }", FAST, "nodeOptions.s1.like"],
+    ["preset: bullmq", FAST, "like"],
+    ["preset: bullmq", LIMITED, undefined],
+    ["preset: bullmq, maxDeliveries: 1, maxStalledCount: 5", LIMITED, "like"],
+    ["preset: rabbitmq", LIMITED, undefined],
+    ["preset: rabbitmq, requeue: tail, visibilityTimeout: 1s, late: refused", LIMITED, "like"],
+    ["nodeOptions: { s1: { preset: bullmq } }", FAST, "nodeOptions.s1.like"],
   ])("include the preset of a queue with { %s } in front of { %s }: %s", (queue, consumer, setting) => {
-    const listed = run(`s: { program: queue, calls: w, ${queue} }, w: { ${consumer} }`);
+    const listed = run(`s: { program: queue, consumer: w, ${queue} }, w: { ${consumer} }`);
     expect(listed.find((path) => path.endsWith(".like"))).toBe(setting && `services.s.${setting}`);
   });
 
-  it("include `back: front` if only the oldest message is requeued", () => {
+  it("include `requeue: head` if only the oldest message is requeued", () => {
     const queue = (back: string): string =>
-      `s: { program: queue, calls: w, back: ${back} }, w: { ${FAST}, limit: 20/s }`;
-    expect(run(queue("front"))).toContain("services.s.back");
-    expect(run(queue("end"))).not.toContain("services.s.back");
+      `s: { program: queue, consumer: w, requeue: ${back} }, w: { ${FAST}, rateLimit: 20/s }`;
+    expect(run(queue("front"))).toContain("services.s.requeue");
+    expect(run(queue("end"))).not.toContain("services.s.requeue");
   });
 
   it("include a breaker's percentage only if no call succeeds", () => {
-    const policy = "{ timeout: 5ms, breaker: { opens: 30%, openFor: 50ms } }";
-    expect(run("s: { work: 10s }", policy)).toContain("clients.p.policy.breaker.opens");
-    expect(run(`s: { ${FAST}, limit: 10/s }`, policy)).not.toContain("clients.p.policy.breaker.opens");
+    const policy = "{ timeout: 5ms, circuitBreaker: { failureRateThreshold: 30%, openDuration: 50ms } }";
+    expect(run("s: { serviceTime: 10s }", policy)).toContain(
+      "clients.p.policy.circuitBreaker.failureRateThreshold",
+    );
+    expect(run(`s: { ${FAST}, rateLimit: 10/s }`, policy)).not.toContain(
+      "clients.p.policy.circuitBreaker.failureRateThreshold",
+    );
   });
 
   it("include `countsRefused` only if the breaker decides the same without it", () => {
     const policy = (keeps: string): string =>
-      `{ breaker: { countsRefused: true, openFor: 500ms, keeps: ${keeps} } }`;
-    const service = `s: { ${FAST}, limit: { rate: 5/s, burst: 1 } }`;
-    expect(run(service, policy("nothing"))).toContain("clients.p.policy.breaker.countsRefused");
-    expect(run(service, policy("all"))).not.toContain("clients.p.policy.breaker.countsRefused");
+      `{ circuitBreaker: { countsRefused: true, openDuration: 500ms, keeps: ${keeps} } }`;
+    const service = `s: { ${FAST}, rateLimit: { rate: 5/s, burst: 1 } }`;
+    expect(run(service, policy("nothing"))).toContain(
+      "clients.p.policy.circuitBreaker.compat.countShortCircuited",
+    );
+    expect(run(service, policy("all"))).not.toContain(
+      "clients.p.policy.circuitBreaker.compat.countShortCircuited",
+    );
   });
 
   it("include a bug only if it changes no decision", () => {
@@ -103,7 +111,7 @@ describe("untriggered settings", () => {
     ["late", "refused"],
     ["expiries", "1"],
   ])("include a queue's %s only if no lease expires", (key, value) => {
-    const queue = `s: { program: queue, calls: w, lease: 30ms, ${key}: ${value} }`;
+    const queue = `s: { program: queue, consumer: w, visibilityTimeout: 30ms, ${key}: ${value} }`;
     expect(run(`${queue}, w: { ${FAST} }`)).toContain(`services.s.${key}`);
     expect(run(`${queue}, w: { ${SLOW} }`)).toEqual([]);
   });
@@ -111,56 +119,56 @@ describe("untriggered settings", () => {
   it.each([
     ["timeout", "timeout: 30ms"],
     ["deadline", "deadline: 30ms"],
-    ["room", "room: { calls: 2, queue: 999 }"],
-    ["retry", "timeout: 30ms, retry: { attempts: 2 }"],
-    ["hedge", "hedge: { after: 30ms }"],
-    ["room", "room: { calls: 2 }"],
+    ["room", "room: { maxConcurrent: 2, queueSize: 999 }"],
+    ["retry", "timeout: 30ms, retry: { maxAttempts: 2 }"],
+    ["hedge", "hedging: { delay: 30ms }"],
+    ["room", "room: { maxConcurrent: 2 }"],
   ])("include a policy's %s only if the service keeps up", (key, policy) => {
     expect(run(`s: { ${FAST} }`, `{ ${policy} }`)).toContain(`clients.p.policy.${key}`);
     expect(run(`s: { ${SLOW} }`, `{ ${policy} }`)).toEqual([]);
-    const caller = `s: { slots: 100, ${FAST}, calls: w, policy: { ${policy} } }`;
+    const caller = `s: { concurrency: 100, ${FAST}, calls: w, policy: { ${policy} } }`;
     expect(run(`${caller}, w: { ${FAST} }`)).toContain(`services.s.policy.${key}`);
     expect(run(`${caller}, w: { ${SLOW} }`)).toEqual([]);
   });
 
   it.each([
     ["room", "room: 3", ""],
-    ["patience", "patience: 30ms", ""],
-    ["queue", "queue: lifo", ""],
+    ["patience", "queueTimeout: 30ms", ""],
+    ["queue", "queueDiscipline: lifo", ""],
     ["room", "room: 3", "queue"],
     ["ttl", "ttl: 200ms", "queue"],
-    ["lease", "lease: 30ms", "queue"],
-    ["perKey", "perKey: true", "queue"],
+    ["lease", "visibilityTimeout: 30ms", "queue"],
+    ["perKey", "orderByKey: true", "queue"],
     ["prefetch", "prefetch: 4", "queue"],
   ])("include %s only without overload (%s %s)", (key, setting, program) => {
     const services = (work: string): string =>
       program === ""
         ? `s: { ${work}, ${setting} }`
-        : `s: { program: queue, calls: w, ${setting} }, w: { ${work} }`;
+        : `s: { program: queue, consumer: w, ${setting} }, w: { ${work} }`;
     expect(run(services(FAST))).toEqual([`services.s.${key}`]);
     expect(run(services(SLOW))).toEqual([]);
   });
 
   it.each([
-    ["limit", "balancer, calls: w, limit: 500/s", "balancer, calls: w, limit: 10/s"],
+    ["limit", "balancer, calls: w, rateLimit: 500/s", "balancer, calls: w, rateLimit: 10/s"],
     ["timeout", "balancer, calls: w, timeout: 1s", "balancer, calls: w, timeout: 500us"],
     [
       "contention",
-      "service, calls: w, work: 0, contention: { at: 1 }",
-      "service, calls: w, contention: { at: 1 }, work: 1ms",
+      "service, calls: w, serviceTime: 0, contention: { halfSpeedAt: 1 }",
+      "service, calls: w, contention: { halfSpeedAt: 1 }, serviceTime: 1ms",
     ],
     [
       "groups.g.maxPoll",
-      "stream, groups: { g: { calls: w, maxPoll: 1s } }",
-      "stream, groups: { g: { calls: w, maxPoll: 500us } }",
+      "stream, consumerGroups: { g: { consumer: w, maxPollInterval: 1s } }",
+      "stream, consumerGroups: { g: { consumer: w, maxPollInterval: 500us } }",
     ],
-    ["entries", "cache, calls: w, entries: 5", "cache, calls: w, entries: 4"],
+    ["entries", "cache, calls: w, capacity: 5", "cache, calls: w, capacity: 4"],
     ["ttl", "cache, calls: w, ttl: 3s", "cache, calls: w, ttl: 1s"],
-    ["ttl", "cache, calls: w, ttl: 50ms, absent: 200ms", "cache, calls: w, ttl: 50ms"],
+    ["ttl", "cache, calls: w, ttl: 50ms, negativeTtl: 200ms", "cache, calls: w, ttl: 50ms"],
     [
       "retention",
-      "stream, groups: { g: { calls: w } }, retention: 3s",
-      "stream, groups: { g: { calls: w } }, retention: 1s",
+      "stream, consumerGroups: { g: { consumer: w } }, retention: 3s",
+      "stream, consumerGroups: { g: { consumer: w } }, retention: 1s",
     ],
   ])("include %s of a %s", (key, idle, triggered) => {
     expect(run(`s: { program: ${idle} }, w: { ${FAST} }`)).toEqual([`services.s.${key}`]);
@@ -169,12 +177,12 @@ describe("untriggered settings", () => {
 
   it("include a limit that acted neither before nor after a crash", () => {
     expect(run(`s: { ${FAST}, room: 2 }`, "{}", "{ at: 1s, crash: s, for: 100ms }")).toEqual([
-      "services.s.room",
+      "services.s.maxInFlight",
     ]);
   });
 
   it("include the settings of both policies around a change", () => {
-    const change = "{ at: 1s, change: p, to: { policy: { timeout: 40ms } } }";
+    const change = "{ at: 1s, reconfigure: p, to: { policy: { timeout: 40ms } } }";
     expect(run(`s: { ${FAST} }`, "{ timeout: 30ms }", change)).toEqual([
       "clients.p.policy.timeout",
       "faults[0].to.policy.timeout",
@@ -184,27 +192,30 @@ describe("untriggered settings", () => {
 
   it("include a timeout that an inherited deadline hides", () => {
     const services = (timeout: string): string =>
-      `s: { slots: 100, ${FAST}, calls: w, policy: { timeout: ${timeout}, propagates: true } }, w: { ${SLOW} }`;
-    const policy = "{ timeout: 30ms, propagates: true }";
+      `s: { concurrency: 100, ${FAST}, calls: w, policy: { timeout: ${timeout}, propagateDeadline: true } }, w: { ${SLOW} }`;
+    const policy = "{ timeout: 30ms, propagateDeadline: true }";
     expect(run(services("1s"), policy)).toEqual(["services.s.policy.timeout"]);
     expect(run(services("10ms"), policy)).toEqual([]);
   });
 
   it("include `propagates` and the limits that it sends only if no service acts on a deadline", () => {
-    const services = (work: string): string => `s: { program: balancer, calls: w }, w: { ${work} }`;
-    const policy = "{ deadline: 30ms, propagates: true }";
-    expect(run(services(FAST), policy)).toEqual(["clients.p.policy.deadline", "clients.p.policy.propagates"]);
+    const services = (work: string): string => `s: { program: load-balancer, calls: w }, w: { ${work} }`;
+    const policy = "{ deadline: 30ms, propagateDeadline: true }";
+    expect(run(services(FAST), policy)).toEqual([
+      "clients.p.policy.deadline",
+      "clients.p.policy.propagateDeadline",
+    ]);
     // Every call misses its deadline, but no request waits, so the service never checks it.
-    expect(run(services(`${SLOW}, slots: 99`), policy)).toEqual(["clients.p.policy.propagates"]);
+    expect(run(services(`${SLOW}, concurrency: 99`), policy)).toEqual(["clients.p.policy.propagateDeadline"]);
     expect(run(services(SLOW), policy)).toEqual([]);
   });
 
-  const BREAKER = "timeout: 30ms, breaker: { opens: 50%";
+  const BREAKER = "timeout: 30ms, circuitBreaker: { failureRateThreshold: 50%";
   it.each([
     [
       "breaker.slots",
-      `${BREAKER}, openFor: 100ms, slots: 2, of: 3s }`,
-      `${BREAKER}, openFor: 100ms, slots: 2, of: 1s }`,
+      `${BREAKER}, openFor: 100ms, concurrency: 2, of: 3s }`,
+      `${BREAKER}, openFor: 100ms, concurrency: 2, of: 1s }`,
     ],
     ["breaker.of", `${BREAKER}, of: 50 }`, `${BREAKER}, of: 10 }`],
     ["breaker.late", `${BREAKER}, late: counts }`, `${BREAKER}, late: counts, openFor: 5ms }`],
@@ -212,35 +223,36 @@ describe("untriggered settings", () => {
     ["breaker.countsFull", `${BREAKER}, countsFull: true }`, `${BREAKER}, countsFull: true }, room: 1`],
     [
       "budget.success",
-      "timeout: 30ms, retry: {}, budget: { success: 2 }",
-      "room: 1, retry: { on: [room] }, budget: { success: 2 }",
+      "timeout: 30ms, retry: {}, budget: { successCredit: 2 }",
+      "room: 1, retry: { retryOn: [bulkhead-full] }, budget: { successCredit: 2 }",
     ],
     [
       "retry.factor",
-      "timeout: 30ms, retry: { factor: 3 }, budget: { tokens: 5 }",
-      "timeout: 30ms, retry: { factor: 3 }",
+      "timeout: 30ms, retry: { multiplier: 3 }, budget: { maxTokens: 5 }",
+      "timeout: 30ms, retry: { multiplier: 3 }",
     ],
-    ["retry", "retry: { on: [timeout] }", "timeout: 30ms, retry: { on: [timeout] }"],
+    ["retry", "retry: { retryOn: [timeout] }", "timeout: 30ms, retry: { retryOn: [timeout] }"],
   ])("include %s under overload with { %s }", (key, idle, triggered) => {
     expect(run(`s: { ${SLOW} }`, `{ ${idle} }`)).toContain(`clients.p.policy.${key}`);
     expect(run(`s: { ${SLOW} }`, `{ ${triggered} }`)).not.toContain(`clients.p.policy.${key}`);
   });
 
   it("include the half of a queue's `back` for which no message was requeued", () => {
-    const queue = "s: { program: queue, calls: w, lease: 30ms, back: { rejected: end, expired: end } }";
-    expect(run(`${queue}, w: { ${SLOW} }`)).toEqual(["services.s.back.rejected"]);
+    const queue =
+      "s: { program: queue, consumer: w, visibilityTimeout: 30ms, requeue: { rejected: tail, expired: tail } }";
+    expect(run(`${queue}, w: { ${SLOW} }`)).toEqual(["services.s.requeue.rejected"]);
   });
 
   it("include the options of a spare, but not those of the primary", () => {
     const services =
-      "s: { program: single-node, nodes: 2, nodeOptions: { s1: { replay: 1ms }, s2: { replay: 1ms } } }";
+      "s: { program: single-node, nodes: 2, nodeOptions: { s1: { replayTime: 1ms }, s2: { replayTime: 1ms } } }";
     expect(run(services)).toEqual(["services.s.nodeOptions.s2.replay"]);
   });
 
   it("include session tokens only if the store does not use them", () => {
     const policy = "{}, session: token";
     expect(run("s: { program: raft }", policy)).toEqual(["clients.p.session"]);
-    expect(run("s: { program: balancer, calls: w }, w: { program: raft }", policy)).toEqual([
+    expect(run("s: { program: load-balancer, calls: w }, w: { program: raft }", policy)).toEqual([
       "clients.p.session",
     ]);
     expect(run("s: { program: primary-backup }", policy)).toEqual([]);
@@ -248,28 +260,32 @@ describe("untriggered settings", () => {
 
   it("leave out a timeout that expires while the response is using the CPU", () => {
     const services = (timeout: string): string =>
-      `s: { program: balancer, calls: w, cpu: 2ms, timeout: ${timeout} }, w: { work: 1ms }`;
+      `s: { program: load-balancer, calls: w, cpuPerEvent: 2ms, timeout: ${timeout} }, w: { serviceTime: 1ms }`;
     expect(run(services("1s"))).toEqual(["services.s.timeout"]);
     expect(run(services("4ms"))).toEqual([]);
   });
 
   it.each([
-    ["queue", "queue: lifo"],
-    ["shed.newestFirst", "shed: { by: timeout, newestFirst: true }"],
+    ["queue", "queueDiscipline: lifo"],
+    ["shed.newestFirst", "loadShedding: { algorithm: timeout, adaptiveLifo: true }"],
   ])("include %s if the backlog is at the CPU, where it cannot reorder requests", (setting, option) => {
-    expect(run(`s: { slots: 1000, work: 0, cpu: 6ms, ${option} }`)).toEqual([`services.s.${setting}`]);
-    expect(run(`s: { work: 20ms, cpu: 3ms, ${option.replace("true", "true, target: 90ms")} }`)).toEqual([]);
+    expect(run(`s: { concurrency: 1000, serviceTime: 0, cpuPerEvent: 6ms, ${option} }`)).toEqual([
+      `services.s.${setting}`,
+    ]);
+    expect(
+      run(`s: { serviceTime: 20ms, cpuPerEvent: 3ms, ${option.replace("true", "true, target: 90ms")} }`),
+    ).toEqual([]);
   });
 
   it("leave out retries that follow only conflicts", () => {
-    const services = "s: { program: single-node, nodes: 1, disk: { sync: 30ms } }";
-    expect(run(services, "{ retry: { attempts: 3 } }", "", "write")).toEqual(["clients.p.policy.retry"]);
-    expect(run(services, "{ retry: { attempts: 3 } }", "", "update")).toEqual([]);
+    const services = "s: { program: single-node, nodes: 1, disk: { fsyncLatency: 30ms } }";
+    expect(run(services, "{ retry: { maxAttempts: 3 } }", "", "write")).toEqual(["clients.p.policy.retry"]);
+    expect(run(services, "{ retry: { maxAttempts: 3 } }", "", "update")).toEqual([]);
   });
 
   it("leave out an ejection that has ended", () => {
-    const services = `s: { program: balancer, calls: w, timeout: 50ms, ejects: { for: 100ms } }, w: { replicas: 2, ${FAST} }`;
-    expect(run(services)).toEqual(["services.s.timeout", "services.s.ejects"]);
+    const services = `s: { program: load-balancer, calls: w, timeout: 50ms, passiveHealthCheck: { ejectionDuration: 100ms } }, w: { replicas: 2, ${FAST} }`;
+    expect(run(services)).toEqual(["services.s.timeout", "services.s.passiveHealthCheck"]);
     expect(run(services, "{}", "{ at: 500ms, pause: w1, for: 200ms }")).toEqual([]);
   });
 
@@ -308,7 +324,7 @@ run: { until: 2s }`);
     ],
     [
       "patience",
-      store("causal", "patience: 20ms"),
+      store("causal", "queueTimeout: 20ms"),
       "{ at: 500ms, isolate: s2, for: 500ms }",
       "target: random, session: token",
     ],
@@ -330,16 +346,21 @@ run: { until: 2s }`);
     [
       "conflicts",
       store("causal", "conflicts: arrival"),
-      "{ at: 500ms, slow: all, add: 50ms }",
+      "{ at: 500ms, slow-link: all, add: 50ms }",
       "target: random",
     ],
     [
       "failoverTimeout",
-      "s: { program: redis }, m: { program: sentinel, options: { watches: s, downAfter: 200ms, failoverTimeout: 9s } }",
+      "s: { program: redis }, m: { program: sentinel, options: { monitor: s, downAfter: 200ms, failoverTimeout: 9s } }",
       "{ at: 500ms, crash: s1 }",
       "",
     ],
-    ["warmUp", `s: { ${FAST}, warmUp: { for: 1s, from: 10% } }`, "{ at: 500ms, crash: s, for: 100ms }", ""],
+    [
+      "warmUp",
+      `s: { ${FAST}, warmUp: { duration: 1s, initialSpeed: 10% } }`,
+      "{ at: 500ms, crash: s, for: 100ms }",
+      "",
+    ],
   ])("include %s only if nothing triggers it (%s, %s)", (key, services, faults, clients) => {
     expect(listed(services)).toContain(key);
     expect(listed(services, faults, clients)).not.toContain(key);
@@ -352,15 +373,15 @@ run: { until: 2s }`);
   });
 
   it("include warmUp if requests have no work", () => {
-    const service = "s: { work: 0, warmUp: { for: 1s, from: 10% } }";
+    const service = "s: { serviceTime: 0, warmUp: { duration: 1s, initialSpeed: 10% } }";
     expect(listed(service, "{ at: 500ms, crash: s, for: 100ms }")).toContain("warmUp");
   });
 
   it("include renews only if no entry outlives its TTL", () => {
     const cache = (ttl: string) =>
-      `s: { program: cache, calls: w, renews: true, ttl: ${ttl} }, w: { ${FAST} }`;
-    expect(run(cache("3s"))).toContain("services.s.renews");
-    expect(run(cache("1s"))).not.toContain("services.s.renews");
+      `s: { program: cache, calls: w, slidingTtl: true, ttl: ${ttl} }, w: { ${FAST} }`;
+    expect(run(cache("3s"))).toContain("services.s.slidingTtl");
+    expect(run(cache("1s"))).not.toContain("services.s.slidingTtl");
   });
 });
 
@@ -369,7 +390,7 @@ describe("settings that act only after a failure", () => {
     const parsed = parseScenario(
       `lightcone: 1
 title: T
-services: { lb: { program: balancer, calls: s }, s: { replicas: 2, work: 1ms } }
+services: { lb: { program: load-balancer, calls: s }, s: { replicas: 2, serviceTime: 1ms } }
 clients: { p: { calls: lb, rate: 50/s, mix: { read: 1 } } }
 run: { until: 2s }`,
       "t.yaml",
@@ -385,10 +406,10 @@ run: { until: 2s }`,
   }
 
   it.each([
-    ["network.connections.silence", "100ms", "pause: s1"],
-    ["network.connections.retransmission", "10ms", "isolate: s1"],
+    ["network.connections.timeout", "100ms", "pause: s1"],
+    ["network.connections.retransmitTimeout", "10ms", "isolate: s1"],
     ["clients.p.retry", "false", "pause: lb"],
-    ["services.lb.like", "nginx", "crash: s1"],
+    ["services.lb.preset", "nginx", "crash: s1"],
   ])("include %s only while it leaves the history unchanged", (setting, value, fault) => {
     for (const faults of ["[]", `[{ at: 500ms, for: 1s, ${fault} }]`]) {
       const common: [string, string][] = [
@@ -407,25 +428,26 @@ run: { until: 2s }`,
     // The preset closes without trial calls.
     ["tries", "brakes", "atLeast: 1, openFor: 50ms, tries: 3"],
   ])("leave out a breaker's `%s` that replaces the value of %s", (key, like, breaker) => {
-    const policy = `{ like: ${like}, timeout: 5ms, breaker: { ${breaker} } }`;
-    expect(run("s: { work: 10s }", policy)).not.toContain(`clients.p.policy.breaker.${key}`);
+    const policy = `{ preset: ${like}, timeout: 5ms, circuitBreaker: { ${breaker} } }`;
+    expect(run("s: { serviceTime: 10s }", policy)).not.toContain(`clients.p.policy.circuitBreaker.${key}`);
   });
 
   it("include `atLeast` if neither it nor the preset's value kept the breaker closed", () => {
-    const policy = "{ like: opossum, timeout: 5ms, breaker: { atLeast: 1 } }";
-    expect(run("s: { work: 10s }", policy)).toContain("clients.p.policy.breaker.atLeast");
+    const policy = "{ preset: opossum, timeout: 5ms, circuitBreaker: { minCalls: 1 } }";
+    expect(run("s: { serviceTime: 10s }", policy)).toContain("clients.p.policy.circuitBreaker.minCalls");
   });
 });
 
 describe("slots behind a concurrency limit", () => {
-  const CONSUMER = "slots: 3, work: exponential(20ms)";
-  const stream = (groups: string): string => `s: { program: stream, partitions: 4, groups: { ${groups} } }`;
+  const CONSUMER = "concurrency: 3, serviceTime: exponential(20ms)";
+  const stream = (groups: string): string =>
+    `s: { program: stream, partitions: 4, consumerGroups: { ${groups} } }`;
 
   function runAt(services: string, rate: number, policy = "{}") {
     const scenario = open(`lightcone: 1
 title: T
 services: { ${services} }
-clients: { p: { calls: s, nodes: 1, rate: ${rate}/s, keys: 200, mix: { write: 1 }, policy: ${policy} } }
+clients: { p: { calls: s, count: 1, rate: ${rate}/s, keys: 200, mix: { write: 1 }, policy: ${policy} } }
 checks: []
 run: { until: 5s }`);
     const simulation = createRun(scenario);
@@ -442,28 +464,36 @@ run: { until: 5s }`);
     ["s.partitions", stream("g: { calls: w }"), 2],
     [
       "s.groups.g.inFlight",
-      "s: { program: stream, partitions: 1, groups: { g: { calls: w, inFlight: 2 } } }",
+      "s: { program: stream, partitions: 1, consumerGroups: { g: { consumer: w, maxPollRecords: 2 } } }",
       1,
     ],
-    ["s.prefetch", "s: { program: queue, calls: w, prefetch: 2 }", 1],
-    ["s.prefetch", "s: { program: queue, calls: w, prefetch: 2, acknowledges: before, delay: 1s }", 1],
-    ["s.connections", "s: { program: balancer, calls: w, connections: 2 }", 1],
-    ["s.connections", "s: { program: balancer, calls: w, connections: { most: 2, wait: 40ms } }", 1],
-    ["s.policy.room", "s: { slots: 999, work: 0ms, calls: w, policy: { room: 2 } }", 1],
+    ["s.prefetch", "s: { program: queue, consumer: w, prefetch: 2 }", 1],
+    [
+      "s.prefetch",
+      "s: { program: queue, consumer: w, prefetch: 2, delivery: at-most-once, deliveryDelay: 1s }",
+      1,
+    ],
+    ["s.connections", "s: { program: load-balancer, calls: w, connections: 2 }", 1],
+    [
+      "s.connections",
+      "s: { program: load-balancer, calls: w, connections: { max: 2, queueTimeout: 40ms } }",
+      1,
+    ],
+    ["s.policy.room", "s: { concurrency: 999, serviceTime: 0ms, calls: w, policy: { bulkhead: 2 } }", 1],
     [
       "s.policy.room",
-      "s: { slots: 999, work: 0ms, calls: w, policy: { room: { calls: 2, queue: 999 } } }",
+      "s: { concurrency: 999, serviceTime: 0ms, calls: w, policy: { bulkhead: { maxConcurrent: 2, queueSize: 999 } } }",
       1,
     ],
-    ["s.policy.room", "s: { program: cache, calls: w, policy: { room: 2 } }", 1],
+    ["s.policy.room", "s: { program: cache, calls: w, policy: { bulkhead: 2 } }", 1],
   ])("name %s only if it is the bottleneck (%#)", (limit, caller, replicas) => {
     const runWith = (slots: number, rate: number) =>
       runAt(
-        `${caller}, w: { replicas: ${replicas}, slots: ${slots}, work: exponential(20ms) }`,
+        `${caller}, w: { replicas: ${replicas}, concurrency: ${slots}, serviceTime: exponential(20ms) }`,
         rate * replicas,
       );
     const overloaded = runWith(3, 150);
-    expect(overloaded.limits).toEqual([`services.w.slots services.${limit}`]);
+    expect(overloaded.limits).toEqual([`services.w.concurrency services.${limit}`]);
     expect(runWith(30, 150).fingerprint).toBe(overloaded.fingerprint);
     expect(runWith(1, 150).limits).toEqual([]);
     // A bulkhead without a queue rejects 4% of this load (Erlang B).
@@ -476,16 +506,16 @@ run: { until: 5s }`);
 
   it("name the bulkhead of a client", () => {
     expect(runAt(`s: { ${CONSUMER} }`, 150, "{ room: 2 }").limits).toEqual([
-      "services.s.slots clients.p.policy.room",
+      "services.s.concurrency clients.p.policy.bulkhead",
     ]);
   });
 
   it.each([
     ["partitions", stream("a: { calls: v }, b: { calls: w }")],
-    ["policy.room", "s: { slots: 999, work: 0ms, calls: [v, w], policy: { room: 2 } }"],
+    ["policy.bulkhead", "s: { concurrency: 999, serviceTime: 0ms, calls: [v, w], policy: { bulkhead: 2 } }"],
   ])("are listed only for the callee whose calls saturate %s", (limit, caller) => {
-    const services = `${caller}, v: { slots: 8, work: 1ms }, w: { slots: 8, work: 50ms }`;
-    expect(runAt(services, 150).limits).toEqual([`services.w.slots services.s.${limit}`]);
+    const services = `${caller}, v: { concurrency: 8, serviceTime: 1ms }, w: { concurrency: 8, serviceTime: 50ms }`;
+    expect(runAt(services, 150).limits).toEqual([`services.w.concurrency services.s.${limit}`]);
   });
 });
 
@@ -493,6 +523,6 @@ it.each([
   ["100ms", false],
   ["30s", true],
 ])("lists `absent` unless it keeps an entry beyond a TTL of %s", (ttl, isListed) => {
-  const services = `s: { program: cache, calls: d, ttl: ${ttl}, absent: 1min }, d: { program: single-node, nodes: 1 }`;
-  expect(run(services).includes("services.s.absent")).toBe(isListed);
+  const services = `s: { program: cache, calls: d, ttl: ${ttl}, negativeTtl: 1min }, d: { program: single-node, nodes: 1 }`;
+  expect(run(services).includes("services.s.negativeTtl")).toBe(isListed);
 });

@@ -29,14 +29,14 @@ it("an operation that the program always refuses is named before the run", () =>
 });
 
 it("clients who leave before any answer can come are told so, with the time of the fastest one", () => {
-  const warnings = (policy: string, calls = "[{ to: b, share: 50% }, [b, c]]"): readonly string[] =>
+  const warnings = (policy: string, calls = "[{ to: b, probability: 50% }, [b, c]]"): readonly string[] =>
     warningsOf(
       open(`lightcone: 1
 title: T
 services:
-  a: { work: "10ms + exponential(5ms)", calls: ${calls} }
-  b: { work: 20ms..30ms }
-  c: { work: 5ms }
+  a: { serviceTime: "10ms + exponential(5ms)", calls: ${calls} }
+  b: { serviceTime: 20ms..30ms }
+  c: { serviceTime: 5ms }
 clients: { people: { calls: a, rate: 1/s, policy: ${policy} }, others: { calls: c, rate: 1/s } }
 network: { latency: 10ms }
 run: { until: 1s }
@@ -55,7 +55,7 @@ it("an operation that a system further on refuses is named with that system", ()
     warningsOf(
       open(`lightcone: 1
 title: T
-services: { ${services}, jobs: { program: queue, calls: w }, w: {} }
+services: { ${services}, jobs: { program: queue, consumer: w }, w: {} }
 clients: { p: { calls: s, rate: 10/s, mix: ${mix} } }
 run: { until: 1s }
 `),
@@ -64,20 +64,22 @@ run: { until: 1s }
     'The workload asks for read, which the program "queue" of "jobs" does not support: each one that gets there fails. Remove read from the operations of `clients.p`.',
   ];
   expect(warnings("s: { program: cache, calls: jobs }")).toEqual(refused);
-  expect(warnings("s: { program: balancer, calls: shop }, shop: { calls: jobs }")).toEqual(refused);
+  expect(warnings("s: { program: load-balancer, calls: shop }, shop: { calls: jobs }")).toEqual(refused);
   expect(warnings("s: { program: cache, calls: jobs }", "{ write: 1 }")).toEqual([]);
   expect(warnings("s: { calls: { to: jobs, only: writes } }")).toEqual([]);
-  expect(warnings("s: { program: cache, calls: w, writes: behind }", "{ cas: 1 }")).toEqual([
-    expect.stringContaining('cas, which the program "cache" does not support with `writes: behind`:'),
+  expect(warnings("s: { program: cache, calls: w, writePolicy: write-behind }", "{ cas: 1 }")).toEqual([
+    expect.stringContaining(
+      'cas, which the program "cache" does not support with `writePolicy: write-behind`:',
+    ),
   ]);
   for (const front of [
-    "{ program: queue, calls: v }",
-    "{ program: single-node, nodes: 1, options: { publishes: v } }",
+    "{ program: queue, consumer: v }",
+    "{ program: single-node, nodes: 1, options: { cdc: v } }",
   ])
     expect(warnings(`s: ${front}, v: { program: abd, nodes: 3 }`, "{ cas: 1 }")).toContainEqual(
       expect.stringContaining('cas, which the program "abd" of "v" does not support'),
     );
-  expect(warnings("s: { program: queue, calls: jobs }")).toEqual([
+  expect(warnings("s: { program: queue, consumer: jobs }")).toEqual([
     expect.stringContaining('the program "queue" does not support: each one fails'),
   ]);
 });
@@ -87,29 +89,29 @@ const FAST_LINK = "network: { latency: 200ms, clients: { latency: 1ms } }";
 it.each([
   [
     "only: writes",
-    "s: { slots: 99, work: 1ms, calls: { to: m, only: writes } }, m: { work: 1s }",
+    "s: { concurrency: 99, serviceTime: 1ms, calls: { to: m, only: writes } }, m: { serviceTime: 1s }",
     "policy: { timeout: 100ms }",
     "",
   ],
-  ["a faster link", "s: { work: 1ms }", "policy: { timeout: 100ms }", FAST_LINK],
+  ["a faster link", "s: { serviceTime: 1ms }", "policy: { timeout: 100ms }", FAST_LINK],
   [
     "a faster replica",
-    "s: { replicas: 2, work: 1s, nodeOptions: { s2: { work: 1ms } } }",
+    "s: { replicas: 2, serviceTime: 1s, nodeOptions: { s2: { serviceTime: 1ms } } }",
     "policy: { timeout: 100ms }",
     "",
   ],
-  ["a late response", "s: { slots: 99, work: 150ms }", "timeout: 100ms", ""],
+  ["a late response", "s: { concurrency: 99, serviceTime: 150ms }", "timeout: 100ms", ""],
   [
     "an override",
-    "s: { slots: 99, work: 150ms }",
+    "s: { concurrency: 99, serviceTime: 150ms }",
     "deadline: 100ms, overrides: { p1: { deadline: 1s } }",
     "",
   ],
   [
     "a change",
-    "s: { slots: 99, work: 1s }",
+    "s: { concurrency: 99, serviceTime: 1s }",
     "policy: { timeout: 100ms }",
-    "faults: [{ at: 1s, change: s, to: { work: 1ms } }]",
+    "faults: [{ at: 1s, reconfigure: s, to: { serviceTime: 1ms } }]",
   ],
 ])("does not predict that no request succeeds when some do because of %s", (_, services, clients, rest) => {
   const scenario = open(`lightcone: 1
@@ -125,7 +127,7 @@ run: { until: 3s }`);
 it("names the kind of request that cannot succeed", () => {
   const scenario = open(`lightcone: 1
 title: T
-services: { s: { work: 1ms, calls: { to: m, only: writes } }, m: { work: 1s } }
+services: { s: { serviceTime: 1ms, calls: { to: m, only: writes } }, m: { serviceTime: 1s } }
 clients: { p: { calls: s, rate: 10/s, mix: { read: 1, write: 1 }, policy: { timeout: 100ms } } }
 run: { until: 3s }`);
   expect(warningsOf(scenario)).toEqual([expect.stringContaining("before 1005ms: no writes will succeed")]);
@@ -154,10 +156,10 @@ it("bounds the latency of a long chain of calls", () => {
 });
 
 it.each([
-  ["1s", "room: 4", "services.api.room"],
-  ["1s", "limit: { rate: 100/s, burst: 4 }", "services.api.limit"],
-  ["1s", "policy: { room: { calls: 4 } }", "services.api.policy.room"],
-  ["1s", "policy: { room: { calls: 2, queue: 3 } }", undefined],
+  ["1s", "room: 4", "services.api.maxInFlight"],
+  ["1s", "rateLimit: { rate: 100/s, burst: 4 }", "services.api.rateLimit"],
+  ["1s", "policy: { bulkhead: { maxConcurrent: 4 } }", "services.api.policy.bulkhead"],
+  ["1s", "policy: { bulkhead: { maxConcurrent: 2, queueSize: 3 } }", undefined],
   ["1s", "", undefined],
   ["exponential(1s)", "room: 4", undefined],
   ["5ms", "room: 4", undefined],
@@ -166,8 +168,8 @@ it.each([
   (think, limit, path) => {
     const text = `lightcone: 1
 title: T
-services: { api: { replicas: 2, slots: 2, work: 10ms, calls: db, ${limit} }, db: { work: 1ms } }
-clients: { u: { calls: api, nodes: 10, think: ${think} } }
+services: { api: { replicas: 2, concurrency: 2, serviceTime: 10ms, calls: db, ${limit} }, db: { serviceTime: 1ms } }
+clients: { u: { calls: api, count: 10, thinkTime: ${think} } }
 run: { until: 5s }`;
     expect(warningsOf(open(text)).filter((warning) => warning.includes("lockstep"))).toEqual(
       path === undefined ? [] : [expect.stringContaining(`can exceed \`${path}\``)],
@@ -180,25 +182,25 @@ it("warns about a compare-and-set that a queue or stream can redeliver forever",
     warningsOf(
       open(`lightcone: 1
 title: T
-services: { q: ${front}, w: { work: 1ms, calls: db }, db: { program: single-node, nodes: 1 } }
+services: { q: ${front}, w: { serviceTime: 1ms, calls: db }, db: { program: single-node, nodes: 1 } }
 clients: { p: { calls: q, rate: 10/s, keys: 100, mix: ${mix} } }
 run: { until: 1s }
 `),
     );
   const blocked = [expect.stringContaining('which "q" repeats without limit')];
-  expect(warnings("{ program: queue, calls: w }")).toEqual(blocked);
-  expect(warnings("{ program: stream, groups: { g: { calls: w } } }")).toEqual(blocked);
-  expect(warnings("{ program: queue, calls: w, acknowledges: before }")).toEqual([]);
-  expect(warnings("{ program: stream, groups: { g: { calls: w, commit: before } } }")).toEqual([]);
-  expect(warnings("{ program: queue, calls: w, like: bullmq }")).toEqual([]);
-  expect(warnings("{ program: queue, calls: w, deliveries: 3 }")).toEqual([]);
-  expect(warnings("{ program: queue, calls: w }", "{ write: 1 }")).toEqual([]);
+  expect(warnings("{ program: queue, consumer: w }")).toEqual(blocked);
+  expect(warnings("{ program: stream, consumerGroups: { g: { consumer: w } } }")).toEqual(blocked);
+  expect(warnings("{ program: queue, consumer: w, delivery: at-most-once }")).toEqual([]);
+  expect(warnings("{ program: stream, consumerGroups: { g: { consumer: w, commit: before } } }")).toEqual([]);
+  expect(warnings("{ program: queue, consumer: w, preset: bullmq }")).toEqual([]);
+  expect(warnings("{ program: queue, consumer: w, maxDeliveries: 3 }")).toEqual([]);
+  expect(warnings("{ program: queue, consumer: w }", "{ write: 1 }")).toEqual([]);
 });
 
 it("warns if `write-then-read` clients call a queue", () => {
   const scenario = open(`lightcone: 1
 title: T
-services: { jobs: { program: queue, calls: w }, w: {} }
+services: { jobs: { program: queue, consumer: w }, w: {} }
 clients: { p: { calls: jobs, kind: write-then-read, rate: 10/s } }
 run: { until: 1s }`);
   expect(warningsOf(scenario)).toEqual([

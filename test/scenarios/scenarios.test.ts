@@ -62,7 +62,7 @@ it.each([
 ] as const)("%s with %s=%s keeps the claim: %s", (file, name, value, say) => {
   const run = createRun(open(file, [[name, value]]));
   run.advance();
-  expect(run.result().claims.find((claim) => claim.say === say)?.verdict).toBe("valid");
+  expect(run.result().claims.find((claim) => claim.description === say)?.verdict).toBe("valid");
 });
 
 describe.each(files)("%s", (file) => {
@@ -81,7 +81,7 @@ describe.each(files)("%s", (file) => {
     const { claims } = whole().result;
     expect(claims.length).toBeGreaterThan(0);
     for (const claim of claims) {
-      expect(`${claim.verdict}: ${claim.say} (found: ${claim.found})`).toMatch(/^valid/);
+      expect(`${claim.verdict}: ${claim.description} (found: ${claim.found})`).toMatch(/^valid/);
     }
   });
 
@@ -91,8 +91,8 @@ describe.each(files)("%s", (file) => {
     expect(run.advance()).toBe("done");
     const { claims } = run.result();
     expect(claims.length).toBeGreaterThan(0);
-    for (const { verdict, say, found } of claims)
-      expect(`${verdict}: ${say} (found: ${found})`).toMatch(/^valid/);
+    for (const { verdict, description, found } of claims)
+      expect(`${verdict}: ${description} (found: ${found})`).toMatch(/^valid/);
   });
 
   it("violates what it expects to be violated, and nothing else", () => {
@@ -120,7 +120,7 @@ describe.each(files)("%s", (file) => {
   });
 
   it("has another name by which people look for it", () => {
-    expect(scenario.document.also).not.toEqual([]);
+    expect(scenario.document.keywords).not.toEqual([]);
   });
 
   it("offers a reader nothing that the format refuses", () => {

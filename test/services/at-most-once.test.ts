@@ -8,10 +8,10 @@ import { open, resultOf } from "../scenario/open.ts";
 import { tries } from "../thorough.ts";
 
 const BROKERS = [
-  "program: queue, calls: w, acknowledges: before, lease: 1s, prefetch: 100",
-  "program: queue, calls: w, acknowledges: before",
-  "program: stream, groups: { g: { calls: w, commit: before, inFlight: 100 } }",
-  "program: stream, partitions: 2, retention: 1s, groups: { g: { calls: w, commit: before, session: 2s } }",
+  "program: queue, calls: w, delivery: at-most-once, visibilityTimeout: 1s, prefetch: 100",
+  "program: queue, calls: w, delivery: at-most-once",
+  "program: stream, consumerGroups: { g: { consumer: w, commit: before, maxPollRecords: 100 } }",
+  "program: stream, partitions: 2, retention: 1s, consumerGroups: { g: { consumer: w, commit: before, sessionTimeout: 2s } }",
 ];
 
 /** Sends 60 messages. Returns the bounds of `messages-lost`, and the true loss according to the consumer. */
@@ -20,7 +20,7 @@ function lossesOf(broker: string, consumer: string, faults: readonly string[]) {
     open(`lightcone: 1
 title: T
 services: { q: { ${broker} }, w: { ${consumer} } }
-clients: { c: { calls: q, rate: 10/s, arrivals: constant, operations: 60, keys: 500, mix: { write: 1 } } }
+clients: { c: { calls: q, rate: 10/s, arrivals: constant, maxOperations: 60, keys: 500, mix: { write: 1 } } }
 faults: [${faults.join(", ")}]
 metrics: [messages-lost, requests-served of w, writes-ok]
 run: { until: 150s }`),
@@ -40,9 +40,9 @@ describe.each(BROKERS)("messages lost by { %s }", (broker) => {
           "pause: w1",
           "cut: [q1, w1]",
           "cut: [w1, q1]",
-          "lossy: [w1, q1], probability: 50%",
-          "slow: [q1, w1], add: 4s",
-          "slow: [w1, q1], add: 4s",
+          "packet-loss: [w1, q1], probability: 50%",
+          "slow-link: [q1, w1], add: 4s",
+          "slow-link: [w1, q1], add: 4s",
         ),
         fc.constantFrom(100, 1500, 3000),
       )
@@ -50,7 +50,10 @@ describe.each(BROKERS)("messages lost by { %s }", (broker) => {
     fc.assert(
       fc.property(fc.array(fault, { maxLength: 3 }), (faults) => {
         const crash = "{ at: 3s, crash: w1, for: 100ms }";
-        const { low, high, actual } = lossesOf(broker, "slots: 4, work: 120ms", [crash, ...faults]);
+        const { low, high, actual } = lossesOf(broker, "concurrency: 4, serviceTime: 120ms", [
+          crash,
+          ...faults,
+        ]);
         expect(actual).toBeGreaterThanOrEqual(low);
         expect(actual).toBeLessThanOrEqual(high);
       }),
@@ -60,21 +63,28 @@ describe.each(BROKERS)("messages lost by { %s }", (broker) => {
 
   it("excludes a message whose response arrives after the consumer has restarted", () => {
     const faults = [
-      "{ at: 1s, slow: [w1, q1], add: 4s, for: 500ms }",
+      "{ at: 1s, slow-link: [w1, q1], add: 4s, for: 500ms }",
       "{ at: 2050ms, crash: w1, for: 10ms }",
     ];
-    const { low, high, actual } = lossesOf(broker, "work: 1ms", faults);
+    const { low, high, actual } = lossesOf(broker, "serviceTime: 1ms", faults);
     expect([low, high]).toEqual([actual, actual]);
   });
 
   it.each(["[q1, w1]", "all"])("excludes a rejected copy of a message that is duplicated on %s", (links) => {
     const faults = [`{ at: 1s, duplicate: ${links}, probability: 100% }`];
-    expect(lossesOf(broker, "slots: 1, room: 1, work: 20ms", faults)).toMatchObject({ low: 0, high: 0 });
+    expect(lossesOf(broker, "concurrency: 1, maxInFlight: 1, serviceTime: 20ms", faults)).toMatchObject({
+      low: 0,
+      high: 0,
+    });
   });
 
   it("includes a message of which both copies are rejected", () => {
     const faults = ["{ at: 0s, duplicate: [q1, w1], probability: 100% }"];
-    const { low, high, actual } = lossesOf(broker, "slots: 1, room: 1, work: 250ms", faults);
+    const { low, high, actual } = lossesOf(
+      broker,
+      "concurrency: 1, maxInFlight: 1, serviceTime: 250ms",
+      faults,
+    );
     expect([low, high]).toEqual([actual, actual]);
   });
 });
@@ -83,7 +93,7 @@ it("remembers a dropped response across a checkpoint", () => {
   const spec = compile(
     open(`lightcone: 1
 title: T
-services: { q: { ${BROKERS[1]} }, w: { work: 10ms } }
+services: { q: { ${BROKERS[1]} }, w: { serviceTime: 10ms } }
 clients: { c: { calls: q, script: [{ at: 1s, client: c1, write: [x, 1] }] } }
 faults: [{ at: 900ms, cut: [w1, q1], for: 1500ms }, { at: 2300ms, crash: w1, for: 1s }]
 run: { until: 10s }`),
@@ -102,10 +112,10 @@ it.each(["before", "after"])("counts the deliveries in progress at a replay with
     open(`lightcone: 1
 title: T
 services:
-  q: { program: stream, groups: { g: { calls: w, commit: ${commit}, inFlight: 5 } } }
-  w: { work: 200ms, slots: 10 }
+  q: { program: stream, consumerGroups: { g: { consumer: w, commit: ${commit}, maxPollRecords: 5 } } }
+  w: { serviceTime: 200ms, concurrency: 10 }
 clients: { c: { calls: q, rate: 15/s, arrivals: constant, until: 10s, mix: { write: 1 } } }
-faults: [{ at: 5s, ask: q, to: replay }]
+faults: [{ at: 5s, admin: q, command: replay }]
 metrics: [messages-processed, requests-served of w]
 run: { until: 30s }`),
   );
@@ -119,7 +129,7 @@ it("reports a loss of data only if the store lacks the writes of consumers that 
 title: T
 services:
   q: { ${BROKERS[1]} }
-  w: { slots: 10, work: 1ms, calls: db, policy: { timeout: 100ms } }
+  w: { concurrency: 10, serviceTime: 1ms, calls: db, policy: { timeout: 100ms } }
   db: { program: single-node, nodes: 1 }
 clients: { c: { calls: q, rate: 10/s, keys: 100, mix: { write: 1 } } }
 faults: [{ at: 3s, ${fault}, for: 2s }]
@@ -134,9 +144,9 @@ run: { until: 15s }`),
 it("counts a message as lost although its retransmission to the crashed process is still in flight", () => {
   const faults = [
     "{ at: 1s, crash: w1, for: 1500ms }",
-    "{ at: 1900ms, slow: [q1, w1], add: 4s, for: 300ms }",
+    "{ at: 1900ms, slow-link: [q1, w1], add: 4s, for: 300ms }",
   ];
-  const { low, high, actual } = lossesOf(BROKERS[2]!, "work: 1ms", faults);
+  const { low, high, actual } = lossesOf(BROKERS[2]!, "serviceTime: 1ms", faults);
   expect([low, high]).toEqual([actual, actual]);
 });
 
@@ -145,7 +155,7 @@ it("names a store that `updates-undelivered` leaves out", () => {
     open(`lightcone: 1
 title: T
 services:
-  w: { work: 1ms, calls: [{ to: sampled, share: 50% }, { to: db }] }
+  w: { serviceTime: 1ms, calls: [{ to: sampled, probability: 50% }, { to: db }] }
   sampled: { program: single-node, nodes: 1 }
   db: { program: single-node, nodes: 1 }
 clients: { c: { calls: w, rate: 10/s, keys: 100, mix: { write: 1 } } }
@@ -164,9 +174,9 @@ it("reports the loss of a consumer group without a store, although another group
     open(`lightcone: 1
 title: T
 services:
-  q: { program: stream, groups: { a: { calls: v }, b: { calls: w, commit: before, inFlight: 100, session: 2s } } }
-  v: { work: 1ms, calls: db }
-  w: { work: 1ms }
+  q: { program: stream, consumerGroups: { a: { consumer: v }, b: { consumer: w, commit: before, maxPollRecords: 100, sessionTimeout: 2s } } }
+  v: { serviceTime: 1ms, calls: db }
+  w: { serviceTime: 1ms }
   db: { program: single-node, nodes: 1 }
 clients: { c: { calls: q, rate: 10/s, keys: 100, mix: { write: 1 } } }
 faults: [{ at: 3s, crash: w1, for: 1s }]

@@ -10,22 +10,22 @@ const text = `lightcone: 1
 title: All at once
 network: { latency: 1ms, connections: {} }
 services:
-  front: { program: balancer, calls: s, like: haproxy, retries: { on: [unreachable, disconnected] }, rule: two-choices, connections: 6, checks: {}, slowStart: 3s, limit: { rate: 300/s, by: sliding, per: tenant }, ejects: { failures: 20, of: 1s, for: 500ms } }
-  s: { replicas: 3, slots: 4, work: exponential(20ms), queue: fair, weights: { gold: 2.5 }, cores: 2, shed: codel, room: gradient, warmUp: { for: 3s }, calls: t, policy: { like: grpc, timeout: 300ms, propagates: true } }
-  side: { program: balancer, calls: t, shards: 1, like: nginx }
-  t: { replicas: 2, slots: 4, work: 20ms, shed: { by: timeout, newestFirst: true }, room: { by: aimd, timeout: 100ms }, limit: { rate: 200/s, by: log } }
-  log: { program: stream, partitions: 3, retention: { messages: 20 }, groups: { a: { calls: u, assignor: sticky, maxPoll: 90ms, pause: 50ms, inFlight: 3 }, b: { calls: u, commit: before, rebalance: cooperative } } }
-  u: { replicas: 2, work: exponential(12ms) }
+  front: { program: load-balancer, calls: s, preset: haproxy, retries: { on: [unreachable, disconnected] }, algorithm: power-of-two-choices, connections: 6, healthCheck: {}, slowStart: 3s, rateLimit: { rate: 300/s, algorithm: sliding-window, per: tenant }, passiveHealthCheck: { maxFailures: 20, window: 1s, ejectionDuration: 500ms } }
+  s: { replicas: 3, concurrency: 4, serviceTime: exponential(20ms), queueDiscipline: fair, tenantWeights: { gold: 2.5 }, cores: 2, loadShedding: codel, maxInFlight: gradient, warmUp: { duration: 3s }, calls: t, policy: { preset: grpc, timeout: 300ms, propagateDeadline: true } }
+  side: { program: load-balancer, calls: t, shuffleShardSize: 1, preset: nginx }
+  t: { replicas: 2, concurrency: 4, serviceTime: 20ms, loadShedding: { algorithm: timeout, adaptiveLifo: true }, maxInFlight: { algorithm: aimd, latencyThreshold: 100ms }, rateLimit: { rate: 200/s, algorithm: sliding-log } }
+  log: { program: stream, partitions: 3, retention: { messages: 20 }, consumerGroups: { a: { consumer: u, assignor: sticky, maxPollInterval: 90ms, rebalanceDuration: 50ms, maxPollRecords: 3 }, b: { consumer: u, commit: before, rebalance: cooperative } } }
+  u: { replicas: 2, serviceTime: exponential(12ms) }
 clients:
-  gold: { calls: front, nodes: 4, tenant: gold, rate: 250/s, policy: { timeout: 400ms, cancels: true, propagates: true, retry: {} } }
-  free: { calls: front, nodes: 4, tenant: free, rate: 150/s, policy: { timeout: 400ms } }
-  others: { calls: side, nodes: 3, rate: 50/s }
-  writers: { calls: log, nodes: 2, rate: 100/s, keys: 30, mix: { write: 100 } }
+  gold: { calls: front, count: 4, tenant: gold, rate: 250/s, policy: { timeout: 400ms, propagateCancellation: true, propagateDeadline: true, retry: {} } }
+  free: { calls: front, count: 4, tenant: free, rate: 150/s, policy: { timeout: 400ms } }
+  others: { calls: side, count: 3, rate: 50/s }
+  writers: { calls: log, count: 2, rate: 100/s, keys: 30, mix: { write: 100 } }
 faults:
   - { at: 1s, crash: s1, for: 500ms }
   - { at: 1500ms, crash: u1, for: 700ms }
-  - { at: 2s, ask: front1, to: drain, about: s2 }
-  - { at: 2500ms, ask: front1, to: ready, about: s2 }
+  - { at: 2s, admin: front1, command: drain, target: s2 }
+  - { at: 2500ms, admin: front1, command: ready, target: s2 }
   - { at: 3s, pause: t, for: 300ms }
 run: { until: 4s }
 `;

@@ -4,7 +4,7 @@ import { measureNode } from "../../src/runtime/index.ts";
 import { runOf } from "./answers-of.ts";
 
 const QUEUE = "program: queue, calls: w";
-const STREAM = "program: stream, durable: true, groups: { g: { calls: w } }";
+const STREAM = "program: stream, durable: true, consumerGroups: { g: { consumer: w } }";
 /** Ten messages, one every 100 ms from 1 s on. */
 const TEN = `p: { calls: b, nodes: [c], script: [${Array.from({ length: 10 }, (_, index) => `{ at: ${1000 + 100 * index}ms, client: c, write: [k${index}, 1] }`).join(", ")}] }`;
 
@@ -12,7 +12,7 @@ const TEN = `p: { calls: b, nodes: [c], script: [${Array.from({ length: 10 }, (_
 function metricsOf(broker: string, fault: string, names: readonly string[], clients = TEN, work = "60s") {
   const more = `faults: [{ ${fault} }]\nmetrics: [${names.map((name) => `"${name}"`).join(", ")}]`;
   const { metrics } = runOf(
-    `b: { ${broker} }\nw: { slots: 1, work: ${work} }`,
+    `b: { ${broker} }\nw: { concurrency: 1, serviceTime: ${work} }`,
     clients,
     more,
     "10s",
@@ -50,7 +50,7 @@ describe("a crashed broker", () => {
       "queue-length max of b1 from 7s",
     ]);
     expect(queue).toEqual([10, 0]);
-    const stream = metricsOf(`${STREAM}, retention: { for: 4s }`, fault, [
+    const stream = metricsOf(`${STREAM}, retention: { duration: 4s }`, fault, [
       "messages-lost",
       "consumer-lag max from 7s",
     ]);
@@ -62,8 +62,8 @@ describe("a crashed broker", () => {
     "counts unsynced messages as lost only if they were acknowledged: %s",
     (fault) => {
       const lostOf = (broker: string) =>
-        metricsOf(`${broker}, disk: { sync: 60s }`, fault, ["messages-lost"])[0];
-      const stream = "program: stream, partitions: 1, groups: { g: { calls: w } }";
+        metricsOf(`${broker}, disk: { fsyncLatency: 60s }`, fault, ["messages-lost"])[0];
+      const stream = "program: stream, partitions: 1, consumerGroups: { g: { consumer: w } }";
       expect(lostOf(`${stream}, durable: false`)).toBe(9);
       expect(lostOf(`${stream}, durable: true`)).toBe(0);
       expect(lostOf(`${QUEUE}, prefetch: 1`)).toBe(0);
@@ -83,7 +83,7 @@ describe("a crashed broker", () => {
       [`${QUEUE}, ttl: 5s`, "messages-dropped", "queue-age max"],
       [`${QUEUE}, durable: false`, "queue-length max of b1", "messages-lost"],
       [`${STREAM}, partitions: 3`, "consumer-lag max", "message-age max"],
-      [`${STREAM}, retention: { for: 5s }`, "consumer-lag max", "messages-lost"],
+      [`${STREAM}, retention: { duration: 5s }`, "consumer-lag max", "messages-lost"],
     );
     const times = [fc.integer({ min: 1000, max: 8000 }), fc.integer({ min: 10, max: 400 })] as const;
     fc.assert(
@@ -115,7 +115,7 @@ it("does not take the crash of a service for the end of its backlog", () => {
 
 it("keeps counting the outbox of a crashed store", () => {
   const services =
-    "b: { program: single-node, nodes: 1, options: { publishes: { to: w } } }\nw: { work: 60s }";
+    "b: { program: single-node, nodes: 1, options: { cdc: { to: w } } }\nw: { serviceTime: 60s }";
   const { cluster } = runOf(services, TEN, "faults: [{ at: 3s, crash: b1 }]", "10s");
   // Ten messages are pending, and the consumer has sent no response, timely or late.
   expect(measureNode(cluster.nodeNamed("b1")!, cluster.nowUs)).toEqual([10, 0, 0]);
@@ -128,7 +128,7 @@ describe("the summary", () => {
 
   it("reports no recovery while messages are stuck on the disk of a crashed stream", () => {
     const { recovery } = resultOf(
-      `b: { ${STREAM} }\nw: { slots: 1, work: 30ms }`,
+      `b: { ${STREAM} }\nw: { concurrency: 1, serviceTime: 30ms }`,
       writes,
       "at: 5s, crash: b1",
     );
@@ -136,14 +136,14 @@ describe("the summary", () => {
   });
 
   it("does not advise a longer run after the clients have stopped", () => {
-    const { recovery } = resultOf(`b: { ${STREAM} }\nw: { work: 1ms }`, writes, "at: 5s, crash: b1");
+    const { recovery } = resultOf(`b: { ${STREAM} }\nw: { serviceTime: 1ms }`, writes, "at: 5s, crash: b1");
     expect(recovery).toMatchObject({ kind: "inconclusive", needsLongerRun: false });
   });
 
   it("does not report ordinary requests in flight as incomplete", () => {
-    const fault = "at: 10s, slow: [p1, b1], add: 200ms";
+    const fault = "at: 10s, slow-link: [p1, b1], add: 200ms";
     const { recovery, summary } = resultOf(
-      "b: { slots: 100, work: 10ms }",
+      "b: { concurrency: 100, serviceTime: 10ms }",
       "mix: { read: 1 }, policy: {}",
       fault,
     );

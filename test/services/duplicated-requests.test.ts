@@ -8,22 +8,22 @@ const duplicate = (link: string): string => `faults: [{ at: 0s, duplicate: ${lin
 describe.each(["policy: {}", "retry: false"])("with %s, a duplicated write", (settings) => {
   // The rejection of the second copy arrives while the first one is still in service.
   it.each([
-    ["a full service", "s: { work: 10ms, room: 1, calls: db }", "[c, s]"],
-    ["a rate limit", "s: { work: 10ms, limit: 1/min, calls: db }", "[c, s]"],
-    ["a balancer", "s: { program: balancer, work: 10ms, limit: 1/min, calls: db }", "[c, s]"],
+    ["a full service", "s: { serviceTime: 10ms, maxInFlight: 1, calls: db }", "[c, s]"],
+    ["a rate limit", "s: { serviceTime: 10ms, rateLimit: 1/min, calls: db }", "[c, s]"],
+    ["a balancer", "s: { program: load-balancer, serviceTime: 10ms, rateLimit: 1/min, calls: db }", "[c, s]"],
     [
       "a service behind a balancer",
-      "s: { program: balancer, calls: t }\nt: { work: 10ms, room: 1, calls: db }",
+      "s: { program: load-balancer, calls: t }\nt: { serviceTime: 10ms, maxInFlight: 1, calls: db }",
       "[s, t]",
     ],
     [
       "a service behind a service",
-      "s: { work: 0, calls: t, policy: {} }\nt: { work: 10ms, room: 1, calls: db }",
+      "s: { serviceTime: 0, calls: t, policy: {} }\nt: { serviceTime: 10ms, maxInFlight: 1, calls: db }",
       "[s, t]",
     ],
     [
       "a service behind a cache",
-      "s: { program: cache, calls: t }\nt: { work: 10ms, room: 1, calls: db }",
+      "s: { program: cache, calls: t }\nt: { serviceTime: 10ms, maxInFlight: 1, calls: db }",
       "[s, t]",
     ],
   ])("is indeterminate if %s rejects one copy", (_, services, link) => {
@@ -35,17 +35,16 @@ describe.each(["policy: {}", "retry: false"])("with %s, a duplicated write", (se
   it("does not affect the outcome of requests that are not duplicated", () => {
     const faults = "faults: [{ at: 0s, duplicate: [c, s], probability: 100%, for: 1500ms }]";
     const clients = script(["write: [x, 1]", "write: [x, 2]"], settings);
-    expect(outcomesOf(`s: { work: 10ms, limit: 1/min, calls: db }\n${DB}`, clients, faults)).toEqual([
-      "info 1",
-      "fail 2",
-    ]);
+    expect(
+      outcomesOf(`s: { serviceTime: 10ms, rateLimit: 1/min, calls: db }\n${DB}`, clients, faults),
+    ).toEqual(["info 1", "fail 2"]);
   });
 });
 
 it("never records a duplicated cas as failed if its other copy succeeded", () => {
   const steps = Array.from({ length: 20 }, (_, key) => [`write: [k${key}, 1]`, `cas: [k${key}, 1, 2]`]);
   const { cluster } = runOf(
-    `s: { work: 0, slots: 2, calls: [db, slow] }\nslow: { work: 10ms }\n${DB}`,
+    `s: { serviceTime: 0, concurrency: 2, calls: [db, slow] }\nslow: { serviceTime: 10ms }\n${DB}`,
     script(steps.flat()),
     duplicate("[c, s]"),
   );
@@ -65,7 +64,7 @@ it("reports a failed duplicated cas as indeterminate at Redis, which does not de
   ).toEqual(["info [1,2]"]);
 });
 
-it.each(["timeout: 100ms", "policy: { timeout: 100ms, retry: { attempts: 5 } }"])(
+it.each(["timeout: 100ms", "policy: { timeout: 100ms, retry: { maxAttempts: 5 } }"])(
   "reports a cas that fails on a retry as indeterminate at Redis, with %s",
   (settings) => {
     const lostResponse = "faults: [{ at: 1900ms, cut: [s1, c], for: 150ms }]";

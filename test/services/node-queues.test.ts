@@ -23,11 +23,11 @@ metrics: [${metrics}]`,
 
 /** The settings of the programs that need something other than `nodes: 1`. */
 const SETTINGS: Readonly<Record<string, string>> = {
-  service: "work: 1ms",
+  service: "serviceTime: 1ms",
   cache: "calls: back",
   balancer: "calls: back",
   queue: "calls: back",
-  stream: "groups: { g: { calls: back } }",
+  stream: "consumerGroups: { g: { consumer: back } }",
   quorum: "nodes: 1, options: { n: 1, r: 1, w: 1 }",
   chain: "nodes: 2",
 };
@@ -36,7 +36,7 @@ const SERVERS = Object.keys(programs).filter((program) => !WITHOUT_CLIENTS.has(p
 
 describe.each(SERVERS)("requests that wait at a node of %s", (program) => {
   const settings = SETTINGS[program] ?? "nodes: 1";
-  const back = settings.includes("back") ? ", back: { work: 1ms }" : "";
+  const back = settings.includes("back") ? ", requeue: { serviceTime: 1ms }" : "";
   const front = (extra = ""): string => `front: { program: ${program}, ${settings}${extra} }${back}`;
   const metrics =
     "queue-length max of front, requests-queued of front to 8s, time-until queue-length >= 10 of front";
@@ -51,7 +51,7 @@ describe.each(SERVERS)("requests that wait at a node of %s", (program) => {
 
   it("count while the CPU is busy", () => {
     // Of 200 requests, a CPU can handle at most 10. Clients spread them over both nodes of a chain until one redirects them.
-    const longest = run(front(", cpu: 1s"), "", metrics).metrics["queue-length max of front"];
+    const longest = run(front(", cpuPerEvent: 1s"), "", metrics).metrics["queue-length max of front"];
     expect(longest).toBeGreaterThanOrEqual(200 / (program === "chain" ? 2 : 1) - 12);
     expect(longest).toBeLessThanOrEqual(200);
   });
@@ -59,7 +59,7 @@ describe.each(SERVERS)("requests that wait at a node of %s", (program) => {
 
 it("counts each request once when a node with a CPU backlog is paused", () => {
   const { metrics } = run(
-    "front: { program: single-node, nodes: 1, cpu: 1s }",
+    "front: { program: single-node, nodes: 1, cpuPerEvent: 1s }",
     "{ at: 2500ms, pause: front, for: 3s }, { at: 9s, crash: front }",
     "queue-length max to 5s, queue-length max from 9500ms, requests-queued to 8s",
   );
@@ -71,7 +71,9 @@ it("counts each request once when a node with a CPU backlog is paused", () => {
 
 it("reports censoring if a lost request blocks a closed-loop client", () => {
   const coverageWith = (faults: string) =>
-    run("front: { work: 10ms }", faults, "availability", "nodes: 1, think: 10ms").coverage["availability"];
+    run("front: { serviceTime: 10ms }", faults, "availability", "count: 1, thinkTime: 10ms").coverage[
+      "availability"
+    ];
   const blocked = coverageWith("{ at: 3s, crash: front, for: 100ms }");
   expect(blocked).toMatchObject({ inFlight: 1, overdue: 1 });
   expect([isCensored(blocked), isCensored(coverageWith(""))]).toEqual([true, false]);

@@ -27,10 +27,10 @@ metrics: [${Object.keys(expected).join(", ")}]`;
     );
 }
 
-const workers = "workers: { work: 5ms }";
+const workers = "workers: { serviceTime: 5ms }";
 const stream = (retention: string): string =>
-  `front: { program: stream, retention: ${retention}, groups: { g: { calls: workers } } }, ${workers}`;
-const queue = `front: { program: queue, ttl: 10s, calls: workers }, ${workers}`;
+  `front: { program: stream, retention: ${retention}, consumerGroups: { g: { consumer: workers } } }, ${workers}`;
+const queue = `front: { program: queue, ttl: 10s, consumer: workers }, ${workers}`;
 const crash = "{ at: 10s, crash: workers }";
 
 // The tolerance of 2 is one message at each end of an interval.
@@ -74,8 +74,8 @@ describe("requests that wait for a paused node", () => {
   const pause = "{ at: 10s, pause: front, for: 10s }";
 
   it.each([
-    ["service", "front: { work: 1ms }"],
-    ["balancer", `front: { program: balancer, calls: workers }, ${workers}`],
+    ["service", "front: { serviceTime: 1ms }"],
+    ["balancer", `front: { program: load-balancer, calls: workers }, ${workers}`],
     ["queue", queue],
     ["stream", stream("60s")],
   ])("are in the queue of a %s", (_, services) => {
@@ -89,7 +89,7 @@ describe("requests that wait for a paused node", () => {
 
   it("count toward the mean number inside, also after a resume or a crash", () => {
     // 100 requests wait 5 s on average: 500 request-seconds.
-    const services = "front: { work: 1ms, slots: 100 }";
+    const services = "front: { serviceTime: 1ms, concurrency: 100 }";
     expectMetrics(services, pause, { "in-flight mean": 5, "in-flight mean from 30s": 0 }, 0.1);
     expectMetrics(
       services,

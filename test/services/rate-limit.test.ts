@@ -12,47 +12,54 @@ function bursts(client: string, again: string, settings = "retry: false, "): str
 const errorsAt = (answers: ReturnType<typeof answersOf>, ms: number): number =>
   answers.filter(([, at, error]) => at === ms && error === "throttled").length;
 
-describe.each(["s: { work: 0, LIMIT }", "s: { program: balancer, calls: t, LIMIT }\nt: { work: 0 }"])(
-  "the rate limit of %s",
-  (services) => {
-    const limited = (limit: string, clients: string): ReturnType<typeof answersOf> =>
-      answersOf(services.replace("LIMIT", `limit: ${limit}`), clients);
+describe.each([
+  "s: { serviceTime: 0, LIMIT }",
+  "s: { program: load-balancer, calls: t, LIMIT }\nt: { serviceTime: 0 }",
+])("the rate limit of %s", (services) => {
+  const limited = (limit: string, clients: string): ReturnType<typeof answersOf> =>
+    answersOf(services.replace("LIMIT", `rateLimit: ${limit}`), clients);
 
-    it("lets a burst pass, and then so many in a time", () => {
-      const answers = limited("{ rate: 4/s, burst: 6 }", bursts("a", "1500ms"));
-      expect([errorsAt(answers, 1000), errorsAt(answers, 1500)]).toEqual([4, 8]);
-    });
+  it("lets a burst pass, and then so many in a time", () => {
+    const answers = limited("{ rate: 4/s, burst: 6 }", bursts("a", "1500ms"));
+    expect([errorsAt(answers, 1000), errorsAt(answers, 1500)]).toEqual([4, 8]);
+  });
 
-    it("with a window lets twice as many pass around its end, with a log never", () => {
-      const clients = `${bursts("a", "1999ms")}\n${bursts("b", "2s")}`.replace(
-        "at: 1s, client: b",
-        "at: 9s, client: b",
-      );
-      const refused = (by: string): number => {
-        const answers = limited(`{ rate: 10/s, by: ${by} }`, clients);
-        return errorsAt(answers, 1999) + errorsAt(answers, 2000);
-      };
-      expect([refused("window"), refused("log")]).toEqual([10, 10]);
-    });
+  it("with a window lets twice as many pass around its end, with a log never", () => {
+    const clients = `${bursts("a", "1999ms")}\n${bursts("b", "2s")}`.replace(
+      "at: 1s, client: b",
+      "at: 9s, client: b",
+    );
+    const refused = (by: string): number => {
+      const answers = limited(`{ rate: 10/s, by: ${by} }`, clients);
+      return errorsAt(answers, 1999) + errorsAt(answers, 2000);
+    };
+    expect([refused("window"), refused("log")]).toEqual([10, 10]);
+  });
 
-    it("holds for each tenant by itself if it says so", () => {
-      const clients = `${bursts("a", "3s", "retry: false, tenant: many, ")}\n${bursts("b", "3s", "retry: false, tenant: few, ")}`;
-      expect(errorsAt(limited("4/s", clients), 1000)).toBe(16);
-      expect(errorsAt(limited("{ rate: 4/s, per: tenant }", clients), 1000)).toBe(12);
-    });
-  },
-);
+  it("holds for each tenant by itself if it says so", () => {
+    const clients = `${bursts("a", "3s", "retry: false, tenant: many, ")}\n${bursts("b", "3s", "retry: false, tenant: few, ")}`;
+    expect(errorsAt(limited("4/s", clients), 1000)).toBe(16);
+    expect(errorsAt(limited("{ rate: 4/s, per: tenant }", clients), 1000)).toBe(12);
+  });
+});
 
 it("tells callers when to ask again, and they do", () => {
-  const policy = "policy: { retry: { attempts: 2, wait: 1ms, jitter: 100% } }, ";
-  const answers = answersOf("s: { work: 0, limit: { rate: 10/s, burst: 1 } }", bursts("a", "20s", policy));
+  const policy = "policy: { retry: { maxAttempts: 2, initialBackoff: 1ms, jitter: 100% } }, ";
+  const answers = answersOf(
+    "s: { serviceTime: 0, rateLimit: { rate: 10/s, burst: 1 } }",
+    bursts("a", "20s", policy),
+  );
   // The second request may be there after 100 ms, and all others ask at the same time.
   expect(answers.filter(([, at]) => at === 1100)).toHaveLength(9);
   expect(errorsAt(answers, 1100)).toBe(8);
 });
 
 it("counts what it turned away", () => {
-  const run = runOf("s: { work: 0, limit: 4/s }", bursts("a", "3s"), "metrics: [requests-throttled]");
+  const run = runOf(
+    "s: { serviceTime: 0, rateLimit: 4/s }",
+    bursts("a", "3s"),
+    "metrics: [requests-throttled]",
+  );
   expect(run.result().metrics).toMatchObject({ "requests-throttled": 12 });
 });
 
@@ -64,5 +71,5 @@ it.each([
   ["{ rate: 1.9/s, by: sliding }", "such as 19/10s"],
   ["{ rate: 5/s, by: windows }", "window"],
 ])("refuses the limit %s", (limit, problem) => {
-  expect(problemsOf(`s: { limit: ${limit} }`)[0]).toContain(problem);
+  expect(problemsOf(`s: { rateLimit: ${limit} }`)[0]).toContain(problem);
 });

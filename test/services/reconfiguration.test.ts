@@ -4,7 +4,7 @@ import { parseScenario } from "../../src/scenario/index.ts";
 import { answersOf, metricsOf, runOf } from "./answers-of.ts";
 
 const change = (who: string, to: string, at = "1500ms"): string =>
-  `faults: [{ at: ${at}, change: ${who}, to: { ${to} } }]`;
+  `faults: [{ at: ${at}, reconfigure: ${who}, to: { ${to} } }]`;
 
 /** Reads of the keys a, b, … at 1 s, 1.01 s, …, all by one client. */
 function burst(keys: string, policy = "{}"): string {
@@ -20,7 +20,11 @@ q: { calls: s, nodes: [d], priority: 2, policy: {}, script: [{ at: 1030ms, clien
   it.each(Object.keys(ORDERS).flatMap((from) => Object.entries(ORDERS).map((to) => [from, ...to])))(
     "from %s to %s",
     (from, to, order) => {
-      const answers = answersOf(`s: { work: 1s, queue: ${from} }`, clients, change("s", `queue: ${to}`));
+      const answers = answersOf(
+        `s: { serviceTime: 1s, queue: ${from} }`,
+        clients,
+        change("s", `queue: ${to}`),
+      );
       expect(answers).toEqual(Array.from(order, (key, index) => [key, 2000 + index * 1000]));
     },
   );
@@ -28,60 +32,68 @@ q: { calls: s, nodes: [d], priority: 2, policy: {}, script: [{ at: 1030ms, clien
 
 it("fewer slots never make the utilization exceed 1", () => {
   const names = ["utilization from 1500ms to 2s", "utilization from 1500ms to 4s"];
-  expect(metricsOf(names, "s: { slots: 4, work: 1s }", burst("abcdef"), change("s", "slots: 1"))).toEqual([
-    1, 1,
-  ]);
+  expect(
+    metricsOf(
+      names,
+      "s: { concurrency: 4, serviceTime: 1s }",
+      burst("abcdef"),
+      change("s", "concurrency: 1"),
+    ),
+  ).toEqual([1, 1]);
 });
 
 it("shares the cores among running requests after slots are raised above cores", () => {
   // `a` has 500 ms left when `b` starts, and both run at half speed until `a` is done.
-  expect(answersOf("s: { cores: 1, work: 1s }", burst("ab"), change("s", "slots: 2"))).toEqual([
+  expect(answersOf("s: { cores: 1, serviceTime: 1s }", burst("ab"), change("s", "concurrency: 2"))).toEqual([
     ["a", 2500],
     ["b", 3000],
   ]);
 });
 
 it("a paused service applies a change when it resumes", () => {
-  const faults = "faults: [{ at: 1100ms, pause: s, for: 1s }, { at: 2s, change: s, to: { slots: 2 } }]";
-  expect(answersOf("s: { work: 1s, patience: 1100ms }", burst("ab"), faults)).toEqual([
+  const faults =
+    "faults: [{ at: 1100ms, pause: s, for: 1s }, { at: 2s, reconfigure: s, to: { concurrency: 2 } }]";
+  expect(answersOf("s: { serviceTime: 1s, queueTimeout: 1100ms }", burst("ab"), faults)).toEqual([
     ["a", 3000],
     ["b", 3100],
   ]);
-  expect(answersOf("s: { work: 1s, patience: 1s }", burst("ab"), faults)).toEqual([
+  expect(answersOf("s: { serviceTime: 1s, queueTimeout: 1s }", burst("ab"), faults)).toEqual([
     ["b", 2100, "refused"],
     ["a", 3000],
   ]);
 });
 
 it.each([
-  "s: { work: 0, limit: 1000/s }",
-  "s: { work: 0 }",
-  "s: { program: balancer, calls: t, limit: 1000/s }\nt: { work: 0 }",
+  "s: { serviceTime: 0, rateLimit: 1000/s }",
+  "s: { serviceTime: 0 }",
+  "s: { program: load-balancer, calls: t, rateLimit: 1000/s }\nt: { serviceTime: 0 }",
 ])("a new rate limit applies in %s", (entry) => {
   const clients = "p: { calls: s, rate: 100/s, arrivals: constant, mix: { read: 1 }, policy: {} }";
   const names = ["requests-throttled to 1s", "requests-throttled from 2s"];
-  const found = metricsOf(names, entry, clients, change("s", "limit: 10/s"), "4s");
+  const found = metricsOf(names, entry, clients, change("s", "rateLimit: 10/s"), "4s");
   expect(found).toEqual([0, 180]);
 });
 
 it("each system takes only its own settings from a change of several", () => {
-  const services = "s: { program: cache, calls: t }\nt: { work: 1s }";
-  expect(answersOf(services, burst("ab"), change("all", "slots: 2, work: 200ms", "0s"))).toEqual([
-    ["a", 1400],
-    ["b", 1410],
-  ]);
+  const services = "s: { program: cache, calls: t }\nt: { serviceTime: 1s }";
+  expect(answersOf(services, burst("ab"), change("all", "concurrency: 2, serviceTime: 200ms", "0s"))).toEqual(
+    [
+      ["a", 1400],
+      ["b", 1410],
+    ],
+  );
 });
 
 it.each([
   ["timeout: 1s", '"timeout" cannot be changed while a system runs'],
   // A balancer has no such option.
   ["cores: 2", 'unknown key "cores"'],
-  ["slots: 2", '"slots" cannot be changed in s while it runs'],
+  ["concurrency: 2", '"slots" cannot be changed in s while it runs'],
 ])("a change of a balancer to { %s } is rejected with the true reason", (to, problem) => {
   const parsed = parseScenario(
     `lightcone: 1
 title: A change
-services: { s: { program: balancer, calls: t }, t: {} }
+services: { s: { program: load-balancer, calls: t }, t: {} }
 clients: { p: { calls: s, rate: 1/s } }
 ${change("s", to)}
 run: { until: 2s }`,
@@ -91,8 +103,9 @@ run: { until: 2s }`,
 });
 
 describe("a new policy", () => {
-  const bulkhead = (calls: number, order = ""): string => `{ room: { calls: ${calls}, queue: 9 }${order} }`;
-  const OUTSIDE = ", order: [room, retry]";
+  const bulkhead = (calls: number, order = ""): string =>
+    `{ room: { maxConcurrent: ${calls}, queueSize: 9 }${order} }`;
+  const OUTSIDE = ", order: [bulkhead, retry]";
 
   describe.each([bulkhead(1), bulkhead(1, OUTSIDE)])("after %s", (before) => {
     it.each([
@@ -103,7 +116,7 @@ describe("a new policy", () => {
       [bulkhead(2, OUTSIDE), [2000, 2500, 3000, 3500]],
     ])("admits queued calls in order: %s", (after, times) => {
       const answers = answersOf(
-        "s: { slots: 9, work: 1s }",
+        "s: { concurrency: 9, serviceTime: 1s }",
         burst("abcd", before),
         change("p", `policy: ${after}`),
       );
@@ -112,31 +125,35 @@ describe("a new policy", () => {
   });
 
   it("counts calls in flight toward a new bulkhead", () => {
-    const faults = change("p", "policy: { room: 2 }", "1015ms");
-    expect(answersOf("s: { slots: 9, work: 1s }", burst("abc"), faults)[0]).toEqual(["c", 1020, "no-room"]);
+    const faults = change("p", "policy: { bulkhead: 2 }", "1015ms");
+    expect(answersOf("s: { concurrency: 9, serviceTime: 1s }", burst("abc"), faults)[0]).toEqual([
+      "c",
+      1020,
+      "no-room",
+    ]);
   });
 
   it("sends no hedges if it has none", () => {
-    const clients = burst("a", "{ hedge: { after: 700ms } }");
+    const clients = burst("a", "{ hedging: { delay: 700ms } }");
     expect(
-      metricsOf(["attempts", "operations-ok"], "s: { work: 1s }", clients, change("p", "policy: {}")),
+      metricsOf(["attempts", "operations-ok"], "s: { serviceTime: 1s }", clients, change("p", "policy: {}")),
     ).toEqual([1, 1]);
   });
 
   const POLICIES = [
-    "timeout: 150ms, retry: { attempts: 3 }, budget: {}",
-    "hedge: { after: 20ms, attempts: 3 }, room: { calls: 4, queue: 50, wait: 300ms }",
-    "room: { calls: 2, queue: 50 }, timeout: 90ms, retry: { attempts: 2 }, order: [room, retry]",
-    "timeout: 60ms, breaker: { opens: 2, openFor: 100ms }, room: { calls: 3, queue: 9 }, order: [breaker, retry]",
-    "limit: 40/s, throttle: {}, deadline: 200ms, cancels: true",
+    "timeout: 150ms, retry: { maxAttempts: 3 }, budget: {}",
+    "hedging: { delay: 20ms, maxAttempts: 3 }, room: { maxConcurrent: 4, queueSize: 50, queueTimeout: 300ms }",
+    "room: { maxConcurrent: 2, queueSize: 50 }, timeout: 90ms, retry: { maxAttempts: 2 }, order: [bulkhead, retry]",
+    "timeout: 60ms, circuitBreaker: { consecutiveFailures: 2, openDuration: 100ms }, room: { maxConcurrent: 3, queueSize: 9 }, order: [circuitBreaker, retry]",
+    "rateLimit: 40/s, adaptiveThrottling: {}, deadline: 200ms, cancels: true",
   ];
 
   it.each(POLICIES)("under load ends every call and frees the bulkhead, after { %s }", (before) => {
     for (const after of POLICIES) {
-      const clients = `p: { calls: s, nodes: 1, rate: 100/s, until: 1s, mix: { read: 1 }, policy: { ${before} } }`;
+      const clients = `p: { calls: s, count: 1, rate: 100/s, until: 1s, mix: { read: 1 }, policy: { ${before} } }`;
       const faults = change("p", `policy: { ${after} }`, "600ms");
       const { cluster } = runOf(
-        "s: { replicas: 2, work: exponential(30ms), cancels: true }",
+        "s: { replicas: 2, serviceTime: exponential(30ms), cancels: true }",
         clients,
         faults,
         "20s",
@@ -148,13 +165,13 @@ describe("a new policy", () => {
   });
 });
 
-it.each(["cores: 2", "warmUp: { for: 1s }", "pauses: { every: 1h, for: 1s }"])(
+it.each(["cores: 2", "warmUp: { duration: 1s }", "pauses: { interval: 1h, duration: 1s }"])(
   "{ %s } changes nothing where it never applies",
   (option) => {
     const historyOf = (options: string) => {
       const clients =
-        "p: { calls: s, rate: 250/s, arrivals: constant, policy: { timeout: 25ms, cancels: true } }";
-      const services = `s: { slots: 2, room: 6, work: 12ms, cancels: true, ${options} }`;
+        "p: { calls: s, rate: 250/s, arrivals: constant, policy: { timeout: 25ms, propagateCancellation: true } }";
+      const services = `s: { concurrency: 2, maxInFlight: 6, serviceTime: 12ms, cancels: true, ${options} }`;
       return valuesOf(runOf(services, clients, "", "2s").cluster.history);
     };
     expect(historyOf(option)).toEqual(historyOf(""));

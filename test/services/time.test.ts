@@ -6,10 +6,10 @@ const ONE_READ = "p: { calls: s, nodes: [c], policy: {}, script: [{ at: 1s, clie
 
 /** Systems whose entry `s` has a service time of 1 s. */
 const WITH_SERVICE_TIME = [
-  "s: { work: 1s }",
-  "s: { work: 1s, slots: 2, cores: 1 }",
-  "s: { program: cache, work: 1s, calls: db }\ndb: { work: 0 }",
-  "s: { program: balancer, work: 1s, calls: db }\ndb: { work: 0 }",
+  "s: { serviceTime: 1s }",
+  "s: { serviceTime: 1s, concurrency: 2, cores: 1 }",
+  "s: { program: cache, serviceTime: 1s, calls: db }\ndb: { serviceTime: 0 }",
+  "s: { program: load-balancer, serviceTime: 1s, calls: db }\ndb: { serviceTime: 0 }",
 ];
 
 describe.each(WITH_SERVICE_TIME)("service time of %s", (services) => {
@@ -39,17 +39,17 @@ describe.each(WITH_SERVICE_TIME)("service time of %s", (services) => {
 
 /** The entry `s` of each kind of component, without its closing brace. */
 const COMPONENTS = [
-  "s: { work: 10ms, slots: 4, cores: 1, limit: 70/s, shed: codel, calls: db, policy: { timeout: 15ms }",
-  "s: { program: cache, work: 1ms, ttl: 300ms, evicts: memcached, calls: db",
-  "s: { program: balancer, work: 1ms, limit: 70/s, calls: db",
-  "s: { program: queue, delay: 20ms, calls: db",
-  "s: { program: stream, groups: { g: { calls: db } }",
+  "s: { serviceTime: 10ms, concurrency: 4, cores: 1, rateLimit: 70/s, loadShedding: codel, calls: db, policy: { timeout: 15ms }",
+  "s: { program: cache, serviceTime: 1ms, ttl: 300ms, eviction: memcached, calls: db",
+  "s: { program: load-balancer, serviceTime: 1ms, rateLimit: 70/s, calls: db",
+  "s: { program: queue, deliveryDelay: 20ms, consumer: db",
+  "s: { program: stream, consumerGroups: { g: { consumer: db } }",
 ];
 
 function simulate(entry: string, faults: string) {
   const clients = "p: { calls: s, rate: 80/s, mix: { write: 1 }, policy: { timeout: 200ms } }";
   const { cluster } = runOf(
-    `${entry} }\ndb: { work: exponential(5ms) }`,
+    `${entry} }\ndb: { serviceTime: exponential(5ms) }`,
     clients,
     `faults: [${faults}]`,
     "3s",
@@ -89,14 +89,14 @@ describe.each(COMPONENTS)("%s }", (entry) => {
 it("applies a load change to a paused client once, when it resumes", () => {
   const faults = "faults: [{ at: 1s, pause: p, for: 1s }, { at: 1500ms, load: p, to: 20/s }]";
   const clients = "p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 } }";
-  const times = answersOf("s: { work: 0 }", clients, faults, "4s").map(([, ms]) => ms);
+  const times = answersOf("s: { serviceTime: 0 }", clients, faults, "4s").map(([, ms]) => ms);
   expect(times.filter((ms) => ms > 3000)).toHaveLength(20);
 });
 
 describe("Little's law holds when sums exceed 2^53 µs:", () => {
   it.each([
-    ["of the arrival times", "rate: 1000/s, from: 700h, operations: 5000", "work: 10ms"],
-    ["of the times in the system", "rate: 1000/s, operations: 9000", "work: exponential(280s)"],
+    ["of the arrival times", "rate: 1000/s, from: 700h, maxOperations: 5000", "serviceTime: 10ms"],
+    ["of the times in the system", "rate: 1000/s, maxOperations: 9000", "serviceTime: exponential(280s)"],
   ])("%s", (_, load, work) => {
     const run = runOf(`s: { ${work} }`, `p: { calls: s, ${load}, mix: { read: 1 }, policy: {} }`, "", "720h");
     expect(run.result().checks).toContainEqual(
@@ -108,9 +108,11 @@ describe("Little's law holds when sums exceed 2^53 µs:", () => {
 it("does not count the time of a pause toward the warm-up", () => {
   const faults = "faults: [{ at: 0s, crash: s, for: 100ms }, { at: 100001us, pause: s, for: 899ms }]";
   // The process has run for 1 ms of its 1 s warm-up, so the other 999 ms do 749.5 ms of the work.
-  const [[, doneMs]] = answersOf("s: { work: 1s, warmUp: { for: 1s, from: 50% } }", ONE_READ, faults) as [
-    [string, number],
-  ];
+  const [[, doneMs]] = answersOf(
+    "s: { serviceTime: 1s, warmUp: { duration: 1s, initialSpeed: 50% } }",
+    ONE_READ,
+    faults,
+  ) as [[string, number]];
   expect(doneMs).toBe(Math.round(1000 + 999 + 250.5));
 });
 
@@ -122,28 +124,30 @@ describe("latency parts at a node with CPU time", () => {
   };
 
   it.each([
-    ["balancer", "db: { slots: 2, work: 300ms }", [50, 500, 0, 0]],
-    ["cache", "db: { slots: 2, work: 300ms }", [50, 500, 0, 0]],
+    ["balancer", "db: { concurrency: 2, serviceTime: 300ms }", [50, 500, 0, 0]],
+    ["cache", "db: { concurrency: 2, serviceTime: 300ms }", [50, 500, 0, 0]],
     ["cache", "db: { program: single-node, nodes: 1 }", [150, 200, 0, 0]],
   ])("count the wait of requests and responses at a %s before %s", (program, db, expected) => {
     // Two requests arrive together, so one waits 100 ms. Responses that come back immediately wait another 100 ms each.
-    const services = `s: { program: ${program}, cpu: 100ms, calls: db }\n${db}`;
+    const services = `s: { program: ${program}, cpuPerEvent: 100ms, calls: db }\n${db}`;
     expect(metricsOf(PARTS, services, readsAt("1s", "1s"))).toEqual(expected);
   });
 
   it("count the wait of a response at a paused client", () => {
     const faults = "faults: [{ at: 1500ms, pause: p, for: 800ms }]";
-    expect(metricsOf(PARTS, "s: { work: 1s }", readsAt("1s"), faults)).toEqual([300, 1000, 0, 0]);
+    expect(metricsOf(PARTS, "s: { serviceTime: 1s }", readsAt("1s"), faults)).toEqual([300, 1000, 0, 0]);
   });
 
   it("count a request once if a pause begins while it has the CPU", () => {
     const faults = "faults: [{ at: 1050ms, pause: s, for: 1s }]";
     const names = ["requests", "network-time"];
-    expect(metricsOf(names, "s: { work: 1s, cpu: 100ms }", readsAt("1s"), faults)).toEqual([1, 0]);
+    expect(metricsOf(names, "s: { serviceTime: 1s, cpuPerEvent: 100ms }", readsAt("1s"), faults)).toEqual([
+      1, 0,
+    ]);
   });
 
   it("leave the waits at a store in its own part", () => {
-    const store = "s: { program: single-node, nodes: 1, cpu: 100ms }";
+    const store = "s: { program: single-node, nodes: 1, cpuPerEvent: 100ms }";
     expect(metricsOf(PARTS, store, readsAt("1s", "1s"))).toEqual([0, 0, 0, 150]);
   });
 });
@@ -162,9 +166,9 @@ function doneMsOf(services: string, clients: string, faults: string): number[] {
 const PAUSE = "{ at: 1150ms, pause: s, for: 1s }";
 
 describe.each([
-  "s: { program: single-node, nodes: 1, cpu: 100ms }",
-  "s: { slots: 1, work: 100ms }",
-  "s: { slots: 1, work: 100ms, queue: fair }",
+  "s: { program: single-node, nodes: 1, cpuPerEvent: 100ms }",
+  "s: { concurrency: 1, serviceTime: 100ms }",
+  "s: { concurrency: 1, serviceTime: 100ms, queueDiscipline: fair }",
 ])("a backlog at %s", (services) => {
   // Without a fault, the requests complete at 1100, 1200 and 1300 ms. At 1150 ms, the second one is half done.
   it.each([
@@ -200,17 +204,17 @@ describe("a CPU backlog", () => {
     ["{ at: 1050ms, slow-node: s, factor: 4 }", [125, 1125, 0]],
   ])("is split into latency parts under %s", (fault, expected) => {
     const parts = ["queue-time", "service-time", "network-time"];
-    const services = "s: { work: 0, slots: 2, cpu: 100ms }";
+    const services = "s: { serviceTime: 0, concurrency: 2, cpuPerEvent: 100ms }";
     expect(metricsOf(parts, services, readsAtMs(1000, 1000), `faults: [${fault}]`)).toEqual(expected);
   });
 });
 
 describe.each([
   // Two requests share one core: 2 s without a fault.
-  ["processor sharing", "s: { work: 1s, slots: 2, cores: 1 }", [1000, 1000], 3000],
-  ["a cold start", "s: { work: 1s, start: 1s }", [1000], 3000],
+  ["processor sharing", "s: { serviceTime: 1s, concurrency: 2, cores: 1 }", [1000, 1000], 3000],
+  ["a cold start", "s: { serviceTime: 1s, start: 1s }", [1000], 3000],
   // The request works until 1400 ms, and from 1900 ms until 2500 ms.
-  ["`pauses`", "s: { work: 1s, pauses: { every: 1400ms, for: 500ms } }", [1000], 2500],
+  ["`pauses`", "s: { serviceTime: 1s, pauses: { interval: 1400ms, duration: 500ms } }", [1000], 2500],
 ])("%s", (_name, services, times, healthyMs) => {
   it.each([
     ["is delayed by the length of a pause", "{ at: 1200ms, pause: s, for: 3s }", healthyMs + 3000],
@@ -228,12 +232,12 @@ describe.each([
 
 it.each([
   "timeout: 200ms",
-  "policy: { timeout: 200ms, hedge: { after: 10s, attempts: 2 } }",
-  "policy: { hedge: { after: 200ms, attempts: 2 } }",
+  "policy: { timeout: 200ms, hedging: { delay: 10s, maxAttempts: 2 } }",
+  "policy: { hedging: { delay: 200ms, maxAttempts: 2 } }",
 ])("attributes a store's response to the attempt that was sent before it arrived, with %s", (repeats) => {
   // The response arrives at 1300 ms. When the client resumes at 2050 ms, it first handles the timer of 1200 ms and sends again.
   const parts = ["store-time", "queue-time", "retry-time"];
-  const store = "s: { program: single-node, nodes: 1, cpu: 300ms }";
+  const store = "s: { program: single-node, nodes: 1, cpuPerEvent: 300ms }";
   const client = `p: { calls: s, nodes: [c], ${repeats}, script: [{ at: 1s, client: c, read: x }] }`;
   expect(metricsOf(parts, store, client, "faults: [{ at: 1050ms, pause: c, for: 1s }]")).toEqual([
     300, 750, 0,

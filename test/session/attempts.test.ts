@@ -6,10 +6,10 @@ import { learn } from "./small-run.ts";
 const text = `lightcone: 1
 title: Attempts
 services:
-  gate: { program: balancer, calls: shop }
-  shop: { slots: 1, work: 100ms, room: 2 }
+  gate: { program: load-balancer, calls: shop }
+  shop: { concurrency: 1, serviceTime: 100ms, maxInFlight: 2 }
 clients:
-  people: { calls: gate, nodes: 3, policy: { timeout: 150ms, retry: { attempts: 2, wait: 20ms } }, script: [
+  people: { calls: gate, count: 3, policy: { timeout: 150ms, retry: { maxAttempts: 2, initialBackoff: 20ms } }, script: [
     { at: 100ms, client: people1, read: x },
     { at: 101ms, client: people2, read: x },
     { at: 102ms, client: people3, read: x } ] }

@@ -4,10 +4,10 @@ import { edited } from "./small-run.ts";
 
 const TEXT = `lightcone: 1
 title: Test
-services: { db: { work: 10ms } }
+services: { db: { serviceTime: 10ms } }
 clients: { users: { calls: db, rate: 80/s } }
 run: { until: 1s }
-predict: { ask: "Is the queue stable?", choices: [Stable, Unstable], answer: 1 }
+predict: { question: "Is the queue stable?", choices: [Stable, Unstable], answer: 1 }
 `;
 const MORE_LOAD = { do: "set", path: "clients.users.rate", value: "200/s" } as const;
 

@@ -5,10 +5,10 @@ import { createSession, type Progress, type RunInfo, type SessionApi } from "../
 const text = `lightcone: 1
 title: A run that only counts
 services:
-  shop: { replicas: 2, slots: 4, work: exponential(10ms), calls: store }
+  shop: { replicas: 2, concurrency: 4, serviceTime: exponential(10ms), calls: store }
   store: { program: raft, nodes: 3 }
 clients:
-  people: { calls: shop, nodes: 5, rate: 200/s, from: 1s }
+  people: { calls: shop, count: 5, rate: 200/s, from: 1s }
 faults:
   - { at: 3s, crash: store.leader, for: 1s }
 run: { until: 6s, record: metrics }

@@ -6,8 +6,8 @@ import { factsOf } from "./exports/facts-of.ts";
 const scenario = (faults: string): string => `lightcone: 1
 title: T
 services:
-  lb: { program: balancer, calls: s }
-  s: { replicas: 2, work: 1ms, calls: db }
+  lb: { program: load-balancer, calls: s }
+  s: { replicas: 2, serviceTime: 1ms, calls: db }
   db: { program: single-node, nodes: 1 }
 clients: { p: { calls: lb, rate: 20/s } }
 faults: [${faults}]
@@ -22,11 +22,17 @@ async function spansOf(faults: string): Promise<readonly FaultSpan[]> {
 
 // The end of each fault in seconds; undefined if it is in force at the end of the run.
 it.each<[string, (number | undefined)[]]>([
-  ["{ at: 1s, ask: lb, to: drain, about: s1 }, { at: 2s, ask: lb, to: ready, about: s1 }", [2, 2]],
-  ["{ at: 1s, ask: lb, to: drain, about: s1 }", [undefined]],
+  [
+    "{ at: 1s, admin: lb, command: drain, target: s1 }, { at: 2s, admin: lb, command: ready, target: s1 }",
+    [2, 2],
+  ],
+  ["{ at: 1s, admin: lb, command: drain, target: s1 }", [undefined]],
   ["{ at: 1s, slow-node: s, factor: 4 }, { at: 2s, slow-node: s, factor: 0.25 }", [2, 2]],
   ["{ at: 1s, clock-step: s1, by: 1s }, { at: 3s, clock-step: s1, by: -1s }", [3, 3]],
-  ["{ at: 1s, change: s, to: { work: 5ms } }, { at: 3s, change: s, to: { work: 1ms } }", [3, 3]],
+  [
+    "{ at: 1s, reconfigure: s, to: { serviceTime: 5ms } }, { at: 3s, reconfigure: s, to: { serviceTime: 1ms } }",
+    [3, 3],
+  ],
   ["{ at: 1s, load: p, to: 40/s }, { at: 2s, load: p, to: 20/s }, { at: 3s, load: p, to: 9/s }", [2, 2, 3]],
   ["{ at: 1s, load: p, to: 9/s, for: 9s }", [undefined]],
   ["{ at: 1s, crash: s }, { at: 2s, restart: s1 }, { at: 3s, restart: s2 }", [3, 2, 3]],

@@ -12,11 +12,11 @@ import { learn } from "./small-run.ts";
 const queue = `lightcone: 1
 title: Twice
 services:
-  jobs: { program: queue, calls: workers, lease: 1s }
-  workers: { replicas: 2, slots: 1, work: constant(20ms), calls: bank }
+  jobs: { program: queue, consumer: workers, visibilityTimeout: 1s }
+  workers: { replicas: 2, concurrency: 1, serviceTime: constant(20ms), calls: bank }
   bank: { program: single-node, nodes: 1 }
 clients:
-  people: { calls: jobs, nodes: [ann], script: [{ at: 100ms, client: ann, write: [x, 1] }, { at: 200ms, client: ann, write: [x, 2] }] }
+  people: { calls: jobs, count: [ann], script: [{ at: 100ms, client: ann, write: [x, 1] }, { at: 200ms, client: ann, write: [x, 2] }] }
 network: { latency: 1ms }
 faults:
   - { at: 110ms, crash: workers1, for: 100ms }
@@ -29,7 +29,7 @@ services:
   cache: { program: cache, calls: store }
   store: { program: single-node, nodes: 1 }
 clients:
-  people: { calls: cache, nodes: [ann], script: [
+  people: { calls: cache, count: [ann], script: [
     { at: 100ms, client: ann, write: [x, 1] }, { at: 200ms, client: ann, read: x }, { at: 300ms, client: ann, read: x }, { at: 400ms, client: ann, read: y } ] }
 network: { latency: 1ms }
 run: { until: 1s }

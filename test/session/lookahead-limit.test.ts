@@ -8,11 +8,11 @@ async function judgeSlowly(rate: string): Promise<Judgement> {
   const text = `lightcone: 1
 title: T
 services:
-  s: { slots: 1000, work: 5ms, calls: t }
-  t: { slots: 1000, work: 1ms, calls: u }
-  u: { slots: 1000, work: 1ms }
+  s: { concurrency: 1000, serviceTime: 5ms, calls: t }
+  t: { concurrency: 1000, serviceTime: 1ms, calls: u }
+  u: { concurrency: 1000, serviceTime: 1ms }
 clients: { p: { calls: s, rate: ${rate}, arrivals: constant, mix: { read: 1 }, policy: {} } }
-faults: [{ at: 5s, change: s, to: { work: 10ms } }]
+faults: [{ at: 5s, reconfigure: s, to: { serviceTime: 10ms } }]
 run: { until: 15s }`;
   let [nowMs, stepMs] = [0, 0];
   const session = createSession(() => (nowMs += stepMs));

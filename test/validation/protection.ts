@@ -6,7 +6,7 @@ const rows: readonly Row[] = [
   {
     what: "token bucket of 5, ρ = 0.8",
     source: "M/D/1 with limited work",
-    services: "s: { work: 0, limit: { rate: 1/s, burst: 5 } }",
+    services: "s: { serviceTime: 0, rateLimit: { rate: 1/s, burst: 5 } }",
     clients: people("0.8/s"),
     runs: 60,
     figures: [share("requests-throttled", "requests", 3.53, 0.1)],
@@ -16,7 +16,7 @@ const rows: readonly Row[] = [
   {
     what: "CoDel, waits above the target for good",
     source: "RFC 8289, interval / √n",
-    services: "s: { work: 200us, shed: codel }",
+    services: "s: { serviceTime: 200us, loadShedding: codel }",
     // Evenly, so that the first wait of 5 ms ends at 10.1 ms and the first request is shed an interval later.
     clients: people("10000/s", "arrivals: constant, policy: {}"),
     runs: 2,
@@ -30,8 +30,8 @@ const rows: readonly Row[] = [
   {
     what: "client throttling, K = 2, a tenth is accepted",
     source: "Google SRE book, ch. 21",
-    services: "s: { work: 0, limit: 100/s }",
-    clients: people("1000/s", "policy: { throttle: { factor: 2, of: 10s } }"),
+    services: "s: { serviceTime: 0, rateLimit: 100/s }",
+    clients: people("1000/s", "policy: { adaptiveThrottling: { multiplier: 2, window: 10s } }"),
     runs: 4,
     until: "60s",
     figures: [{ metric: "requests from 20s to 60s", expected: 200, within: "5%", scale: 1 / 40 }],
@@ -39,7 +39,7 @@ const rows: readonly Row[] = [
   {
     what: "burn-rate alerts, everything fails from 50 s on",
     source: "SRE workbook, table 5-8",
-    services: "s: { replicas: 3, slots: 100, work: 10ms }",
+    services: "s: { replicas: 3, concurrency: 100, serviceTime: 10ms }",
     clients: people("100/s", "policy: { timeout: 50ms }"),
     faults: "{ at: 50s, crash: s }",
     // The first alert comes after 5184 failures, whose number varies by 72 in that time: by 0.7 s.
@@ -54,11 +54,11 @@ const rows: readonly Row[] = [
   },
   ...[
     { setting: "", expected: 66.667, source: "λT / (1+λT)" },
-    { setting: ", renews: true", expected: 86.466, source: "1 − e^(−λT)" },
+    { setting: ", slidingTtl: true", expected: 86.466, source: "1 − e^(−λT)" },
   ].map(({ setting, expected, source }): Row => ({
     what: `one key, asked for twice in its time to live${setting}`,
     source,
-    services: `s: { program: cache, calls: t, ttl: 2s${setting} }, t: { slots: 1000, work: 0 }`,
+    services: `s: { program: cache, calls: t, ttl: 2s${setting} }, t: { concurrency: 1000, serviceTime: 0 }`,
     clients: people("1/s", "keys: 1, policy: {}"),
     runs: 16,
     figures: [{ metric: "hit-ratio", expected, within: "0.3", scale: 100 }],
@@ -68,7 +68,7 @@ const rows: readonly Row[] = [
   {
     what: "two tenants share a processor 2 : 1",
     source: "Fayolle et al. 1980",
-    services: "s: { slots: 100000, cores: 1, weights: { gold: 2 }, work: exponential(1s) }",
+    services: "s: { concurrency: 100000, cores: 1, weights: { gold: 2 }, serviceTime: exponential(1s) }",
     clients: ["gold", "free"]
       .map((tenant) => people("0.4/s", `policy: {}, tenant: ${tenant}`).replace("people", tenant))
       .join(", "),
@@ -84,7 +84,7 @@ function madeAnew(what: string, setting: string, perSecond: number): Row {
   return {
     what: `a value made anew, ${what}`,
     source: "renewal theory: (1 + λf) / (T + f + 1/λ)",
-    services: `s: { program: cache, calls: t, ttl: 10s, policy: { timeout: 2s }, ${setting} }, t: { slots: 1000, work: constant(500ms) }`,
+    services: `s: { program: cache, calls: t, ttl: 10s, policy: { timeout: 2s }, ${setting} }, t: { concurrency: 1000, serviceTime: constant(500ms) }`,
     clients: people("100/s", "keys: 1, policy: {}"),
     runs: 16,
     until: "1100s",
@@ -100,7 +100,7 @@ function aroundTheEnd(by: string, expected: number): Row {
   return {
     what: `limit of 10 a second by ${by}, around a window's end`,
     source: "2 · 10; 10 in any second",
-    services: `s: { work: 0, limit: { rate: 10/s, by: ${by} } }`,
+    services: `s: { serviceTime: 0, rateLimit: { rate: 10/s, algorithm: ${by} } }`,
     clients: `people: { calls: s, nodes: [c], policy: {}, script: [${script}] }`,
     runs: 2,
     until: "3s",

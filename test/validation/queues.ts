@@ -77,7 +77,7 @@ const rows: readonly Row[] = [
   {
     what: "M/M/1, ρ = 0.8",
     source: "1/(μ−λ)",
-    services: "s: { work: exponential(1s) }",
+    services: "s: { serviceTime: exponential(1s) }",
     clients: people("0.8/s"),
     runs: 60,
     figures: [
@@ -88,7 +88,7 @@ const rows: readonly Row[] = [
   {
     what: "M/M/1, ρ = 0.5",
     source: "−ln(1−p)/(μ−λ)",
-    services: "s: { work: exponential(1s) }",
+    services: "s: { serviceTime: exponential(1s) }",
     clients: people("0.5/s"),
     runs: 60,
     figures: [
@@ -100,7 +100,7 @@ const rows: readonly Row[] = [
   {
     what: "M/M/2, a = 1.6",
     source: "Erlang C",
-    services: "s: { slots: 2, work: exponential(1s) }",
+    services: "s: { concurrency: 2, serviceTime: exponential(1s) }",
     clients: people("1.6/s"),
     runs: 56,
     figures: [wait(1.77778, 2), share("requests-queued", "requests", 71.111, 0.5)],
@@ -108,7 +108,7 @@ const rows: readonly Row[] = [
   {
     what: "M/M/10, a = 8",
     source: "Erlang C",
-    services: "s: { slots: 10, work: exponential(1s) }",
+    services: "s: { concurrency: 10, serviceTime: exponential(1s) }",
     clients: people("8/s"),
     runs: 36,
     figures: [wait(0.20459, 2), share("requests-queued", "requests", 40.918, 0.8)],
@@ -116,7 +116,7 @@ const rows: readonly Row[] = [
   ...anyLaw.map((work, index): Row => ({
     what: `M/G/5/5, a = 3, C² = ${squares[index]!}`,
     source: "Erlang B",
-    services: `s: { slots: 5, room: 5, work: "${work}" }`,
+    services: `s: { concurrency: 5, maxInFlight: 5, serviceTime: "${work}" }`,
     clients: people("3/s"),
     runs: [10, 10, 24][index]!,
     figures: [share("requests-rejected", "requests", 11.0054, 0.2)],
@@ -124,7 +124,7 @@ const rows: readonly Row[] = [
   {
     what: "M/M/1/5, ρ = 0.8",
     source: "birth–death chain",
-    services: "s: { room: 5, work: exponential(1s) }",
+    services: "s: { maxInFlight: 5, serviceTime: exponential(1s) }",
     clients: people("0.8/s"),
     runs: 40,
     figures: [share("requests-rejected", "requests", 8.8819, 0.17)],
@@ -132,7 +132,7 @@ const rows: readonly Row[] = [
   {
     what: "M/D/1, ρ = 0.8",
     source: "Pollaczek–Khinchine",
-    services: "s: { work: 1s }",
+    services: "s: { serviceTime: 1s }",
     clients: people("0.8/s"),
     runs: 44,
     figures: [wait(2, 2)],
@@ -140,7 +140,7 @@ const rows: readonly Row[] = [
   {
     what: "two priorities, 0.4 each",
     source: "Cobham 1954",
-    services: "s: { work: exponential(1s), queue: priority }",
+    services: "s: { serviceTime: exponential(1s), queueDiscipline: priority }",
     clients:
       "first: { calls: s, rate: 0.4/s, mix: { read: 100 }, policy: {}, priority: 0 }, last: { calls: s, rate: 0.4/s, mix: { read: 100 }, policy: {}, priority: 1 }",
     runs: 100,
@@ -149,7 +149,7 @@ const rows: readonly Row[] = [
   {
     what: "newest first, ρ = 0.8",
     source: "Kingman 1962",
-    services: "s: { work: exponential(1s), queue: lifo }",
+    services: "s: { serviceTime: exponential(1s), queueDiscipline: lifo }",
     clients: people("0.8/s"),
     runs: 240,
     // The mean square of the wait is 200 where oldest first has 40; time inside has the service's variance besides.
@@ -166,7 +166,7 @@ const rows: readonly Row[] = [
   ...anyLaw.map((work, index): Row => ({
     what: `processor sharing, C² = ${squares[index]!}`,
     source: "insensitivity",
-    services: `s: { slots: 100000, cores: 1, work: "${work}" }`,
+    services: `s: { concurrency: 100000, cores: 1, serviceTime: "${work}" }`,
     clients: people("0.8/s"),
     runs: [40, 60, 200][index]!,
     figures: [inside(5, 3)],
@@ -174,7 +174,7 @@ const rows: readonly Row[] = [
   {
     what: "M/D/2, ρ = 0.8",
     source: "Crommelin 1932",
-    services: "s: { slots: 2, work: 1s }",
+    services: "s: { concurrency: 2, serviceTime: 1s }",
     clients: people("1.6/s"),
     runs: 28,
     figures: [wait(0.9033, 2), share("requests-queued", "requests", 70.19, 0.7)],
@@ -182,7 +182,7 @@ const rows: readonly Row[] = [
   {
     what: "a client leaves the queue after 5",
     source: "Barrer 1957",
-    services: "s: { work: exponential(1s), patience: 5s }",
+    services: "s: { serviceTime: exponential(1s), queueTimeout: 5s }",
     clients: people("0.8/s"),
     runs: 30,
     figures: [share("requests-expired", "requests", 7.7, 0.2)],
@@ -190,7 +190,7 @@ const rows: readonly Row[] = [
   {
     what: "patience, exponential, 10 servers, a = 10",
     source: "Garnett et al. 2002",
-    services: "s: { slots: 10, work: exponential(1s), patience: exponential(1s) }",
+    services: "s: { concurrency: 10, serviceTime: exponential(1s), queueTimeout: exponential(1s) }",
     clients: people("10/s"),
     runs: 4,
     figures: [
@@ -201,7 +201,7 @@ const rows: readonly Row[] = [
   {
     what: "round robin, 2 servers, ρ = 0.8",
     source: "Erlang arrivals",
-    services: "b: { program: balancer, calls: s }, s: { replicas: 2, work: exponential(1s) }",
+    services: "b: { program: load-balancer, calls: s }, s: { replicas: 2, serviceTime: exponential(1s) }",
     clients: people("1.6/s").replace("calls: s", "calls: b"),
     runs: 32,
     figures: [inside(3.844, 2)],
@@ -210,7 +210,7 @@ const rows: readonly Row[] = [
     what: "least connections, 2 servers, ρ = 0.8",
     source: "exact chain",
     services:
-      "b: { program: balancer, calls: s, rule: least-connections }, s: { replicas: 2, work: exponential(1s) }",
+      "b: { program: load-balancer, calls: s, algorithm: least-connections }, s: { replicas: 2, serviceTime: exponential(1s) }",
     clients: people("1.6/s").replace("calls: s", "calls: b"),
     runs: 32,
     figures: [inside(2.956, 2)],
@@ -222,7 +222,7 @@ const rows: readonly Row[] = [
   ].map(({ load, draws, expected }): Row => ({
     what: `the best of ${draws}, 500 servers, ρ = ${load}`,
     source: "Mitzenmacher 1996",
-    services: `b: { program: balancer, calls: s, rule: two-choices, draws: ${draws} }, s: { replicas: 500, work: exponential(1s) }`,
+    services: `b: { program: load-balancer, calls: s, algorithm: power-of-two-choices, choiceCount: ${draws} }, s: { replicas: 500, serviceTime: exponential(1s) }`,
     clients: people(`${500 * load}/s`).replace("calls: s", "calls: b"),
     runs: 8,
     until: "300s",
@@ -231,8 +231,11 @@ const rows: readonly Row[] = [
   {
     what: "two copies at once, the other cancelled",
     source: "Gardner et al. 2017",
-    services: "s: { replicas: 10, work: exponential(1s), cancels: true }",
-    clients: people("7/s", "target: random, policy: { hedge: { after: 0, attempts: 2 }, cancels: true }"),
+    services: "s: { replicas: 10, serviceTime: exponential(1s), cancels: true }",
+    clients: people(
+      "7/s",
+      "target: random, policy: { hedging: { delay: 0, maxAttempts: 2 }, propagateCancellation: true }",
+    ),
     runs: 4,
     figures: [inside(1.102, 2)],
   },
@@ -240,8 +243,8 @@ const rows: readonly Row[] = [
   ...[0.32, 0.345].map((load): Row => ({
     what: `two copies of everything, ρ = ${load}, one copy ${(1 / (1 - load)).toFixed(3)}`,
     source: "Vulimiri et al. 2013",
-    services: "s: { replicas: 200, work: exponential(1s) }",
-    clients: people(`${200 * load}/s`, "target: random, policy: { hedge: { after: 0, attempts: 2 } }"),
+    services: "s: { replicas: 200, serviceTime: exponential(1s) }",
+    clients: people(`${200 * load}/s`, "target: random, policy: { hedging: { delay: 0, maxAttempts: 2 } }"),
     runs: 16,
     until: "400s",
     figures: [
@@ -256,8 +259,8 @@ const rows: readonly Row[] = [
   {
     what: "four attempts, of which 51% fail",
     source: "(1−f⁴)/(1−f)",
-    services: "s: { slots: 100000, work: 0 }",
-    clients: people("50/s", "policy: { timeout: 100ms, retry: { attempts: 4, wait: 1ms } }"),
+    services: "s: { concurrency: 100000, serviceTime: 0 }",
+    clients: people("50/s", "policy: { timeout: 100ms, retry: { maxAttempts: 4, initialBackoff: 1ms } }"),
     // Lost on the way there or back: 1 − 0.7².
     network: "latency: 1ms, loss: 30%",
     runs: 8,
@@ -271,7 +274,7 @@ const rows: readonly Row[] = [
     what: "wait for both of two parallel calls",
     source: "Flatto & Hahn 1984",
     services:
-      "s: { slots: 100000, work: 0, calls: [[a, b]], policy: {} }, a: { work: exponential(1s) }, b: { work: exponential(1s) }",
+      "s: { concurrency: 100000, serviceTime: 0, calls: [[a, b]], policy: {} }, a: { serviceTime: exponential(1s) }, b: { serviceTime: exponential(1s) }",
     clients: people("0.8/s"),
     runs: 40,
     figures: [inside(7, 3)],
@@ -279,7 +282,7 @@ const rows: readonly Row[] = [
   {
     what: "ten parallel calls, one in a hundred takes a second",
     source: "1 − (1−p)ⁿ",
-    services: `s: { slots: 100000, work: 0, calls: [[${new Array(10).fill("a").join(", ")}]], policy: {} }, a: { slots: 100000, work: "mix(99% constant(0s), 1% constant(1s))" }`,
+    services: `s: { concurrency: 100000, serviceTime: 0, calls: [[${new Array(10).fill("a").join(", ")}]], policy: {} }, a: { concurrency: 100000, serviceTime: "mix(99% constant(0s), 1% constant(1s))" }`,
     clients: people("20/s"),
     runs: 24,
     until: "200s",
@@ -288,7 +291,7 @@ const rows: readonly Row[] = [
   {
     what: "off when idle, start takes 10",
     source: "Welch 1964",
-    services: "s: { work: exponential(1s), start: 10s }",
+    services: "s: { serviceTime: exponential(1s), start: 10s }",
     clients: people("0.5/s"),
     runs: 20,
     figures: [inside(7.8333, 2)],
@@ -296,7 +299,7 @@ const rows: readonly Row[] = [
   {
     what: "pauses as a higher priority",
     source: "Cobham 1954",
-    services: "s: { work: exponential(10ms), pauses: { every: exponential(2s), for: 200ms } }",
+    services: "s: { serviceTime: exponential(10ms), pauses: { interval: exponential(2s), duration: 200ms } }",
     clients: people("60/s"),
     runs: 64,
     until: "1000s",
@@ -305,7 +308,8 @@ const rows: readonly Row[] = [
   {
     what: "a slot held during a call",
     source: "exact chain",
-    services: "s: { slots: 3, work: exponential(1s), calls: d, policy: {} }, d: { work: exponential(500ms) }",
+    services:
+      "s: { concurrency: 3, serviceTime: exponential(1s), calls: d, policy: {} }, d: { serviceTime: exponential(500ms) }",
     clients: people("1.2/s"),
     runs: 20,
     figures: [inside(2.984, 3)],
@@ -314,7 +318,7 @@ const rows: readonly Row[] = [
     what: "three calls in a row, none holds a slot",
     source: "Reich 1957",
     services:
-      "s: { work: exponential(10ms), holds: false, calls: t, policy: {} }, t: { work: exponential(10ms), holds: false, calls: u, policy: {} }, u: { work: exponential(10ms) }",
+      "s: { serviceTime: exponential(10ms), blocking: false, calls: t, policy: {} }, t: { serviceTime: exponential(10ms), blocking: false, calls: u, policy: {} }, u: { serviceTime: exponential(10ms) }",
     clients: people("80/s"),
     runs: 16,
     until: "600s",
@@ -327,16 +331,16 @@ const rows: readonly Row[] = [
   {
     what: "20 users who think for 10",
     source: "Reiser & Lavenberg 1980",
-    services: "s: { work: exponential(1s) }",
-    clients: "people: { calls: s, nodes: 20, think: exponential(10s), mix: { read: 100 }, policy: {} }",
+    services: "s: { serviceTime: exponential(1s) }",
+    clients: "people: { calls: s, count: 20, thinkTime: exponential(10s), mix: { read: 100 }, policy: {} }",
     runs: 8,
     figures: [inside(10.04, 2), { metric: `goodput from 1000s to ${END}`, expected: 0.9981, within: "2%" }],
   },
   {
     what: "one hedge after p95",
     source: "S(t)·S(t−d)",
-    services: "s: { replicas: 2, slots: 100000, work: exponential(1s) }",
-    clients: people("20/s", "target: random, policy: { hedge: { after: 2995732us, attempts: 2 } }"),
+    services: "s: { replicas: 2, concurrency: 100000, serviceTime: exponential(1s) }",
+    clients: people("20/s", "target: random, policy: { hedging: { delay: 2995732us, maxAttempts: 2 } }"),
     runs: 8,
     until: "2000s",
     figures: [

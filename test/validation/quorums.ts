@@ -103,7 +103,7 @@ function missedByAll({ n, r, w }: Readonly<Record<"n" | "r" | "w", number>>, exp
         ["cluster.options.n", String(n)],
         ["r", String(r)],
         ["w", String(w)],
-        ["network.latencyOf", laws],
+        ["network.latencyByMessage", laws],
         ["run.until", "300s"],
       ],
       seeds: 20,

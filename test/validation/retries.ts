@@ -2,17 +2,17 @@ import { metric, within, type Figure, type Published } from "./published.ts";
 import { mean } from "./statistics.ts";
 import { inside, people, toPublished, type Row } from "./queues.ts";
 
-const THREE = "policy: { retry: { attempts: 3, wait: 1ms } }";
+const THREE = "policy: { retry: { maxAttempts: 3, initialBackoff: 1ms } }";
 
 /** Clients that try again, with numbers that others derived or measured. */
 const rows: readonly Row[] = [
   {
     what: "no queue, retries after exponential(1) for ever, ρ = 0.8",
     source: "Falin & Templeton 1997",
-    services: "s: { room: 1, work: exponential(1s) }",
+    services: "s: { maxInFlight: 1, serviceTime: exponential(1s) }",
     clients: people(
       "0.8/s",
-      "policy: { retry: { attempts: 1000000, wait: 1s, factor: 1, jitter: exponential, on: [refused] } }",
+      "policy: { retry: { maxAttempts: 1000000, initialBackoff: 1s, multiplier: 1, jitter: exponential, retryOn: [rejected] } }",
     ),
     runs: 30,
     figures: [
@@ -29,7 +29,7 @@ const rows: readonly Row[] = [
   {
     what: "five layers of three attempts",
     source: "3⁵",
-    services: `${["a", "b", "c", "d"].map((name, layer) => `${name}: { slots: 1000, work: 0, calls: ${"bcde"[layer]!}, ${THREE} }`).join(", ")}, e: { room: 1, work: 1000000s }`,
+    services: `${["a", "b", "c", "d"].map((name, layer) => `${name}: { concurrency: 1000, serviceTime: 0, calls: ${"bcde"[layer]!}, ${THREE} }`).join(", ")}, e: { maxInFlight: 1, serviceTime: 1000000s }`,
     clients: people("2/s", THREE).replace("calls: s", "calls: a"),
     runs: 4,
     until: "60s",
@@ -40,10 +40,10 @@ const rows: readonly Row[] = [
     // Of r retries as many succeed as of first attempts, and ten successes pay for one: r = 0.1 · 0.49 · (1 + r).
     what: "retries for a tenth of all successes, 51% fail",
     source: "token bucket",
-    services: "s: { slots: 1000, work: 0 }",
+    services: "s: { concurrency: 1000, serviceTime: 0 }",
     clients: people(
       "100/s",
-      "nodes: [c], policy: { timeout: 100ms, retry: { attempts: 4, wait: 1ms }, budget: { tokens: 100, retry: 10, success: 1 } }",
+      "nodes: [c], policy: { timeout: 100ms, retry: { maxAttempts: 4, initialBackoff: 1ms }, retryBudget: { maxTokens: 100, retryCost: 10, successCredit: 1 } }",
     ),
     network: "latency: 1ms, loss: 30%",
     runs: 16,

@@ -6,8 +6,8 @@ const rows: readonly Row[] = [
   {
     what: "start from empty, M/M/1, ρ = 0.9",
     source: "exact chain; Law",
-    services: "s: { work: exponential(1s) }",
-    clients: people("0.9/s", "operations: 500, policy: {}"),
+    services: "s: { serviceTime: exponential(1s) }",
+    clients: people("0.9/s", "maxOperations: 500, policy: {}"),
     runs: 5_600,
     until: "750s",
     record: "full",
@@ -54,7 +54,7 @@ function hittingTime(
       set: [
         [
           "services",
-          "{ s: { slots: 40, room: 40, work: exponential(1s), contention: { at: 10, power: 2 } } }",
+          "{ s: { concurrency: 40, maxInFlight: 40, serviceTime: exponential(1s), contention: { halfSpeedAt: 10, exponent: 2 } } }",
         ],
         ["clients", `{ ${people("4/s", `nodes: [c], policy: {}, script: [${first.join(", ")}]`)} }`],
         ["metrics", JSON.stringify([name])],

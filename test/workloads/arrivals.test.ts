@@ -54,7 +54,11 @@ describe("arrivals", () => {
   });
 
   it("of a closed loop wait for the answer, and then think", () => {
-    const history = historyOf("{ clients: 1, think: 30ms, mix: { write: 1 } }", "{ latency: 10ms }", "10s");
+    const history = historyOf(
+      "{ clients: 1, thinkTime: 30ms, mix: { write: 1 } }",
+      "{ latency: 10ms }",
+      "10s",
+    );
     const answered = history.filter(({ type }) => type === "ok");
     const begun = invocations(history).slice(1);
     begun.forEach(({ timeUs }, index) => expect(timeUs - answered[index]!.timeUs).toBe(30_000));
@@ -71,7 +75,7 @@ describe("arrivals", () => {
 
   it("end where the scenario says", () => {
     const limited = invocations(
-      historyOf("{ clients: 3, rate: 100/s, operations: 5, overrides: { c2: { operations: 0 } } }"),
+      historyOf("{ clients: 3, rate: 100/s, maxOperations: 5, overrides: { c2: { maxOperations: 0 } } }"),
     );
     expect(limited).toHaveLength(10);
     const timed = invocations(historyOf("{ rate: 100/s, from: 1s, until: 2s }"));
@@ -90,11 +94,17 @@ describe("arrivals", () => {
 
 describe("the rate of an open loop", () => {
   const measure = (metric: string, load: string, faults = "", until = "10s", work = "5ms"): number =>
-    metricsOf([metric], `s: { work: ${work} }`, `p: { calls: s, ${load} }`, `faults: [${faults}]`, until)[0]!;
+    metricsOf(
+      [metric],
+      `s: { serviceTime: ${work} }`,
+      `p: { calls: s, ${load} }`,
+      `faults: [${faults}]`,
+      until,
+    )[0]!;
 
   it.each([
     ["rate: [[0s, 50/s], [5s, 100/s]]", ""],
-    ["rate: 50/s", "{ at: 1234ms, load: p, to: 100/s, over: 1s, for: 3s }"],
+    ["rate: 50/s", "{ at: 1234ms, load: p, to: 100/s, ramp: 1s, for: 3s }"],
     ["rate: 50/s", "{ at: 1s, load: p, to: 0/s, for: 1s }"],
   ])("keeps the constant arrivals of a group evenly spaced: %s %s", (rate, faults) => {
     // The gaps are at least 10 ms, so no request waits.
@@ -109,7 +119,7 @@ describe("the rate of an open loop", () => {
   it.each(["", ", { at: 2s, load: p, to: 100/s }"])(
     "skips the arrivals of a pause and stays evenly spaced%s",
     (load) => {
-      const group = "nodes: 10, arrivals: constant, rate: 100/s";
+      const group = "count: 10, arrivals: constant, rate: 100/s";
       const faults = `{ at: 1003ms, pause: p, for: 2s }${load}`;
       expect(measure("operations from 3003ms to 4003ms", group, faults)).toBe(100);
       expect(measure("operations from 4s to 5s", group, faults)).toBe(100);
@@ -131,7 +141,7 @@ describe("the rate of an open loop", () => {
   });
 
   it("resumes with a ramp after it dropped to zero at the time of an arrival", () => {
-    const faults = "{ at: 1s, load: p, to: 0/s }, { at: 2s, load: p, to: 10/s, over: 2s }";
+    const faults = "{ at: 1s, load: p, to: 0/s }, { at: 2s, load: p, to: 10/s, ramp: 2s }";
     expect(measure("operations from 4050ms to 9050ms", "arrivals: constant, rate: 1/s", faults)).toBe(50);
   });
 
@@ -140,7 +150,7 @@ describe("the rate of an open loop", () => {
     ["2s", 110 * 2],
     ["10s", 60 * 2],
   ])("returns to an earlier load with a ramp of %s when a spike ends", (over, expected) => {
-    const faults = `{ at: 0s, load: p, to: 110/s, over: ${over} }, { at: 3s, load: p, to: 190/s, for: 1s }`;
+    const faults = `{ at: 0s, load: p, to: 110/s, ramp: ${over} }, { at: 3s, load: p, to: 190/s, for: 1s }`;
     expect(measure("operations from 4s to 6s", "arrivals: constant, rate: 10/s", faults)).toBe(expected);
   });
 

@@ -168,7 +168,7 @@ describe("histories of clients", () => {
   it("give up when the deadline is over: a read fails, a write is unknown and its process retired", () => {
     const history = historyOf(
       {
-        cluster: { program: "raft", nodes: 3, down: 3 },
+        cluster: { program: "raft", nodes: 3, initiallyDown: 3 },
         workload: {
           clients: 1,
           deadline: "700ms",

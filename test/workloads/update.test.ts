@@ -10,7 +10,7 @@ function requestsOf(policy: string): readonly string[] {
 title: T
 cluster: { nodes: 1, program: single-node }
 network: { latency: 1ms }
-workload: { clients: 2, think: 0s, operations: 1, mix: { update: 1 }, ${policy} }
+workload: { clients: 2, thinkTime: 0s, maxOperations: 1, mix: { update: 1 }, ${policy} }
 run: { until: 2s }
 checks: [linearizable]
 metrics: [completion-time]
@@ -27,7 +27,7 @@ const FIRST = ["2ms 0 read ok", "2ms 1 read ok", "4ms 0 cas ok", "4ms 1 cas fail
 
 describe("an update", () => {
   it("begins again where another client was first, after the wait of its policy", () => {
-    expect(requestsOf("policy: { retry: { wait: 10ms, jitter: 100% } }")).toEqual([
+    expect(requestsOf("policy: { retry: { initialBackoff: 10ms, jitter: 100% } }")).toEqual([
       ...FIRST,
       "16ms 1 read ok",
       "18ms 1 cas ok",

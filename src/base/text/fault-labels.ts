@@ -13,7 +13,7 @@ const PLAIN: Readonly<Record<string, (told: Told) => string>> = {
   "slow-node": ({ whom, rest, tail }) => `slow processor ${whom} ${rest}${tail}`,
   "disk-stall": ({ whom, tail }) => `disk of ${whom} stalls${tail}`,
   "disk-slow": ({ whom, rest, tail }) => `slow disk ${whom} ${rest}${tail}`,
-  "disk-lose": ({ whom, tail }) => `disk of ${whom} loses writes${tail}`,
+  "disk-lose-writes": ({ whom, tail }) => `disk of ${whom} loses writes${tail}`,
   reseed: ({ whom }) => `luck of seed ${whom}`,
   "drop-message": ({ whom, tail }) => `drop ${whom}${tail}`,
   "delay-message": ({ whom, rest, tail }) => `delay ${whom} ${rest}${tail}`,

@@ -122,7 +122,9 @@ function describe(
     ...(unchecked.length === 0
       ? []
       : ["", "Not checked, because a claim with more settings in `with` matches the same run"]),
-    ...unchecked.map(({ say, set }) => `  ${verdictMark("unknown")}  ${say} (${settingText(set)})`),
+    ...unchecked.map(
+      ({ description, set }) => `  ${verdictMark("unknown")}  ${description} (${settingText(set)})`,
+    ),
   ].join("\n");
 }
 

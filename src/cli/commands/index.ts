@@ -166,6 +166,12 @@ export const COMMAND_GROUPS: readonly {
         load: async () => (await import("./rerun.ts")).defineRerun,
       },
       {
+        name: "migrate",
+        summary: "Convert version 1 scenario files to version 2",
+        examples: ["migrate orders.yaml"],
+        load: async () => (await import("./migrate.ts")).defineMigrate,
+      },
+      {
         name: "export",
         summary: "Export a run to Perfetto, OpenTelemetry and other formats",
         examples: ["export consensus/first-election --format perfetto --out trace.json"],

@@ -2,6 +2,7 @@ import {
   accessSync,
   closeSync,
   constants,
+  fchmodSync,
   openSync,
   realpathSync,
   renameSync,
@@ -101,7 +102,10 @@ export class Target {
     // A link stays a link, and a device a device: only a regular file is replaced.
     this.#file = found === undefined ? this.#name : realpathSync(this.#name);
     if (found?.isFile() === false) this.#out = openSync(this.#file, "w");
-    else this.#createPartial();
+    else {
+      this.#createPartial();
+      if (found !== undefined) fchmodSync(this.#out, found.mode);
+    }
   }
 
   #createPartial(): void {

@@ -93,7 +93,7 @@ function excludedText({ runs, missing }: MeanOfRuns, all: number): string[] {
 
 /** The sentence for runs that exhausted a budget. */
 export function stoppedEarlyText(stoppedEarly: number, all: number): string {
-  return `${thousands(stoppedEarly)} of ${thousands(all)} runs stopped early and are left out, which can bias the results; raise run.budget`;
+  return `${thousands(stoppedEarly)} of ${thousands(all)} runs stopped early and are left out, which can bias the results; raise run.limits`;
 }
 
 /** Explains why a precision was not reached for these metrics, whatever the number of runs. */

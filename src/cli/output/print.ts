@@ -30,13 +30,19 @@ export function formatCondition(condition: string, say: string): string {
 }
 
 /** Formats a claim with its verdict and, unless it holds, its expression and the values that were found. */
-export function formatClaim({ verdict, say, expect, found, isForOtherSettings }: ClaimResult): string {
+export function formatClaim({
+  verdict,
+  description,
+  expect,
+  found,
+  isForOtherSettings,
+}: ClaimResult): string {
   const detail = found === "" ? expect : `${expect}; found ${found}`;
   if (isForOtherSettings) {
     const mark = { valid: "✓ met    ", invalid: "✗ not met", unknown: "? unknown" }[verdict];
-    return `${mark}  ${formatCondition(detail, say)}`;
+    return `${mark}  ${formatCondition(detail, description)}`;
   }
-  return `${verdictMark(verdict)}  ${say}${verdict === "valid" ? "" : ` (${detail})`}`;
+  return `${verdictMark(verdict)}  ${description}${verdict === "valid" ? "" : ` (${detail})`}`;
 }
 
 /** The mark of a check; one that expects a violation is as it should be when it finds one. */

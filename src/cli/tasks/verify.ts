@@ -26,7 +26,7 @@ export default function verifyFile(
   if (!opened.ok) return opened;
   const { scenario, limits, saved } = opened.value;
   const seed = limits.seed ?? scenario.seed;
-  const maxEvents = scenario.budget.events;
+  const maxEvents = scenario.limits.events;
   const start: Verification = { same: null, seed, events: 0, fingerprint: "", budget: "interrupted" };
   publish({ result: start, maxEvents });
   const result = verify(scenario, {

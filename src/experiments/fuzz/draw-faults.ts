@@ -13,8 +13,8 @@ export const FAULT_KINDS = [
   "isolate",
   "partition",
   "cut",
-  "slow",
-  "lossy",
+  "slow-link",
+  "packet-loss",
   "duplicate",
   "reorder",
   "disk-slow",
@@ -27,8 +27,8 @@ const BETWEEN_REPLICAS: readonly FaultKind[] = [
   "isolate",
   "partition",
   "cut",
-  "slow",
-  "lossy",
+  "slow-link",
+  "packet-loss",
   "duplicate",
   "reorder",
 ];
@@ -106,9 +106,9 @@ function drawFault(
       const [from, to] = drawLink(replicas, luck);
       return luck.chance(0.5) ? [{ cut: [from, to] }] : [{ cut: [from, to] }, { cut: [to, from] }];
     }
-    case "slow":
-      return [{ slow: drawLink(replicas, luck), add: formatDuration(luck.spanUs(5_000, 400_000)) }];
-    case "lossy":
+    case "slow-link":
+      return [{ "slow-link": drawLink(replicas, luck), add: formatDuration(luck.spanUs(5_000, 400_000)) }];
+    case "packet-loss":
     case "duplicate":
     case "reorder":
       return [{ [kind]: "all", probability: probability() }];

@@ -64,7 +64,7 @@ export function drawTrial(subject: Subject, campaign: Campaign, seed: number, lu
     checks: subject.demanded,
     ...(workload === undefined
       ? {}
-      : { claims: [{ say: PROGRESS_CLAIM, expect: progressBy(workload.last) }] }),
+      : { claims: [{ description: PROGRESS_CLAIM, expect: progressBy(workload.last) }] }),
   };
   return settings.reduce<DocumentData>(
     (changed, [path, value]) => withValueAt(changed, parsePath(path)!, value) as DocumentData,

@@ -20,7 +20,9 @@ export function knownFailure(
   const result = run.result();
   const [broken] = brokenBy({ result: { ...result, claims: [] }, cluster: run.cluster });
   if (broken === undefined)
-    return result.claims.some(({ say, verdict }) => say === STUCK_CLAIM && verdict === "valid")
+    return result.claims.some(
+      ({ description, verdict }) => description === STUCK_CLAIM && verdict === "valid",
+    )
       ? stuckFind(dataOf(scenario.text))
       : undefined;
   const data = expectViolation(

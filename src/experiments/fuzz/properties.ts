@@ -22,6 +22,6 @@ export function expectViolation(data: DocumentData, property: string): DocumentD
     ...rest,
     title: "Found: no progress after the last fault",
     checks: [],
-    claims: [{ say: STUCK_CLAIM, expect: expect.replace("> 0", "== 0") }],
+    claims: [{ description: STUCK_CLAIM, expect: expect.replace("> 0", "== 0") }],
   };
 }

@@ -13,7 +13,7 @@ const FIELD = (1 << WIDTH) - 1;
  */
 export class Allowance {
   /** The bounds that have kept something from happening. */
-  readonly reached = new Set<"crashes" | "duplicates" | "timeouts">();
+  readonly reached = new Set<"maxCrashes" | "maxDuplicates" | "maxTimeouts">();
   readonly #bounds: Bounds;
 
   constructor(bounds: Bounds) {
@@ -26,7 +26,8 @@ export class Allowance {
       const bit = 1 << (3 * WIDTH + cost - Cost.operation);
       return (spent & bit) === 0 ? spent | bit : -1;
     }
-    const name = cost === Cost.crash ? "crashes" : cost === Cost.duplicate ? "duplicates" : "timeouts";
+    const name =
+      cost === Cost.crash ? "maxCrashes" : cost === Cost.duplicate ? "maxDuplicates" : "maxTimeouts";
     if (this.#bounds[name] === Infinity) return spent;
     const shift = (cost - 1) * WIDTH;
     if (((spent >> shift) & FIELD) < this.#bounds[name]) return spent + (1 << shift);

@@ -14,18 +14,18 @@ export interface Bounds {
   readonly isDiskInstant: boolean;
   /** Each is sent at most once, at any time, to any replica. */
   readonly operations: readonly Operation[];
-  readonly crashes: number;
+  readonly maxCrashes: number;
   /** Messages that arrive twice; only where they arrive once. */
-  readonly duplicates: number;
+  readonly maxDuplicates: number;
   /**
    * Timers that fire, of all nodes together. Where that is any number and messages are `late`, two that are alike are not under way to a node at
    * once: a heartbeat that is repeated for ever would otherwise make states without end.
    */
-  readonly timeouts: number;
+  readonly maxTimeouts: number;
   /** The highest term, ballot or epoch. */
-  readonly terms: number;
+  readonly maxTerms: number;
   /** Commands in the log of one node, the empty ones of leaders among them. */
-  readonly entries: number;
+  readonly maxEntries: number;
   /** Interchangeable nodes are not told apart. */
   readonly isSymmetric: boolean;
 }
@@ -34,10 +34,10 @@ export const NO_BOUNDS: Bounds = {
   messages: "late",
   isDiskInstant: true,
   operations: [],
-  crashes: 0,
-  duplicates: 0,
-  timeouts: Infinity,
-  terms: Infinity,
-  entries: Infinity,
+  maxCrashes: 0,
+  maxDuplicates: 0,
+  maxTimeouts: Infinity,
+  maxTerms: Infinity,
+  maxEntries: Infinity,
   isSymmetric: false,
 };

@@ -28,7 +28,7 @@ export class Cells {
   /** Lists of messages: the length, then receiver and message in turn. The list at 0 is empty. */
   readonly sent = new IntList();
   /** The bounds of one node's state that have kept something from happening. */
-  readonly reached = new Set<"terms" | "entries">();
+  readonly reached = new Set<"maxTerms" | "maxEntries">();
   /** A bit for each operation that succeeds in some order. */
   succeeded = 0;
   /** The same bits by move, for moves that count only if the bound on timeouts allows them. */
@@ -54,9 +54,9 @@ export class Cells {
   constructor(locals: LocalSteps, bounds: Bounds) {
     this.#locals = locals;
     this.#bounds = bounds;
-    const { messages, timeouts } = bounds;
+    const { messages, maxTimeouts } = bounds;
     this.#areIdleLeftOut = messages === "late";
-    this.#isOneOfAlike = messages === "set" || (messages === "late" && timeouts === Infinity);
+    this.#isOneOfAlike = messages === "set" || (messages === "late" && maxTimeouts === Infinity);
     this.sent.push(0);
   }
 
@@ -129,10 +129,10 @@ export class Cells {
     if (isUp) {
       for (const { name, key } of timers) {
         const event = this.events.numberOf({ do: "timer", name, key }, `${name} ${key}`);
-        this.#add(cell, event, inbox, this.#bounds.timeouts === Infinity ? Cost.none : Cost.timeout);
+        this.#add(cell, event, inbox, this.#bounds.maxTimeouts === Infinity ? Cost.none : Cost.timeout);
       }
       if (disk.syncs.length > 0) this.#add(cell, this.events.numberOf({ do: "sync" }, ""), inbox, Cost.none);
-      if (this.#bounds.crashes > 0)
+      if (this.#bounds.maxCrashes > 0)
         this.#add(cell, this.events.numberOf({ do: "crash" }, ""), inbox, Cost.crash);
       this.#addOperations(cell, inbox);
     } else {
@@ -143,7 +143,7 @@ export class Cells {
   }
 
   #addMessage(cell: number, message: number, isUp: boolean): void {
-    const { messages, duplicates } = this.#bounds;
+    const { messages, maxDuplicates } = this.#bounds;
     const inbox = this.#inboxOf.data[cell]!;
     if (messages === "set") {
       if (isUp) this.#add(cell, message, inbox, Cost.none);
@@ -151,7 +151,7 @@ export class Cells {
     }
     const rest = this.inboxes.withoutOne(inbox, message);
     if (isUp) this.#add(cell, message, rest, Cost.none);
-    if (isUp && duplicates > 0) this.#add(cell, message, inbox, Cost.duplicate);
+    if (isUp && maxDuplicates > 0) this.#add(cell, message, inbox, Cost.duplicate);
     if (messages === "lossy")
       this.#add(cell, this.events.numberOf({ do: "lose" }, String(message)), rest, Cost.none);
   }
@@ -208,10 +208,10 @@ export class Cells {
   }
 
   #isBeyond(local: number): boolean {
-    const { entries, terms } = this.#bounds;
-    const isLate = (this.#locals.roleOf(local)?.term ?? 0) > terms;
-    if (!isLate && this.#locals.entriesOf(local) <= entries) return false;
-    this.reached.add(isLate ? "terms" : "entries");
+    const { maxEntries, maxTerms } = this.#bounds;
+    const isLate = (this.#locals.roleOf(local)?.term ?? 0) > maxTerms;
+    if (!isLate && this.#locals.entriesOf(local) <= maxEntries) return false;
+    this.reached.add(isLate ? "maxTerms" : "maxEntries");
     return true;
   }
 

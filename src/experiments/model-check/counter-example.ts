@@ -27,10 +27,10 @@ export function counterExample(
     ...Object.fromEntries(KEPT.filter((name) => data[name] !== undefined).map((name) => [name, data[name]])),
     // Client k asks replica k; nobody begins anything by himself.
     ...(hasOperations
-      ? { workload: { clients: scenario.replicas.length, think: "1s", target: "sticky", retry: false } }
+      ? { workload: { clients: scenario.replicas.length, thinkTime: "1s", target: "sticky", retry: false } }
       : {}),
     faults: faults.map((fault, index) => ({ at: `${index + 1}ms`, ...fault })),
-    run: { until: `${faults.length + 5}ms`, order: "planned" },
+    run: { until: `${faults.length + 5}ms`, scheduling: "manual" },
     ...(check === undefined ? {} : { checks: [check] }),
   });
 }
@@ -73,7 +73,7 @@ class Plan {
       case "deliver":
         return [this.#deliver(name, event, isCopy || isNeeded)];
       case "timer":
-        return [{ fire: name, timer: what.name, ...(what.key === 0 ? {} : { key: what.key }) }];
+        return [{ "fire-timer": name, timer: what.name, ...(what.key === 0 ? {} : { key: what.key }) }];
       case "operation":
         return this.#operate(name, node, what);
       case "lose":

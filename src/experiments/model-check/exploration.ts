@@ -58,7 +58,7 @@ export function modelCheckVerdict({ properties }: ExplorationResult): Verdict {
 const MAX_BATCH = 500;
 
 const RUN_ONLY_SECTIONS = ["network", "workload", "clients", "faults", "nemesis", "claims"];
-const RUN_ONLY_CLUSTER_KEYS = ["down", "clocks"];
+const RUN_ONLY_CLUSTER_KEYS = ["initiallyDown", "clocks"];
 
 /** The exploration of a scenario's cluster: `advance` until it is over, then `finish`. */
 export class Exploration {
@@ -78,7 +78,7 @@ export class Exploration {
     const spec = compile(scenario);
     this.search = new Search(spec, boundsOf(scenario, isInstant(spec.disk)));
     this.#initialGhosts = this.search.past.watches.map(({ ghosts }) => ghosts.length);
-    const { always = [], sometimes = [], eventually = [] } = scenario.document.explore ?? {};
+    const { always = [], sometimes = [], eventually = [] } = scenario.document.modelCheck ?? {};
     const asked = Object.entries({ always, sometimes, eventually }) as [Asked, readonly StateCondition[]][];
     this.#properties = [
       ...this.search.past.watches.map(({ name }) => createProperty("invariant", name)),
@@ -190,10 +190,10 @@ export class Exploration {
   #judgeAll(): void {
     const isCertain = this.search.locals.lucky.size === 0;
     // A node that may not go on, because of a bound, says nothing about what must happen in the end.
-    const isCut = this.#reached.some((bound) => ["timeouts", "terms", "entries"].includes(bound));
-    const operations = this.#scenario.document.explore?.operations ?? [];
+    const isCut = this.#reached.some((bound) => ["maxTimeouts", "maxTerms", "maxEntries"].includes(bound));
+    const operations = this.#scenario.document.modelCheck?.operations ?? [];
     const unsuccessful = operations.flatMap((_, index) =>
-      ((this.search.cells.succeeded >> index) & 1) === 0 ? `explore.operations[${index}]` : [],
+      ((this.search.cells.succeeded >> index) & 1) === 0 ? `modelCheck.operations[${index}]` : [],
     );
     const neverSucceeded =
       unsuccessful.length === 0 ? undefined : `${unsuccessful.join(", ")} never succeeded`;
@@ -207,7 +207,7 @@ export class Exploration {
         if (watch.ghosts.length === this.#initialGhosts[index]) {
           property.why =
             operations.length === 0
-              ? "no client operation was explored; list some under `explore.operations`"
+              ? "no client operation was explored; list some under `modelCheck.operations`"
               : `no step changed what it records${neverSucceeded === undefined ? "" : `, and ${neverSucceeded}`}`;
           continue;
         }
@@ -239,27 +239,27 @@ function createProperty(kind: Property["kind"], name: string): Property {
 }
 
 function boundsOf({ document }: Scenario, isDiskInstant: boolean): Bounds {
-  if (document.explore === undefined) return { ...NO_BOUNDS, isDiskInstant };
+  if (document.modelCheck === undefined) return { ...NO_BOUNDS, isDiskInstant };
   const {
     messages,
     symmetry,
     eventually,
     operations,
-    crashes,
-    duplicates,
-    timeouts = Infinity,
-    terms = Infinity,
-    entries = Infinity,
-  } = document.explore;
+    maxCrashes,
+    maxDuplicates,
+    maxTimeouts = Infinity,
+    maxTerms = Infinity,
+    maxEntries = Infinity,
+  } = document.modelCheck;
   return {
     messages: messages === "late" && eventually.length > 0 ? "once" : messages,
     isDiskInstant,
     operations: operations.map(toOperation),
-    crashes,
-    duplicates,
-    timeouts,
-    terms,
-    entries,
+    maxCrashes,
+    maxDuplicates,
+    maxTimeouts,
+    maxTerms,
+    maxEntries,
     isSymmetric: symmetry,
   };
 }

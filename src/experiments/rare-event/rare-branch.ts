@@ -42,11 +42,11 @@ interface Sample extends Pick<Run, "scenario" | "cluster"> {
 /** The workload options that decide what is drawn how often. */
 interface Load {
   readonly rate?: number | readonly (readonly [atUs: number, perUs: number])[];
-  readonly think?: Distribution;
+  readonly thinkTime?: Distribution;
   readonly from?: number;
   readonly mix?: Readonly<Record<string, number>>;
   readonly keys?: number | readonly string[];
-  readonly popularity?: { readonly alpha?: number };
+  readonly keyDistribution?: { readonly alpha?: number };
 }
 
 type ClientGroup = ReturnType<typeof clientGroupsOf>[number];
@@ -54,7 +54,9 @@ type System = ReturnType<typeof systemsOf>[number];
 
 /** Options that give the time until a node acts on its own. */
 const TIMERS = new Set(
-  "pauses ttl every interval heartbeat antiEntropy handoffInterval tombstones flush delay absent".split(" "),
+  "pauses ttl negativeTtl tombstoneTtl interval heartbeatInterval antiEntropyInterval gossipInterval handoffInterval pollInterval commitInterval flushInterval deliveryDelay".split(
+    " ",
+  ),
 );
 /** A timer is regular, so fewer periods represent it than `MIN_OCCURRENCES`. */
 const MIN_PERIODS = 10;
@@ -209,7 +211,7 @@ function ofSystem({ name = "cluster", program, settings, replicas }: System, sam
   const requests =
     program.measures !== undefined && "arrived" in program.measures ? requestsAt(ids, sample) : total;
   const fractions = { all: 1, reads: reads / total, writes: 1 - reads / total };
-  const changes = initialFaults(sample, [name, ...replicas]).filter((fault) => fault.do === "change");
+  const changes = initialFaults(sample, [name, ...replicas]).filter((fault) => fault.do === "reconfigure");
   // Replicas without options of their own share one object.
   const variants = new Map<unknown, NodeId[]>();
   for (const id of ids) {
@@ -221,11 +223,11 @@ function ofSystem({ name = "cluster", program, settings, replicas }: System, sam
     const { pauses, ...options } = own as CycleOptions;
     const draws = (requests * nodes.length) / ids.length;
     const pauseCount =
-      pauses === undefined ? 0 : (nodes.length * cluster.spec.untilUs) / meanUs(pauses.every);
+      pauses === undefined ? 0 : (nodes.length * cluster.spec.untilUs) / meanUs(pauses.interval);
     return [
       ...ofTails(options, draws, owner, sample),
       ...ofTails(pauses, pauseCount, `the pauses of ${owner}`, sample),
-      ...ofTimers({ ...options, pauses: pauses && meanUs(pauses.every) }, owner, sample),
+      ...ofTimers({ ...options, pauses: pauses && meanUs(pauses.interval) }, owner, sample),
     ];
   });
   const calls = programs[settings.program]!.calls(settings.options).flatMap(
@@ -256,7 +258,7 @@ function ofSystem({ name = "cluster", program, settings, replicas }: System, sam
 
 function ofClients(group: ClientGroup, sample: Sample): Branch[] {
   const owner = `"${group.name ?? "workload"}"`;
-  const { mix = {}, keys = 1, popularity } = group.workload as Load;
+  const { mix = {}, keys = 1, keyDistribution } = group.workload as Load;
   const requests = expectRequests(group, sample);
   const branches = [
     ...ofChoice(
@@ -265,7 +267,8 @@ function ofClients(group: ClientGroup, sample: Sample): Branch[] {
     ),
     {
       description: `a request of ${owner} for the less popular half of its keys`,
-      expected: requests * unpopularShare(typeof keys === "number" ? keys : keys.length, popularity?.alpha),
+      expected:
+        requests * unpopularShare(typeof keys === "number" ? keys : keys.length, keyDistribution?.alpha),
     },
     ...ofTails(group.workload, requests, owner, sample),
   ];
@@ -277,12 +280,12 @@ function ofClients(group: ClientGroup, sample: Sample): Branch[] {
 /** Returns the number of requests that a group is expected to draw in the run; from its settings, because a rare group may send none. */
 function expectRequests({ name = "clients", workload, clients }: ClientGroup, sample: Sample): number {
   const { cluster, requests } = sample;
-  const { rate = 0, think, from = 0 } = workload as Load;
+  const { rate = 0, thinkTime, from = 0 } = workload as Load;
   const activeUs = Math.max(0, cluster.spec.untilUs - from);
   const sent = clients.reduce((sum, one) => sum + requests[cluster.nodeNamed(one)!.id]!, 0);
   // A closed loop also waits for responses, so the think time gives only an upper bound.
-  if (think !== undefined)
-    return activeUs && Math.min(sent + clients.length, (clients.length * activeUs) / meanUs(think));
+  if (thinkTime !== undefined)
+    return activeUs && Math.min(sent + clients.length, (clients.length * activeUs) / meanUs(thinkTime));
   if (sent >= MIN_OCCURRENCES) return sent;
   const load = initialFaults(sample, [name, ...clients]).findLast((fault) => fault.do === "load");
   return activeUs * (load?.perUs ?? (typeof rate === "number" ? rate : rate[0]![1]));
@@ -396,5 +399,7 @@ function distributionsIn(value: unknown): Distribution[] {
   if (typeof value !== "object" || value === null) return [];
   const distribution = value as Distribution;
   if (Object.hasOwn(DISTRIBUTION_KINDS, distribution.kind)) return [distribution];
-  return Object.entries(value).flatMap(([key, part]) => (key === "patience" ? [] : distributionsIn(part)));
+  return Object.entries(value).flatMap(([key, part]) =>
+    key === "queueTimeout" ? [] : distributionsIn(part),
+  );
 }

@@ -88,7 +88,7 @@ export function sensitivityNotes(
   const { effects, variance, inconclusive, missing, censored, tooFew, coverage } = metrics[metric]!;
   const notes: string[] = [];
   if (stoppedEarly > 0)
-    notes.push(`${stoppedEarly} of ${runs} runs stopped early and are left out. Raise run.budget.`);
+    notes.push(`${stoppedEarly} of ${runs} runs stopped early and are left out. Raise run.limits.`);
   if (missing > 0) notes.push(`${missing} of ${runs} runs gave no value and are left out.`);
   if (censored !== undefined)
     notes.push(

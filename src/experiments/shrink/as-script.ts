@@ -3,7 +3,17 @@ import type { Run } from "../../scenario/index.ts";
 import { except, type DocumentData } from "../fuzz/subject.ts";
 
 /** Settings by which a workload draws operations. */
-const DRAWING = ["rate", "arrivals", "think", "mix", "keys", "popularity", "from", "until", "operations"];
+const DRAWING = [
+  "rate",
+  "arrivals",
+  "thinkTime",
+  "mix",
+  "keys",
+  "keyDistribution",
+  "from",
+  "until",
+  "maxOperations",
+];
 
 /**
  * The document with the operations that its run began spelt out, so that single ones can be left out. Undefined where there are none
@@ -11,7 +21,7 @@ const DRAWING = ["rate", "arrivals", "think", "mix", "keys", "popularity", "from
  */
 export function asScript(data: DocumentData, cluster: ScriptedRun): DocumentData | undefined {
   const workload = data["workload"] as DocumentData | undefined;
-  if (workload === undefined || !("rate" in workload || "think" in workload)) return undefined;
+  if (workload === undefined || !("rate" in workload || "thinkTime" in workload)) return undefined;
   const script = valuesOf(cluster.history)
     .filter(({ type }) => type === "invoke")
     .map(({ timeUs, node, f, key, value }) => ({

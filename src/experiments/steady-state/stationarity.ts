@@ -7,8 +7,8 @@ interface LoadSchedule {
   readonly rate?: number | readonly (readonly [atUs: number, perUs: number])[];
   readonly from?: number;
   readonly until?: number;
-  readonly operations?: number;
-  readonly overrides?: Readonly<Record<string, { readonly operations?: number }>>;
+  readonly maxOperations?: number;
+  readonly overrides?: Readonly<Record<string, { readonly maxOperations?: number }>>;
   readonly script?: readonly { readonly at: number }[];
 }
 
@@ -27,7 +27,9 @@ export function findScheduledChange(
   if (change !== undefined)
     return `the fault "${describeFault(change.fault)}" at ${formatDuration(change.atUs)} changes the system during the run`;
   // The plan above has only the faults that one seed draws before the end of the run, and a longer run has more of them.
-  const repeating = scenario.document.faults.findIndex(({ every, muted }) => every !== undefined && !muted);
+  const repeating = scenario.document.faults.findIndex(
+    ({ every, disabled }) => every !== undefined && !disabled,
+  );
   if (repeating >= 0) {
     const everyUs = scenario.document.faults[repeating]!.every!;
     return `\`faults[${repeating}]\` is scheduled every ${formatDuration(everyUs)}`;
@@ -55,13 +57,17 @@ export function findTemporaryLoad(
   warmUpUs = 0,
 ): string | undefined {
   for (const { name = "workload", workload } of groups) {
-    const { rate, from = 0, until = Infinity, operations, overrides = {} } = workload as LoadSchedule;
+    const { rate, from = 0, until = Infinity, maxOperations, overrides = {} } = workload as LoadSchedule;
     // A delay of at most one gap between arrivals only sets their phase.
     const maxPhaseUs = typeof rate === "number" && rate > 0 ? Math.round(1 / rate) : 0;
     if (from > Math.max(maxPhaseUs, warmUpUs) || until < untilUs)
       return `"${name}" sends requests during only part of the run`;
-    if ([{ operations }, ...Object.values(overrides)].some((own) => own.operations !== undefined))
-      return `"${name}" stops after a fixed number of \`operations\``;
+    if (
+      [{ maxOperations: maxOperations }, ...Object.values(overrides)].some(
+        (own) => own.maxOperations !== undefined,
+      )
+    )
+      return `"${name}" stops after a fixed number of \`maxOperations\``;
   }
   return undefined;
 }
@@ -106,8 +112,8 @@ function findHeavyShape(value: unknown, maxShape: number): number | undefined {
   if (distribution.kind === "pareto") return distribution.shape <= maxShape ? distribution.shape : undefined;
   // A long time between pauses, or a long patience, delays no request.
   return Object.entries(value)
-    .filter(([key]) => key !== "every" && key !== "patience")
-    .map(([key, part]) => findHeavyShape(part, key === "work" ? 3 : maxShape))
+    .filter(([key]) => key !== "interval" && key !== "queueTimeout")
+    .map(([key, part]) => findHeavyShape(part, key === "serviceTime" ? 3 : maxShape))
     .find((shape) => shape !== undefined);
 }
 
@@ -115,5 +121,5 @@ function isChange({ atUs, fault }: PlannedFault): boolean {
   if (fault.do === "reseed") return false;
   const isTemporary = "forUs" in fault && fault.forUs !== undefined;
   const isLate = atUs > 0 || ("sentUs" in fault && fault.sentUs > 0);
-  return isLate || isTemporary || (fault.do === "load" && fault.overUs > 0);
+  return isLate || isTemporary || (fault.do === "load" && fault.rampUs > 0);
 }

@@ -295,7 +295,9 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
 
 /** Returns, by closed-loop group, the mean time between the requests of a client in µs, if it varies too little to randomize their phase. */
 function regularCycles({ cluster }: Run, groups: ClientGroups): Map<string, number> {
-  const closed = groups.filter(({ workload }) => (workload as { think?: unknown }).think !== undefined);
+  const closed = groups.filter(
+    ({ workload }) => (workload as { thinkTime?: unknown }).thinkTime !== undefined,
+  );
   const gaps = new Map(closed.map(({ name = "clients" }) => [name, createMoments([])]));
   const lastUs = new Map<number, number>();
   for (const { type, node, timeUs } of valuesOf(cluster.history)) {

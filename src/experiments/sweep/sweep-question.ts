@@ -41,7 +41,7 @@ export function readSweepable(source: SweepSource): Result<Sweepable, readonly I
   const read = readCombination(source, []);
   if (!read.ok) return read;
   const { title, params, document, untilUs, seed } = read.value;
-  const faults = plannedFaults(read.value, seed).filter(({ muted }) => !muted);
+  const faults = plannedFaults(read.value, seed).filter(({ disabled }) => !disabled);
   return ok({
     title,
     engine: ENGINE,

@@ -320,7 +320,7 @@ export class JobRunner {
     const claims = longer.value.claims.flatMap((claim) => [claim, delayClaim(claim, (factor - 1) * untilUs)]);
     const result = this.#execute({ ...longer.value, claims }, job);
     if (result.budget !== undefined)
-      return `a run of ${extendedTo} exceeds the budget of ${result.budget} (see run.budget)`;
+      return `a run of ${extendedTo} exceeds the budget of ${result.budget} (see run.limits)`;
     const [whole, last] = result.claims;
     const inLast =
       last?.found === whole?.found ? "" : `; in its last ${formatDuration(untilUs)}, ${last!.found}`;

@@ -21,7 +21,7 @@ export function conditionSettings({ kind, text }: Condition): (readonly [path: s
   return [
     ["checks", "[]"],
     ["metrics", isClaim ? "[]" : JSON.stringify([text])],
-    ["claims", isClaim ? JSON.stringify([{ say: SAY, expect: text }]) : "[]"],
+    ["claims", isClaim ? JSON.stringify([{ description: SAY, expect: text }]) : "[]"],
   ];
 }
 

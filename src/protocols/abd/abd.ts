@@ -39,13 +39,16 @@ export const abd: Program<AbdState, AnyMessage, AbdOptions> = {
   refuses: ["cas"],
   invariants,
   untriggeredOptions: ({ observed }, neverFired) => ({
-    resend: neverFired(RESEND),
-    giveUp: neverFired(RESEND),
+    retransmitInterval: neverFired(RESEND),
+    operationTimeout: neverFired(RESEND),
     bug: untriggeredBug(observed),
   }),
   ineffectiveOptions: ({ bug }, { replicas, hasReads }) => {
     const isAlone = replicas === 1 && "the system has only one node";
-    return { resend: isAlone, bug: bug === "no-write-back" ? !hasReads && "no client reads" : isAlone };
+    return {
+      retransmitInterval: isAlone,
+      bug: bug === "no-write-back" ? !hasReads && "no client reads" : isAlone,
+    };
   },
   assumptions: [
     "The client does not take part: the node that it asks coordinates for it, and keeps a copy itself.",

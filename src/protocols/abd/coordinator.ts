@@ -123,7 +123,11 @@ function ask(number: number, call: Call, ctx: Context): void {
 
 /** The same timer ends the operation after `giveUp`. */
 function scheduleResend({ options }: AbdState, number: number, elapsedUs: number, ctx: Context): void {
-  ctx.setTimer(RESEND, Math.min(options.resendUs, options.giveUpUs - elapsedUs), number);
+  ctx.setTimer(
+    RESEND,
+    Math.min(options.retransmitIntervalUs, options.operationTimeoutUs - elapsedUs),
+    number,
+  );
 }
 
 /** Messages may have been lost; and a client does not wait for ever. */
@@ -131,7 +135,7 @@ export function onResend(state: AbdState, number: number, ctx: Context): void {
   const call = state.calls.get(number);
   if (call === undefined) return;
   const elapsedUs = ctx.localTime() - call.sinceUs;
-  if (elapsedUs >= state.options.giveUpUs) {
+  if (elapsedUs >= state.options.operationTimeoutUs) {
     state.calls.delete(number);
     return;
   }

@@ -9,19 +9,25 @@ const BUGS = ["none", "no-write-back", "minority-quorum", "acknowledge-before-sy
 
 export interface AbdOptions {
   /** Time after which a phase asks the nodes again that have not answered, µs. */
-  readonly resendUs: number;
+  readonly retransmitIntervalUs: number;
   /** Time after which the coordinator forgets a call without an answer to its client, µs. */
-  readonly giveUpUs: number;
+  readonly operationTimeoutUs: number;
   readonly bug: (typeof BUGS)[number];
 }
 
 /** The program's options in a scenario. */
 export const abdOptions = z
   .strictObject({
-    resend: positiveDuration
+    retransmitInterval: positiveDuration
       .prefault("100ms")
       .describe("time after which a phase without a majority of answers asks again"),
-    giveUp: duration.prefault("10s").describe("time after which a coordinator gives an operation up"),
+    operationTimeout: duration
+      .prefault("10s")
+      .describe("time after which a coordinator gives an operation up"),
     bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
   })
-  .transform(({ resend, giveUp, bug }): AbdOptions => ({ resendUs: resend, giveUpUs: giveUp, bug }));
+  .transform(({ retransmitInterval, operationTimeout, bug }): AbdOptions => ({
+    retransmitIntervalUs: retransmitInterval,
+    operationTimeoutUs: operationTimeout,
+    bug,
+  }));

@@ -32,16 +32,16 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
       dependencies: isAlone || noWrites,
       // Sessions with tokens stamp their own writes, so these can be concurrent at one node.
       conflicts: (!hasSessionTokens && isAlone) || noWrites,
-      interval: isAlone,
-      batch: isAlone || noWrites,
-      patience: isAlone || (!hasSessionTokens && "it requires clients with `session: token`"),
+      antiEntropyInterval: isAlone,
+      maxBatch: isAlone || noWrites,
+      dependencyTimeout: isAlone || (!hasSessionTokens && "it requires clients with `session: token`"),
     };
   },
   untriggeredOptions: (
     { observed: { hasEarlyWrite, hasConflict, hasSessionWrite, hasFullBatch } },
     neverFired,
   ) => ({
-    patience: neverFired("patience"),
+    dependencyTimeout: neverFired("patience"),
     // Without dependencies, a write is applied twice, which changes the outcome of conflicts.
     dependencies:
       hasEarlyWrite !== true && hasConflict !== true && "no write arrived before its dependencies",
@@ -50,7 +50,7 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
       !(hasEarlyWrite && hasSessionWrite) &&
       hasConflict !== true &&
       "no write arrived after a newer one of its key",
-    batch: hasFullBatch !== true && "no repair message was full",
+    maxBatch: hasFullBatch !== true && "no repair message was full",
   }),
   keepsLatestWrite: ({ conflicts }) => conflicts === "lww",
   init: (options, ctx) => start(options, undefined, ctx),
@@ -103,7 +103,7 @@ function start(options: CausalOptions, durable: Durable | undefined, ctx: Contex
   };
   remember(state);
   showReady(state);
-  ctx.setTimer("digest", options.interval);
+  ctx.setTimer("digest", options.antiEntropyInterval);
   return state;
 }
 

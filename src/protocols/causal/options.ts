@@ -13,13 +13,13 @@ export const causalOptions = z.strictObject({
     .describe(
       "the concurrent write that a replica keeps: lww, the one with the greatest Lamport timestamp; arrival, the one that arrived last",
     ),
-  interval: positiveDuration
+  antiEntropyInterval: positiveDuration
     .prefault("100ms")
     .describe("time between two digests, by which replicas find missing writes"),
-  patience: duration
+  dependencyTimeout: duration
     .prefault("100ms")
     .describe("time that a request waits for the writes that its session has seen, before it is redirected"),
-  batch: wholeNumber(1).prefault(64).describe("largest number of writes in one repair message"),
+  maxBatch: wholeNumber(1).prefault(64).describe("largest number of writes in one repair message"),
 });
 
 export type CausalOptions = z.output<typeof causalOptions>;

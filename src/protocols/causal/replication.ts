@@ -58,7 +58,7 @@ function keepInOrder(state: CausalState, origin: number, ctx: Context): void {
 export function sendDigests(state: CausalState, ctx: Context): void {
   const received = receivedOf(state);
   for (const peer of ctx.peers) ctx.send<Digest>(peer, { kind: "Digest", received });
-  ctx.setTimer("digest", state.options.interval);
+  ctx.setTimer("digest", state.options.antiEntropyInterval);
 }
 
 function receivedOf({ logs }: CausalState): VectorClock {
@@ -70,10 +70,10 @@ export function onDigest(state: CausalState, from: NodeId, { received }: Digest,
   const writes: Write[] = [];
   state.logs.forEach((log, origin) => {
     const start = entryOf(received, origin);
-    const end = Math.min(state.durable[origin]!, start + state.options.batch - writes.length);
+    const end = Math.min(state.durable[origin]!, start + state.options.maxBatch - writes.length);
     if (start < end) pushAll(writes, valuesOf(log, start, end));
   });
-  const hasMore = writes.length === state.options.batch;
+  const hasMore = writes.length === state.options.maxBatch;
   if (hasMore) state.observed.hasFullBatch = true;
   if (writes.length > 0) ctx.send<Writes>(from, { kind: "Writes", writes, hasMore });
 }

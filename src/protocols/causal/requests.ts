@@ -101,7 +101,7 @@ function answerWrite(
 function wait(state: CausalState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const timer = ++state.waits;
   state.waiting.push({ client, request, timer });
-  ctx.setTimer("patience", state.options.patience, timer);
+  ctx.setTimer("patience", state.options.dependencyTimeout, timer);
   const { origin, number } = firstMissing(state, seenBy(request))!;
   ctx.note(
     "session-waits",

@@ -28,6 +28,6 @@ function answersEarly(state: ServerState): boolean {
     state.acknowledged < state.applied &&
     headOf(state.configuration) === state.self &&
     state.leaseBeat > 0 &&
-    triggersBug(state, "answer-before-tail")
+    triggersBug(state, "respond-before-tail")
   );
 }

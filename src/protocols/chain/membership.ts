@@ -18,7 +18,7 @@ export interface StoredMember {
 
 /** Each interval the master and the successor hear of this server. */
 export function sendHeartbeats(state: ServerState, ctx: Context): void {
-  ctx.setTimer("heartbeat", state.options.heartbeatUs);
+  ctx.setTimer("heartbeat", state.options.heartbeatIntervalUs);
   sendHeartbeat(state, ctx);
   ship(state, ctx);
 }

@@ -2,10 +2,10 @@ import * as z from "zod";
 import { positiveDuration } from "../../runtime/index.ts";
 
 /** Deliberate mistakes, each one line at the rule it breaks. */
-const BUGS = ["none", "answer-before-tail", "ignore-lease", "join-without-history"] as const;
+const BUGS = ["none", "respond-before-tail", "ignore-lease", "join-without-history"] as const;
 
 export interface ChainOptions {
-  readonly heartbeatUs: number;
+  readonly heartbeatIntervalUs: number;
   readonly failureTimeoutUs: number;
   readonly reads: "tail" | "any";
   readonly bug: (typeof BUGS)[number];
@@ -14,7 +14,7 @@ export interface ChainOptions {
 /** The program's options in a scenario. */
 export const chainOptions = z
   .strictObject({
-    heartbeat: positiveDuration
+    heartbeatInterval: positiveDuration
       .prefault("50ms")
       .describe("time between a server's heartbeats to the master and to its successor"),
     failureTimeout: positiveDuration
@@ -28,8 +28,8 @@ export const chainOptions = z
       ),
     bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
   })
-  .transform(({ heartbeat, failureTimeout, ...rest }): ChainOptions => ({
-    heartbeatUs: heartbeat,
+  .transform(({ heartbeatInterval, failureTimeout, ...rest }): ChainOptions => ({
+    heartbeatIntervalUs: heartbeatInterval,
     failureTimeoutUs: failureTimeout,
     ...rest,
   }));

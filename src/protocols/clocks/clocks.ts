@@ -30,10 +30,10 @@ export const clocksOptions: z.ZodType<ClocksOptions> = z.strictObject({
     .enum(CLOCK_NAMES)
     .default("lamport")
     .describe("the clock that stamps events: physical, Lamport, vector or hybrid"),
-  wait: positiveDistribution
+  interval: positiveDistribution
     .prefault("exponential(100ms)")
     .describe("time from one event of a node's own to its next"),
-  sends: probability
+  sendProbability: probability
     .prefault(0.5)
     .describe("share of these events that send a message to a random other node"),
 });
@@ -55,7 +55,9 @@ export const clocks: Program<ClocksState, Tell, ClocksOptions> = {
   describe,
   describeMessage: ({ text }) => `stamped ${text}`,
   sizeBytes: ({ sizeBytes }) => 100 + sizeBytes,
-  ineffectiveOptions: (_, { replicas }) => ({ sends: replicas === 1 && "the system has only one node" }),
+  ineffectiveOptions: (_, { replicas }) => ({
+    sendProbability: replicas === 1 && "the system has only one node",
+  }),
   notes: ["backwards", "stamp", "ordered", "concurrent"],
   moments: ["backwards"],
   invariants: [clockCondition, hybridBound],
@@ -69,7 +71,7 @@ export const clocks: Program<ClocksState, Tell, ClocksOptions> = {
 function start(options: ClocksOptions, ctx: Context): ClocksState {
   const physicalUs = ctx.localTime();
   const stamp = CLOCKS[options.clock].start({ node: ctx.index, physicalUs });
-  ctx.setTimer("act", ctx.drawUs(options.wait));
+  ctx.setTimer("act", ctx.drawUs(options.interval));
   return {
     options,
     replicas: ctx.replicas,
@@ -93,14 +95,14 @@ function onAct(state: ClocksState, ctx: Context): void {
   const clock = CLOCKS[options.clock];
   const physicalUs = ctx.localTime();
   happen(state, clock.tick(state.stamp, { node: ctx.index, physicalUs }), state.past, physicalUs, ctx);
-  const isSend = ctx.random() < options.sends;
+  const isSend = ctx.random() < options.sendProbability;
   const peer = ctx.peers[Math.floor(ctx.random() * ctx.peers.length)];
   if (isSend && peer !== undefined) {
     const { stamp, past } = state;
     const sizeBytes = clock.sizeBytes(stamp);
     ctx.send<Tell>(peer, { kind: "Tell", stamp, past, text: clock.text(stamp), sizeBytes });
   }
-  ctx.setTimer("act", ctx.drawUs(options.wait));
+  ctx.setTimer("act", ctx.drawUs(options.interval));
 }
 
 function onTell(state: ClocksState, from: NodeId, message: Tell, ctx: Context): void {

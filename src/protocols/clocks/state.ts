@@ -4,8 +4,8 @@ import type { ClockName, Stamp } from "./clock.ts";
 
 export interface ClocksOptions {
   readonly clock: ClockName;
-  readonly wait: Distribution;
-  readonly sends: number;
+  readonly interval: Distribution;
+  readonly sendProbability: number;
 }
 
 /** The state of a node: plain data. */

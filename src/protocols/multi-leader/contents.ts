@@ -8,8 +8,8 @@ import { hear } from "./clock.ts";
 import type { DataType } from "./data-type.ts";
 import type { MultiLeaderState } from "./state.ts";
 
-export function typeOf({ options: { data, bug } }: MultiLeaderState): DataType {
-  return dataTypeOf(data, bug);
+export function typeOf({ options: { crdt, bug } }: MultiLeaderState): DataType {
+  return dataTypeOf(crdt, bug);
 }
 
 /** A key's content at this replica; the type's empty content before the first update. */

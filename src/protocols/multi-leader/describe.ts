@@ -20,7 +20,7 @@ const LONGEST_BRIEF = 30;
 export function describe(state: MultiLeaderState, names: NodeNames): NodeDescription {
   const { options, byState, byOperation } = state;
   const keys = Array.from(state.contents.keys()).slice(0, MOST_KEYS);
-  const hasClock = options.data === "lww-register" && options.clock !== "physical";
+  const hasClock = options.crdt === "lww-register" && options.clock !== "physical";
   const progress: NodeDescription["rows"] =
     options.replication === "operation"
       ? [
@@ -32,11 +32,11 @@ export function describe(state: MultiLeaderState, names: NodeNames): NodeDescrip
           ["acknowledged", countsText(byState.acknowledged, names)],
         ];
   return {
-    ...(options.data === "text" && keys.length > 0
+    ...(options.crdt === "text" && keys.length > 0
       ? { brief: startOf(valueText(valueOf(state, keys[0]!))) }
       : {}),
     rows: [
-      ["data", options.data],
+      ["data", options.crdt],
       ...keys.map((key) => [key, contentText(state, key, names)] as const),
       ["own updates", String(state.count)],
       ...(hasClock ? [[`${options.clock} clock`, timeText(state.clock, options.clock)] as const] : []),

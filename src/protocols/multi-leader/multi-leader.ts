@@ -32,7 +32,7 @@ const WORKLOADS: Readonly<Record<DataName, readonly string[]>> = {
  */
 export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptions> = {
   name: "multi-leader",
-  sharedOptions: ["data", "replication"],
+  sharedOptions: ["crdt", "replication"],
   messages: MESSAGES,
   timers: ["gossip"],
   init: start,
@@ -51,16 +51,16 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
   sizeBytes,
   tokens: () => "ignored",
   refuses: ["cas"],
-  answers: ({ data }) => WORKLOADS[data],
+  answers: ({ crdt }) => WORKLOADS[crdt],
   assumptions: [
     "Replicas keep every update and every tombstone for ever.",
     "A client's sessions never expire.",
     "A client repeats an update at another replica when the first does not answer in time. It may then count twice, unless operation-based replication had already delivered it there.",
     "A message of contents holds whole contents of the keys that changed, however large they are.",
   ],
-  readsWallClock: ({ data, clock }) => data === "lww-register" && clock !== "lamport",
-  usesTimeOfDay: ({ data, clock }) => data === "lww-register" && clock !== "lamport",
-  keepsLatestWrite: ({ data }) => data === "lww-register",
+  readsWallClock: ({ crdt, clock }) => crdt === "lww-register" && clock !== "lamport",
+  usesTimeOfDay: ({ crdt, clock }) => crdt === "lww-register" && clock !== "lamport",
+  keepsLatestWrite: ({ crdt }) => crdt === "lww-register",
   untriggeredOptions: ({ observed }, _neverFired, _nowUs, hasClockSteppedBack) => ({
     // Every clock orders the writes of one replica in the same way, unless its wall clock goes backward.
     clock:
@@ -70,15 +70,15 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
     bug: untriggeredBug(observed),
     maxSkew: observed.hasRedirected !== true && "no write redirected",
   }),
-  ineffectiveOptions: ({ data, bug, replication }, { replicas, hasWrites, hasDeletes }) => {
+  ineffectiveOptions: ({ crdt, bug, replication }, { replicas, hasWrites, hasDeletes }) => {
     const isAlone = replicas === 1 && "the system has only one node";
     const noWrites = !hasWrites && "no client writes";
     const required = REQUIRED_REPLICATION[bug] ?? replication;
     return {
-      clock: (data !== "lww-register" && "it applies only to `data: lww-register`") || noWrites,
+      clock: (crdt !== "lww-register" && "it applies only to `crdt: lww-register`") || noWrites,
       replication: isAlone,
       maxSkew: isAlone,
-      interval: isAlone,
+      gossipInterval: isAlone,
       bug:
         // Two writes at one node can have the same timestamp.
         (bug !== "tie-by-arrival" && isAlone) ||

@@ -10,7 +10,7 @@ const DATA = Object.keys(DATA_TYPES) as [DataName, ...DataName[]];
 /** The options as a scenario writes them. */
 export const multiLeaderOptions = z
   .strictObject({
-    data: z.enum(DATA).default("lww-register").describe("what each key holds"),
+    crdt: z.enum(DATA).default("lww-register").describe("what each key holds"),
     replication: z
       .enum(["state", "operation"])
       .default("operation")
@@ -26,14 +26,14 @@ export const multiLeaderOptions = z
       .describe(
         "a replica whose clock is more than this ahead of most others' takes no writes (lww-register); no limit unless given",
       ),
-    interval: positiveDuration
+    gossipInterval: positiveDuration
       .prefault("50ms")
       .describe("time between a replica's gossip, each time with the next peer in turn"),
     bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checks to find"),
   })
-  .transform(({ interval, maxSkew, ...rest }) => {
+  .transform(({ gossipInterval, maxSkew, ...rest }) => {
     const limit: { readonly maxSkewUs?: number } = maxSkew === undefined ? {} : { maxSkewUs: maxSkew };
-    return { intervalUs: interval, ...limit, ...rest };
+    return { intervalUs: gossipInterval, ...limit, ...rest };
   });
 
 export type MultiLeaderOptions = z.output<typeof multiLeaderOptions>;
@@ -43,21 +43,21 @@ export function multiLeaderProblems(options: MultiLeaderOptions): readonly Optio
   return [...bugProblems(options), ...skewProblems(options)];
 }
 
-function skewProblems({ data, clock, maxSkewUs }: MultiLeaderOptions): readonly OptionProblem[] {
-  if (maxSkewUs === undefined || (data === "lww-register" && clock !== "lamport")) return [];
-  const subject = data === "lww-register" ? "a lamport clock" : `the data type ${data}`;
+function skewProblems({ crdt, clock, maxSkewUs }: MultiLeaderOptions): readonly OptionProblem[] {
+  if (maxSkewUs === undefined || (crdt === "lww-register" && clock !== "lamport")) return [];
+  const subject = crdt === "lww-register" ? "a lamport clock" : `the data type ${crdt}`;
   return [
     {
       option: "maxSkew",
       problem: `${subject} uses no time of day, so there is no skew to limit`,
       found: formatDuration(maxSkewUs),
-      accepted: ["data: lww-register with clock: physical or hybrid"],
+      accepted: ["crdt: lww-register with clock: physical or hybrid"],
     },
   ];
 }
 
-function bugProblems({ data, bug }: MultiLeaderOptions): readonly OptionProblem[] {
-  if (bug === "none" || dataTypesWith(bug).includes(data)) return [];
-  const accepted = BUGS.filter((one) => one === "none" || dataTypesWith(one).includes(data));
-  return [{ option: "bug", problem: `${bug} is no mistake of the data type ${data}`, found: bug, accepted }];
+function bugProblems({ crdt, bug }: MultiLeaderOptions): readonly OptionProblem[] {
+  if (bug === "none" || dataTypesWith(bug).includes(crdt)) return [];
+  const accepted = BUGS.filter((one) => one === "none" || dataTypesWith(one).includes(crdt));
+  return [{ option: "bug", problem: `${bug} is no mistake of the data type ${crdt}`, found: bug, accepted }];
 }

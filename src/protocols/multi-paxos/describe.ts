@@ -32,7 +32,7 @@ export function describe(state: PaxosState, names: NodeNames): NodeDescription {
 /** A distinguished proposer leads and the others follow it; where anyone proposes nobody does either. */
 const ROLES: Readonly<Record<PaxosOptions["proposers"], Readonly<Record<PaxosState["phase"], string>>>> = {
   distinguished: { leading: "leader", preparing: "candidate", idle: "follower" },
-  anyone: { leading: "proposer", preparing: "preparing", idle: "acceptor" },
+  any: { leading: "proposer", preparing: "preparing", idle: "acceptor" },
 };
 
 export function roleOf({ phase, ballot, round, options }: PaxosState): Role {

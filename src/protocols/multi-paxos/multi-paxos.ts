@@ -67,21 +67,21 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
   ],
   readsWallClock: () => false,
   untriggeredOptions: ({ observed }, neverFired) => ({
-    resend: neverFired(RESEND),
+    retransmitInterval: neverFired(RESEND),
     bug: untriggeredBug(observed),
   }),
   ineffectiveOptions: ({ proposers, bug }, { replicas, restarts }) => {
     const isAlone = replicas === 1 && "the system has only one node";
-    const hasNoLeader = proposers === "anyone" && "it applies only to `proposers: distinguished`";
+    const hasNoLeader = proposers === "any" && "it applies only to `proposers: distinguished`";
     return {
       initialLeader: hasNoLeader,
-      resend: isAlone,
+      retransmitInterval: isAlone,
       bug:
         (bug === "forget-promise" && !restarts && "no node restarts") ||
         ((bug === "accept-anything" || !restarts) && isAlone),
-      heartbeat: hasNoLeader || isAlone,
-      timeout: hasNoLeader,
-      backoff: (proposers !== "anyone" && "it applies only to `proposers: anyone`") || isAlone,
+      heartbeatInterval: hasNoLeader || isAlone,
+      electionTimeout: hasNoLeader,
+      backoff: (proposers !== "any" && "it applies only to `proposers: any`") || isAlone,
     };
   },
 };

@@ -15,14 +15,14 @@ const BUGS = ["none", "forget-promise", "ignore-accepted", "accept-anything"] as
 
 export interface PaxosOptions {
   /** `distinguished`: one proposer at a time, the others redirect (§2.4). `anyone`: the node that is asked proposes. */
-  readonly proposers: "distinguished" | "anyone";
-  readonly heartbeatUs: number;
+  readonly proposers: "distinguished" | "any";
+  readonly heartbeatIntervalUs: number;
   /** The time without a heartbeat after which a node makes itself the distinguished proposer; drawn afresh each time. */
-  readonly timeoutUs: readonly [shortest: number, longest: number];
+  readonly electionTimeoutUs: readonly [shortest: number, longest: number];
   /** From being refused to the next try. */
   readonly backoff: Distribution;
   /** A phase that lacks answers asks again after this. */
-  readonly resendUs: number;
+  readonly retransmitIntervalUs: number;
   /** The replica that prepares first of all, at once. */
   readonly initialLeader?: string | undefined;
   readonly bug: (typeof BUGS)[number];
@@ -32,21 +32,21 @@ export interface PaxosOptions {
 export const paxosOptions = z
   .strictObject({
     proposers: z
-      .enum(["distinguished", "anyone"])
+      .enum(["distinguished", "any"])
       .default("distinguished")
       .describe(
         "distinguished: one node proposes and the others redirect; anyone: the node that is asked proposes",
       ),
-    heartbeat: positiveDuration
+    heartbeatInterval: positiveDuration
       .prefault("50ms")
       .describe("time between heartbeats of the distinguished proposer"),
-    timeout: positiveDurationRange
+    electionTimeout: positiveDurationRange
       .prefault("150ms..300ms")
       .describe("time without a heartbeat after which a node makes itself the distinguished proposer"),
     backoff: distribution
       .prefault("exponential(50ms)")
       .describe("anyone: time from a rejection to the next attempt"),
-    resend: positiveDuration
+    retransmitInterval: positiveDuration
       .prefault("100ms")
       .describe("time after which a phase without a majority of answers asks again"),
     initialLeader: z
@@ -57,11 +57,11 @@ export const paxosOptions = z
       ),
     bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
   })
-  .transform(({ heartbeat, timeout, resend, ...rest }): PaxosOptions => ({
+  .transform(({ heartbeatInterval, electionTimeout, retransmitInterval, ...rest }): PaxosOptions => ({
     ...rest,
-    heartbeatUs: heartbeat,
-    timeoutUs: timeout,
-    resendUs: resend,
+    heartbeatIntervalUs: heartbeatInterval,
+    electionTimeoutUs: electionTimeout,
+    retransmitIntervalUs: retransmitInterval,
   }));
 
 /** Problems of the options that depend on the replicas' names. */

@@ -51,7 +51,7 @@ function ask(state: PaxosState, ctx: Context): void {
   }
   if (isBehind(state))
     for (const peer of ctx.peers) ctx.send<Learn>(peer, { kind: "Learn", slot: state.log.length + 1 });
-  ctx.setTimer(RESEND, state.options.resendUs);
+  ctx.setTimer(RESEND, state.options.retransmitIntervalUs);
 }
 
 /** Others know more slots to be chosen. */
@@ -117,7 +117,7 @@ export function propose(state: PaxosState, command: Command, ctx: Context): void
     sendWhenDurable(state, ctx.self, { kind: "AcceptReply", ballot, slot }, ctx);
   }
   for (const peer of ctx.peers) ctx.send<Accept>(peer, { kind: "Accept", ballot, slot, command });
-  ctx.setTimer(RESEND, state.options.resendUs);
+  ctx.setTimer(RESEND, state.options.retransmitIntervalUs);
 }
 
 /** Phase 2b, as the proposer hears of it: what a majority has voted for is chosen. */
@@ -193,7 +193,7 @@ function redirect(state: PaxosState, request: ClientRequest, ctx: Context): void
 export function beat(state: PaxosState, ctx: Context): void {
   const message: Heartbeat = { kind: "Heartbeat", ballot: state.ballot, learned: state.log.length };
   for (const peer of ctx.peers) ctx.send(peer, message);
-  ctx.setTimer(HEARTBEAT, state.options.heartbeatUs);
+  ctx.setTimer(HEARTBEAT, state.options.heartbeatIntervalUs);
 }
 
 export function onHeartbeat(

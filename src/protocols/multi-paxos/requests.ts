@@ -21,7 +21,7 @@ export function onRequest(state: PaxosState, from: NodeId, request: ClientReques
 }
 
 function mayPropose({ options, phase }: PaxosState): boolean {
-  return options.proposers === "anyone" || phase === "leading";
+  return options.proposers === "any" || phase === "leading";
 }
 
 function take(state: PaxosState, from: NodeId, request: ClientRequest, ctx: Context): void {

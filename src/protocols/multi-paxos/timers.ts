@@ -9,6 +9,6 @@ export const TIMERS: readonly string[] = [HEARTBEAT, TIMEOUT, RESEND, RETRY];
 
 /** Random, so that two nodes seldom stand up together. */
 export function armTimeout({ options }: PaxosState, ctx: Context): void {
-  const [shortestUs, longestUs] = options.timeoutUs;
+  const [shortestUs, longestUs] = options.electionTimeoutUs;
   ctx.setTimer(TIMEOUT, shortestUs + (longestUs - shortestUs) * ctx.random());
 }

@@ -2,7 +2,7 @@ import * as z from "zod";
 import { duration, type Message, type Program } from "../../runtime/index.ts";
 
 interface PingState {
-  readonly waitUs: number;
+  readonly intervalUs: number;
   received: number;
 }
 
@@ -12,7 +12,7 @@ interface Ping extends Message {
 
 /** The program's options in a scenario. */
 export const pingOptions = z.strictObject({
-  wait: duration.prefault("10ms").describe("time that a node holds the token"),
+  interval: duration.prefault("10ms").describe("time that a node holds the token"),
 });
 
 /** The smallest whole program: nodes pass a token around a ring. One message, one timer, nothing durable. Copy it. */
@@ -21,18 +21,18 @@ export const ping: Program<PingState, Ping, z.output<typeof pingOptions>> = {
   messages: { Ping: { family: "other" } },
   readsWallClock: () => false,
   timers: ["pass-on"],
-  init({ wait }, ctx) {
-    if (ctx.index === 0) ctx.setTimer("pass-on", wait);
-    return { waitUs: wait, received: 0 };
+  init({ interval }, ctx) {
+    if (ctx.index === 0) ctx.setTimer("pass-on", interval);
+    return { intervalUs: interval, received: 0 };
   },
   onMessage(state, _from, _message, ctx) {
     state.received++;
-    ctx.setTimer("pass-on", state.waitUs);
+    ctx.setTimer("pass-on", state.intervalUs);
   },
   onTimer(_state, _name, ctx) {
     ctx.send(ctx.replicas[(ctx.index + 1) % ctx.replicas.length]!, { kind: "Ping" });
   },
-  onRestart: (_durable, _ctx, { wait }) => ({ waitUs: wait, received: 0 }),
+  onRestart: (_durable, _ctx, { interval }) => ({ intervalUs: interval, received: 0 }),
   notes: [],
   describe: ({ received }) => ({ rows: [["received", String(received)]] }),
 };

@@ -13,7 +13,7 @@ export interface PrimaryBackupOptions {
   readonly acks?: number | undefined;
   readonly unreachable: "block" | "skip";
   readonly failover: "manual" | "automatic";
-  readonly heartbeatUs: number;
+  readonly heartbeatIntervalUs: number;
   readonly failoverTimeoutUs: number;
   readonly fencing: boolean;
   readonly reads: "primary" | "any";
@@ -48,7 +48,7 @@ export const primaryBackupOptions = z
       .describe(
         "automatic: a backup takes over when the primary is silent; manual: when an operator asks it to promote",
       ),
-    heartbeat: positiveDuration.prefault("50ms").describe("time between a primary's heartbeats"),
+    heartbeatInterval: positiveDuration.prefault("50ms").describe("time between a primary's heartbeats"),
     failoverTimeout: positiveDuration
       .prefault("300ms")
       .describe(
@@ -70,8 +70,8 @@ export const primaryBackupOptions = z
       .describe("the primary at the start; the first replica unless given"),
     bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
   })
-  .transform(({ heartbeat, failoverTimeout, ...rest }): PrimaryBackupOptions => ({
-    heartbeatUs: heartbeat,
+  .transform(({ heartbeatInterval, failoverTimeout, ...rest }): PrimaryBackupOptions => ({
+    heartbeatIntervalUs: heartbeatInterval,
     failoverTimeoutUs: failoverTimeout,
     ...rest,
   }));

@@ -113,7 +113,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
       (mode === "semi-sync" && acks === 0 && "with `acks: 0`, no write waits for a backup");
     return {
       mode: noBackup,
-      heartbeat: noBackup,
+      heartbeatInterval: noBackup,
       fencing: noBackup,
       failover: noBackup,
       failoverTimeout: alwaysPrimary,

@@ -7,7 +7,7 @@ import type { PrimaryBackupState } from "./state.ts";
 
 /** Each interval every backup hears from the primary and gets the entries it lacks; a backup that was silent too long may be skipped. */
 export function sendHeartbeats(state: PrimaryBackupState, ctx: Context): void {
-  ctx.setTimer("heartbeat", state.options.heartbeatUs);
+  ctx.setTimer("heartbeat", state.options.heartbeatIntervalUs);
   ship(state, ctx);
   acknowledge(state, ctx);
 }

@@ -29,9 +29,9 @@ export interface QuorumOptions {
   readonly hintedHandoff: boolean;
   readonly handoffIntervalUs: number;
   /** Time between a node's comparisons with a peer; 0 for none. */
-  readonly antiEntropyUs: number;
+  readonly antiEntropyIntervalUs: number;
   /** Time from a deletion until a replica forgets it. By default, tombstones are kept. */
-  readonly tombstonesUs?: number;
+  readonly tombstoneTtlUs?: number;
   /** A coordinator takes a replica that has not answered for this long for unreachable. */
   readonly timeoutUs: number;
   readonly bug: (typeof BUGS)[number];
@@ -72,12 +72,12 @@ export const quorumOptions = z
     handoffInterval: positiveDuration
       .prefault("200ms")
       .describe("time between a stand-in's attempts to hand over"),
-    antiEntropy: duration
+    antiEntropyInterval: duration
       .prefault("0")
       .describe(
         "time between a node's comparisons of its Merkle tree with that of a random other node; 0: never",
       ),
-    tombstones: duration
+    tombstoneTtl: duration
       .optional()
       .describe(
         "deleted keys are remembered for this long, then each replica forgets them; for ever unless given. A replica that was away for longer may bring the old value back",
@@ -87,17 +87,17 @@ export const quorumOptions = z
       .describe("time without an answer after which a replica counts as unreachable"),
     bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
   })
-  .transform(({ handoffInterval, antiEntropy, tombstones, timeout, ...rest }): QuorumOptions => ({
+  .transform(({ handoffInterval, antiEntropyInterval, tombstoneTtl, timeout, ...rest }): QuorumOptions => ({
     handoffIntervalUs: handoffInterval,
-    antiEntropyUs: antiEntropy,
+    antiEntropyIntervalUs: antiEntropyInterval,
     timeoutUs: timeout,
     ...rest,
-    ...(tombstones === undefined ? {} : { tombstonesUs: tombstones }),
+    ...(tombstoneTtl === undefined ? {} : { tombstoneTtlUs: tombstoneTtl }),
   }));
 
 /** Problems of the options that depend on the replicas' names. */
 export function quorumProblems(
-  { n, r, w, versions, conflicts, placement, virtualNodes, tombstonesUs }: QuorumOptions,
+  { n, r, w, versions, conflicts, placement, virtualNodes, tombstoneTtlUs }: QuorumOptions,
   replicas: readonly string[],
 ): readonly OptionProblem[] {
   const problems: OptionProblem[] = [];
@@ -138,11 +138,11 @@ export function quorumProblems(
       accepted: ["lww", "siblings with versions: vector"],
     });
   }
-  if (tombstonesUs !== undefined && versions !== "physical") {
+  if (tombstoneTtlUs !== undefined && versions !== "physical") {
     problems.push({
-      option: "tombstones",
+      option: "tombstoneTtl",
       problem: `${versions} timestamps do not say how long ago a key was deleted`,
-      found: formatDuration(tombstonesUs),
+      found: formatDuration(tombstoneTtlUs),
       accepted: ["versions: physical", "no tombstones: deletions are remembered for ever"],
     });
   }

@@ -77,10 +77,10 @@ export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
       w: !hasWrites && "no client writes",
       readRepair: (!hasReads && "no client reads") || (n === 1 && !sloppy && "each key has only one replica"),
       placement: isAlone,
-      antiEntropy: isAlone,
+      antiEntropyInterval: isAlone,
       virtualNodes: isAlone || (placement !== "ring" && "it applies only to `placement: ring`"),
       handoffInterval: (!hintedHandoff && "it requires `hintedHandoff`") || noFallback,
-      tombstones: !hasDeletes && "no client deletes a key",
+      tombstoneTtl: !hasDeletes && "no client deletes a key",
       sloppy: noFallback,
       hintedHandoff: noFallback,
     };

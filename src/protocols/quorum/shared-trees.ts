@@ -16,7 +16,7 @@ export function updateTrees(
   before: Copy | undefined,
   after: Copy | undefined,
 ): void {
-  if (state.options.antiEntropyUs === 0) return;
+  if (state.options.antiEntropyIntervalUs === 0) return;
   const change = copyDigest(key, before) ^ copyDigest(key, after);
   const leaf = leafOf(key);
   for (const home of homesOf(state.placement, key)) {

@@ -46,7 +46,7 @@ function createState(
     copies,
     hints,
     storage: createStorage(),
-    ...(options.tombstonesUs === undefined ? {} : { tombstones: { count: 0, byTimer: new DenseMap() } }),
+    ...(options.tombstoneTtlUs === undefined ? {} : { tombstones: { count: 0, byTimer: new DenseMap() } }),
     trees: new Map(),
     suspects: new Set(),
     begun: 0,

@@ -14,8 +14,8 @@ export const ANTI_ENTROPY_TIMER = "anti-entropy";
 
 /** Between half an interval and one and a half, so that nodes do not go in step. */
 export function armAntiEntropy({ options }: QuorumState, ctx: Context): void {
-  if (options.antiEntropyUs > 0)
-    ctx.setTimer(ANTI_ENTROPY_TIMER, options.antiEntropyUs * (0.5 + ctx.random()));
+  if (options.antiEntropyIntervalUs > 0)
+    ctx.setTimer(ANTI_ENTROPY_TIMER, options.antiEntropyIntervalUs * (0.5 + ctx.random()));
 }
 
 export function armHandoff({ options, hints }: QuorumState, ctx: Context): void {
@@ -32,6 +32,6 @@ export function armTombstone(
   if (tombstones === undefined || !isDeleted(copy)) return;
   const { time } = newestOf(copy);
   tombstones.byTimer.set(++tombstones.count, [key, time]);
-  const dueUs = time + options.tombstonesUs!;
+  const dueUs = time + options.tombstoneTtlUs!;
   ctx.setTimer(UPKEEP_TIMER, Math.max(0, dueUs - ctx.localTime()), tombstones.count);
 }

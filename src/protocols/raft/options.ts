@@ -28,7 +28,7 @@ const BUGS = [
 export interface RaftOptions {
   /** Shortest and longest election timeout; drawn afresh each time (§5.2). */
   readonly electionTimeoutUs: readonly [shortest: number, longest: number];
-  readonly heartbeatUs: number;
+  readonly heartbeatIntervalUs: number;
   /** Election timeout once the connection to the leader is closed or refused; the usual one goes on unless given. */
   readonly disconnectTimeoutUs?: readonly [shortest: number, longest: number];
   /** Timers count whole ticks, as etcd's do (see `ticks`). It divides the heartbeat and both election timeouts. */
@@ -74,7 +74,7 @@ export const raftOptions = z
     electionTimeout: positiveDurationRange
       .prefault("150ms..300ms")
       .describe("shortest and longest election timeout"),
-    heartbeat: z
+    heartbeatInterval: z
       .union([positiveDuration, shareOfTimeout])
       .prefault("50ms")
       .describe("time between a leader's heartbeats; or a share of the shortest election timeout"),
@@ -121,12 +121,14 @@ export const raftOptions = z
     initialLeader: z.string().optional().describe("the replica that leads term 1 from the start"),
     bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
   })
-  .transform(({ electionTimeout, disconnectTimeout, heartbeat, tick, ...rest }): RaftOptions => {
-    const heartbeatUs =
-      typeof heartbeat === "number" ? heartbeat : Math.round(electionTimeout[0] * heartbeat.share);
+  .transform(({ electionTimeout, disconnectTimeout, heartbeatInterval, tick, ...rest }): RaftOptions => {
+    const heartbeatIntervalUs =
+      typeof heartbeatInterval === "number"
+        ? heartbeatInterval
+        : Math.round(electionTimeout[0] * heartbeatInterval.share);
     const ticks = tick === undefined ? {} : { tickUs: tick };
     const disconnect = disconnectTimeout === undefined ? {} : { disconnectTimeoutUs: disconnectTimeout };
-    return { electionTimeoutUs: electionTimeout, heartbeatUs, ...disconnect, ...ticks, ...rest };
+    return { electionTimeoutUs: electionTimeout, heartbeatIntervalUs, ...disconnect, ...ticks, ...rest };
   });
 
 /** Entries of all initial logs together: about 60 MB. */
@@ -174,11 +176,11 @@ export function raftProblems(options: RaftOptions, replicas: readonly string[]):
 }
 
 /** Raft counts heartbeats and timeouts in ticks, so each must be a whole number of them. */
-function tickProblems({ tickUs, heartbeatUs, electionTimeoutUs }: RaftOptions): OptionProblem[] {
-  const counted = [heartbeatUs, ...electionTimeoutUs];
+function tickProblems({ tickUs, heartbeatIntervalUs, electionTimeoutUs }: RaftOptions): OptionProblem[] {
+  const counted = [heartbeatIntervalUs, ...electionTimeoutUs];
   const partial = tickUs === undefined ? undefined : counted.find((us) => us % tickUs !== 0);
   if (tickUs === undefined || partial === undefined) return [];
-  const which = partial === heartbeatUs ? "the heartbeat" : "an election timeout";
+  const which = partial === heartbeatIntervalUs ? "the heartbeat" : "an election timeout";
   return [
     {
       option: "tick",

@@ -83,7 +83,7 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
     return {
       // Leases also affect elections.
       reads: reads !== "lease" && !hasReads && "no client reads",
-      heartbeat: isAlone,
+      heartbeatInterval: isAlone,
       preVote: isAlone,
       checkQuorum: isAlone,
       maxBatch: isAlone,

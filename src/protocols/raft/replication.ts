@@ -10,7 +10,7 @@ const NO_ENTRIES: readonly Entry[] = [];
 
 /** §5.2: a heartbeat to everyone each interval, with whatever the follower lacks. */
 export function sendHeartbeats(state: RaftState, ctx: Context): void {
-  setTimer(state, "heartbeat", state.options.heartbeatUs, ctx);
+  setTimer(state, "heartbeat", state.options.heartbeatIntervalUs, ctx);
   for (const peer of otherVotersOf(ctx)) state.progress[peer]!.isWaiting = false;
   sendRound(state, ctx);
 }

@@ -3,7 +3,7 @@ import { positiveDuration, wholeNumber, type OptionProblem, type SystemCall } fr
 
 export interface SentinelOptions {
   /** The system that is watched, by its key under `services`. */
-  readonly watches: string;
+  readonly monitor: string;
   readonly downAfterUs: number;
   /** Watchers that must agree that the primary is down; a majority unless given. */
   readonly quorum?: number | undefined;
@@ -13,7 +13,7 @@ export interface SentinelOptions {
 /** The program's options in a scenario, with the defaults of sentinel.conf. */
 export const sentinelOptions = z
   .strictObject({
-    watches: z
+    monitor: z
       .string()
       .min(1)
       .default("store")
@@ -55,6 +55,6 @@ export function sentinelProblems(
   ];
 }
 
-export function sentinelCalls({ watches }: SentinelOptions): readonly SystemCall[] {
-  return [{ at: ["watches"], system: watches, programs: ["redis"] }];
+export function sentinelCalls({ monitor }: SentinelOptions): readonly SystemCall[] {
+  return [{ at: ["monitor"], system: monitor, programs: ["redis"] }];
 }

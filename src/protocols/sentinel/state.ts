@@ -64,7 +64,7 @@ export interface Failover {
 export const NOBODY = -1;
 
 export function createSentinelState(options: SentinelOptions, ctx: Context): SentinelState {
-  const nodes = ctx.resolve(options.watches);
+  const nodes = ctx.resolve(options.monitor);
   const nowUs = ctx.localTime();
   return {
     options,

@@ -3,15 +3,15 @@ import { positiveDuration, wholeNumber, type OptionProblem, type SystemCall } fr
 
 /** Times in µs. Undefined where the store does nothing of that kind. */
 export interface SingleNodeOptions {
-  readonly publishes?: { readonly to: string; readonly every?: number | undefined } | undefined;
+  readonly cdc?: { readonly to: string; readonly pollInterval?: number | undefined } | undefined;
   readonly idempotency?: number | undefined;
-  readonly replay?: number | undefined;
-  readonly snapshots?: number | undefined;
+  readonly replayTime?: number | undefined;
+  readonly snapshotEvery?: number | undefined;
 }
 
 const publishes = z.strictObject({
   to: z.string().min(1).describe("the system that is told, by its key under `services`"),
-  every: positiveDuration
+  pollInterval: positiveDuration
     .optional()
     .describe(
       "interval at which it looks for new changes, as one that reads an outbox table does; at once unless given",
@@ -19,7 +19,7 @@ const publishes = z.strictObject({
 });
 
 export const singleNodeOptions = z.strictObject({
-  publishes: z
+  cdc: z
     .union([
       z
         .string()
@@ -36,22 +36,25 @@ export const singleNodeOptions = z.strictObject({
     .describe(
       "idempotency keys: for this duration after a write, by the node's wall clock, further copies of the same client operation are acknowledged but not applied. Compare-and-sets are not deduplicated",
     ),
-  replay: positiveDuration
+  replayTime: positiveDuration
     .optional()
     .describe("event sourcing: time to carry out one command of the log after a restart; none unless given"),
-  snapshots: wholeNumber(1)
+  snapshotEvery: wholeNumber(1)
     .optional()
     .describe(
       "with `replay`: commands between two snapshots, from which a restart goes on; none unless given",
     ),
 }) satisfies z.ZodType<SingleNodeOptions>;
 
-export function singleNodeCalls({ publishes: told }: SingleNodeOptions): readonly SystemCall[] {
-  return told === undefined ? [] : [{ at: ["publishes"], system: told.to, only: "writes" }];
+export function singleNodeCalls({ cdc: told }: SingleNodeOptions): readonly SystemCall[] {
+  return told === undefined ? [] : [{ at: ["cdc"], system: told.to, only: "writes" }];
 }
 
-export function singleNodeProblems({ replay, snapshots }: SingleNodeOptions): readonly OptionProblem[] {
-  if (snapshots === undefined || replay !== undefined) return [];
-  const problem = "snapshots have no effect without `replay`: a restart takes no time";
-  return [{ option: "snapshots", problem, found: String(snapshots), accepted: ["replay: 1ms"] }];
+export function singleNodeProblems({
+  replayTime,
+  snapshotEvery,
+}: SingleNodeOptions): readonly OptionProblem[] {
+  if (snapshotEvery === undefined || replayTime !== undefined) return [];
+  const problem = "snapshots have no effect without `replayTime`: a restart takes no time";
+  return [{ option: "snapshotEvery", problem, found: String(snapshotEvery), accepted: ["replayTime: 1ms"] }];
 }

@@ -6,7 +6,7 @@ import { entryAt, flush, writeCell, type DurableLog } from "../replicated-log/lo
 /** Hands each change of a log on to another system, one after another. Plain data. */
 export interface Publisher {
   readonly downstream: readonly Downstream[];
-  readonly everyUs: number | undefined;
+  readonly pollIntervalUs: number | undefined;
   /** Changes up to here are answered; on disk with the next sync, so a crash has some published again. */
   published: number;
   /** The highest published request id of each session. A retried request is in the log again, but is not a new change. */
@@ -23,15 +23,15 @@ const CELL = "published";
 const PAUSE_US = 100_000;
 
 export function createPublisher(
-  { to, every }: { readonly to: string; readonly every?: number | undefined },
+  { to, pollInterval }: { readonly to: string; readonly pollInterval?: number | undefined },
   log: DurableLog,
   ctx: Context,
   durable?: Durable,
 ): Publisher {
-  if (every !== undefined) ctx.setTimer("publish", every);
+  if (pollInterval !== undefined) ctx.setTimer("publish", pollInterval);
   const publisher: Publisher = {
     downstream: [createDownstream({ to, index: 0 }, undefined, ctx)],
-    everyUs: every,
+    pollIntervalUs: pollInterval,
     published: 0,
     lastIds: new PersistentMap(),
     isCalling: false,

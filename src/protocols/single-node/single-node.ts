@@ -74,7 +74,7 @@ export interface SingleNodeState {
   };
 }
 
-const hasOutbox = (options: unknown): boolean => (options as SingleNodeOptions).publishes !== undefined;
+const hasOutbox = (options: unknown): boolean => (options as SingleNodeOptions).cdc !== undefined;
 
 /**
  * A store without replication, against which the others are measured: one copy on one disk. A command is written
@@ -100,7 +100,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
       onTold(state, onDownstreamTimer(publisher.downstream, name, key, ctx), ctx);
       return;
     }
-    if (publisher.everyUs !== undefined) ctx.setTimer("publish", publisher.everyUs);
+    if (publisher.pollIntervalUs !== undefined) ctx.setTimer("publish", publisher.pollIntervalUs);
     publisher.isOverdue ||= publisher.isCalling;
     publishNext(publisher, state.log, state.applied, ctx);
   },
@@ -137,7 +137,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     },
   },
   measure: ({ publisher, log }) => [
-    publisher !== undefined && (publisher.everyUs === undefined || publisher.isOverdue)
+    publisher !== undefined && (publisher.pollIntervalUs === undefined || publisher.isOverdue)
       ? Math.max(0, log.durable - publisher.published)
       : 0,
     publisher?.downstream[0]!.caller.timely ?? 0,
@@ -155,7 +155,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   roles: ["primary", "spare"],
   notes: ["role", "commit"],
   assumptions: [
-    "The log is never compacted. Without `replay`, a restarted node replays it instantly.",
+    "The log is never compacted. Without `replayTime`, a restarted node replays it instantly.",
     "Client sessions never expire.",
     "The replicas but the first keep nothing.",
   ],
@@ -163,34 +163,32 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   untriggeredOptions({ self, server, hasDeduplicated }) {
     const isSpare = self !== server && "a spare stores no data";
     const idempotency = hasDeduplicated !== true && "no duplicate dropped";
-    return { publishes: isSpare, idempotency, replay: isSpare, snapshots: isSpare };
+    return { cdc: isSpare, idempotency, replayTime: isSpare, snapshotEvery: isSpare };
   },
   ineffectiveOptions: (_, { restarts, hasWrites }) => {
     const staysUp = !restarts && "the node never restarts";
     return {
-      publishes: !hasWrites && `${NEVER_APPLIES}no writes arrive`,
-      replay: staysUp,
-      snapshots: staysUp,
+      cdc: !hasWrites && `${NEVER_APPLIES}no writes arrive`,
+      replayTime: staysUp,
+      snapshotEvery: staysUp,
     };
   },
 };
 
 function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?: Durable): SingleNodeState {
   const server = ctx.replicas[0]!;
-  const { publishes, idempotency } = options;
+  const { cdc, idempotency } = options;
   const state: SingleNodeState = {
     self: ctx.self,
     server,
     log,
     applied: log.durable,
     machine: replay(log, log.durable),
-    ...(publishes === undefined || ctx.self !== server
-      ? {}
-      : { publisher: createPublisher(publishes, log, ctx, disk) }),
+    ...(cdc === undefined || ctx.self !== server ? {} : { publisher: createPublisher(cdc, log, ctx, disk) }),
     ...(idempotency === undefined
       ? {}
       : { window: createWindow(idempotency, disk), loggedIds: new PersistentMap<number, number>() }),
-    ...(disk === undefined || options.replay === undefined
+    ...(disk === undefined || options.replayTime === undefined
       ? {}
       : { replaying: planReplay(log, options, ctx) }),
   };
@@ -202,10 +200,10 @@ function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?:
 /** Returns the time needed to replay the commands since the latest snapshot. */
 function planReplay(
   log: DurableLog,
-  { replay: eachUs = 0, snapshots = Infinity }: SingleNodeOptions,
+  { replayTime: eachUs = 0, snapshotEvery = Infinity }: SingleNodeOptions,
   ctx: Context,
 ): NonNullable<SingleNodeState["replaying"]> {
-  const left = snapshots === Infinity ? log.durable : log.durable % snapshots;
+  const left = snapshotEvery === Infinity ? log.durable : log.durable % snapshotEvery;
   return { untilUs: ctx.workTime() + left * eachUs, durationUs: left * eachUs, ignoredUntilUs: 0 };
 }
 
@@ -275,7 +273,7 @@ function applyDurable(state: SingleNodeState, ctx: Context): void {
     if (answer !== undefined) ctx.respond(client, toResponse(command!, answer));
   }
   const { publisher } = state;
-  if (publisher !== undefined && publisher.everyUs === undefined)
+  if (publisher !== undefined && publisher.pollIntervalUs === undefined)
     publishNext(publisher, log, state.applied, ctx);
   const folded = log.entries.fold?.count ?? 0;
   // What is not published yet is still needed.

@@ -19,7 +19,7 @@ export function describe(state: SpannerState, names: NodeNames): NodeDescription
     term: 0,
     rows: [
       ["commit wait", options.commitWait ? "yes" : "no"],
-      ["uncertainty", formatDuration(options.uncertaintyUs)],
+      ["uncertainty", formatDuration(options.clockUncertaintyUs)],
       ["last timestamp", String(shard.lastTimestamp)],
       ["promised to readers", String(shard.promised)],
       ["coordinated", `${state.commits} committed, ${state.aborts} aborted`],

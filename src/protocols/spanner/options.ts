@@ -9,19 +9,19 @@ const BUGS = ["none", "read-past-prepared", "forget-prepared"] as const;
 
 export interface SpannerOptions {
   /** The largest error that a clock is believed to have, µs. */
-  readonly uncertaintyUs: number;
+  readonly clockUncertaintyUs: number;
   readonly commitWait: boolean;
   readonly placement: (typeof PLACEMENT)[number];
   /** A transaction that is not decided after this is aborted, µs. */
   readonly timeoutUs: number;
   /** A shard that has prepared asks for the outcome this often, µs. */
-  readonly inquiryUs: number;
+  readonly retransmitIntervalUs: number;
   readonly bug: (typeof BUGS)[number];
 }
 
 export const spannerOptions = z
   .strictObject({
-    uncertainty: duration
+    clockUncertainty: duration
       .prefault("4ms")
       .describe("largest believed difference between a clock and true time (TrueTime's ε)"),
     commitWait: z
@@ -39,16 +39,16 @@ export const spannerOptions = z
       .describe(
         "time after which an undecided read-write transaction is aborted, and an unfinished read-only one is dropped without a response",
       ),
-    inquiry: positiveDuration
+    retransmitInterval: positiveDuration
       .prefault("100ms")
       .describe(
         "time after which a prepared shard asks for the outcome again, and a coordinator repeats an unacknowledged commit",
       ),
     bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
   })
-  .transform(({ uncertainty, timeout, inquiry, ...rest }): SpannerOptions => ({
-    uncertaintyUs: uncertainty,
+  .transform(({ clockUncertainty, timeout, retransmitInterval, ...rest }): SpannerOptions => ({
+    clockUncertaintyUs: clockUncertainty,
     timeoutUs: timeout,
-    inquiryUs: inquiry,
+    retransmitIntervalUs: retransmitInterval,
     ...rest,
   }));

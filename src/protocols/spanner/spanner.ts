@@ -74,7 +74,7 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
   untriggeredOptions: ({ observed }, neverFired) => ({
     bug: untriggeredBug(observed),
     timeout: neverFired("give-up", "lease"),
-    inquiry: neverFired("inquiry"),
+    retransmitInterval: neverFired("inquiry"),
   }),
   ineffectiveOptions: (
     { bug, commitWait },
@@ -84,13 +84,13 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
     const noWrites = !hasWrites && "no client writes";
     return {
       // A restarted shard promises a timestamp that depends on the uncertainty. A new shard starts at timestamp 0, which is not shifted.
-      uncertainty:
+      clockUncertainty:
         noWrites ||
         (!(commitWait || restarts || hasNodeOptions || hasClockBehind) &&
           "with `commitWait: false` and no restarts, it shifts all timestamps equally"),
       commitWait: noWrites,
       placement: isAlone,
-      inquiry: isAlone || noWrites,
+      retransmitInterval: isAlone || noWrites,
       bug:
         noWrites ||
         (bug === "forget-prepared" && !restarts && "no node restarts") ||

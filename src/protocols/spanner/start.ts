@@ -64,7 +64,7 @@ export function restart(durable: Durable, ctx: Context, options: SpannerOptions)
  * true time has then passed by at most twice the uncertainty: as long as clocks keep their bound, this is above it.
  */
 function promiseAgain(state: SpannerState, ctx: Context): void {
-  state.shard.promised = timeAt(state, ctx).latest + 2 * state.options.uncertaintyUs;
+  state.shard.promised = timeAt(state, ctx).latest + 2 * state.options.clockUncertaintyUs;
 }
 
 function replay(state: SpannerState, record: LogRecord): void {

@@ -10,5 +10,5 @@ export function tell(state: SpannerState, to: NodeId, message: SpannerMessage, c
 
 /** Schedules the retransmission of a transaction's message. A node without peers has no message that can be lost. */
 export function scheduleInquiry({ options }: SpannerState, number: number, ctx: Context): void {
-  if (ctx.replicas.length > 1) ctx.setTimer("inquiry", options.inquiryUs, number);
+  if (ctx.replicas.length > 1) ctx.setTimer("inquiry", options.retransmitIntervalUs, number);
 }

@@ -9,7 +9,7 @@ import type { Coordinated, SpannerState } from "./state.ts";
 import { scheduleInquiry, tell } from "./tell.ts";
 
 export function timeAt({ options }: SpannerState, ctx: Context): TrueTime {
-  return trueTimeNow(ctx.localTime(), options.uncertaintyUs);
+  return trueTimeNow(ctx.localTime(), options.clockUncertaintyUs);
 }
 
 /** Phase 1. Every shard that was read or will be written takes part: each must agree that its locks still hold. */

@@ -17,7 +17,7 @@ const BUGS = [
 export interface TransactionalOptions {
   readonly isolation: (typeof ISOLATION)[number];
   /** The time that each micro-operation takes. */
-  readonly step: Distribution;
+  readonly operationTime: Distribution;
   readonly bug: (typeof BUGS)[number];
 }
 
@@ -27,7 +27,7 @@ export const transactionalOptions = z
       .enum(ISOLATION)
       .default("serializable")
       .describe("isolation level: the effects of concurrent transactions on each other"),
-    step: distribution.prefault("exponential(2ms)").describe("duration of each micro-operation"),
+    operationTime: distribution.prefault("exponential(2ms)").describe("duration of each micro-operation"),
     bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
   })
   .transform((options): TransactionalOptions => options);

@@ -12,7 +12,7 @@ export function armStep(state: TransactionalState, transaction: Transaction, ctx
     resume(state, commit(state, transaction, ctx), ctx);
     return;
   }
-  ctx.setTimer("step", ctx.drawUs(state.options.step), transaction.number);
+  ctx.setTimer("step", ctx.drawUs(state.options.operationTime), transaction.number);
 }
 
 /** Executes the next step, immediately or when its lock is granted. Younger lock holders that are still active abort (wound-wait). */

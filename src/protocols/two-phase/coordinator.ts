@@ -6,7 +6,8 @@ export function onPrepared(state: TwoPhaseState, from: NodeId, ctx: Context): vo
   if (state.phase !== "working") return;
   const isNew = !state.prepared.includes(from);
   state.prepared = managersOf(ctx).filter((id) => id === from || state.prepared.includes(id));
-  if (isNew && state.prepared.length === managersOf(ctx).length) ctx.setTimer("decide", state.options.decide);
+  if (isNew && state.prepared.length === managersOf(ctx).length)
+    ctx.setTimer("decide", state.options.decisionTime);
 }
 
 /** A resource manager has restarted after its vote: the outcome, or the vote itself, may have been lost. */
@@ -21,7 +22,7 @@ export function commit(state: TwoPhaseState, ctx: Context): void {
   state.phase = "prepared";
   ctx.disk.write(PHASE_CELL, "committed");
   ctx.disk.sync(0);
-  if (state.options.bug === "tell-before-sync") announce(state, "committed", ctx);
+  if (state.options.bug === "send-before-sync") announce(state, "committed", ctx);
 }
 
 /** TMAbort. Nothing is written: a transaction manager that finds no decision on its disk has aborted (presumed abort). */

@@ -2,20 +2,20 @@ import * as z from "zod";
 import { distribution, duration } from "../../runtime/index.ts";
 
 /** Deliberate mistakes, each one line at the rule that it breaks. */
-const BUGS = ["none", "abort-alone", "tell-before-sync"] as const;
+const BUGS = ["none", "unilateral-abort", "send-before-sync"] as const;
 
 /** The options as a scenario writes them. */
 export const twoPhaseOptions = z.strictObject({
-  work: distribution
+  prepareTime: distribution
     .prefault("20ms")
     .describe("time that a resource manager works on its part before it is prepared"),
-  patience: duration
+  participantTimeout: duration
     .prefault("1s")
     .describe("time after which a resource manager that is not prepared yet aborts by itself"),
-  decide: duration
+  decisionTime: duration
     .prefault("1ms")
     .describe("time from the last vote to the transaction manager's decision to commit"),
-  timeout: duration
+  coordinatorTimeout: duration
     .prefault("2s")
     .describe("time after which the transaction manager aborts when it has not decided yet"),
   bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),

@@ -3,7 +3,7 @@ import { coordinatorOf, PHASE_CELL, type Outcome, type Phase, type TwoPhaseState
 
 /** RMPrepare: the vote leaves once it is durable; from then on only the transaction manager decides. */
 export function prepare(state: TwoPhaseState, ctx: Context): void {
-  if (state.options.bug !== "abort-alone") ctx.cancelTimer("patience");
+  if (state.options.bug !== "unilateral-abort") ctx.cancelTimer("patience");
   enter(state, "prepared", ctx);
 }
 

@@ -12,7 +12,7 @@ import { coordinatorOf, PHASE_CELL, type Phase, type TwoPhaseMessage, type TwoPh
  * As there, a resource manager is not asked to prepare: it begins by itself. What the specification has no crash for stands on disk.
  */
 export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> = {
-  name: "two-phase",
+  name: "two-phase-commit",
   messages: {
     Prepared: { family: "vote" },
     Inquire: { family: "vote" },
@@ -57,10 +57,12 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
   invariants: [consistency],
   untriggeredOptions: ({ options }, neverFired) => ({
     bug:
-      (options.bug === "abort-alone" && neverFired("patience") && "`patience` never expired") ||
-      (options.bug === "tell-before-sync" && neverFired("decide") && "no decision to commit"),
-    patience: neverFired("patience"),
-    timeout: neverFired("timeout"),
+      (options.bug === "unilateral-abort" &&
+        neverFired("patience") &&
+        "`participantTimeout` never expired") ||
+      (options.bug === "send-before-sync" && neverFired("decide") && "no decision to commit"),
+    participantTimeout: neverFired("patience"),
+    coordinatorTimeout: neverFired("timeout"),
   }),
   assumptions: [
     "There is one transaction, and each resource manager begins its part by itself.",
@@ -71,10 +73,10 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
 function start(options: TwoPhaseOptions, ctx: Context): TwoPhaseState {
   const isCoordinator = ctx.self === coordinatorOf(ctx);
   if (isCoordinator) {
-    ctx.setTimer("timeout", options.timeout);
+    ctx.setTimer("timeout", options.coordinatorTimeout);
   } else {
-    ctx.setTimer("work", ctx.drawUs(options.work));
-    ctx.setTimer("patience", options.patience);
+    ctx.setTimer("work", ctx.drawUs(options.prepareTime));
+    ctx.setTimer("patience", options.participantTimeout);
   }
   return createState(options, isCoordinator, "working", ctx);
 }

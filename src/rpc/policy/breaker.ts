@@ -7,38 +7,38 @@ import { addTo, createTimeSlots, emptySlots, turnTo, type TimeSlots, type Window
  */
 export interface BreakerPolicy extends Window {
   /** Results that are looked at: failures in a `row`, the last `size` calls, or those of the last while. */
-  readonly of: "row" | "calls" | "time";
+  readonly windowKind: "row" | "calls" | "time";
   readonly size: number;
   /** It opens at so many failures; with `isShare` when so large a share of the calls has failed, 0 to 1. */
-  readonly opens: number;
-  readonly isShare: boolean;
+  readonly threshold: number;
+  readonly isRate: boolean;
   /** The share opens it when it is reached, not only when it is exceeded. */
-  readonly reached: boolean;
+  readonly inclusiveThreshold: boolean;
   /** Calls in the window before the share is looked at. */
-  readonly atLeast: number;
+  readonly minCalls: number;
   /** The share is looked at after successes, too. */
-  readonly atSuccess: boolean;
+  readonly evaluateOnSuccess: boolean;
   /** Calls that it refused are calls of the window. */
-  readonly countsRefused: boolean;
+  readonly countShortCircuited: boolean;
   /** Calls that a limit or a bulkhead behind it refused are failures. */
-  readonly countsFull: boolean;
+  readonly countLocalRejections: boolean;
   /** For how long it opens, µs: the first time, the next time without a success between, …; the last one holds from there on. */
-  readonly openForUs: readonly number[];
-  readonly since: "opening" | "failure";
+  readonly openDurationUs: readonly number[];
+  readonly openTimerStart: "opening" | "failure";
   /** Calls let through half-open; with 0 it closes by itself. */
-  readonly tries: number;
+  readonly halfOpenCalls: number;
   /** Share of failures among the tries that opens it again; 0: the first result decides. */
-  readonly triesFail: number;
+  readonly halfOpenFailureThreshold: number;
   /** Half-open from the first call after that time on, otherwise as soon as it has passed. */
-  readonly whenAsked: boolean;
+  readonly lazyHalfOpen: boolean;
   /** What it remembers of the window when it closes. */
-  readonly keeps: "nothing" | "try" | "all";
+  readonly retainOnClose: "nothing" | "try" | "all";
   /** A result of a call from before the last change of state: decides like any other, counts in the window, or only if good. */
-  readonly late: "decides" | "counts" | "good-counts";
+  readonly lateResults: "decides" | "counts" | "good-counts";
   /** A late success closes an open breaker. */
-  readonly goodCloses: boolean;
+  readonly closeOnLateSuccess: boolean;
   /** The values that would apply if the scenario did not set them: those of its presets, or the defaults. No decision uses them. */
-  readonly inherited: { readonly atLeast: number; readonly tries: number };
+  readonly inherited: { readonly minCalls: number; readonly halfOpenCalls: number };
 }
 
 export interface Breaker {
@@ -89,12 +89,12 @@ export function createBreaker(policy: BreakerPolicy, nowUs: number): Breaker {
 /** Asks for a call's way through: its ticket, or 0 when it is refused. */
 export function askBreaker(breaker: Breaker, policy: BreakerPolicy, nowUs: number): number {
   if (breaker.state === "open") halfOpenIfDue(breaker, policy, nowUs);
-  if (policy.countsRefused && policy.of === "time") {
+  if (policy.countShortCircuited && policy.windowKind === "time") {
     turnTo(breaker.slots, policy, nowUs);
     addTo(breaker.slots, 1, 0);
   }
   if (breaker.state === "closed") return breaker.era;
-  if (breaker.state === "open" || breaker.tried >= policy.tries) return 0;
+  if (breaker.state === "open" || breaker.tried >= policy.halfOpenCalls) return 0;
   breaker.tried++;
   return breaker.era;
 }
@@ -112,37 +112,38 @@ export function tellBreaker(
   isGood: boolean,
   nowUs: number,
 ): void {
-  if (breaker.state === "open" && !policy.whenAsked) halfOpenIfDue(breaker, policy, nowUs);
+  if (breaker.state === "open" && !policy.lazyHalfOpen) halfOpenIfDue(breaker, policy, nowUs);
   const isLate = ticket !== breaker.era;
-  if (isLate && policy.late === "good-counts" && !isGood) return;
+  if (isLate && policy.lateResults === "good-counts" && !isGood) return;
   if (!isGood) breaker.failedUs = nowUs;
   else if (breaker.state === "closed") breaker.openings = 0;
   const isBad = count(breaker, policy, isGood, nowUs);
-  if (breaker.state === "half-open" && (!isLate || policy.late === "decides")) {
+  if (breaker.state === "half-open" && (!isLate || policy.lateResults === "decides")) {
     judgeTry(breaker, policy, isGood, nowUs);
   } else if (breaker.state !== "open") {
-    if (!isBad || (isGood && !policy.atSuccess)) return;
+    if (!isBad || (isGood && !policy.evaluateOnSuccess)) return;
     changeState(breaker, "open", nowUs);
-    if (policy.triesFail > 0) forget(breaker);
-  } else if (isGood && policy.goodCloses) close(breaker, policy, isGood, nowUs);
+    if (policy.halfOpenFailureThreshold > 0) forget(breaker);
+  } else if (isGood && policy.closeOnLateSuccess) close(breaker, policy, isGood, nowUs);
 }
 
 /** Returns the state at `nowUs`. The stored state changes only when a call starts or ends. */
 export function describeBreaker(breaker: Breaker, policy: BreakerPolicy, nowUs: number): string {
   if (breaker.state !== "open" || !isDue(breaker, policy, nowUs)) return breaker.state;
-  const next = policy.tries === 0 ? "closed" : "half-open";
-  return policy.whenAsked ? `${next} at the next call` : next;
+  const next = policy.halfOpenCalls === 0 ? "closed" : "half-open";
+  return policy.lazyHalfOpen ? `${next} at the next call` : next;
 }
 
 /** Whether a closed breaker has counted enough failures to open, and only lacks the minimum number of calls. */
 export function awaitsMinimumCalls({ state, last, lastBad, slots }: Breaker, policy: BreakerPolicy): boolean {
-  const [bad, calls] = policy.of === "calls" ? [lastBad, last.length] : [slots.sumMarked, slots.sumAll];
-  return state === "closed" && bad > 0 && calls < policy.atLeast && isTooBad(policy, bad, policy.atLeast);
+  const [bad, calls] =
+    policy.windowKind === "calls" ? [lastBad, last.length] : [slots.sumMarked, slots.sumAll];
+  return state === "closed" && bad > 0 && calls < policy.minCalls && isTooBad(policy, bad, policy.minCalls);
 }
 
 /** Returns the share of failures in the window; NaN if it is empty. */
 export function failureShare({ last, lastBad, slots }: Breaker, policy: BreakerPolicy): number {
-  return policy.of === "calls" ? lastBad / last.length : slots.sumMarked / slots.sumAll;
+  return policy.windowKind === "calls" ? lastBad / last.length : slots.sumMarked / slots.sumAll;
 }
 
 /** Shorter runs of consecutive failures come and go by chance. */
@@ -157,23 +158,24 @@ export function remainingUntilOpen(
   policy: BreakerPolicy,
 ): number {
   if (state !== "closed") return 0;
-  if (policy.of === "row") return policy.opens - (row < MIN_FAILURE_RUN ? 0 : row);
-  const [bad, calls] = policy.of === "calls" ? [lastBad, last.length] : [slots.sumMarked, slots.sumAll];
-  if (policy.of === "calls" && calls === policy.size) return 0;
-  if (policy.isShare) return bad >= policy.opens * calls ? Math.max(0, policy.atLeast - calls) : 0;
-  return Math.max(0, bad < policy.opens ? policy.opens - bad : policy.atLeast - calls);
+  if (policy.windowKind === "row") return policy.threshold - (row < MIN_FAILURE_RUN ? 0 : row);
+  const [bad, calls] =
+    policy.windowKind === "calls" ? [lastBad, last.length] : [slots.sumMarked, slots.sumAll];
+  if (policy.windowKind === "calls" && calls === policy.size) return 0;
+  if (policy.isRate) return bad >= policy.threshold * calls ? Math.max(0, policy.minCalls - calls) : 0;
+  return Math.max(0, bad < policy.threshold ? policy.threshold - bad : policy.minCalls - calls);
 }
 
 function judgeTry(breaker: Breaker, policy: BreakerPolicy, isGood: boolean, nowUs: number): void {
-  if (policy.triesFail === 0) {
+  if (policy.halfOpenFailureThreshold === 0) {
     if (isGood) close(breaker, policy, isGood, nowUs);
     else changeState(breaker, "open", nowUs);
     return;
   }
   breaker.ended++;
   if (!isGood) breaker.triesBad++;
-  if (breaker.ended < policy.tries) return;
-  const reopens = breaker.triesBad / policy.tries >= policy.triesFail;
+  if (breaker.ended < policy.halfOpenCalls) return;
+  const reopens = breaker.triesBad / policy.halfOpenCalls >= policy.halfOpenFailureThreshold;
   changeState(breaker, reopens ? "open" : "closed", nowUs);
   if (!reopens) breaker.openings = 0;
   forget(breaker);
@@ -182,8 +184,8 @@ function judgeTry(breaker: Breaker, policy: BreakerPolicy, isGood: boolean, nowU
 function close(breaker: Breaker, policy: BreakerPolicy, isGood: boolean, nowUs: number): void {
   changeState(breaker, "closed", nowUs);
   breaker.openings = 0;
-  if (policy.keeps !== "all") forget(breaker);
-  if (policy.keeps === "try") count(breaker, policy, isGood, nowUs);
+  if (policy.retainOnClose !== "all") forget(breaker);
+  if (policy.retainOnClose === "try") count(breaker, policy, isGood, nowUs);
 }
 
 function changeState(breaker: Breaker, state: Breaker["state"], nowUs: number): void {
@@ -202,40 +204,40 @@ function changeState(breaker: Breaker, state: Breaker["state"], nowUs: number): 
 /** Ends the open state once its duration has passed. A breaker without trial calls closes directly. */
 function halfOpenIfDue(breaker: Breaker, policy: BreakerPolicy, nowUs: number): void {
   if (!isDue(breaker, policy, nowUs)) return;
-  changeState(breaker, policy.tries === 0 ? "closed" : "half-open", nowUs);
-  if (policy.tries === 0) forget(breaker);
+  changeState(breaker, policy.halfOpenCalls === 0 ? "closed" : "half-open", nowUs);
+  if (policy.halfOpenCalls === 0) forget(breaker);
 }
 
 /** Whether the time for which the breaker last opened has passed. */
 export function isDue(
   { openedUs, failedUs, openings }: Breaker,
-  { openForUs, since }: Pick<BreakerPolicy, "openForUs" | "since">,
+  { openDurationUs, openTimerStart }: Pick<BreakerPolicy, "openDurationUs" | "openTimerStart">,
   nowUs: number,
 ): boolean {
-  const sinceUs = since === "opening" ? openedUs : failedUs;
-  return nowUs - sinceUs >= openForUs[Math.min(openings, openForUs.length) - 1]!;
+  const sinceUs = openTimerStart === "opening" ? openedUs : failedUs;
+  return nowUs - sinceUs >= openDurationUs[Math.min(openings, openDurationUs.length) - 1]!;
 }
 
 /** Counts a result, and tells whether there are too many failures now. */
 function count(breaker: Breaker, policy: BreakerPolicy, isGood: boolean, nowUs: number): boolean {
-  if (policy.of === "row") {
+  if (policy.windowKind === "row") {
     breaker.row = isGood ? 0 : breaker.row + 1;
-    return breaker.row >= policy.opens;
+    return breaker.row >= policy.threshold;
   }
-  if (policy.of === "calls") {
+  if (policy.windowKind === "calls") {
     countLast(breaker, policy.size, !isGood);
     return shouldOpen(breaker, policy, breaker.lastBad, breaker.last.length);
   }
   const { slots } = breaker;
   turnTo(slots, policy, nowUs);
-  addTo(slots, policy.countsRefused ? 0 : 1, isGood ? 0 : 1);
+  addTo(slots, policy.countShortCircuited ? 0 : 1, isGood ? 0 : 1);
   return shouldOpen(breaker, policy, slots.sumMarked, slots.sumAll);
 }
 
 function shouldOpen(breaker: Breaker, policy: BreakerPolicy, bad: number, calls: number): boolean {
   if (!isTooBad(policy, bad, calls)) return false;
-  breaker.hadFewCalls ||= calls < Math.max(policy.atLeast, policy.inherited.atLeast);
-  return calls >= policy.atLeast;
+  breaker.hadFewCalls ||= calls < Math.max(policy.minCalls, policy.inherited.minCalls);
+  return calls >= policy.minCalls;
 }
 
 function countLast(breaker: Breaker, size: number, isBad: boolean): void {
@@ -246,9 +248,13 @@ function countLast(breaker: Breaker, size: number, isBad: boolean): void {
   breaker.lastAt = lastAt + 1 === size ? 0 : lastAt + 1;
 }
 
-function isTooBad({ opens, isShare, reached }: BreakerPolicy, bad: number, calls: number): boolean {
-  if (!isShare) return bad >= opens;
-  return reached ? bad / calls >= opens : bad / calls > opens;
+function isTooBad(
+  { threshold, isRate, inclusiveThreshold }: BreakerPolicy,
+  bad: number,
+  calls: number,
+): boolean {
+  if (!isRate) return bad >= threshold;
+  return inclusiveThreshold ? bad / calls >= threshold : bad / calls > threshold;
 }
 
 function forget(breaker: Breaker): void {

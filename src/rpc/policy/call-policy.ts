@@ -12,20 +12,20 @@ export interface CallPolicy {
   /** Time-out of one attempt, µs; Infinity without. */
   readonly timeoutUs: number;
   /** Factors of the time-out by attempt; the last one holds from there on. */
-  readonly grows: readonly number[];
+  readonly timeoutMultipliers: readonly number[];
   /** For all attempts of a call together, µs; Infinity without. */
   readonly deadlineUs: number;
   /** A server is told when its answer is no longer waited for. */
-  readonly cancels: boolean;
+  readonly propagateCancellation: boolean;
   /** Requests say for how long their answer is waited for. */
-  readonly propagates: boolean;
+  readonly propagateDeadline: boolean;
   readonly retry: RetryPolicy | undefined;
-  readonly budget: BudgetPolicy | undefined;
-  readonly hedge: HedgePolicy | undefined;
-  readonly throttle: ThrottlePolicy | undefined;
-  readonly breaker: BreakerPolicy | undefined;
-  readonly limit: LimitPolicy | undefined;
-  readonly room: RoomPolicy | undefined;
+  readonly retryBudget: BudgetPolicy | undefined;
+  readonly hedging: HedgePolicy | undefined;
+  readonly adaptiveThrottling: ThrottlePolicy | undefined;
+  readonly circuitBreaker: BreakerPolicy | undefined;
+  readonly rateLimit: LimitPolicy | undefined;
+  readonly bulkhead: RoomPolicy | undefined;
   /** The layers that a call passes once, whatever its retries, the outermost first. */
   readonly outside: readonly Gate[];
   /** The layers that each attempt passes. */
@@ -36,36 +36,36 @@ export interface CallPolicy {
 
 /** Further copies of a request that is slow to be answered; the first answer counts. */
 export interface HedgePolicy {
-  readonly afterUs: number;
+  readonly delayUs: number;
   /** The first one included. */
-  readonly attempts: number;
+  readonly maxAttempts: number;
   /** A failure sends the next copy at once. */
-  readonly atFailure: boolean;
+  readonly onFailure: boolean;
 }
 
 /** A bulkhead: calls under way at most, and those that wait for one to end. */
 export interface RoomPolicy {
-  readonly calls: number;
-  readonly queue: number;
+  readonly maxConcurrent: number;
+  readonly queueSize: number;
   /** The longest time in the queue, µs. */
-  readonly waitUs: number;
+  readonly queueTimeoutUs: number;
 }
 
 /** Layers from the outermost to the innermost, unless a policy has an `order` of its own. */
 export const LAYERS = [
   "deadline",
   "retry",
-  "hedge",
-  "throttle",
-  "breaker",
-  "limit",
-  "room",
+  "hedging",
+  "adaptiveThrottling",
+  "circuitBreaker",
+  "rateLimit",
+  "bulkhead",
   "timeout",
 ] as const;
 export type Layer = (typeof LAYERS)[number];
 
 /** A layer that can refuse. */
-export type Gate = Extract<Layer, "throttle" | "breaker" | "limit" | "room">;
+export type Gate = Extract<Layer, "adaptiveThrottling" | "circuitBreaker" | "rateLimit" | "bulkhead">;
 
 /** Whether the policy limits the duration of an attempt or of the whole call. */
 export function hasTimeout({ timeoutUs, deadlineUs }: CallPolicy): boolean {

@@ -6,19 +6,21 @@ import { describeBreaker } from "./breaker.ts";
 export function describeLayers({ options: { policy }, layers }: Caller, nowUs: number): [string, string][] {
   if (policy === undefined || layers === undefined) return [];
   const { counts, breaker, budget, inside, waiting } = layers;
-  const refusals = (["breaker", "limit", "room", "throttle", "budget"] as const).filter(
-    (layer) => policy[layer] !== undefined,
-  );
+  const refusals = (
+    ["circuitBreaker", "rateLimit", "bulkhead", "adaptiveThrottling", "retryBudget"] as const
+  ).filter((layer) => policy[layer] !== undefined);
   const rows: [string, string][] = [
     ["sent", counted(counts.attempts, "request")],
     ["retries scheduled", String(counts.retries)],
     ["hedges started", String(counts.hedges)],
     ["timed out", String(counts.timeouts)],
   ];
-  if (breaker !== undefined) rows.push(["breaker", describeBreaker(breaker, policy.breaker!, nowUs)]);
-  if (policy.budget !== undefined) rows.push(["retry budget", `${budget.tokens} of ${policy.budget.tokens}`]);
-  if (policy.room !== undefined) rows.push(["in the room", `${inside}, and ${waiting} waiting`]);
+  if (breaker !== undefined)
+    rows.push(["circuit breaker", describeBreaker(breaker, policy.circuitBreaker!, nowUs)]);
+  if (policy.retryBudget !== undefined)
+    rows.push(["retry budget", `${budget.tokens} of ${policy.retryBudget.maxTokens}`]);
+  if (policy.bulkhead !== undefined) rows.push(["in the bulkhead", `${inside}, and ${waiting} waiting`]);
   if (refusals.length > 0)
-    rows.push(["refused by", refusals.map((layer) => `${layer} ${counts[layer]}`).join(", ")]);
+    rows.push(["rejected by", refusals.map((layer) => `${layer} ${counts[layer]}`).join(", ")]);
   return rows;
 }

@@ -47,8 +47,8 @@ export interface Attempt extends Pass {
 }
 
 /** False if the call's deadline is that of the request it was made for. */
-export function hasOwnDeadline({ untilUs, origin }: GuardedCall, { propagates }: CallPolicy): boolean {
-  return !propagates || untilUs !== origin?.untilUs;
+export function hasOwnDeadline({ untilUs, origin }: GuardedCall, { propagateDeadline }: CallPolicy): boolean {
+  return !propagateDeadline || untilUs !== origin?.untilUs;
 }
 
 /** Returns the attempts that are not over, oldest first. */

@@ -56,7 +56,7 @@ export function beginGuarded(
     timing: undefined,
     isStateless: false,
     origin,
-    untilUs: Math.min(nowUs + policy.deadlineUs, (policy.propagates && origin?.untilUs) || Infinity),
+    untilUs: Math.min(nowUs + policy.deadlineUs, (policy.propagateDeadline && origin?.untilUs) || Infinity),
     open: undefined,
     pass: undefined,
     queueDeadlineUs: Infinity,
@@ -86,7 +86,7 @@ function start(caller: Caller, place: number, call: GuardedCall, route: Route, n
   const random = drawFor(call.jitter, caller.options.ordinal, call.id, 0);
   const entered = enter(caller.layers!, policy, policy.outside, 0, call.pass, place, call.id, random, nowUs);
   if (entered === "waits") {
-    call.queueDeadlineUs = nowUs + policy.room!.waitUs;
+    call.queueDeadlineUs = nowUs + policy.bulkhead!.queueTimeoutUs;
     arm(place, call, route, nowUs);
   } else if (entered !== undefined) endSoon(place, call, failCall(caller, call, entered, nowUs), route);
   else endSoon(place, call, beginRound(caller, place, call, route), route);
@@ -107,14 +107,14 @@ export function changePolicy(caller: Caller, policy: CallPolicy, route: Route): 
     ([, a], [, b]) => a.id - b.id,
   );
   for (const [, call] of calls) {
-    const hasSeat = policy.outside.includes("room") && call.attempts > 0;
+    const hasSeat = policy.outside.includes("bulkhead") && call.attempts > 0;
     call.pass = hasSeat ? { ticket: 0, standing: "inside" } : undefined;
     call.queueDeadlineUs = Infinity;
     if (hasSeat) layers.inside++;
-    if (call.copies >= (policy.hedge?.attempts ?? 0)) call.hedgeUs = Infinity;
+    if (call.copies >= (policy.hedging?.maxAttempts ?? 0)) call.hedgeUs = Infinity;
     for (const attempt of openAttempts(call)) {
       attempt.ticket = 0;
-      attempt.standing = policy.inside.includes("room") && attempt.number > 0 ? "inside" : "outside";
+      attempt.standing = policy.inside.includes("bulkhead") && attempt.number > 0 ? "inside" : "outside";
       if (attempt.standing === "inside") layers.inside++;
     }
   }
@@ -142,13 +142,13 @@ function reenter(caller: Caller, place: number, call: GuardedCall, route: Route,
 const OWN_ERRORS: Readonly<Record<Failure, string>> = {
   error: "error",
   throttled: "throttled",
-  refused: "refused",
+  rejected: "refused",
   timeout: "timed-out",
   disconnected: "disconnected",
-  breaker: "breaker-open",
-  limit: "over-limit",
-  room: "no-room",
-  throttle: "throttled-here",
+  "circuit-open": "breaker-open",
+  "client-rate-limited": "over-limit",
+  "bulkhead-full": "no-room",
+  "client-throttled": "throttled-here",
 };
 
 /** Reports a call's final failure to the layers outside of its retries, and returns the error that ends the call. */
@@ -165,16 +165,16 @@ function failCall(
 /** An attempt, and with hedges the copies that may follow it. Like all below it gives the error that ends the call, if it does. */
 function beginRound(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
   const policy = caller.options.policy!;
-  const { hedge } = policy;
+  const { hedging } = policy;
   const nowUs = route.ctx.monotonicTime();
   // Before its first attempt a call only waits for room.
   if (call.rounds === 0) call.pooledUs = nowUs - call.sinceUs;
   else call.pausedUs += nowUs - call.pausedSinceUs;
   call.rounds++;
-  if (attemptTimeoutUs(policy, call) !== policy.timeoutUs) caller.layers!.triggered.grows = true;
+  if (attemptTimeoutUs(policy, call) !== policy.timeoutUs) caller.layers!.triggered.timeoutMultipliers = true;
   call.copies = 1;
   call.hedgedAt = undefined;
-  if (hedge !== undefined) call.hedgeUs = nowUs + hedge.afterUs;
+  if (hedging !== undefined) call.hedgeUs = nowUs + hedging.delayUs;
   return beginAttempt(caller, place, call, route);
 }
 
@@ -209,12 +209,12 @@ function passOn(
   const nowUs = route.ctx.monotonicTime();
   if (from < policy.inside.length) {
     const random =
-      policy.throttle === undefined
+      policy.adaptiveThrottling === undefined
         ? 0
         : drawFor(call.jitter, caller.options.ordinal, call.id, 3 * (call.rounds + call.copies));
     const entered = enter(layers, policy, policy.inside, from, attempt, place, call.id, random, nowUs);
     if (entered === "waits") {
-      attempt.dueUs = Math.min(attempt.dueUs, nowUs + policy.room!.waitUs);
+      attempt.dueUs = Math.min(attempt.dueUs, nowUs + policy.bulkhead!.queueTimeoutUs);
       arm(place, call, route, nowUs);
       return undefined;
     }
@@ -237,7 +237,7 @@ function fail(
 ): string | undefined {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
-  const { hedge, budget, throttle } = policy;
+  const { hedging, retryBudget, adaptiveThrottling } = policy;
   const nowUs = route.ctx.monotonicTime();
   const wasSent = attempt.number > 0;
   unlink(call, attempt);
@@ -245,18 +245,18 @@ function fail(
   if (wasSent) {
     (call.earlier ??= []).push({ sentUs: attempt.sentUs, pausedUs: call.pausedUs });
     if (response === undefined || response.outcome !== "fail") call.isUncertain = true;
-    if (budget !== undefined) {
-      tellFailure(layers.budget, budget);
-      layers.triggered["budget.failure"] = true;
+    if (retryBudget !== undefined) {
+      tellFailure(layers.budget, retryBudget);
+      layers.triggered["retryBudget.failureCost"] = true;
     }
     if (response === undefined) {
       forgetNode(caller, route, attempt.node);
-      if (throttle !== undefined) tellThrottle(layers.throttle!, throttle, false, nowUs);
+      if (adaptiveThrottling !== undefined) tellThrottle(layers.throttle!, adaptiveThrottling, false, nowUs);
     }
   }
-  if (hedge !== undefined && call.copies < hedge.attempts) {
-    layers.triggered["hedge.atFailure"] = true;
-    if (hedge.atFailure) return sendCopy(caller, place, call, route);
+  if (hedging !== undefined && call.copies < hedging.maxAttempts) {
+    layers.triggered["hedging.onFailure"] = true;
+    if (hedging.onFailure) return sendCopy(caller, place, call, route);
   }
   if (call.open !== undefined) {
     arm(place, call, route, nowUs);
@@ -280,12 +280,12 @@ function fail(
 function sendCopy(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
-  const { afterUs, attempts } = policy.hedge!;
+  const { delayUs, maxAttempts } = policy.hedging!;
   call.copies++;
   layers.counts.hedges++;
   // Reaching the limit counts as an effect, because a higher limit might have allowed another hedge.
-  layers.triggered["hedge.attempts"] ||= call.copies > 2 || call.copies === attempts;
-  call.hedgeUs = call.copies < attempts ? route.ctx.monotonicTime() + afterUs : Infinity;
+  layers.triggered["hedging.maxAttempts"] ||= call.copies > 2 || call.copies === maxAttempts;
+  call.hedgeUs = call.copies < maxAttempts ? route.ctx.monotonicTime() + delayUs : Infinity;
   (call.hedgedAt ??= []).push(call.node);
   call.node = otherNode(caller, call, route, call.hedgedAt);
   return beginAttempt(caller, place, call, route);
@@ -327,17 +327,17 @@ export function onGuardedResponse(
   const layers = caller.layers!;
   if (token !== undefined && caller.options.hasToken === true) caller.tokens.set(place, token);
   const isTurnedAway = error === "throttled" || error === "refused";
-  if (policy.throttle !== undefined)
-    tellThrottle(layers.throttle!, policy.throttle, !isTurnedAway, route.ctx.monotonicTime());
+  if (policy.adaptiveThrottling !== undefined)
+    tellThrottle(layers.throttle!, policy.adaptiveThrottling, !isTurnedAway, route.ctx.monotonicTime());
   let ended: EndedCall | undefined;
   if (outcome === "redirect") {
     if (follow(caller, place, call, attempt, from, response, route)) return undefined;
-    ended = end(caller, place, call, fail(caller, place, call, attempt, "refused", response, route), route);
+    ended = end(caller, place, call, fail(caller, place, call, attempt, "rejected", response, route), route);
   } else if (outcome === "ok" || (outcome === "fail" && (error === undefined || error === "unsupported"))) {
     learn(caller, from);
     ended = succeed(caller, place, call, attempt, response, route);
   } else {
-    const failure = isTurnedAway ? error : "error";
+    const failure = error === "refused" ? "rejected" : error === "throttled" ? error : "error";
     ended = end(caller, place, call, fail(caller, place, call, attempt, failure, response, route), route);
   }
   admit(caller, route);
@@ -377,11 +377,11 @@ function succeed(
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   if (policy.inside.length > 0) leave(layers, policy, attempt, "ok", route.ctx.monotonicTime());
-  if (policy.budget !== undefined) {
-    layers.triggered["budget.success"] ||=
-      layers.budget.tokens < policy.budget.tokens && !(policy.budget.refund && call.price > 0);
-    tellSuccess(layers.budget, policy.budget, call.price);
-    layers.triggered["budget.refund"] ||= call.rounds > 1;
+  if (policy.retryBudget !== undefined) {
+    layers.triggered["retryBudget.successCredit"] ||=
+      layers.budget.tokens < policy.retryBudget.maxTokens && !(policy.retryBudget.refund && call.price > 0);
+    tellSuccess(layers.budget, policy.retryBudget, call.price);
+    layers.triggered["retryBudget.refund"] ||= call.rounds > 1;
   }
   unlink(call, attempt);
   attributeResponse(call, attempt, arrivalUs(response, route.ctx.monotonicTime()));
@@ -494,38 +494,39 @@ function onDue(caller: Caller, place: number, call: GuardedCall, route: Route): 
   const nowUs = route.ctx.monotonicTime();
   // After a pause, several deadlines may have passed, not only the one that this timer was set for.
   if (nowUs >= call.hedgeUs) {
-    layers.triggered["hedge.after"] = true;
-    layers.triggered["hedge.attempts"] ||= call.copies > 1;
+    layers.triggered["hedging.delay"] = true;
+    layers.triggered["hedging.maxAttempts"] ||= call.copies > 1;
   }
-  if (nowUs >= call.queueDeadlineUs) layers.triggered["room.wait"] = true;
+  if (nowUs >= call.queueDeadlineUs) layers.triggered["bulkhead.queueTimeout"] = true;
   if (nowUs >= call.untilUs) {
-    layers.triggered[hasOwnDeadline(call, policy) ? "deadline" : "propagates"] = true;
+    layers.triggered[hasOwnDeadline(call, policy) ? "deadline" : "propagateDeadline"] = true;
     for (let attempt = call.open; attempt !== undefined; attempt = attempt.next) {
       if (attempt.dueUs < call.untilUs) layers.triggered.timeout = true;
       if (attempt.number === 0) {
-        layers.triggered["room.wait"] ||= attempt.dueUs <= nowUs;
+        layers.triggered["bulkhead.queueTimeout"] ||= attempt.dueUs <= nowUs;
         continue;
       }
       call.isUncertain = true;
       layers.counts.timeouts++;
       leave(layers, policy, attempt, "timeout", nowUs);
-      if (policy.throttle !== undefined) tellThrottle(layers.throttle!, policy.throttle, false, nowUs);
+      if (policy.adaptiveThrottling !== undefined)
+        tellThrottle(layers.throttle!, policy.adaptiveThrottling, false, nowUs);
     }
     return OWN_ERRORS.timeout;
   }
   if (nowUs >= call.queueDeadlineUs) {
-    layers.counts.room++;
-    return failCall(caller, call, "room", nowUs);
+    layers.counts.bulkhead++;
+    return failCall(caller, call, "bulkhead-full", nowUs);
   }
   let error: string | undefined;
   for (let due = findDue(call, nowUs); due !== undefined; due = findDue(call, nowUs)) {
     const isTooLong =
       due.number === 0 && (!policy.timesQueue || due.dueUs < due.begunUs + attemptTimeoutUs(policy, call));
-    if (isTooLong) layers.counts.room++;
+    if (isTooLong) layers.counts.bulkhead++;
     else layers.counts.timeouts++;
-    layers.triggered[isTooLong ? "room.wait" : "timeout"] = true;
+    layers.triggered[isTooLong ? "bulkhead.queueTimeout" : "timeout"] = true;
     cancel(caller, place, call, due, route);
-    error = fail(caller, place, call, due, isTooLong ? "room" : "timeout", undefined, route);
+    error = fail(caller, place, call, due, isTooLong ? "bulkhead-full" : "timeout", undefined, route);
   }
   if (error === undefined && nowUs >= call.hedgeUs) error = sendCopy(caller, place, call, route);
   if (error === undefined) arm(place, call, route, nowUs);
@@ -553,7 +554,7 @@ function arm(place: number, call: GuardedCall, { ctx }: Route, nowUs: number): v
 function admit(caller: Caller, route: Route): void {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
-  while (layers.waiting > 0 && layers.inside < policy.room!.calls) {
+  while (layers.waiting > 0 && layers.inside < policy.bulkhead!.maxConcurrent) {
     const { place, id, queuedUs } = dequeue(layers.queue)!;
     const call = caller.calls.get(place) as GuardedCall | undefined;
     if (call?.id !== id) continue;
@@ -577,9 +578,9 @@ function letIn(
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   if (attempt !== undefined)
-    return passOn(caller, place, call, attempt, policy.inside.indexOf("room") + 1, route);
+    return passOn(caller, place, call, attempt, policy.inside.indexOf("bulkhead") + 1, route);
   call.queueDeadlineUs = Infinity;
-  const from = policy.outside.indexOf("room") + 1;
+  const from = policy.outside.indexOf("bulkhead") + 1;
   const nowUs = route.ctx.monotonicTime();
   const entered = enter(layers, policy, policy.outside, from, call.pass!, place, call.id, call.jitter, nowUs);
   return entered === undefined

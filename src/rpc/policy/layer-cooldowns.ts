@@ -6,19 +6,22 @@ import { awaitsMinimumCalls, remainingUntilOpen } from "./breaker.ts";
 /** Returns the cooldowns of a caller's policy at `nowUs`: its rate limit, its adaptive throttling and its circuit breaker. */
 export function layerCooldowns({ layers, options: { policy } }: Caller, nowUs: number): Cooldown[] {
   const { limit, throttle, breaker } = layers!;
-  const cooldowns = limit === undefined ? [] : limitCooldowns([limit], policy!.limit, nowUs);
-  if (throttle !== undefined && throttle.sumAll > policy!.throttle!.factor * throttle.sumMarked) {
-    const { slots, slotUs } = policy!.throttle!;
-    cooldowns.push({ name: "adaptive throttling window", durationUs: slots * slotUs });
+  const cooldowns = limit === undefined ? [] : limitCooldowns([limit], policy!.rateLimit, nowUs);
+  if (
+    throttle !== undefined &&
+    throttle.sumAll > policy!.adaptiveThrottling!.multiplier * throttle.sumMarked
+  ) {
+    const { buckets, bucketUs } = policy!.adaptiveThrottling!;
+    cooldowns.push({ name: "adaptive throttling window", durationUs: buckets * bucketUs });
   }
   if (breaker !== undefined && breaker.state !== "closed") {
-    const { openForUs } = policy!.breaker!;
-    const durationUs = openForUs[Math.min(breaker.openings, openForUs.length) - 1]!;
+    const { openDurationUs } = policy!.circuitBreaker!;
+    const durationUs = openDurationUs[Math.min(breaker.openings, openDurationUs.length) - 1]!;
     cooldowns.push({ name: "open circuit breaker", durationUs });
   }
-  if (breaker !== undefined && awaitsMinimumCalls(breaker, policy!.breaker!)) {
-    const { of, slots, slotUs } = policy!.breaker!;
-    const durationUs = of === "time" ? slots * slotUs : Infinity;
+  if (breaker !== undefined && awaitsMinimumCalls(breaker, policy!.circuitBreaker!)) {
+    const { windowKind, buckets: slots, bucketUs: slotUs } = policy!.circuitBreaker!;
+    const durationUs = windowKind === "time" ? slots * slotUs : Infinity;
     cooldowns.push({ name: "circuit breaker window", durationUs, isLatent: true });
   }
   return cooldowns;
@@ -28,16 +31,18 @@ export function layerCooldowns({ layers, options: { policy } }: Caller, nowUs: n
 export function layerCountdowns(caller: Caller): Countdown[] {
   const { layers, options } = caller;
   const countdowns: Countdown[] = [];
-  const { budget, breaker } = options.policy!;
-  if (budget !== undefined) {
-    const remaining = spentReserveOf(caller) === undefined ? budget.tokens : layers!.budget.tokens;
+  const { retryBudget, circuitBreaker } = options.policy!;
+  if (retryBudget !== undefined) {
+    const remaining = spentReserveOf(caller) === undefined ? retryBudget.maxTokens : layers!.budget.tokens;
     countdowns.push({ name: "retry budget limit", remaining });
   }
-  if (breaker !== undefined)
+  if (circuitBreaker !== undefined)
     countdowns.push({
       name: "circuit breaker threshold",
-      remaining: remainingUntilOpen(layers!.breaker!, breaker),
-      ...(breaker.of === "time" && { windowUs: breaker.slots * breaker.slotUs }),
+      remaining: remainingUntilOpen(layers!.breaker!, circuitBreaker),
+      ...(circuitBreaker.windowKind === "time" && {
+        windowUs: circuitBreaker.buckets * circuitBreaker.bucketUs,
+      }),
     });
   return countdowns;
 }

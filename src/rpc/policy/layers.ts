@@ -47,12 +47,12 @@ export interface LayerCounts {
   hedges: number;
   timeouts: number;
   /** Refused by a layer, so that no request was sent. */
-  breaker: number;
-  limit: number;
-  room: number;
-  throttle: number;
+  circuitBreaker: number;
+  rateLimit: number;
+  bulkhead: number;
+  adaptiveThrottling: number;
   /** Retries that the budget did not pay for. */
-  budget: number;
+  retryBudget: number;
 }
 
 /** A call that waits for room, by the place and id of its session. */
@@ -69,28 +69,41 @@ export interface Pass {
   standing: "outside" | "waits" | "inside";
 }
 
+/** The error with which each layer rejects a call. */
+const REJECTIONS: Readonly<Record<Gate, Failure>> = {
+  adaptiveThrottling: "client-throttled",
+  circuitBreaker: "circuit-open",
+  rateLimit: "client-rate-limited",
+  bulkhead: "bulkhead-full",
+};
+
+const LOCAL_REJECTIONS: ReadonlySet<string> = new Set(Object.values(REJECTIONS));
+
 export function createLayers(policy: CallPolicy, nowUs: number): Layers {
-  const { budget, breaker, limit, throttle } = policy;
+  const { retryBudget, circuitBreaker, rateLimit, adaptiveThrottling } = policy;
   return {
     counts: {
       attempts: 0,
       retries: 0,
       hedges: 0,
       timeouts: 0,
-      breaker: 0,
-      limit: 0,
-      room: 0,
-      throttle: 0,
-      budget: 0,
+      circuitBreaker: 0,
+      rateLimit: 0,
+      bulkhead: 0,
+      adaptiveThrottling: 0,
+      retryBudget: 0,
     },
     triggered: {},
-    budget: { tokens: budget?.tokens ?? 0 },
-    breaker: breaker && createBreaker(breaker, nowUs),
-    control: breaker?.countsRefused
-      ? { breaker: createBreaker(breaker, nowUs), policy: { ...breaker, countsRefused: false } }
+    budget: { tokens: retryBudget?.maxTokens ?? 0 },
+    breaker: circuitBreaker && createBreaker(circuitBreaker, nowUs),
+    control: circuitBreaker?.countShortCircuited
+      ? {
+          breaker: createBreaker(circuitBreaker, nowUs),
+          policy: { ...circuitBreaker, countShortCircuited: false },
+        }
       : undefined,
-    limit: limit && createLimit(limit, nowUs),
-    throttle: throttle && createTimeSlots(throttle, nowUs),
+    limit: rateLimit && createLimit(rateLimit, nowUs),
+    throttle: adaptiveThrottling && createTimeSlots(adaptiveThrottling, nowUs),
     inside: 0,
     waiting: 0,
     saturation: { requests: 0, heldBack: 0 },
@@ -109,37 +122,37 @@ export function enter(
   id: number,
   random: number,
   nowUs: number,
-): Gate | "waits" | undefined {
+): Failure | "waits" | undefined {
   for (let at = from; at < gates.length; at++) {
     const gate = gates[at]!;
-    if (gate === "room") {
-      recordArrival(layers.saturation, layers.waiting < policy.room!.queue ? layers.waiting : 0);
-      if (layers.inside < policy.room!.calls) {
+    if (gate === "bulkhead") {
+      recordArrival(layers.saturation, layers.waiting < policy.bulkhead!.queueSize ? layers.waiting : 0);
+      if (layers.inside < policy.bulkhead!.maxConcurrent) {
         layers.inside++;
         pass.standing = "inside";
         continue;
       }
-      if (layers.waiting < policy.room!.queue) {
+      if (layers.waiting < policy.bulkhead!.queueSize) {
         layers.waiting++;
-        layers.triggered.room = true;
+        layers.triggered.bulkhead = true;
         pass.standing = "waits";
         enqueue(layers.queue, { place, id, queuedUs: nowUs });
         return "waits";
       }
-    } else if (gate === "breaker") {
-      observeOpenDuration(layers, policy.breaker!, nowUs);
-      pass.ticket = askBreaker(layers.breaker!, policy.breaker!, nowUs);
-      observeTrials(layers, policy.breaker!);
+    } else if (gate === "circuitBreaker") {
+      observeOpenDuration(layers, policy.circuitBreaker!, nowUs);
+      pass.ticket = askBreaker(layers.breaker!, policy.circuitBreaker!, nowUs);
+      observeTrials(layers, policy.circuitBreaker!);
       const { control, triggered } = layers;
       if (control !== undefined)
-        triggered["breaker.countsRefused"] ||=
+        triggered["circuitBreaker.compat.countShortCircuited"] ||=
           askBreaker(control.breaker, control.policy, nowUs) !== pass.ticket;
       if (pass.ticket !== 0) continue;
-    } else if (gate === "limit") {
-      if (passLimit(layers.limit!, policy.limit!, nowUs)) continue;
-    } else if (passThrottle(layers.throttle!, policy.throttle!, random, nowUs)) continue;
+    } else if (gate === "rateLimit") {
+      if (passLimit(layers.limit!, policy.rateLimit!, nowUs)) continue;
+    } else if (passThrottle(layers.throttle!, policy.adaptiveThrottling!, random, nowUs)) continue;
     layers.counts[gate]++;
-    return gate;
+    return REJECTIONS[gate];
   }
   return undefined;
 }
@@ -153,12 +166,12 @@ export function leave(
   nowUs: number,
 ): void {
   if (pass.ticket !== 0) {
-    const isOwn = result === "room" || result === "limit" || result === "throttle" || result === "breaker";
-    if (isOwn) layers.triggered["breaker.countsFull"] = true;
-    if (result === "unused" || (isOwn && !policy.breaker!.countsFull)) {
+    const isOwn = LOCAL_REJECTIONS.has(result);
+    if (isOwn) layers.triggered["circuitBreaker.compat.countLocalRejections"] = true;
+    if (result === "unused" || (isOwn && !policy.circuitBreaker!.countLocalRejections)) {
       returnTicket(layers.breaker!, pass.ticket);
       if (layers.control !== undefined) returnTicket(layers.control.breaker, pass.ticket);
-    } else reportResult(layers, policy.breaker!, pass.ticket, result === "ok", nowUs);
+    } else reportResult(layers, policy.circuitBreaker!, pass.ticket, result === "ok", nowUs);
     pass.ticket = 0;
   }
   if (pass.standing === "inside") layers.inside--;
@@ -178,50 +191,56 @@ function reportResult(
   const breaker = layers.breaker!;
   const { state, era } = breaker;
   const mayLeaveOpen = state === "open" && isDue(breaker, policy, nowUs);
-  if (mayLeaveOpen) triggered["breaker.whenAsked"] = true;
-  const keepsFailure = !isGood && (policy.since === "failure" || policy.keeps === "all");
-  if (ticket !== era && (state !== "open" || mayLeaveOpen || keepsFailure)) triggered["breaker.late"] = true;
+  if (mayLeaveOpen) triggered["circuitBreaker.compat.lazyHalfOpen"] = true;
+  const keepsFailure = !isGood && (policy.openTimerStart === "failure" || policy.retainOnClose === "all");
+  if (ticket !== era && (state !== "open" || mayLeaveOpen || keepsFailure))
+    triggered["circuitBreaker.compat.lateResults"] = true;
   // With any number of slots, no result leaves a window of time before its full length has passed.
   const slides =
-    policy.of === "calls"
+    policy.windowKind === "calls"
       ? breaker.last.length === policy.size
-      : nowUs - breaker.slots.bornUs >= Math.floor(policy.slots * policy.slotUs);
-  if (slides) triggered["breaker.slots"] = triggered["breaker.movedBy"] = true;
+      : nowUs - breaker.slots.bornUs >= Math.floor(policy.buckets * policy.bucketUs);
+  if (slides) triggered["circuitBreaker.buckets"] = triggered["circuitBreaker.compat.windowAdvance"] = true;
   // `of` also decides whether a number of failures must be consecutive, and whether `countsRefused` applies.
-  if (slides || !policy.isShare || policy.countsRefused) triggered["breaker.of"] = true;
+  if (slides || !policy.isRate || policy.countShortCircuited) triggered["circuitBreaker.window"] = true;
   observeOpenDuration(layers, policy, nowUs);
   // If every call fails, every percentage opens the breaker at the same call.
-  triggered["breaker.opens"] ||= isGood || !policy.isShare || policy.countsRefused;
+  triggered["circuitBreaker.failureRateThreshold"] ||= isGood || !policy.isRate || policy.countShortCircuited;
   tellBreaker(breaker, policy, ticket, isGood, nowUs);
   if (control !== undefined) tellBreaker(control.breaker, control.policy, ticket, isGood, nowUs);
-  triggered["breaker.atLeast"] ||= breaker.hadFewCalls;
+  triggered["circuitBreaker.minCalls"] ||= breaker.hadFewCalls;
   if (breaker.era === era) return;
   observeTrials(layers, policy);
   if (breaker.state === "open") {
-    triggered["breaker.atSuccess"] ||= isGood;
+    triggered["circuitBreaker.compat.evaluateOnSuccess"] ||= isGood;
     // With `triesFail`, the window is already empty.
-    triggered["breaker.reached"] ||= policy.triesFail > 0 || failureShare(breaker, policy) === policy.opens;
+    triggered["circuitBreaker.compat.inclusiveThreshold"] ||=
+      policy.halfOpenFailureThreshold > 0 || failureShare(breaker, policy) === policy.threshold;
   } else if (breaker.state === "closed") {
-    triggered["breaker.keeps"] = true;
-    triggered["breaker.goodCloses"] ||= state === "open";
+    triggered["circuitBreaker.compat.retainOnClose"] = true;
+    triggered["circuitBreaker.compat.closeOnLateSuccess"] ||= state === "open";
   }
 }
 
 function observeOpenDuration(
   { breaker, triggered }: Layers,
-  { openForUs }: BreakerPolicy,
+  { openDurationUs }: BreakerPolicy,
   nowUs: number,
 ): void {
   if (breaker!.state !== "open") return;
-  triggered["breaker.since"] ||=
-    isDue(breaker!, { openForUs, since: "opening" }, nowUs) !==
-    isDue(breaker!, { openForUs, since: "failure" }, nowUs);
+  triggered["circuitBreaker.compat.openTimerStart"] ||=
+    isDue(breaker!, { openDurationUs, openTimerStart: "opening" }, nowUs) !==
+    isDue(breaker!, { openDurationUs, openTimerStart: "failure" }, nowUs);
 }
 
-function observeTrials({ breaker, triggered }: Layers, { tries, triesFail, inherited }: BreakerPolicy): void {
+function observeTrials(
+  { breaker, triggered }: Layers,
+  { halfOpenCalls, halfOpenFailureThreshold, inherited }: BreakerPolicy,
+): void {
   // The first era is closed, and the second is open.
   if (breaker!.era <= 2) return;
-  triggered["breaker.triesFail"] = true;
+  triggered["circuitBreaker.halfOpenFailureThreshold"] = true;
   // Without `triesFail` the first result decides, so further trial calls must overlap with it.
-  triggered["breaker.tries"] ||= tries <= 1 || inherited.tries === 0 || triesFail > 0 || breaker!.tried > 1;
+  triggered["circuitBreaker.halfOpenCalls"] ||=
+    halfOpenCalls <= 1 || inherited.halfOpenCalls === 0 || halfOpenFailureThreshold > 0 || breaker!.tried > 1;
 }

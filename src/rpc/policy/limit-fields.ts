@@ -20,31 +20,42 @@ export const limitFields = z
     rate: callRate.describe(
       "requests per period; the period is the window of every algorithm except `bucket`",
     ),
-    by: z
+    algorithm: z
       .enum(LIMIT_RULES)
       .describe(
         "bucket: tokens that fill up evenly. window: a count that begins anew with the first request after its end. sliding: two counts, of which the older one fades. log: no span of that length has more. bucket unless given",
       ),
     burst: wholeNumber(1).describe("size of the bucket; default: the number in `rate`, at least 1"),
-    block: duration.describe(
+    blockDuration: duration.describe(
       "after a rejection, all requests are rejected for this duration. With `by: window`, a new window starts afterward, even if the old one has not ended",
     ),
   })
   .partial();
 
 /** Without a `rate` everything passes. */
-export function completeLimit({ rate, by, burst, block }: z.output<typeof limitFields>): LimitPolicy {
+export function completeLimit({
+  rate,
+  algorithm,
+  burst,
+  blockDuration,
+}: z.output<typeof limitFields>): LimitPolicy {
   const { calls, perUs } = rate ?? { calls: Infinity, perUs: 1 };
-  return { calls, perUs, by: by ?? "bucket", burst: burst ?? Math.max(1, calls), blockUs: block ?? 0 };
+  return {
+    calls,
+    perUs,
+    algorithm: algorithm ?? "token-bucket",
+    burst: burst ?? Math.max(1, calls),
+    blockDurationUs: blockDuration ?? 0,
+  };
 }
 
 /** What cannot be meant; undefined for a limit that lets some requests through. */
-export function problemOfLimit({ by, calls, perUs }: LimitPolicy): string | undefined {
+export function problemOfLimit({ algorithm, calls, perUs }: LimitPolicy): string | undefined {
   if (calls === Infinity) return "a limit needs its `rate`";
-  if (by === "bucket" || Number.isInteger(calls)) return undefined;
+  if (algorithm === "token-bucket" || Number.isInteger(calls)) return undefined;
   const factor = [2, 4, 5, 10, 100, 1000].find((one) => Number.isInteger(calls * one));
   const example = factor === undefined ? "7/5s" : `${calls * factor}/${formatDuration(perUs * factor)}`;
-  return `\`by: ${by}\` counts whole requests and cannot enforce ${calls} per ${formatDuration(perUs)}: use a whole number with a longer window, such as ${example}, or \`by: bucket\``;
+  return `\`algorithm: ${algorithm}\` counts whole requests and cannot enforce ${calls} per ${formatDuration(perUs)}: use a whole number with a longer window, such as ${example}, or \`algorithm: token-bucket\``;
 }
 
 /** A service's limit on the requests that it takes, for all together or for each tenant. */

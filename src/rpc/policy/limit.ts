@@ -1,6 +1,6 @@
 import { createFifo, dequeue, enqueue, fifoLength, type Fifo } from "../../base/index.ts";
 
-export const LIMIT_RULES = ["bucket", "window", "sliding", "log"] as const;
+export const LIMIT_RULES = ["token-bucket", "fixed-window", "sliding-window", "sliding-log"] as const;
 
 /** A rate limit, of a caller or of a service: `calls` in each `perUs`. */
 export interface LimitPolicy {
@@ -11,11 +11,11 @@ export interface LimitPolicy {
    * many may pass around that moment. `sliding`: the count of the last window beside that of this one, taken for spread evenly
    * (Cloudflare 2017, "How we built rate limiting capable of scaling to millions of domains"). `log`: no span of that length has more.
    */
-  readonly by: (typeof LIMIT_RULES)[number];
+  readonly algorithm: (typeof LIMIT_RULES)[number];
   /** Size of the bucket. */
   readonly burst: number;
   /** After a refusal everything is refused for so long, µs. */
-  readonly blockUs: number;
+  readonly blockDurationUs: number;
 }
 
 export interface Limit {
@@ -53,32 +53,32 @@ export function passLimit(limit: Limit, policy: LimitPolicy, nowUs: number): boo
   if (limit.blockedUntilUs > -Infinity) {
     limit.blockedUntilUs = -Infinity;
     // As in rate-limiter-flexible, a block replaces the rest of a fixed window.
-    if (policy.by === "window") limit.sinceUs = -Infinity;
+    if (policy.algorithm === "fixed-window") limit.sinceUs = -Infinity;
   }
   const passes = passBy(limit, policy, nowUs);
-  if (!passes && policy.blockUs > 0) {
-    limit.blockedUntilUs = nowUs + policy.blockUs;
+  if (!passes && policy.blockDurationUs > 0) {
+    limit.blockedUntilUs = nowUs + policy.blockDurationUs;
     limit.blocks++;
   }
   return passes;
 }
 
-function passBy(limit: Limit, { by, calls, perUs, burst }: LimitPolicy, nowUs: number): boolean {
-  if (by === "window") {
+function passBy(limit: Limit, { algorithm, calls, perUs, burst }: LimitPolicy, nowUs: number): boolean {
+  if (algorithm === "fixed-window") {
     if (nowUs - limit.sinceUs >= perUs) {
       limit.sinceUs = nowUs;
       limit.seen = 0;
     }
     return ++limit.seen <= calls;
   }
-  if (by === "sliding") {
+  if (algorithm === "sliding-window") {
     slideTo(limit, perUs, nowUs);
     // Requiring room for a whole request would sustain only `calls - 1` per window, because the previous window fades last.
     if (countedParts(limit, perUs, nowUs) >= calls * perUs) return false;
     limit.seen++;
     return true;
   }
-  if (by === "log") {
+  if (algorithm === "sliding-log") {
     const { log } = limit;
     while (fifoLength(log) > 0 && nowUs - log.items[log.head]! >= perUs) dequeue(log);
     if (fifoLength(log) >= calls) return false;
@@ -95,19 +95,25 @@ function passBy(limit: Limit, { by, calls, perUs, burst }: LimitPolicy, nowUs: n
 /** Returns the requests that have passed in excess of the sustained rate. The limit starts to reject when this exhausts its allowance. */
 export function borrowedRequests(
   limit: Limit,
-  { by, calls, perUs, burst }: LimitPolicy,
+  { algorithm, calls, perUs, burst }: LimitPolicy,
   nowUs: number,
 ): number {
-  if (by === "bucket") return Math.max(0, burst - (limit.parts + (nowUs - limit.filledUs) * calls) / perUs);
+  if (algorithm === "token-bucket")
+    return Math.max(0, burst - (limit.parts + (nowUs - limit.filledUs) * calls) / perUs);
   const { log } = limit;
   const [count, sinceUs] =
-    by === "log" ? [fifoLength(log), log.items[log.head] ?? nowUs] : [limit.seen, limit.sinceUs];
+    algorithm === "sliding-log"
+      ? [fifoLength(log), log.items[log.head] ?? nowUs]
+      : [limit.seen, limit.sinceUs];
   return Math.max(0, count - ((nowUs - sinceUs) * calls) / perUs);
 }
 
 /** Whether the current or the previous window has used up its allowance. A token bucket has no window. */
-export function isWindowFull({ log, seen, before }: Limit, { by, calls }: LimitPolicy): boolean {
-  return (by === "log" ? fifoLength(log) + 1 : seen + before) >= calls && by !== "bucket";
+export function isWindowFull({ log, seen, before }: Limit, { algorithm, calls }: LimitPolicy): boolean {
+  return (
+    (algorithm === "sliding-log" ? fifoLength(log) + 1 : seen + before) >= calls &&
+    algorithm !== "token-bucket"
+  );
 }
 
 /** After a refusal: the time until the next request would pass if none came before it, µs. */
@@ -116,10 +122,10 @@ export function retryAfterUs(limit: Limit, policy: LimitPolicy, nowUs: number): 
 }
 
 /** Returns the time at which the algorithm admits a request again, after it has rejected one. */
-function nextPassUs(limit: Limit, { by, calls, perUs, blockUs }: LimitPolicy): number {
-  if (by === "window") return blockUs > 0 ? limit.blockedUntilUs : limit.sinceUs + perUs;
-  if (by === "log") return limit.log.items[limit.log.head]! + perUs;
-  if (by === "bucket") return limit.filledUs + Math.ceil((perUs - limit.parts) / calls);
+function nextPassUs(limit: Limit, { algorithm, calls, perUs, blockDurationUs }: LimitPolicy): number {
+  if (algorithm === "fixed-window") return blockDurationUs > 0 ? limit.blockedUntilUs : limit.sinceUs + perUs;
+  if (algorithm === "sliding-log") return limit.log.items[limit.log.head]! + perUs;
+  if (algorithm === "token-bucket") return limit.filledUs + Math.ceil((perUs - limit.parts) / calls);
   const left = calls - limit.seen;
   return limit.sinceUs + perUs + 1 - (left === 0 ? 0 : Math.ceil((left * perUs) / limit.before));
 }

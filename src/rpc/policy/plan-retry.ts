@@ -9,43 +9,43 @@ import { obeyRetryAfter, retryWaitUs, type Failure, type RetryPolicy } from "./r
 /** The wait before a call is tried again, µs, paid for; -1 when it is not. */
 export function planRetry(
   { options }: Caller,
-  { retry, budget }: CallPolicy,
+  { retry, retryBudget }: CallPolicy,
   layers: Layers,
   call: GuardedCall,
   failure: Failure,
   retryAfterUs: number | undefined,
 ): number {
-  if (retry === undefined || !retry.on.includes(failure)) return -1;
+  if (retry === undefined || !retry.retryOn.includes(failure)) return -1;
   const { triggered } = layers;
-  if (call.rounds >= Math.min(2, retry.attempts)) triggered["retry.attempts"] = true;
-  if (call.rounds >= retry.attempts) return -1;
-  if (retry.onlySafe && !call.isReadOnly) {
-    triggered["retry.onlySafe"] = true;
+  if (call.rounds >= Math.min(2, retry.maxAttempts)) triggered["retry.maxAttempts"] = true;
+  if (call.rounds >= retry.maxAttempts) return -1;
+  if (retry.retryMethods === "safe" && !call.isReadOnly) {
+    triggered["retry.retryMethods"] = true;
     return -1;
   }
   const wasThrottled = failure === "throttled";
   const spread = drawFor(call.jitter, options.ordinal, call.id, 3 * call.rounds + 1);
   const extra = drawFor(call.jitter, options.ordinal, call.id, 3 * call.rounds + 2);
   const ownUs = retryWaitUs(retry, call.rounds, wasThrottled, call.waitedUs, spread, extra);
-  if (wasThrottled) triggered["retry.throttledWait"] = triggered["budget.throttled"] = true;
+  if (wasThrottled) triggered["retry.throttledBackoff"] = triggered["retryBudget.throttledRetryCost"] = true;
   if (retryAfterUs !== undefined) observeRetryAfter(layers, retry, ownUs, retryAfterUs);
   const waitUs = retryAfterUs === undefined ? ownUs : obeyRetryAfter(retry.retryAfter, ownUs, retryAfterUs);
-  if (waitUs >= 0 && budget !== undefined) {
+  if (waitUs >= 0 && retryBudget !== undefined) {
     // `retry` is also the default of `throttled`.
-    triggered["budget.retry"] ||= priceOf(budget, wasThrottled) === budget.retry;
-    if (!payRetry(layers.budget, budget, wasThrottled)) {
-      layers.counts.budget++;
-      triggered["budget.above"] ||= layers.budget.tokens >= priceOf(budget, wasThrottled);
+    triggered["retryBudget.retryCost"] ||= priceOf(retryBudget, wasThrottled) === retryBudget.retryCost;
+    if (!payRetry(layers.budget, retryBudget, wasThrottled)) {
+      layers.counts.retryBudget++;
+      triggered["retryBudget.threshold"] ||= layers.budget.tokens >= priceOf(retryBudget, wasThrottled);
       return -1;
     }
-    call.price = priceOf(budget, wasThrottled);
+    call.price = priceOf(retryBudget, wasThrottled);
   }
   const differs = (other: Partial<RetryPolicy>): boolean =>
     retryWaitUs({ ...retry, ...other }, call.rounds, wasThrottled, call.waitedUs, spread, extra) !== ownUs;
-  triggered["retry.upTo"] ||= differs({ upToUs: Infinity });
-  triggered["retry.capLast"] ||= retry.capLast && differs({ capLast: false });
-  triggered["retry.compounds"] ||= retry.compounds && differs({ compounds: false });
-  triggered["retry.factor"] ||= call.rounds > 1 || retry.jitter === "decorrelated";
+  triggered["retry.maxBackoff"] ||= differs({ maxBackoffUs: Infinity });
+  triggered["retry.capAfterJitter"] ||= retry.capAfterJitter && differs({ capAfterJitter: false });
+  triggered["retry.compoundJitter"] ||= retry.compoundJitter && differs({ compoundJitter: false });
+  triggered["retry.multiplier"] ||= call.rounds > 1 || retry.jitter === "decorrelated";
   if (waitUs < 0) return -1;
   layers.counts.retries++;
   call.waitedUs = ownUs;
@@ -61,9 +61,9 @@ function observeRetryAfter(
   ownUs: number,
   askedUs: number,
 ): void {
-  const { upToUs, overUs, beyond } = retryAfter;
+  const { maxUs, maxExtraUs, onExceeded } = retryAfter;
   triggered["retry.retryAfter"] = true;
-  triggered["retry.retryAfter.upTo"] ||= askedUs > upToUs && (askedUs > ownUs || beyond === "give-up");
-  triggered["retry.retryAfter.over"] ||= askedUs > ownUs + overUs;
-  triggered["retry.retryAfter.beyond"] ||= askedUs > Math.min(upToUs, ownUs + overUs);
+  triggered["retry.retryAfter.max"] ||= askedUs > maxUs && (askedUs > ownUs || onExceeded === "fail");
+  triggered["retry.retryAfter.maxExtra"] ||= askedUs > ownUs + maxExtraUs;
+  triggered["retry.retryAfter.onExceeded"] ||= askedUs > Math.min(maxUs, ownUs + maxExtraUs);
 }

@@ -9,36 +9,41 @@ export interface Preset extends Versioned {
 }
 
 const unlimited = Number.MAX_SAFE_INTEGER;
-const answers = ["error", "throttled", "refused"] as const;
-const all = [...answers, "timeout", "disconnected", "breaker", "limit", "room", "throttle"] as const;
+const answers = ["error", "throttled", "rejected"] as const;
+const all = [
+  ...answers,
+  "timeout",
+  "disconnected",
+  "circuit-open",
+  "client-rate-limited",
+  "bulkhead-full",
+  "client-throttled",
+] as const;
 
 const awsRetry = {
-  attempts: 3,
-  wait: "50ms",
-  throttledWait: "1s",
-  factor: 2,
-  upTo: "20s",
+  maxAttempts: 3,
+  initialBackoff: "50ms",
+  throttledBackoff: "1s",
+  multiplier: 2,
+  maxBackoff: "20s",
   jitter: "0%..100%",
-  on: [...answers, "timeout", "disconnected"],
-  retryAfter: { over: "5s", beyond: "wait" },
+  retryOn: [...answers, "timeout", "disconnected"],
+  retryAfter: { maxExtra: "5s", onExceeded: "clamp" },
 } satisfies Preset["policy"]["retry"];
 
-const awsBudget = { tokens: 500, retry: 14, throttled: 5, success: 1, refund: true };
+const awsBudget = { maxTokens: 500, retryCost: 14, throttledRetryCost: 5, successCredit: 1, refund: true };
 
 const cockatielBreaker = {
-  openFor: "10s",
-  whenAsked: true,
-  keeps: "try",
-  late: "counts",
-  countsFull: true,
-} satisfies Preset["policy"]["breaker"];
+  openDuration: "10s",
+  compat: { lazyHalfOpen: true, retainOnClose: "try", lateResults: "counts", countLocalRejections: true },
+} satisfies Preset["policy"]["circuitBreaker"];
 
 const cockatielRetry = {
-  attempts: unlimited,
-  wait: "128ms",
-  factor: 2,
-  upTo: "30s",
-  on: [...all],
+  maxAttempts: unlimited,
+  initialBackoff: "128ms",
+  multiplier: 2,
+  maxBackoff: "30s",
+  retryOn: [...all],
 } satisfies Preset["policy"]["retry"];
 
 const cockatielVersions = ["3.2.1", "4.0.0"];
@@ -51,28 +56,28 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
   "aws-sdk": {
     library: "AWS SDK for JavaScript v3 (@smithy/core)",
     versions: ["3.43.3", "3.43.2"],
-    policy: { retry: awsRetry, budget: awsBudget },
+    policy: { retry: awsRetry, retryBudget: awsBudget },
   },
   dynamodb: {
     library: "its DynamoDB client",
     versions: ["3.43.3", "3.43.2"],
-    policy: { retry: { ...awsRetry, attempts: 4, wait: "25ms" }, budget: awsBudget },
+    policy: { retry: { ...awsRetry, maxAttempts: 4, initialBackoff: "25ms" }, retryBudget: awsBudget },
   },
   grpc: {
     library: "@grpc/grpc-js with a retryPolicy and retryThrottling, as in its documentation",
     versions: ["1.14.7"],
     policy: {
-      cancels: true,
-      propagates: true,
+      propagateCancellation: true,
+      propagateDeadline: true,
       retry: {
-        attempts: 4,
-        wait: "100ms",
-        factor: 2,
-        upTo: "1s",
+        maxAttempts: 4,
+        initialBackoff: "100ms",
+        multiplier: 2,
+        maxBackoff: "1s",
         jitter: "80%..120%",
-        on: ["refused", "disconnected"],
+        retryOn: ["rejected", "disconnected"],
       },
-      budget: { tokens: 10, retry: 0, failure: 1, success: 0.1, above: "50%" },
+      retryBudget: { maxTokens: 10, retryCost: 0, failureCost: 1, successCredit: 0.1, threshold: "50%" },
     },
   },
   undici: {
@@ -80,14 +85,14 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
     versions: ["7.30.5", "8.14.1"],
     policy: {
       retry: {
-        attempts: 6,
-        wait: "500ms",
-        factor: 2,
-        upTo: "30s",
+        maxAttempts: 6,
+        initialBackoff: "500ms",
+        multiplier: 2,
+        maxBackoff: "30s",
         jitter: "100%",
-        on: [...answers, "disconnected"],
-        onlySafe: true,
-        retryAfter: { upTo: "30s", beyond: "wait" },
+        retryOn: [...answers, "disconnected"],
+        retryMethods: "safe",
+        retryAfter: { max: "30s", onExceeded: "clamp" },
       },
     },
   },
@@ -96,15 +101,15 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
     versions: ["14.6.6", "16.3.2"],
     policy: {
       retry: {
-        attempts: 3,
-        wait: "1s",
-        factor: 2,
-        upTo: "1h",
+        maxAttempts: 3,
+        initialBackoff: "1s",
+        multiplier: 2,
+        maxBackoff: "1h",
         jitter: "100%",
-        extra: "100ms",
-        on: [...answers, "timeout", "disconnected"],
-        onlySafe: true,
-        retryAfter: { beyond: "give-up" },
+        additiveJitter: "100ms",
+        retryOn: [...answers, "timeout", "disconnected"],
+        retryMethods: "safe",
+        retryAfter: { onExceeded: "fail" },
       },
     },
   },
@@ -114,13 +119,13 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
     policy: {
       timeout: "10s",
       retry: {
-        attempts: 3,
-        wait: "300ms",
-        factor: 2,
-        upTo: "1h",
+        maxAttempts: 3,
+        initialBackoff: "300ms",
+        multiplier: 2,
+        maxBackoff: "1h",
         jitter: "100%",
-        on: [...answers, "disconnected"],
-        onlySafe: true,
+        retryOn: [...answers, "disconnected"],
+        retryMethods: "safe",
       },
     },
   },
@@ -129,13 +134,13 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
     versions: ["4.5.0"],
     policy: {
       retry: {
-        attempts: 4,
-        wait: "200ms",
-        factor: 2,
-        upTo: "1h",
+        maxAttempts: 4,
+        initialBackoff: "200ms",
+        multiplier: 2,
+        maxBackoff: "1h",
         jitter: "100%..120%",
-        on: [...answers, "disconnected"],
-        onlySafe: true,
+        retryOn: [...answers, "disconnected"],
+        retryMethods: "safe",
       },
     },
   },
@@ -143,13 +148,30 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
     library: "p-retry",
     versions: ["7.1.1", "9.0.0"],
     policy: {
-      retry: { attempts: 11, wait: "1s", factor: 2, upTo: "1h", jitter: "100%", capLast: true, on: [...all] },
+      retry: {
+        maxAttempts: 11,
+        initialBackoff: "1s",
+        multiplier: 2,
+        maxBackoff: "1h",
+        jitter: "100%",
+        capAfterJitter: true,
+        retryOn: [...all],
+      },
     },
   },
   "exponential-backoff": {
     library: "exponential-backoff",
     versions: ["3.1.3"],
-    policy: { retry: { attempts: 10, wait: "100ms", factor: 2, upTo: "1h", jitter: "100%", on: [...all] } },
+    policy: {
+      retry: {
+        maxAttempts: 10,
+        initialBackoff: "100ms",
+        multiplier: 2,
+        maxBackoff: "1h",
+        jitter: "100%",
+        retryOn: [...all],
+      },
+    },
   },
   "cockatiel-retry": {
     library: "cockatiel's ExponentialBackoff with full jitter",
@@ -159,18 +181,27 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
   "cockatiel-consecutive": {
     library: "cockatiel's ConsecutiveBreaker, of 5 failures",
     versions: cockatielVersions,
-    policy: { breaker: { ...cockatielBreaker, opens: 5 } },
+    policy: { circuitBreaker: { ...cockatielBreaker, consecutiveFailures: 5 } },
   },
   "cockatiel-count": {
     library: "cockatiel's CountBreaker, half of 100 calls",
     versions: cockatielVersions,
-    policy: { breaker: { ...cockatielBreaker, opens: "50%", of: 100, atLeast: 100 } },
+    policy: {
+      circuitBreaker: { ...cockatielBreaker, failureRateThreshold: "50%", window: 100, minCalls: 100 },
+    },
   },
   "cockatiel-sampling": {
     library: "cockatiel's SamplingBreaker, half of the calls in 10 s",
     versions: cockatielVersions,
     policy: {
-      breaker: { ...cockatielBreaker, opens: "50%", of: "10s", slots: 10, movedBy: "calls", atLeast: 100 },
+      circuitBreaker: {
+        ...cockatielBreaker,
+        failureRateThreshold: "50%",
+        window: "10s",
+        buckets: 10,
+        minCalls: 100,
+        compat: { ...cockatielBreaker.compat, windowAdvance: "calls" },
+      },
     },
   },
   opossum: {
@@ -178,15 +209,13 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
     versions: ["9.0.0", "10.0.0"],
     policy: {
       timeout: "10s",
-      breaker: {
-        opens: "50%",
-        of: "10s",
-        slots: 10,
-        atLeast: 0,
-        countsRefused: true,
-        countsFull: true,
-        openFor: "30s",
-        keeps: "all",
+      circuitBreaker: {
+        failureRateThreshold: "50%",
+        window: "10s",
+        buckets: 10,
+        minCalls: 0,
+        openDuration: "30s",
+        compat: { countShortCircuited: true, countLocalRejections: true, retainOnClose: "all" },
       },
     },
   },
@@ -195,15 +224,14 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
     versions: ["3.1.0"],
     policy: {
       timeout: "15s",
-      breaker: {
-        opens: "50%",
-        of: "1min",
-        slots: 60,
-        atLeast: 101,
-        atSuccess: true,
-        openFor: "30s",
-        tries: 0,
-        late: "good-counts",
+      circuitBreaker: {
+        failureRateThreshold: "50%",
+        window: "1min",
+        buckets: 60,
+        minCalls: 101,
+        openDuration: "30s",
+        halfOpenCalls: 0,
+        compat: { evaluateOnSuccess: true, lateResults: "good-counts" },
       },
     },
   },
@@ -212,21 +240,25 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
     versions: ["3.5.0"],
     policy: {
       timeout: "2s",
-      breaker: { opens: 5, openFor: ["15s", "30s"], since: "failure", whenAsked: true, goodCloses: true },
+      circuitBreaker: {
+        consecutiveFailures: 5,
+        openDuration: ["15s", "30s"],
+        compat: { openTimerStart: "failure", lazyHalfOpen: true, closeOnLateSuccess: true },
+      },
     },
   },
   mollitia: {
     library: "mollitia's SlidingCountBreaker",
     versions: ["0.1.1"],
     policy: {
-      breaker: {
-        opens: "50%",
-        reached: true,
-        of: 10,
-        atLeast: 10,
-        openFor: "1min",
-        tries: 2,
-        triesFail: "50%",
+      circuitBreaker: {
+        failureRateThreshold: "50%",
+        window: 10,
+        minCalls: 10,
+        openDuration: "1min",
+        halfOpenCalls: 2,
+        halfOpenFailureThreshold: "50%",
+        compat: { inclusiveThreshold: true },
       },
     },
   },
@@ -235,19 +267,19 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
     versions: ["2.2.4"],
     policy: {
       retry: {
-        attempts: 6,
-        wait: "300ms",
-        factor: 2,
-        upTo: "30s",
+        maxAttempts: 6,
+        initialBackoff: "300ms",
+        multiplier: 2,
+        maxBackoff: "30s",
         jitter: "80%..120%",
-        compounds: true,
-        on: [...answers, "timeout", "disconnected"],
+        compoundJitter: true,
+        retryOn: [...answers, "timeout", "disconnected"],
       },
     },
   },
   "rate-limiter-flexible": {
     library: "rate-limiter-flexible",
     versions: ["11.6.2"],
-    policy: { limit: { by: "window" } },
+    policy: { rateLimit: { algorithm: "fixed-window" } },
   },
 };

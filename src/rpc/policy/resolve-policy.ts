@@ -24,38 +24,43 @@ type Written<K extends keyof WrittenPolicy> = NonNullable<WrittenPolicy[K]>;
 export function completePolicy(written: WrittenPolicy, preset: WrittenPolicy = {}): CallPolicy {
   const {
     timeout,
-    grows,
+    timeoutMultipliers,
     deadline,
-    cancels,
-    propagates,
+    propagateCancellation,
+    propagateDeadline,
     retry,
-    budget,
-    hedge,
-    throttle,
-    breaker,
-    limit,
-    room,
+    retryBudget,
+    hedging,
+    adaptiveThrottling,
+    circuitBreaker,
+    rateLimit,
+    bulkhead,
   } = written;
   const order = orderOf(written.order ?? []);
-  const asked = { throttle, breaker, limit: limit?.rate, room: room?.calls };
+  const asked = {
+    adaptiveThrottling,
+    circuitBreaker,
+    rateLimit: rateLimit?.rate,
+    bulkhead: bulkhead?.maxConcurrent,
+  };
   const gates = order.filter((layer): layer is Gate => asked[layer as Gate] !== undefined);
   const isOutside = (gate: Gate): boolean => order.indexOf(gate) < order.indexOf("retry");
   return {
     timeoutUs: timeout ?? Infinity,
-    grows: grows ?? [1],
+    timeoutMultipliers: timeoutMultipliers ?? [1],
     deadlineUs: deadline ?? Infinity,
-    cancels: cancels ?? false,
-    propagates: propagates ?? false,
+    propagateCancellation: propagateCancellation ?? false,
+    propagateDeadline: propagateDeadline ?? false,
     retry: retry && completeRetry(retry),
-    budget: budget && completeBudget(budget),
-    hedge: hedge && completeHedge(hedge),
-    throttle: throttle && completeThrottle(throttle),
-    breaker: breaker && completeBreaker(breaker, preset.breaker),
-    limit: limit && completeLimit(limit),
-    room: room && completeRoom(room),
+    retryBudget: retryBudget && completeBudget(retryBudget),
+    hedging: hedging && completeHedge(hedging),
+    adaptiveThrottling: adaptiveThrottling && completeThrottle(adaptiveThrottling),
+    circuitBreaker: circuitBreaker && completeBreaker(circuitBreaker, preset.circuitBreaker),
+    rateLimit: rateLimit && completeLimit(rateLimit),
+    bulkhead: bulkhead && completeRoom(bulkhead),
     outside: gates.filter(isOutside),
     inside: gates.filter((gate) => !isOutside(gate)),
-    timesQueue: order.indexOf("timeout") < order.indexOf("room"),
+    timesQueue: order.indexOf("timeout") < order.indexOf("bulkhead"),
   };
 }
 
@@ -72,90 +77,93 @@ function orderOf(named: readonly Layer[]): readonly Layer[] {
 }
 
 function completeRetry(written: Written<"retry">): RetryPolicy {
-  const waitUs = written.wait ?? 50_000;
-  const { jitter = [0, 1], factor = jitter === "decorrelated" ? 3 : 2, retryAfter } = written;
+  const initialBackoffUs = written.initialBackoff ?? 50_000;
+  const { jitter = [0, 1], multiplier = jitter === "decorrelated" ? 3 : 2, retryAfter } = written;
   return {
-    attempts: written.attempts ?? 3,
-    waitUs,
-    throttledWaitUs: written.throttledWait ?? waitUs,
-    factor: factor === "linear" ? 0 : factor,
-    upToUs: written.upTo ?? 20_000_000,
+    maxAttempts: written.maxAttempts ?? 3,
+    initialBackoffUs,
+    throttledBackoffUs: written.throttledBackoff ?? initialBackoffUs,
+    multiplier: multiplier === "linear" ? 0 : multiplier,
+    maxBackoffUs: written.maxBackoff ?? 20_000_000,
     jitter,
-    extraUs: written.extra ?? 0,
-    capLast: written.capLast ?? false,
-    compounds: written.compounds ?? false,
-    on: written.on ?? ["error", "throttled", "refused", "timeout", "disconnected"],
-    onlySafe: written.onlySafe ?? false,
+    additiveJitterUs: written.additiveJitter ?? 0,
+    capAfterJitter: written.capAfterJitter ?? false,
+    compoundJitter: written.compoundJitter ?? false,
+    retryOn: written.retryOn ?? ["error", "throttled", "rejected", "timeout", "disconnected"],
+    retryMethods: written.retryMethods ?? "all",
     retryAfter: {
-      upToUs: retryAfter?.upTo ?? Infinity,
-      overUs: retryAfter?.over ?? Infinity,
-      beyond: retryAfter?.beyond ?? "wait",
+      maxUs: retryAfter?.max ?? Infinity,
+      maxExtraUs: retryAfter?.maxExtra ?? Infinity,
+      onExceeded: retryAfter?.onExceeded ?? "clamp",
     },
   };
 }
 
-function completeBudget(written: Written<"budget">): BudgetPolicy {
-  const retry = written.retry ?? 5;
+function completeBudget(written: Written<"retryBudget">): BudgetPolicy {
+  const retryCost = written.retryCost ?? 5;
   return {
-    tokens: written.tokens ?? 500,
-    retry,
-    throttled: written.throttled ?? retry,
-    failure: written.failure ?? 0,
-    success: written.success ?? 1,
+    maxTokens: written.maxTokens ?? 500,
+    retryCost,
+    throttledRetryCost: written.throttledRetryCost ?? retryCost,
+    failureCost: written.failureCost ?? 0,
+    successCredit: written.successCredit ?? 1,
     refund: written.refund ?? false,
-    above: written.above ?? 0,
+    threshold: written.threshold ?? 0,
   };
 }
 
-const completeHedge = ({ after, attempts, atFailure }: Written<"hedge">): HedgePolicy => ({
-  afterUs: after ?? 50_000,
-  attempts: attempts ?? 2,
-  atFailure: atFailure ?? true,
+const completeHedge = ({ delay, maxAttempts, onFailure }: Written<"hedging">): HedgePolicy => ({
+  delayUs: delay ?? 50_000,
+  maxAttempts: maxAttempts ?? 2,
+  onFailure: onFailure ?? true,
 });
 
 /** Twelve slots: the window of two minutes forgets ten seconds at a time. */
-const completeThrottle = ({ factor, of }: Written<"throttle">): ThrottlePolicy => ({
-  factor: factor ?? 2,
-  slots: 12,
-  slotUs: (of ?? 120_000_000) / 12,
-  movedBy: "clock",
+const completeThrottle = ({ multiplier, window: of }: Written<"adaptiveThrottling">): ThrottlePolicy => ({
+  multiplier: multiplier ?? 2,
+  buckets: 12,
+  bucketUs: (of ?? 120_000_000) / 12,
+  windowAdvance: "clock",
 });
 
-function completeBreaker(written: Written<"breaker">, preset: WrittenPolicy["breaker"]): BreakerPolicy {
-  const inherited = { atLeast: preset?.atLeast ?? 10, tries: preset?.tries ?? 1 };
-  const { opens, isShare } = written.opens ?? { opens: 0.5, isShare: true };
-  const { of, slots = 10, openFor = 30_000_000 } = written;
+function completeBreaker(
+  written: Written<"circuitBreaker">,
+  preset: WrittenPolicy["circuitBreaker"],
+): BreakerPolicy {
+  const inherited = { minCalls: preset?.minCalls ?? 10, halfOpenCalls: preset?.halfOpenCalls ?? 1 };
+  const { threshold = 0.5, isRate = true } = written;
+  const { window: of, buckets = 10, openDuration = 30_000_000 } = written;
   const size = of !== undefined && "calls" in of ? of.calls : 0;
   const timeUs = of !== undefined && "us" in of ? of.us : 10_000_000;
   return {
-    of: size > 0 ? "calls" : of === undefined && !isShare ? "row" : "time",
+    windowKind: size > 0 ? "calls" : of === undefined && !isRate ? "row" : "time",
     size,
-    slots,
-    slotUs: timeUs / slots,
-    movedBy: written.movedBy ?? "clock",
-    opens,
-    isShare,
-    reached: written.reached ?? false,
-    atLeast: isShare ? (written.atLeast ?? inherited.atLeast) : 0,
-    atSuccess: written.atSuccess ?? false,
-    countsRefused: written.countsRefused ?? false,
-    countsFull: written.countsFull ?? false,
-    openForUs: typeof openFor === "number" ? [openFor] : openFor,
-    since: written.since ?? "opening",
-    tries: written.tries ?? inherited.tries,
-    triesFail: written.triesFail ?? 0,
-    whenAsked: written.whenAsked ?? false,
-    keeps: written.keeps ?? "nothing",
-    late: written.late ?? "decides",
-    goodCloses: written.goodCloses ?? false,
+    buckets,
+    bucketUs: timeUs / buckets,
+    windowAdvance: written.windowAdvance ?? "clock",
+    threshold,
+    isRate,
+    inclusiveThreshold: written.inclusiveThreshold ?? false,
+    minCalls: isRate ? (written.minCalls ?? inherited.minCalls) : 0,
+    evaluateOnSuccess: written.evaluateOnSuccess ?? false,
+    countShortCircuited: written.countShortCircuited ?? false,
+    countLocalRejections: written.countLocalRejections ?? false,
+    openDurationUs: typeof openDuration === "number" ? [openDuration] : openDuration,
+    openTimerStart: written.openTimerStart ?? "opening",
+    halfOpenCalls: written.halfOpenCalls ?? inherited.halfOpenCalls,
+    halfOpenFailureThreshold: written.halfOpenFailureThreshold ?? 0,
+    lazyHalfOpen: written.lazyHalfOpen ?? false,
+    retainOnClose: written.retainOnClose ?? "nothing",
+    lateResults: written.lateResults ?? "decides",
+    closeOnLateSuccess: written.closeOnLateSuccess ?? false,
     inherited,
   };
 }
 
-const completeRoom = ({ calls, queue, wait }: Written<"room">): RoomPolicy => ({
-  calls: calls ?? Infinity,
-  queue: queue ?? 0,
-  waitUs: wait ?? Infinity,
+const completeRoom = ({ maxConcurrent, queueSize, queueTimeout }: Written<"bulkhead">): RoomPolicy => ({
+  maxConcurrent: maxConcurrent ?? Infinity,
+  queueSize: queueSize ?? 0,
+  queueTimeoutUs: queueTimeout ?? Infinity,
 });
 
 /** Something in a policy that cannot be meant. */
@@ -166,7 +174,8 @@ export interface Contradiction {
 
 /** What would never happen or never help, as far as the document itself says it: presets may hold what others override. */
 export function contradictionsOf(own: WrittenPolicy, all: WrittenPolicy): Contradiction[] {
-  const { retry, budget, breaker, hedge, limit, room, deadlineUs, timeoutUs } = completePolicy(all);
+  const { retry, retryBudget, circuitBreaker, hedging, rateLimit, bulkhead, deadlineUs, timeoutUs } =
+    completePolicy(all);
   const found: Contradiction[] = [];
   const refuse = (isWrong: boolean, path: readonly string[], problem: string): void => {
     if (isWrong) found.push({ path, problem });
@@ -177,54 +186,60 @@ export function contradictionsOf(own: WrittenPolicy, all: WrittenPolicy): Contra
     `no attempt can time out: the deadline of ${formatDuration(deadlineUs)} is before the time-out of ${formatDuration(timeoutUs)}`,
   );
   refuse(
-    own.budget !== undefined && retry === undefined,
-    ["budget"],
+    own.retryBudget !== undefined && retry === undefined,
+    ["retryBudget"],
     "a budget pays for retries, and this policy has none: it needs `retry`",
   );
   refuse(
-    own.retry?.jitter === "decorrelated" && retry?.factor === 0,
-    ["retry", "factor"],
+    own.retry?.jitter === "decorrelated" && retry?.multiplier === 0,
+    ["retry", "multiplier"],
     "decorrelated jitter multiplies the last wait: it needs a factor that is a number",
   );
   refuse(
-    retry?.compounds === true && retry.factor === 0,
-    ["retry", "factor"],
-    "`compounds` multiplies the previous wait, so `factor` must be a number",
+    retry?.compoundJitter === true && retry.multiplier === 0,
+    ["retry", "multiplier"],
+    "`compoundJitter` multiplies the previous wait, so `multiplier` must be a number",
   );
   refuse(
-    budget?.above === 1,
-    ["budget", "above"],
+    retryBudget?.threshold === 1,
+    ["retryBudget", "threshold"],
     "the retry budget never allows a retry: it cannot hold more than 100% of its tokens",
   );
   refuse(
-    budget !== undefined && budget.retry > budget.tokens,
-    ["budget"],
-    `the retry budget never allows a retry: a retry costs ${budget?.retry}, and there are ${budget?.tokens} tokens at most`,
+    retryBudget !== undefined && retryBudget.retryCost > retryBudget.maxTokens,
+    ["retryBudget"],
+    `the retry budget never allows a retry: a retry costs ${retryBudget?.retryCost}, and there are ${retryBudget?.maxTokens} tokens at most`,
   );
   refuse(
-    breaker?.of === "calls" && breaker.atLeast > breaker.size,
-    ["breaker"],
-    `this breaker never opens: it needs ${breaker?.atLeast} calls (\`atLeast\`), and looks at the last ${breaker?.size}`,
+    circuitBreaker?.windowKind === "calls" && circuitBreaker.minCalls > circuitBreaker.size,
+    ["circuitBreaker"],
+    `this breaker never opens: it needs ${circuitBreaker?.minCalls} calls (\`minCalls\`), and looks at the last ${circuitBreaker?.size}`,
   );
   refuse(
-    breaker?.of === "calls" && !breaker.isShare && breaker.opens > breaker.size,
-    ["breaker"],
-    `this breaker never opens: it needs ${breaker?.opens} failures among the last ${breaker?.size} calls`,
+    circuitBreaker?.windowKind === "calls" &&
+      !circuitBreaker.isRate &&
+      circuitBreaker.threshold > circuitBreaker.size,
+    ["circuitBreaker"],
+    `this breaker never opens: it needs ${circuitBreaker?.threshold} failures among the last ${circuitBreaker?.size} calls`,
   );
   refuse(
-    breaker?.isShare === true && breaker.opens === 1 && !breaker.reached,
-    ["breaker"],
+    circuitBreaker?.isRate === true && circuitBreaker.threshold === 1 && !circuitBreaker.inclusiveThreshold,
+    ["circuitBreaker"],
     "this breaker never opens: more than 100% of the calls cannot fail",
   );
   refuse(
-    hedge !== undefined && hedge.afterUs >= deadlineUs,
-    ["hedge"],
+    hedging !== undefined && hedging.delayUs >= deadlineUs,
+    ["hedging"],
     `the hedging delay never elapses: the deadline of ${formatDuration(deadlineUs)} comes first`,
   );
-  const unlimited = limit && problemOfLimit(limit);
-  refuse(unlimited !== undefined, ["limit"], unlimited ?? "");
-  refuse(own.room !== undefined && room?.calls === Infinity, ["room"], "a bulkhead needs its `calls`");
-  return [...found, ...orderProblems(own.order, hedge !== undefined)];
+  const unlimited = rateLimit && problemOfLimit(rateLimit);
+  refuse(unlimited !== undefined, ["rateLimit"], unlimited ?? "");
+  refuse(
+    own.bulkhead !== undefined && bulkhead?.maxConcurrent === Infinity,
+    ["bulkhead"],
+    "a bulkhead needs its `maxConcurrent`",
+  );
+  return [...found, ...orderProblems(own.order, hedging !== undefined)];
 }
 
 function orderProblems(named: readonly Layer[] | undefined, hasHedges: boolean): Contradiction[] {
@@ -236,7 +251,7 @@ function orderProblems(named: readonly Layer[] | undefined, hasHedges: boolean):
       ? `"${twice}" stands twice in the order`
       : order[0] !== "deadline"
         ? "the deadline is for the whole call: it comes first"
-        : hasHedges && order.indexOf("hedge") !== order.indexOf("retry") + 1
+        : hasHedges && order.indexOf("hedging") !== order.indexOf("retry") + 1
           ? "hedges stand directly within retries"
           : order.indexOf("timeout") < order.indexOf("retry")
             ? "the time-out is for one attempt, within retries; for all of them use `deadline`"

@@ -3,23 +3,23 @@ import { ln } from "../../base/index.ts";
 /** A schedule of retries: which failures are tried again, how often, and after what wait. */
 export interface RetryPolicy {
   /** The first one included. */
-  readonly attempts: number;
-  readonly waitUs: number;
+  readonly maxAttempts: number;
+  readonly initialBackoffUs: number;
   /** In place of `waitUs` after a server said `throttled`. */
-  readonly throttledWaitUs: number;
+  readonly throttledBackoffUs: number;
   /** Each wait is so many times as long as the one before; 0: the n-th is n times the first. */
-  readonly factor: number;
-  readonly upToUs: number;
+  readonly multiplier: number;
+  readonly maxBackoffUs: number;
   readonly jitter: Jitter;
   /** A time drawn from 0 to this is added. */
-  readonly extraUs: number;
+  readonly additiveJitterUs: number;
   /** `upToUs` holds after the jitter, not before. */
-  readonly capLast: boolean;
+  readonly capAfterJitter: boolean;
   /** Each wait grows from the last one as it was drawn. */
-  readonly compounds: boolean;
-  readonly on: readonly Failure[];
+  readonly compoundJitter: boolean;
+  readonly retryOn: readonly Failure[];
   /** Whether only read-only requests are retried. */
-  readonly onlySafe: boolean;
+  readonly retryMethods: "all" | "safe";
   readonly retryAfter: RetryAfterPolicy;
 }
 
@@ -33,11 +33,11 @@ export type Jitter = readonly [number, number] | "exponential" | "decorrelated";
 /** Obedience to a server that says when to ask again. */
 export interface RetryAfterPolicy {
   /** The longest time that is obeyed, µs; 0: none. */
-  readonly upToUs: number;
+  readonly maxUs: number;
   /** At most so much longer than the caller's own wait, µs. */
-  readonly overUs: number;
+  readonly maxExtraUs: number;
   /** Beyond that: the longest wait allowed, or no retry. */
-  readonly beyond: "wait" | "give-up";
+  readonly onExceeded: "clamp" | "fail";
 }
 
 /**
@@ -47,13 +47,13 @@ export interface RetryAfterPolicy {
 export const FAILURES = [
   "error",
   "throttled",
-  "refused",
+  "rejected",
   "timeout",
   "disconnected",
-  "breaker",
-  "limit",
-  "room",
-  "throttle",
+  "circuit-open",
+  "client-rate-limited",
+  "bulkhead-full",
+  "client-throttled",
 ] as const;
 export type Failure = (typeof FAILURES)[number];
 
@@ -69,17 +69,21 @@ export function retryWaitUs(
   spread: number,
   extra: number,
 ): number {
-  const { factor, upToUs, jitter, extraUs, capLast, compounds } = policy;
-  const firstUs = wasThrottled ? policy.throttledWaitUs : policy.waitUs;
+  const { multiplier, maxBackoffUs, jitter, additiveJitterUs, capAfterJitter, compoundJitter } = policy;
+  const firstUs = wasThrottled ? policy.throttledBackoffUs : policy.initialBackoffUs;
   if (jitter === "decorrelated") {
-    const mostUs = factor * (retry === 1 ? firstUs : beforeUs);
-    return Math.min(firstUs + spread * Math.max(0, mostUs - firstUs), upToUs) + extra * extraUs;
+    const mostUs = multiplier * (retry === 1 ? firstUs : beforeUs);
+    return (
+      Math.min(firstUs + spread * Math.max(0, mostUs - firstUs), maxBackoffUs) + extra * additiveJitterUs
+    );
   }
   const share = jitter === "exponential" ? -ln(1 - spread) : jitter[0] + spread * (jitter[1] - jitter[0]);
-  if (compounds) return Math.min((retry === 1 ? firstUs : beforeUs * factor) * share, upToUs);
-  const grownUs = factor === 0 ? firstUs * retry : grow(firstUs, factor, retry - 1, upToUs);
-  const waitUs = capLast ? Math.min(grownUs * share, upToUs) : Math.min(grownUs, upToUs) * share;
-  return waitUs + extra * extraUs;
+  if (compoundJitter) return Math.min((retry === 1 ? firstUs : beforeUs * multiplier) * share, maxBackoffUs);
+  const grownUs = multiplier === 0 ? firstUs * retry : grow(firstUs, multiplier, retry - 1, maxBackoffUs);
+  const waitUs = capAfterJitter
+    ? Math.min(grownUs * share, maxBackoffUs)
+    : Math.min(grownUs, maxBackoffUs) * share;
+  return waitUs + extra * additiveJitterUs;
 }
 
 /** `us` times `factor` to the power `times`, as far as it matters. */
@@ -95,11 +99,11 @@ function grow(us: number, factor: number, times: number, upToUs: number): number
 
 /** The wait after a server said when to ask again, µs; -1: the caller gives up. */
 export function obeyRetryAfter(
-  { upToUs, overUs, beyond }: RetryAfterPolicy,
+  { maxUs, maxExtraUs, onExceeded }: RetryAfterPolicy,
   ownUs: number,
   askedUs: number,
 ): number {
-  const mostUs = Math.min(upToUs, ownUs + overUs);
-  if (askedUs > mostUs && beyond === "give-up") return -1;
+  const mostUs = Math.min(maxUs, ownUs + maxExtraUs);
+  if (askedUs > mostUs && onExceeded === "fail") return -1;
   return Math.max(ownUs, Math.min(askedUs, mostUs));
 }

@@ -6,12 +6,12 @@ import type { CallPolicy } from "./call-policy.ts";
 
 /** The key `policy` of whatever calls: presets and defaults are filled in. */
 export const callPolicy = writtenPolicy.transform((own, context): CallPolicy => {
-  const names = own.like === undefined ? [] : [own.like].flat();
+  const names = own.preset === undefined ? [] : [own.preset].flat();
   const presets = names.map((name) => findPreset(PRESETS, name));
   presets.forEach((preset, index) => {
     if ("policy" in preset) return;
     const { problem, found, accepted } = preset;
-    const path = Array.isArray(own.like) ? ["like", index] : ["like"];
+    const path = Array.isArray(own.preset) ? ["preset", index] : ["preset"];
     context.addIssue({
       code: "custom",
       message: problem,

@@ -31,7 +31,7 @@ export function sendAttempt(
   if (tenant !== undefined) request.tenant = tenant;
   if (priority !== undefined) request.priority = priority;
   if (call.origin?.isResent) request.isResent = true;
-  if (policy.propagates) {
+  if (policy.propagateDeadline) {
     const leftUs = Math.min(attempt.dueUs, call.untilUs) - route.ctx.monotonicTime();
     if (leftUs < Infinity) {
       request.deadlineUs = Math.max(0, leftUs);
@@ -43,8 +43,11 @@ export function sendAttempt(
 }
 
 /** Returns the timeout of the attempts in a call's current round, µs. */
-export function attemptTimeoutUs({ timeoutUs, grows }: CallPolicy, { rounds }: GuardedCall): number {
-  return timeoutUs * grows[Math.min(rounds, grows.length) - 1]!;
+export function attemptTimeoutUs(
+  { timeoutUs, timeoutMultipliers }: CallPolicy,
+  { rounds }: GuardedCall,
+): number {
+  return timeoutUs * timeoutMultipliers[Math.min(rounds, timeoutMultipliers.length) - 1]!;
 }
 
 /** Tells the server of an attempt that nobody waits for it any more, if the policy says so and the server listens. */
@@ -56,8 +59,8 @@ export function cancel(
   route: Route,
 ): void {
   const { policy, canCancel } = caller.options;
-  if (!policy!.cancels || canCancel !== true || attempt.number === 0) return;
-  caller.layers!.triggered.cancels = true;
+  if (!policy!.propagateCancellation || canCancel !== true || attempt.number === 0) return;
+  caller.layers!.triggered.propagateCancellation = true;
   const session = sessionOf(caller, place, route);
   route.ctx.send<Cancel>(attempt.node, { kind: "Cancel", session, id: call.id, attempt: attempt.number });
 }

@@ -7,7 +7,7 @@ import { addTo, turnTo, type TimeSlots, type Window } from "./time-slots.ts";
  */
 export interface ThrottlePolicy extends Window {
   /** K: requests for each accepted one before any is refused here. */
-  readonly factor: number;
+  readonly multiplier: number;
 }
 
 /** True when a request may be sent; 0 ≤ random < 1. A local rejection counts as a request that was not accepted. */
@@ -19,7 +19,7 @@ export function passThrottle(
 ): boolean {
   turnTo(counts, policy, nowUs);
   const { sumAll: requests, sumMarked: accepts } = counts;
-  const refused = (requests - policy.factor * accepts) / (requests + 1);
+  const refused = (requests - policy.multiplier * accepts) / (requests + 1);
   if (random < refused) addTo(counts, 1, 0);
   return random >= refused;
 }

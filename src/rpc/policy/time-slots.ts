@@ -18,29 +18,29 @@ export interface TimeSlots {
 
 /** Length of the window: `slots` of `slotUs` each. */
 export interface Window {
-  readonly slots: number;
-  readonly slotUs: number;
+  readonly buckets: number;
+  readonly bucketUs: number;
   /** `clock`: slots end by themselves. `calls`: the next call ends one slot at most, so that an idle window forgets nothing. */
-  readonly movedBy: "clock" | "calls";
+  readonly windowAdvance: "clock" | "calls";
 }
 
-export function createTimeSlots({ slots }: Window, nowUs: number): TimeSlots {
-  const all = Array.from({ length: slots }, () => 0);
+export function createTimeSlots({ buckets }: Window, nowUs: number): TimeSlots {
+  const all = Array.from({ length: buckets }, () => 0);
   return { all, marked: all.slice(), at: 0, sumAll: 0, sumMarked: 0, turnedAt: -1, bornUs: nowUs };
 }
 
 /** Forgets what is older than the window. */
-export function turnTo(counts: TimeSlots, { slots, slotUs, movedBy }: Window, nowUs: number): void {
+export function turnTo(counts: TimeSlots, { buckets, bucketUs, windowAdvance }: Window, nowUs: number): void {
   const ageUs = nowUs - counts.bornUs;
-  if (movedBy === "calls") {
-    if (counts.turnedAt >= 0 && ageUs - counts.turnedAt < slotUs) return;
+  if (windowAdvance === "calls") {
+    if (counts.turnedAt >= 0 && ageUs - counts.turnedAt < bucketUs) return;
     counts.turnedAt = ageUs;
-    useNextSlot(counts, slots);
+    useNextSlot(counts, buckets);
     return;
   }
-  const tick = Math.floor(ageUs / slotUs);
-  for (let left = Math.min(tick - Math.max(0, counts.turnedAt), slots); left > 0; left--)
-    useNextSlot(counts, slots);
+  const tick = Math.floor(ageUs / bucketUs);
+  for (let left = Math.min(tick - Math.max(0, counts.turnedAt), buckets); left > 0; left--)
+    useNextSlot(counts, buckets);
   counts.turnedAt = tick;
 }
 

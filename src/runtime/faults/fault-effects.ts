@@ -80,7 +80,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
       const { factor, addUs } = fault;
       return putNodesOut(cluster, fault.nodes, { id, kind: "slow-disk", factor, addUs });
     }
-    case "disk-lose":
+    case "disk-lose-writes":
       return putNodesOut(cluster, fault.nodes, { id, kind: "lie" });
     case "slow-node":
       return putNodesOut(cluster, fault.nodes, {
@@ -97,7 +97,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
         id,
         kind: "load",
         perUs: fault.perUs / clients.length,
-        overUs: fault.overUs,
+        rampUs: fault.rampUs,
         sinceUs: cluster.nowUs,
       });
       if (clients.length === 0) return { ...impact, missed: "these clients have no `rate` to change" };
@@ -105,10 +105,10 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
         ({ program, state, status }) => status !== "down" && program.hasFinished?.(state, cluster.nowUs),
       );
       return haveFinished
-        ? { ...impact, missed: "these clients have reached their `operations` or `until`" }
+        ? { ...impact, missed: "these clients have reached their `maxOperations` or `until`" }
         : impact;
     }
-    case "change": {
+    case "reconfigure": {
       const nodes = resolveNodes(cluster, fault.nodes);
       if (nodes.length === 0) return { nodes: [], missed: whyNobody(cluster, fault.nodes) };
       if (nodes.every((node) => hasSettings(node, fault.settings)))
@@ -118,7 +118,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
         cluster.recorder.unusedFaults.set(id, NOT_APPLIED);
       return affectNodes(nodes, fault.nodes, (node) => change(node, fault.settings, id));
     }
-    case "ask":
+    case "admin":
       return sendCommand(cluster, fault);
     case "operation":
       return onNodes(cluster, fault.nodes, (node) => invoke(cluster, node, fault));
@@ -133,7 +133,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
       const nodes = idsOf(resolveNodes(cluster, [...fault.from, ...fault.to]));
       return takeStep(cluster, fault) === undefined ? { nodes, missed: NOTHING_PENDING } : { nodes };
     }
-    case "fire":
+    case "fire-timer":
     case "sync": {
       const targets = resolveNodes(cluster, fault.nodes);
       const taken = targets.filter(
@@ -152,7 +152,10 @@ const NOTHING_PENDING = "there is nothing that waits for it";
 const NOT_APPLIED = "the node was down or paused, and did not restart or resume with these settings";
 
 /** Sends an admin command once for each node in `about`. It is without effect only if it has none for any of them. */
-function sendCommand(cluster: Cluster, { nodes, request, about }: Extract<Fault, { do: "ask" }>): Impact {
+function sendCommand(
+  cluster: Cluster,
+  { nodes, request, target: about }: Extract<Fault, { do: "admin" }>,
+): Impact {
   const targets = about.length === 0 ? [undefined] : idsOf(resolveNodes(cluster, about));
   if (targets.length === 0) return { nodes: [], missed: whyNobody(cluster, about) };
   const commands: [node: number, about?: number][] = [];
@@ -169,7 +172,7 @@ function sendCommand(cluster: Cluster, { nodes, request, about }: Extract<Fault,
 
 type LinkFault = Extract<
   Fault,
-  { do: "isolate" | "partition" | "cut" | "slow" | "lossy" | "duplicate" | "reorder" }
+  { do: "isolate" | "partition" | "cut" | "slow-link" | "packet-loss" | "duplicate" | "reorder" }
 >;
 
 function layCondition(cluster: Cluster, fault: LinkFault, id: number): Impact {
@@ -232,7 +235,8 @@ function toCondition(cluster: Cluster, fault: LinkFault, id: number): Condition 
   const [from, to] = resolveEnds(cluster, fault.from, fault.to);
   const links = linksAcross(from!, to!, count);
   if (fault.do === "cut") return { id, kind: "cut", links };
-  if (fault.do === "slow") return { id, kind: "slow", links, factor: fault.factor, addUs: fault.addUs };
+  if (fault.do === "slow-link")
+    return { id, kind: "slow-link", links, factor: fault.factor, addUs: fault.addUs };
   return { id, kind: fault.do, links, probability: fault.probability };
 }
 
@@ -291,7 +295,7 @@ function heal(cluster: Cluster, what: "all" | "partitions" | "links"): Impact {
 const HEAL_SCOPES = {
   all: "crashed and paused nodes need `restart` and `resume`, and a `disk-stall` or `load` ends only with its `for`",
   partitions: "`partitions` ends only `partition`, `isolate` and `cut`",
-  links: "`links` ends only `slow`, `lossy`, `duplicate` and `reorder`",
+  links: "`links` ends only `slow-link`, `packet-loss`, `duplicate` and `reorder`",
 };
 
 function undo(cluster: Cluster, effect: Effect): void {
@@ -337,7 +341,7 @@ function change(node: Node, settings: Readonly<Record<string, unknown>>, id: num
     node.unapplied = [...node.unapplied, ...parts];
   }
   node.changed = { ...node.changed, ...to };
-  execute(node, { kind: "change", to });
+  execute(node, { kind: "reconfigure", to });
   return true;
 }
 

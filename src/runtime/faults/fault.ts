@@ -23,7 +23,7 @@ export type Fault =
   | { readonly do: "cut"; readonly from: Selector; readonly to: Selector; readonly forUs?: number }
   | { readonly do: "heal"; readonly what: "all" | "partitions" | "links" }
   | {
-      readonly do: "slow";
+      readonly do: "slow-link";
       readonly from: Selector;
       readonly to: Selector;
       readonly factor: number;
@@ -31,7 +31,7 @@ export type Fault =
       readonly forUs?: number;
     }
   | {
-      readonly do: "lossy" | "duplicate" | "reorder";
+      readonly do: "packet-loss" | "duplicate" | "reorder";
       readonly from: Selector;
       readonly to: Selector;
       readonly probability: number;
@@ -47,7 +47,7 @@ export type Fault =
       readonly addUs: number;
       readonly forUs?: number;
     }
-  | { readonly do: "disk-lose"; readonly nodes: Selector; readonly forUs?: number }
+  | { readonly do: "disk-lose-writes"; readonly nodes: Selector; readonly forUs?: number }
   | {
       readonly do: "slow-node";
       readonly nodes: Selector;
@@ -55,18 +55,22 @@ export type Fault =
       readonly factor: number;
       readonly forUs?: number;
     }
-  | { readonly do: "ask"; readonly nodes: Selector; readonly request: string; readonly about: Selector }
+  | { readonly do: "admin"; readonly nodes: Selector; readonly request: string; readonly target: Selector }
   | {
       readonly do: "load";
       readonly nodes: Selector;
       /** Operations per µs that these clients begin together. */
       readonly perUs: number;
       /** Time in which the load changes, in a straight line. */
-      readonly overUs: number;
+      readonly rampUs: number;
       readonly forUs?: number;
     }
   /** New settings for programs that can change while they run, by name. */
-  | { readonly do: "change"; readonly nodes: Selector; readonly settings: Readonly<Record<string, unknown>> }
+  | {
+      readonly do: "reconfigure";
+      readonly nodes: Selector;
+      readonly settings: Readonly<Record<string, unknown>>;
+    }
   | ({ readonly do: "operation"; readonly nodes: Selector } & Operation)
   /** All that is drawn from here on comes from another seed. */
   | { readonly do: "reseed"; readonly seed: string }
@@ -115,7 +119,7 @@ export type StepFault =
       /** It stays under way as well, and may arrive again. */
       readonly isCopy?: boolean;
     }
-  | { readonly do: "fire"; readonly nodes: Selector; readonly timer: string; readonly key: number }
+  | { readonly do: "fire-timer"; readonly nodes: Selector; readonly timer: string; readonly key: number }
   | { readonly do: "sync"; readonly nodes: Selector };
 
 /**
@@ -148,9 +152,9 @@ function describeAction(fault: Fault): string {
       return `heal ${fault.what}`;
     case "reseed":
       return `reseed ${fault.seed}`;
-    case "slow":
-      return `slow ${words(fault.from)} to ${words(fault.to)}${slowness(fault.factor, fault.addUs)}`;
-    case "lossy":
+    case "slow-link":
+      return `slow-link ${words(fault.from)} to ${words(fault.to)}${slowness(fault.factor, fault.addUs)}`;
+    case "packet-loss":
     case "duplicate":
     case "reorder":
       return `${fault.do} ${words(fault.from)} to ${words(fault.to)} ${rounded(fault.probability * 100, 10)}%`;
@@ -161,13 +165,13 @@ function describeAction(fault: Fault): string {
     case "disk-slow":
       return `disk-slow ${words(fault.nodes)}${slowness(fault.factor, fault.addUs)}`;
     case "slow-node":
-      return `slow-node ${words(fault.nodes)}${slowness(fault.factor, fault.costUs)}`;
-    case "ask":
-      return `ask ${words(fault.nodes)} to ${fault.request}${fault.about.length > 0 ? ` (${words(fault.about)})` : ""}`;
-    case "change":
-      return `change ${words(fault.nodes)}: ${Object.entries(fault.settings).map(describeSetting).join(", ")}`;
+      return `slow-link-node ${words(fault.nodes)}${slowness(fault.factor, fault.costUs)}`;
+    case "admin":
+      return `admin ${words(fault.nodes)} ${fault.request}${fault.target.length > 0 ? ` (${words(fault.target)})` : ""}`;
+    case "reconfigure":
+      return `reconfigure ${words(fault.nodes)}: ${Object.entries(fault.settings).map(describeSetting).join(", ")}`;
     case "load": {
-      const over = fault.overUs === 0 ? "" : ` over ${formatDuration(fault.overUs)}`;
+      const over = fault.rampUs === 0 ? "" : ` over ${formatDuration(fault.rampUs)}`;
       return `load ${words(fault.nodes)} to ${rounded(fault.perUs * 1e6, 1000)}/s${over}`;
     }
     case "operation":
@@ -181,8 +185,8 @@ function describeAction(fault: Fault): string {
       const nth = fault.nth === undefined ? "" : ` no. ${fault.nth}`;
       return `deliver ${type}${words(fault.from)} to ${words(fault.to)}${nth}`;
     }
-    case "fire":
-      return `fire ${words(fault.nodes)} ${fault.timer}${fault.key === 0 ? "" : ` ${fault.key}`}`;
+    case "fire-timer":
+      return `fire-timer ${words(fault.nodes)} ${fault.timer}${fault.key === 0 ? "" : ` ${fault.key}`}`;
     default:
       return `${fault.do} ${words(fault.nodes)}`;
   }

@@ -25,7 +25,7 @@ export type Outage =
       readonly id: number;
       readonly kind: "load";
       readonly perUs: number;
-      readonly overUs: number;
+      readonly rampUs: number;
       readonly sinceUs: number;
     }
   | { readonly id: number; readonly kind: "slow-disk"; readonly addUs: number; readonly factor: number };

@@ -12,10 +12,10 @@ export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
   "clock-drift":
     "the node did not act on its wall clock or set a timer on it, or the drift changed too little to matter",
   "disk-stall": "the node did not sync its disk during the stall, or an earlier stall outlasted it",
-  "disk-slow": "no sync became slower: there was none, or `factor` multiplies a `disk.sync` of 0",
-  "disk-lose": "the node did not crash with writes that its disk had failed to keep",
+  "disk-slow": "no sync became slower: there was none, or `factor` multiplies a `disk.fsyncLatency` of 0",
+  "disk-lose-writes": "the node did not crash with writes that its disk had failed to keep",
   "slow-node":
-    "nothing became slower: the node was idle, paused or down, or `factor` multiplies a `work` and `cpu` of 0",
+    "nothing became slower: the node was idle, paused or down, or `factor` multiplies a `serviceTime` and `cpuPerEvent` of 0",
 };
 
 /** Returns why the fault that a note records has had no effect so far; undefined if it has had one, or for other notes. */
@@ -33,7 +33,9 @@ export function whyMissed(
   const idle = `no message crossed these links${spec.faults.length > 1 ? ", or another fault blocked them" : ""}`;
   if (fault.do === "isolate") return `${idle}; \`isolate\` does not cut a node off from its clients`;
   if (fault.do === "duplicate") return `${idle}, or they use connections, which discard duplicates`;
-  return fault.do === "slow" && fault.addUs === 0 ? `${idle}, or \`factor\` multiplies a latency of 0` : idle;
+  return fault.do === "slow-link" && fault.addUs === 0
+    ? `${idle}, or \`factor\` multiplies a latency of 0`
+    : idle;
 }
 
 /** Records that a node's current outages of one kind have had an effect. Of several pauses or crashes, only the oldest has. */

@@ -5,7 +5,7 @@ import type { NodeId } from "../program/program.ts";
 /** Settings of the connections over a link. */
 export interface ConnectionSpec {
   /** A process closes a connection when nothing that it sent was answered for so long. */
-  readonly silenceUs: number;
+  readonly timeoutUs: number;
   /** The wait before a lost packet is sent again; twice as long each further time. */
   readonly resendUs: number;
 }

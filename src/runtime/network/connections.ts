@@ -50,7 +50,7 @@ export const connectionAssumptions = (): readonly string[] => [
 export function sendConnected(
   cluster: Cluster,
   table: ConnectionTable,
-  { silenceUs }: ConnectionSpec,
+  { timeoutUs }: ConnectionSpec,
   from: NodeId,
   to: NodeId,
   tag: number,
@@ -70,7 +70,7 @@ export function sendConnected(
   if (end.unanswered++ > 0) return;
   end.silentSinceUs = queue.nowUs;
   end.silentCause = current;
-  if (!end.isWatched) watchForSilence(cluster, connection, end, queue.nowUs + silenceUs);
+  if (!end.isWatched) watchForSilence(cluster, connection, end, queue.nowUs + timeoutUs);
 }
 
 /** The process has taken a message: its sender's end is not silent. */

@@ -75,7 +75,7 @@ export function isStillAnswered(cluster: Cluster, connection: Connection, look: 
   const end = endOf(connection, look.node);
   end.isWatched = false;
   if (end.unanswered === 0) return true;
-  const dueUs = end.silentSinceUs + cluster.network.connectionOf(look.node, look.peer)!.silenceUs;
+  const dueUs = end.silentSinceUs + cluster.network.connectionOf(look.node, look.peer)!.timeoutUs;
   if (dueUs > cluster.nowUs) watchForSilence(cluster, connection, end, dueUs);
   return dueUs > cluster.nowUs;
 }

@@ -13,13 +13,13 @@ import type { NodeId } from "../program/program.ts";
 export interface LinkSpec {
   readonly latency: Distribution;
   /** Latencies of single kinds of message, by name. */
-  readonly latencyOf?: Readonly<Record<string, Distribution>>;
+  readonly latencyByMessage?: Readonly<Record<string, Distribution>>;
   /** Probabilities a message, 0 … 1. */
   readonly loss: number;
   readonly duplicate: number;
   /** Probability that a message is held back by a further `reorderBy`. */
   readonly reorder: number;
-  readonly reorderBy: Distribution;
+  readonly reorderDelay: Distribution;
   /** In order, as over one TCP connection: no message arrives before one sent earlier. */
   readonly fifo: boolean;
   /** Bytes per µs; without it messages take no time to serialise. */
@@ -48,7 +48,7 @@ export function hasConnections({ defaults, overrides }: NetworkSpec): boolean {
 /** A fault in force on some links. */
 export interface Condition {
   readonly id: number;
-  readonly kind: "partition" | "cut" | "slow" | "lossy" | "duplicate" | "reorder";
+  readonly kind: "partition" | "cut" | "slow-link" | "packet-loss" | "duplicate" | "reorder";
   readonly links: LinkSet;
   /** The sides of a partition, for drawing. */
   readonly groups?: readonly (readonly NodeId[])[];
@@ -197,7 +197,7 @@ export class Network {
   routePacket(from: NodeId, to: NodeId, nowUs: number, kind: string, sizeBytes: number): void {
     const link = this.#linkOf(from, to);
     const { spec } = link;
-    const latency = spec.latencyOf?.[kind] ?? spec.latency;
+    const latency = spec.latencyByMessage?.[kind] ?? spec.latency;
     this.dropReason = this.#drawDrop(link);
     this.delayUs =
       this.#getOntoWire(spec, from * this.#names.length + to, nowUs, sizeBytes) +
@@ -282,7 +282,7 @@ export class Network {
 
   #routeWithCare(link: Link, pair: number, nowUs: number, kind: string, sizeBytes: number): void {
     const { spec } = link;
-    const latency = spec.latencyOf?.[kind] ?? spec.latency;
+    const latency = spec.latencyByMessage?.[kind] ?? spec.latency;
     const chance = this.#chanceOf(link);
     this.dropReason = this.#drawDrop(link);
     const wireUs = this.#serialise(spec, pair, nowUs, sizeBytes);
@@ -314,7 +314,7 @@ export class Network {
     const { spec } = link;
     let us = drawUs(latency, link.delays);
     if (link.factor !== 1 || link.addUs > 0) us = Math.round(us * link.factor) + link.addUs;
-    if (link.reorder > 0 && chance() < link.reorder) us += drawUs(spec.reorderBy, chance);
+    if (link.reorder > 0 && chance() < link.reorder) us += drawUs(spec.reorderDelay, chance);
     return us;
   }
 
@@ -361,7 +361,7 @@ export class Network {
       const applied = this.conditions.filter(({ links }) => hasLink(links, from, to));
       // Only one of the conditions that drop every message has an effect. A cut takes precedence over loss: it also drops messages in flight.
       const all = applied.filter(isBlocking);
-      const blocking = all.find(({ kind }) => kind !== "lossy") ?? all[0];
+      const blocking = all.find(({ kind }) => kind !== "packet-loss") ?? all[0];
       for (const condition of blocking === undefined ? applied : [blocking])
         if (canAffect(condition, link.spec)) this.unusedConditions.delete(condition.id);
     }
@@ -391,9 +391,9 @@ export class Network {
 /** An override of `latencyOf` replaces only the kinds of message that it names. */
 function withOverride(base: LinkSpec, override: Partial<LinkSpec>): LinkSpec {
   const spec = { ...base, ...override };
-  return override.latencyOf === undefined
+  return override.latencyByMessage === undefined
     ? spec
-    : { ...spec, latencyOf: { ...base.latencyOf, ...override.latencyOf } };
+    : { ...spec, latencyByMessage: { ...base.latencyByMessage, ...override.latencyByMessage } };
 }
 
 function newLink(spec: LinkSpec, name: string, delays: RandomStream, isShared: boolean): Link {
@@ -438,14 +438,14 @@ function variantOf(link: Link, condition: Condition): Link {
 }
 
 function isBlocking({ kind, probability }: Condition): boolean {
-  return kind === "partition" || kind === "cut" || (kind === "lossy" && probability === 1);
+  return kind === "partition" || kind === "cut" || (kind === "packet-loss" && probability === 1);
 }
 
 function canAffect(
   { kind, probability, addUs }: Condition,
-  { connections, latency, latencyOf }: LinkSpec,
+  { connections, latency, latencyByMessage }: LinkSpec,
 ): boolean {
-  if (kind === "slow") return addUs !== 0 || latencyOf !== undefined || meanUs(latency) > 0;
+  if (kind === "slow-link") return addUs !== 0 || latencyByMessage !== undefined || meanUs(latency) > 0;
   return probability !== 0 && (kind !== "duplicate" || connections === undefined);
 }
 
@@ -456,11 +456,11 @@ function applyCondition(link: Link, condition: Condition): void {
     case "cut":
       link.blocked = true;
       return;
-    case "slow":
+    case "slow-link":
       link.factor *= condition.factor ?? 1;
       link.addUs += condition.addUs ?? 0;
       return;
-    case "lossy":
+    case "packet-loss":
       link.loss = either(link.loss, probability);
       return;
     case "duplicate":
@@ -479,14 +479,14 @@ function either(p: number, q: number): number {
 /** Whether all messages arrive, once and after a delay that is drawn alike for each, with the chances in force. */
 function onlyDelays(
   { loss, duplicate, reorder }: Pick<LinkSpec, "loss" | "duplicate" | "reorder">,
-  { fifo, latencyOf, bandwidth }: LinkSpec,
+  { fifo, latencyByMessage, bandwidth }: LinkSpec,
 ): boolean {
   return (
     loss === 0 &&
     duplicate === 0 &&
     reorder === 0 &&
     !fifo &&
-    latencyOf === undefined &&
+    latencyByMessage === undefined &&
     bandwidth === undefined
   );
 }

@@ -13,9 +13,9 @@ import type { Durable } from "../program/program.ts";
 
 /** The speed of a disk, and how lazily it writes. */
 export interface DiskSpec {
-  readonly sync: Distribution;
+  readonly fsyncLatency: Distribution;
   /** The interval at which it is written out, µs; at each sync unless given. */
-  readonly flushUs?: number;
+  readonly flushIntervalUs?: number;
 }
 
 /**

@@ -124,7 +124,7 @@ export function resume(cluster: Cluster, node: Node): void {
 
 /** A change that a fault plan makes to a running program. */
 export type Command =
-  | { readonly kind: "change"; readonly to: Readonly<Record<string, unknown>> }
+  | { readonly kind: "reconfigure"; readonly to: Readonly<Record<string, unknown>> }
   | { readonly kind: "load"; readonly load: Load | undefined };
 
 /** Runs the command's handler. A paused node runs no code, so it does so when it resumes. */
@@ -132,7 +132,7 @@ export function execute(node: Node, command: Command): void {
   const { program, state, status, context } = node;
   if (status === "down") return;
   if (status === "paused") node.deferred = [...node.deferred, command];
-  else if (command.kind === "change") program.onChange!(state, command.to, context);
+  else if (command.kind === "reconfigure") program.onChange!(state, command.to, context);
   else program.onLoad!(state, command.load, context);
 }
 

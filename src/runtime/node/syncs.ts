@@ -8,23 +8,24 @@ import { markUsed } from "../faults/unused-faults.ts";
 
 /** Issues a sync of a node's disk; it takes as long as the cluster's disks take, unless given a `latency`. */
 export function sync(cluster: Cluster, node: Node, token: number, latency?: Distribution): void {
-  const { sync: usual, flushUs } = diskOf(cluster, node);
+  const { fsyncLatency: usual, flushIntervalUs } = diskOf(cluster, node);
   const stream = (node.diskStream ??= cluster.kernel.streams.get(`disk:${node.name}`));
   const drawnUs = drawUs(latency ?? usual, stream);
   const latencyUs = slowedSyncUs(node, drawnUs);
   if (latencyUs !== drawnUs) markUsed(cluster, node, "slow-disk");
   if (cluster.nowUs < node.disk.stalledUntilUs) cluster.recorder.unusedFaults.delete(node.disk.stalledBy!);
-  const isReal = flushUs !== undefined && latency !== undefined;
+  const isReal = flushIntervalUs !== undefined && latency !== undefined;
   const doneUs = issueSync(node.disk, token, isReal, cluster.nowUs, latencyUs);
   scheduleSync(cluster, node, doneUs, token, cluster.kernel.current);
 }
 
 /** The number of the interval between two flushes; nodes flush one after the other. Undefined where each sync is real. */
 export function flushInterval(cluster: Cluster, node: Node): number | undefined {
-  const { flushUs } = diskOf(cluster, node);
-  if (flushUs === undefined) return undefined;
+  const { flushIntervalUs } = diskOf(cluster, node);
+  if (flushIntervalUs === undefined) return undefined;
   const { index, replicas } = node.context;
-  const intervalAt = (timeUs: number): number => Math.floor(timeUs / flushUs + index / replicas.length);
+  const intervalAt = (timeUs: number): number =>
+    Math.floor(timeUs / flushIntervalUs + index / replicas.length);
   const { stalledSinceUs, stalledUntilUs, stalledBy, unflushed } = node.disk;
   const current = intervalAt(cluster.nowUs);
   if (cluster.nowUs >= stalledUntilUs) return current;

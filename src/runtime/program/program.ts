@@ -144,7 +144,7 @@ export interface Load {
   /** The fault that sets it. A load is passed again when a later one ends. */
   readonly id?: number;
   readonly perUs: number;
-  readonly overUs: number;
+  readonly rampUs: number;
   /** When the ramp began, on the monotonic clock. A paused node gets the load later. Default: now. */
   readonly sinceUs?: number;
 }

@@ -22,10 +22,10 @@ export function checkClaims(
   known: KnownNames & { readonly areClientsKnown: boolean; readonly areReplicasKnown: boolean },
 ): CheckedClaims {
   const problems: Problem[] = [];
-  const read = written.flatMap(({ say, expect, with: settings = {} }, index) => {
+  const read = written.flatMap(({ description, expect, with: settings = {} }, index) => {
     const unknown = Object.keys(settings).flatMap((name) => problemsWith(yaml, name, index));
     problems.push(...unknown);
-    const claim = parseClaim(say, expect, known);
+    const claim = parseClaim(description, expect, known);
     if (!claim.ok && known.areReplicasKnown && known.areClientsKnown)
       problems.push(problemInText(["claims", index, "expect"], claim.error));
     return claim.ok && unknown.length === 0
@@ -47,7 +47,7 @@ export function checkClaims(
     elsewhere: read
       .filter((one) => !isMeant(one))
       .map(({ claim, settings }) => ({
-        say: claim.say,
+        description: claim.description,
         set: settings.map(([name, value]): SettingText => [name, textOf(value)]),
       })),
     problems,
@@ -67,14 +67,18 @@ const MODEL_SECTIONS = [
 
 /** Whether a claim comes from the original scenario, and the model or the duration differs from that in more than the claim's `with`. */
 function isForOtherSettings(
-  { say, expect }: Claim,
+  { description, expect }: Claim,
   settings: readonly (readonly [name: string, value: unknown])[],
   yaml: DocumentData,
 ): boolean {
   const { data, original = data } = yaml;
   const claims = valueAtPath(original, ["claims"]);
   if (original === data || !Array.isArray(claims)) return false;
-  if (!(claims as (Partial<Claim> | null)[]).some((one) => one?.say === say && one.expect === expect))
+  if (
+    !(claims as (Partial<Claim> | null)[]).some(
+      (one) => one?.description === description && one.expect === expect,
+    )
+  )
     return false;
   return hasOtherSettings(
     data,

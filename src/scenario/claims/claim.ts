@@ -8,21 +8,21 @@ import type { KnownNames } from "./questions.ts";
 
 /** A claim that applies to a run with overridden settings. */
 export interface ClaimElsewhere {
-  readonly say: string;
+  readonly description: string;
   readonly set: readonly SettingText[];
 }
 
 /** An assertion of a lesson, in words and as an expression over the result. */
 export interface Claim {
-  readonly say: string;
+  readonly description: string;
   readonly expect: string;
   readonly expression: Expression;
-  /** The scenario has been changed from the one that the claim was written for, so a run tests `expect` but not `say`. */
+  /** The scenario has been changed from the one that the claim was written for, so a run tests `expect` but not `description`. */
   readonly isForOtherSettings?: true;
 }
 
 export interface ClaimResult {
-  readonly say: string;
+  readonly description: string;
   readonly expect: string;
   readonly verdict: Verdict;
   /** See `Claim.isForOtherSettings`. The verdict is then about `expect` only. */
@@ -37,7 +37,11 @@ export interface ClaimResult {
   readonly growingBacklog?: string;
 }
 
-export function parseClaim(say: string, expect: string, known: KnownNames): Result<Claim, TextProblem> {
+export function parseClaim(
+  description: string,
+  expect: string,
+  known: KnownNames,
+): Result<Claim, TextProblem> {
   const expression = parseExpression(expect, known);
-  return expression.ok ? ok({ say, expect, expression: expression.value }) : err(expression.error);
+  return expression.ok ? ok({ description, expect, expression: expression.value }) : err(expression.error);
 }

@@ -10,12 +10,12 @@ import { calculate, compare, isArithmetic, isLess, MISSING, type Interval } from
 import type { QuestionName } from "./questions.ts";
 
 /** Executes a claim over a run that is over. `unknown` when an answer it depends on is. */
-export function judgeClaim({ say, expect, expression }: Claim, run: JudgedRun): ClaimResult {
+export function judgeClaim({ description, expect, expression }: Claim, run: JudgedRun): ClaimResult {
   const found: string[] = [];
   const failed: string[] = [];
   const value = evaluate(expression, run, found, failed);
   const verdict = value === undefined ? "unknown" : value === true ? "valid" : "invalid";
-  const result = { say, expect, verdict, found: joinDistinct(found) } as const;
+  const result = { description: description, expect, verdict, found: joinDistinct(found) } as const;
   if (value !== undefined && run.bounded !== undefined) {
     const best: string[] = [];
     if (evaluate(expression, { ...run, assumesBestCase: true }, best) !== value) {

@@ -32,7 +32,7 @@ export function withPlan(
   const plan = planOf(scenario, seed);
   const { document, untilUs } = scenario;
   const started = new Set(plan.entries.flatMap(({ atUs, entry }) => (atUs <= untilUs ? entry : [])));
-  const lateFaults = document.faults.filter(({ muted }, entry) => !muted && !started.has(entry)).length;
+  const lateFaults = document.faults.filter(({ disabled }, entry) => !disabled && !started.has(entry)).length;
   return { ...spec, faults: strikingFaults(plan), drawnFaults: plan.drawn, lateFaults, untilUs };
 }
 
@@ -51,11 +51,11 @@ function withoutPlan(scenario: Scenario): Omit<ClusterSpec, "faults" | "drawnFau
     sampling: samplingOf(scenario),
     trackedLevels: trackedLevelsOf(scenario),
   };
-  return document.run.order === "planned" ? withPlannedOrder(spec) : spec;
+  return document.run.scheduling === "manual" ? withPlannedOrder(spec) : spec;
 }
 
-function toDisk({ sync, flush }: ClusterSettings["disk"]): ClusterSpec["disk"] {
-  return { sync, ...(flush === undefined ? {} : { flushUs: flush }) };
+function toDisk({ fsyncLatency, flushInterval }: ClusterSettings["disk"]): ClusterSpec["disk"] {
+  return { fsyncLatency, ...(flushInterval === undefined ? {} : { flushIntervalUs: flushInterval }) };
 }
 
 function replicaSpecs(systems: readonly System[], { replicaOptions }: Scenario): NodeSpec[] {
@@ -91,7 +91,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
     before += group.clients.length;
     const earlierCallers = callerCounts.get(system) ?? 0;
     callerCounts.set(system, earlierCallers + group.clients.length);
-    const directory = systemsByName.get(group.directory)?.replicas;
+    const directory = systemsByName.get(group.discovery)?.replicas;
     const surroundings = {
       nodeIds: idsOf(system.replicas),
       untilUs,
@@ -99,9 +99,9 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
       earlierCallers,
       ...(isService(system) ? { areAlike: true } : {}),
       ...(system.program.cancels === true ? { canCancel: true } : {}),
-      ...(group.directory === undefined || directory === undefined
+      ...(group.discovery === undefined || directory === undefined
         ? {}
-        : { directory: [...idsOf(directory).values()] }),
+        : { discovery: [...idsOf(directory).values()] }),
     };
     const clients = workloadOf(group.workload).build(group.workload, surroundings);
     const key = workloadKey(group, roundLimits);
@@ -114,7 +114,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
       options,
       ...(group.name === undefined ? {} : { group: group.name, calls: system.name!, workloadId }),
       ...clockOf(system.settings, name),
-      ...(typeof system.settings.cpu === "number" ? {} : cpuOf(system.settings, name)),
+      ...(typeof system.settings.cpuPerEvent === "number" ? {} : cpuOf(system.settings, name)),
     }));
   });
 }
@@ -146,7 +146,7 @@ function timeLimitRounding(groups: readonly ClientGroup[]): (policy: CallPolicy)
 
 /** Identifies the workload of a client group, apart from its number of clients and the exact values of a small rate and of time limits. */
 function workloadKey(
-  { kind, calls, directory, workload }: ClientGroup,
+  { kind, calls, discovery, workload }: ClientGroup,
   roundLimits: (policy: CallPolicy) => object,
 ): string {
   const { rate, policy } = workload as { rate?: unknown; policy?: CallPolicy };
@@ -154,7 +154,7 @@ function workloadKey(
   return JSON.stringify([
     kind,
     calls,
-    directory,
+    discovery,
     { ...workload, clients: 0, rate: isSmall ? "small" : rate, policy: policy && roundLimits(policy) },
   ]);
 }
@@ -169,7 +169,8 @@ function clockOf({ clocks }: ClusterSettings, name: string): Pick<NodeSpec, "clo
   return clock === undefined ? {} : { clockOffsetUs: clock.offset, driftPpm: clock.drift };
 }
 
-function cpuOf({ cpu }: ClusterSettings, name: string): Pick<NodeSpec, "costUs"> {
-  const costUs = typeof cpu === "number" ? cpu : Object.hasOwn(cpu, name) ? cpu[name]! : 0;
+function cpuOf({ cpuPerEvent }: ClusterSettings, name: string): Pick<NodeSpec, "costUs"> {
+  const costUs =
+    typeof cpuPerEvent === "number" ? cpuPerEvent : Object.hasOwn(cpuPerEvent, name) ? cpuPerEvent[name]! : 0;
   return costUs === 0 ? {} : { costUs };
 }

@@ -10,7 +10,7 @@ export interface PlannedEntry extends PlannedFault {
   /** The entry's place in `faults`. */
   readonly entry: number;
   /** It is shown and has no effect. */
-  readonly muted: boolean;
+  readonly disabled: boolean;
 }
 
 /**
@@ -23,8 +23,8 @@ export function planFaults(
   random: RandomStream,
 ): PlannedEntry[] {
   return entries.flatMap((one, entry) => {
-    const { at, every, until, muted } = one;
-    const planned = { entry, muted, fault: toFault(one) };
+    const { at, every, until, disabled } = one;
+    const planned = { entry, disabled: disabled, fault: toFault(one) };
     const firstUs = drawUs(at, random);
     if (every === undefined || firstUs > untilUs) return [{ ...planned, atUs: firstUs }];
     const repeated: PlannedEntry[] = [];
@@ -78,8 +78,10 @@ export function toFault(entry: FaultEntry): Fault {
   if ("partition" in entry) return { do: "partition", groups: entry.partition, ...forUs };
   if ("cut" in entry) return { do: "cut", ...entry.cut, ...forUs };
   if ("heal" in entry) return { do: "heal", what: entry.heal };
-  if ("slow" in entry) return { do: "slow", ...entry.slow, factor: entry.factor, addUs: entry.add, ...forUs };
-  if ("lossy" in entry) return { do: "lossy", ...entry.lossy, probability: entry.probability, ...forUs };
+  if ("slow-link" in entry)
+    return { do: "slow-link", ...entry["slow-link"], factor: entry.factor, addUs: entry.add, ...forUs };
+  if ("packet-loss" in entry)
+    return { do: "packet-loss", ...entry["packet-loss"], probability: entry.probability, ...forUs };
   if ("duplicate" in entry)
     return { do: "duplicate", ...entry.duplicate, probability: entry.probability, ...forUs };
   if ("reorder" in entry)
@@ -90,20 +92,23 @@ export function toFault(entry: FaultEntry): Fault {
   if ("disk-stall" in entry) return { do: "disk-stall", nodes: entry["disk-stall"], forUs: entry.for };
   if ("disk-slow" in entry)
     return { do: "disk-slow", nodes: entry["disk-slow"], factor: entry.factor, addUs: entry.add, ...forUs };
-  if ("disk-lose" in entry) return { do: "disk-lose", nodes: entry["disk-lose"], ...forUs };
+  if ("disk-lose-writes" in entry)
+    return { do: "disk-lose-writes", nodes: entry["disk-lose-writes"], ...forUs };
   if ("slow-node" in entry) {
     return { do: "slow-node", nodes: entry["slow-node"], costUs: entry.add, factor: entry.factor, ...forUs };
   }
-  if ("ask" in entry) return { do: "ask", nodes: entry.ask, request: entry.to, about: entry.about ?? [] };
-  if ("change" in entry) return { do: "change", nodes: entry.change, settings: entry.to };
+  if ("admin" in entry)
+    return { do: "admin", nodes: entry.admin, request: entry.command, target: entry.target ?? [] };
+  if ("reconfigure" in entry) return { do: "reconfigure", nodes: entry.reconfigure, settings: entry.to };
   if ("load" in entry)
-    return { do: "load", nodes: entry.load, perUs: entry.to, overUs: entry.over, ...forUs };
+    return { do: "load", nodes: entry.load, perUs: entry.to, rampUs: entry.ramp, ...forUs };
   if ("operation" in entry) return { do: "operation", nodes: [entry.operation], ...toOperation(entry.do) };
   if ("reseed" in entry) return { do: "reseed", seed: entry.reseed };
   if ("drop-message" in entry) return { do: "drop-message", ...entry["drop-message"], ...messageOf(entry) };
   if ("delay-message" in entry)
     return { do: "delay-message", ...entry["delay-message"], byUs: entry.by, ...messageOf(entry) };
-  if ("fire" in entry) return { do: "fire", nodes: entry.fire, timer: entry.timer, key: entry.key };
+  if ("fire-timer" in entry)
+    return { do: "fire-timer", nodes: entry["fire-timer"], timer: entry.timer, key: entry.key };
   if ("sync" in entry) return { do: "sync", nodes: entry.sync };
   const { deliver, type, nth, copy } = entry;
   return {
@@ -149,14 +154,14 @@ const FOR_REPLICAS = [
   "restart",
   "disk-stall",
   "disk-slow",
-  "disk-lose",
-  "ask",
-  "about",
+  "disk-lose-writes",
+  "admin",
+  "target",
   "isolate",
   "sync",
 ];
-const FOR_ALL = ["change", "pause", "resume", "clock-step", "clock-drift", "slow-node", "fire"];
-const FOR_LINKS = ["cut", "slow", "lossy", "duplicate", "reorder"];
+const FOR_ALL = ["reconfigure", "pause", "resume", "clock-step", "clock-drift", "slow-node", "fire-timer"];
+const FOR_LINKS = ["cut", "slow-link", "packet-loss", "duplicate", "reorder"];
 const FOR_MESSAGES = ["drop-message", "delay-message", "deliver"];
 
 /** Every node that an entry names, with its place. */

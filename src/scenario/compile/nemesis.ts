@@ -22,7 +22,7 @@ export function canStrike(nemesis: Nemesis, untilUs: number): boolean {
 }
 
 function endOf(nemesis: Nemesis, untilUs: number): number {
-  return nemesis.until ?? Math.max(0, untilUs - (nemesis.quiet ?? QUIET_US));
+  return nemesis.until ?? Math.max(0, untilUs - (nemesis.quietPeriod ?? QUIET_US));
 }
 
 /**
@@ -87,16 +87,16 @@ function drawFault(
       return { do: "partition", groups: kind, forUs };
     case "cut":
       return { do: "cut", ...drawLink(replicas, random), forUs };
-    case "slow":
+    case "slow-link":
       return {
-        do: "slow",
+        do: "slow-link",
         from: [one()],
         to: ["all"],
         factor: 1 + Math.floor(random() * 20),
         addUs: 0,
         forUs,
       };
-    case "lossy":
+    case "packet-loss":
     case "duplicate":
     case "reorder":
       return { do: kind, ...everyone, probability: Math.round(random() * 50) / 100, forUs };

@@ -63,20 +63,30 @@ export function linkOverrides({ document, replicas, clients }: Scenario): LinkOv
 
 /** A document's link settings under the engine's names; what it leaves out stays out. */
 function toLink(link: LinkSettings): Partial<LinkSpec> {
-  const { latency, latencyOf, loss, duplicate, reorder, reorderBy, fifo, bandwidth, buffer, connections } =
-    link;
+  const {
+    latency,
+    latencyByMessage,
+    loss,
+    duplicate,
+    reorder,
+    reorderDelay,
+    fifo,
+    bandwidth,
+    buffer,
+    connections,
+  } = link;
   return {
     ...(latency === undefined ? {} : { latency }),
-    ...(latencyOf === undefined ? {} : { latencyOf }),
+    ...(latencyByMessage === undefined ? {} : { latencyByMessage }),
     ...(loss === undefined ? {} : { loss }),
     ...(duplicate === undefined ? {} : { duplicate }),
     ...(reorder === undefined ? {} : { reorder }),
-    ...(reorderBy === undefined ? {} : { reorderBy }),
+    ...(reorderDelay === undefined ? {} : { reorderDelay }),
     ...(fifo === undefined ? {} : { fifo }),
     ...(bandwidth === undefined ? {} : { bandwidth }),
     ...(buffer === undefined ? {} : { bufferBytes: buffer }),
     ...(connections === undefined
       ? {}
-      : { connections: { silenceUs: connections.silence, resendUs: connections.retransmission } }),
+      : { connections: { timeoutUs: connections.timeout, resendUs: connections.retransmitTimeout } }),
   };
 }

@@ -35,7 +35,7 @@ export function isPlanEmpty({ document: { faults, nemesis } }: Scenario): boolea
 
 /** Faults that take effect, without the nemesis' ones, in the order that decides between faults of one time. */
 export function strikingFaults({ initial, entries }: Plan): PlannedFault[] {
-  const heard = entries.filter(({ muted }) => !muted);
+  const heard = entries.filter(({ disabled }) => !disabled);
   return [
     ...initial,
     ...heard.map(({ atUs, fault, series }) => ({ atUs, fault, ...(series && { series }) })),

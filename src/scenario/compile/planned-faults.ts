@@ -11,10 +11,10 @@ export interface MarkedFault {
   readonly text: string;
   /** Place of its entry in the document's `faults`, from 0; none when no entry says it. */
   readonly entry?: number;
-  /** The entry in one line, without its time and without `muted`, to be edited. */
+  /** The entry in one line, without its time and without `disabled`, to be edited. */
   readonly yaml?: string;
   /** It stays in the plan and has no effect. */
-  readonly muted: boolean;
+  readonly disabled: boolean;
 }
 
 /**
@@ -23,15 +23,19 @@ export interface MarkedFault {
  */
 export function plannedFaults(scenario: Scenario, seed: string): readonly MarkedFault[] {
   const { entries, initial, drawn } = planOf(scenario, seed);
-  const yaml = scenario.writtenFaults.map((entry) => flowText(withoutKeys(entry, ["at", "muted"])));
+  const yaml = scenario.writtenFaults.map((entry) => flowText(withoutKeys(entry, ["at", "disabled"])));
   return [
-    ...entries.map(({ atUs, fault, entry, muted }) => ({
+    ...entries.map(({ atUs, fault, entry, disabled }) => ({
       atUs,
       text: describeFault(fault),
       entry,
       yaml: yaml[entry]!,
-      muted,
+      disabled: disabled,
     })),
-    ...[...initial, ...drawn].map(({ atUs, fault }) => ({ atUs, text: describeFault(fault), muted: false })),
+    ...[...initial, ...drawn].map(({ atUs, fault }) => ({
+      atUs,
+      text: describeFault(fault),
+      disabled: false,
+    })),
   ];
 }

@@ -19,17 +19,17 @@ export function withPlannedOrder({ nodes, disk, ...spec }: Fixed): Fixed {
     })),
     disk: heldDisk(disk),
     network: {
-      defaults: { latency: HELD, loss: 0, duplicate: 0, reorder: 0, reorderBy: HELD, fifo: false },
+      defaults: { latency: HELD, loss: 0, duplicate: 0, reorder: 0, reorderDelay: HELD, fifo: false },
       overrides: [],
     },
   };
 }
 
 /** True where a sync completes with the step that issues it. */
-export function isInstant({ sync }: DiskSpec): boolean {
-  return sync.kind === "constant" && sync.us === 0;
+export function isInstant({ fsyncLatency }: DiskSpec): boolean {
+  return fsyncLatency.kind === "constant" && fsyncLatency.us === 0;
 }
 
 function heldDisk(disk: DiskSpec): DiskSpec {
-  return isInstant(disk) ? disk : { sync: HELD };
+  return isInstant(disk) ? disk : { fsyncLatency: HELD };
 }

@@ -34,15 +34,18 @@ export function expandRegions(sections: Sections): Sections {
   };
   const expandSystem = (system: System): System["settings"] => {
     const { settings, replicas: own } = system;
-    const { down, clocks, cpu, nodeOptions } = settings;
+    const { initiallyDown, clocks, cpuPerEvent, nodeOptions } = settings;
     const withClients = [...own, ...callersOf(system, groups).flatMap((group) => group.clients)];
     const { weights, calls } = settings.options as { weights?: Record<string, number>; calls?: unknown };
     const callee = systems.find(({ name }) => name !== undefined && name === calls);
     return {
       ...settings,
-      down: typeof down === "number" ? down : down.flatMap((name) => expand(name, new Set(own))),
+      initiallyDown:
+        typeof initiallyDown === "number"
+          ? initiallyDown
+          : initiallyDown.flatMap((name) => expand(name, new Set(own))),
       clocks: expandKeys(clocks, withClients),
-      cpu: typeof cpu === "number" ? cpu : expandKeys(cpu, withClients),
+      cpuPerEvent: typeof cpuPerEvent === "number" ? cpuPerEvent : expandKeys(cpuPerEvent, withClients),
       nodeOptions: expandKeys(nodeOptions, own),
       ...(weights !== undefined && callee !== undefined
         ? { options: { ...(settings.options as object), weights: expandKeys(weights, callee.replicas) } }

@@ -16,6 +16,7 @@ import {
   type Entry,
   type Splice,
 } from "./yaml-edit.ts";
+import { migrateSetting } from "../migrate/migrate.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
 /**
@@ -44,11 +45,13 @@ export function appendFault(
 
 /** A fault in YAML, without its time and without `muted`. */
 export function readFault(faultYaml: string): Result<Entry, readonly InputError[]> {
-  const read = readYaml(faultYaml, "the fault");
+  // Links and saved runs can contain faults in version 1 syntax.
+  const [, migrated] = migrateSetting(["faults[0]", faultYaml], {});
+  const read = readYaml(migrated, "the fault");
   if (!read.ok) return read;
   const { data } = read.value;
   if (typeof data === "object" && data !== null && !Array.isArray(data)) {
-    return ok(withoutKeys(data as Entry, ["at", "muted"]));
+    return ok(withoutKeys(data as Entry, ["at", "disabled"]));
   }
   return err([
     {

@@ -16,7 +16,7 @@ const USUAL_NODES = 3;
 const USUAL_REPLICAS = 1;
 
 /** Programs whose options stand beside `replicas`. The registry knows them, and is more than an editor needs. */
-const SERVICES: readonly unknown[] = [undefined, "service", "balancer", "cache", "queue", "stream"];
+const SERVICES: readonly unknown[] = [undefined, "service", "load-balancer", "cache", "queue", "stream"];
 
 /** One replica more, with the next free name; of the named system where the document has several. */
 export function addNode(text: string, file: string, system?: string): Edited {

@@ -32,7 +32,9 @@ type Edited = Result<string, readonly InputError[]>;
 export function replaceFault(text: string, file: string, index: number, faultYaml: string): Edited {
   const fault = readFault(faultYaml);
   if (!fault.ok) return fault;
-  return changeEntry(text, file, index, ({ data }) => ok({ ...keep(data, ["at", "muted"]), ...fault.value }));
+  return changeEntry(text, file, index, ({ data }) =>
+    ok({ ...keep(data, ["at", "disabled"]), ...fault.value }),
+  );
 }
 
 /** The same fault at another time. One that repeats begins then. A time that is drawn from the seed cannot be moved. */
@@ -50,7 +52,7 @@ export function moveFault(text: string, file: string, index: number, atUs: numbe
 /** A muted fault stays in the plan and has no effect. */
 export function muteFault(text: string, file: string, index: number, muted: boolean): Edited {
   return changeEntry(text, file, index, ({ data }) => {
-    return ok(muted ? { ...data, muted: true } : withoutKeys(data, ["muted"]));
+    return ok(muted ? { ...data, disabled: true } : withoutKeys(data, ["disabled"]));
   });
 }
 

@@ -8,7 +8,7 @@ export const DELIVERY_CHECKS: Readonly<
   >
 > = {
   "at-least-once": {
-    says: "Every update that was acknowledged, or took effect anywhere, has taken effect in every log behind the system that clients call, or is still in flight, queued or on the disk of a crashed node. Stores behind a call with `only: reads` or `share` are left out.",
+    says: "Every update that was acknowledged, or took effect anywhere, has taken effect in every log behind the system that clients call, or is still in flight, queued or on the disk of a crashed node. Stores behind a call with `only: reads` or `probability` are left out.",
     breaks: "lost",
     words: "lost in",
   },

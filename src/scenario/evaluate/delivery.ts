@@ -162,7 +162,7 @@ export function judgeDelivery(
   if (deliveries.length === 0)
     return {
       verdict: "unknown",
-      why: down ?? "no store with a log must receive every update, because of `only: reads` or `share`",
+      why: down ?? "no store with a log must receive every update, because of `only: reads` or `probability`",
     };
   const broken = deliveries.find((delivery) => delivery[breaks].length > 0);
   const doubt = down ?? whyUndercounted(deliveries, breaks);

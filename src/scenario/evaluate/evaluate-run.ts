@@ -147,7 +147,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     fromUs: 0,
     untilUs,
     extraRuns: {
-      budget: scenario.budget,
+      budget: scenario.limits,
       shouldStop: options.shouldStop,
       limitName: options.limitName,
       onProgress: options.onProgress,
@@ -330,8 +330,8 @@ function withExpectation(check: CheckResult): CheckResult {
   return check.why === NO_HISTORY ? check : { ...check, expected: "invalid" };
 }
 
-function notYet({ say, expect }: Claim): ClaimResult {
-  return { say, expect, verdict: "unknown", found: NOT_OVER };
+function notYet({ description, expect }: Claim): ClaimResult {
+  return { description, expect, verdict: "unknown", found: NOT_OVER };
 }
 
 /** True when nothing is left to happen before the run's end. */

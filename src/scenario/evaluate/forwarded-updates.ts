@@ -49,7 +49,7 @@ export function forwardedUpdates(operations: readonly Operation[], cluster: Run)
       if (isRejected || (isMandatory && !isContended)) return { to, update };
       const doubt = isMandatory
         ? "a forwarded compare-and-set is executed again on a key that has other writers, so its outcome in this store is unknown"
-        : "a call's `share` or `only` forwards only some updates to this store, so a read need not return the latest one";
+        : "a call's `probability` or `only` forwards only some updates to this store, so a read need not return the latest one";
       return { to, update: { ...update, type: "info", output: null, process: ++process }, doubt };
     }),
   );

@@ -83,6 +83,6 @@ function lastChangeUs(request: MetricRequest, view: RunView): number | undefined
 }
 
 function firstFaultUs(scenario: Scenario, seed: string): number {
-  const times = plannedFaults(scenario, seed).flatMap(({ atUs, muted }) => (muted ? [] : [atUs]));
+  const times = plannedFaults(scenario, seed).flatMap(({ atUs, disabled }) => (disabled ? [] : [atUs]));
   return times.length === 0 ? 0 : Math.min(...times);
 }

@@ -38,7 +38,7 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
   const { initial, entries } = planOf(scenario, seed);
   // Equal faults at the same time start in the order of their entries.
   const pending = groupBy(
-    entries.filter(({ muted }) => !muted).toReversed(),
+    entries.filter(({ disabled }) => !disabled).toReversed(),
     ({ atUs, fault }) => `${atUs} ${describeFault(fault)}`,
   );
   const missed = new Map<number, MissedFault>();
@@ -55,7 +55,7 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
     const reason = reasons.get(note.value);
     if (entry !== undefined && reason !== undefined) add(entry, note.timeUs, text, reason);
   }
-  for (const { entry, atUs, fault, muted } of entries)
+  for (const { entry, atUs, fault, disabled: muted } of entries)
     if (atUs > scenario.untilUs && !muted)
       add(
         entry,
@@ -66,7 +66,7 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
   const planned = new Map<number, number>();
   for (const { entry } of entries) planned.set(entry, (planned.get(entry) ?? 0) + 1);
   faults.forEach((fault, entry) => {
-    if (!planned.has(entry) && !fault.muted)
+    if (!planned.has(entry) && !fault.disabled)
       add(
         entry,
         fault.until ?? scenario.untilUs,

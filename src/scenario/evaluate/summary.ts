@@ -528,7 +528,7 @@ function concludeExpectations({ checks, claims, stoppedEarly }: RunFacts): Concl
     }));
   const open = claims
     .filter(({ verdict }) => verdict !== "valid")
-    .map(({ verdict, say, expect, failed = expect, isForOtherSettings }): Conclusion => {
+    .map(({ verdict, description, expect, failed = expect, isForOtherSettings }): Conclusion => {
       if (isForOtherSettings)
         return {
           status: verdict === "invalid" ? "degraded" : STATUSES[verdict],
@@ -536,7 +536,7 @@ function concludeExpectations({ checks, claims, stoppedEarly }: RunFacts): Concl
           detail: failed,
         };
       const title = verdict === "invalid" ? "Claim is false" : "Claim is undecided";
-      return { status: STATUSES[verdict], title, detail: say };
+      return { status: STATUSES[verdict], title, detail: description };
     });
   return [...mergeRepeated(missing), ...mergeRepeated(open)];
 }

@@ -5,13 +5,13 @@ import { requestsOf } from "./requests.ts";
 
 const SAYS: Readonly<Record<keyof typeof TIME_PART, string>> = {
   queue:
-    "waiting for a slot of a service, for a cache's fetch on behalf of another request, or for a busy (`cpu`) or paused service, cache, balancer or client to take the request or its response. Waits at stores are in `store-time`",
+    "waiting for a slot of a service, for a cache's fetch on behalf of another request, or for a busy (`cpuPerEvent`) or paused service, cache, balancer or client to take the request or its response. Waits at stores are in `store-time`",
   service:
-    "in service at services, caches and balancers, without the calls that they make: `work`, and the `cpu` time of the request and its response. Delays after `work` has begun are included: shared `cores`, pauses, cold starts, and the wait for a busy `cpu` to handle its completion",
+    "in service at services, caches and balancers, without the calls that they make: `serviceTime`, and the `cpuPerEvent` time of the request and its response. Delays after `serviceTime` has begun are included: shared `cores`, pauses, cold starts, and the wait for a busy `cpuPerEvent` to handle its completion",
   network:
     "in the network between clients, balancers, caches and services, in both directions, including waits for bandwidth and retransmissions",
   backoff: "in pauses before an attempt was repeated",
-  "pool-wait": "waiting in a caller's bulkhead (`room`), or at a balancer for a connection",
+  "pool-wait": "waiting in a caller's bulkhead (`policy.bulkhead`), or at a balancer for a connection",
   store:
     "in calls to stores, queues and streams: the network in both directions, and every wait there, such as for the CPU, a pause, a disk, a lock or replication",
   retry:

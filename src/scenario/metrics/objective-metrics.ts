@@ -26,7 +26,7 @@ import { requestLog } from "./request-log.ts";
 
 const MONTH_US = 30 * 86_400e6;
 
-const SAYS = "Each client group is judged against its own `objective` (default: 99.9%)";
+const SAYS = "Each client group is judged against its own `slo` (default: 99.9%)";
 
 const BEFORE =
   "Before the run, all requests are assumed to have succeeded, at the rate that is printed with the value: the group's `priorRate`, or else an estimate from its load (see services.md)";
@@ -34,7 +34,7 @@ const BEFORE =
 /** A client group that has sent requests. */
 interface Group {
   readonly nodes: readonly Node[];
-  readonly objective: number;
+  readonly slo: number;
   readonly series: readonly RequestSeries[];
 }
 
@@ -121,7 +121,7 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
   const firstUs = faults[0]?.fromUs ?? 0;
   const firingUs = (run: Cluster): number =>
     groupsOf(run)
-      .flatMap((group) => firingsOf(answersOf(run, group), group.objective, priorRateIn(run, group)))
+      .flatMap((group) => firingsOf(answersOf(run, group), group.slo, priorRateIn(run, group)))
       .filter(({ alert, toUs }) => alert.name === alertName && toUs > firstUs)
       .reduce((minUs, { fromUs }) => Math.min(minUs, fromUs), Infinity);
   const atUs = firingUs(cluster);
@@ -168,10 +168,8 @@ export function groupsOf(cluster: Cluster): Group[] {
   return clientGroups(cluster, Infinity)
     .map(({ name, operations }) => {
       const nodes = cluster.nodes.filter(({ isReplica, spec }) => !isReplica && (spec.group ?? "") === name);
-      const objectives = nodes.map(
-        ({ spec }) => (spec.options as { objective?: number } | undefined)?.objective,
-      );
-      return { nodes, objective: strictestObjective(objectives), series: Array.from(operations.values()) };
+      const objectives = nodes.map(({ spec }) => (spec.options as { slo?: number } | undefined)?.slo);
+      return { nodes, slo: strictestObjective(objectives), series: Array.from(operations.values()) };
     })
     .filter((group) => countRequests([group]).requests > 0);
 }
@@ -188,16 +186,14 @@ function countRequests(groups: readonly Group[]): Coverage & { failed: number } 
 function whyBudgetIsUnknown(view: RunView): string | undefined {
   const groups = groupsOf(view.cluster).map((group) => ({ ...group, ...countRequests([group]) }));
   const burnRate = Math.max(
-    ...groups.map(({ failed, covered, objective }) =>
-      failed === 0 ? 0 : failed / covered / (1 - objective),
-    ),
+    ...groups.map(({ failed, covered, slo }) => (failed === 0 ? 0 : failed / covered / (1 - slo))),
   );
   return groups
     .map((group) => {
       const clients = new Set(group.nodes.map(({ id }) => id));
       const undecided = isCensored(group) ? group.inFlight : countOverdue({ ...view, clients });
       // With this many failures, the group would be as bad as the worst one.
-      return describeUndecided(undecided, Math.round(burnRate * (1 - group.objective) * group.covered));
+      return describeUndecided(undecided, Math.round(burnRate * (1 - group.slo) * group.covered));
     })
     .find((why) => why !== undefined);
 }
@@ -225,7 +221,7 @@ export function errorBudgetAt(
 ): number {
   const earlier = priorRateAt(cluster, group, Infinity) * (MONTH_US - untilUs);
   const perMonth = untilUs < MONTH_US ? earlier + requests : (requests * MONTH_US) / untilUs;
-  return ((1 - availability) * requests) / (perMonth * (1 - group.objective));
+  return ((1 - availability) * requests) / (perMonth * (1 - group.slo));
 }
 
 /** Returns the request rate per µs of a group before the run, as known at `atUs`. */

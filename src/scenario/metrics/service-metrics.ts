@@ -8,7 +8,7 @@ export const serviceMetrics: readonly Metric[] = [
   count(
     "requests",
     "arrived",
-    "Requests that arrived at services, balancers, queues and streams, paused or not, including retries but not health checks or heartbeats. A request counts at each node on its way; select one system with `of`. Caches count hits and misses instead. One that waits for the node's `cpu` counts when its turn comes, unless it arrived during a pause.",
+    "Requests that arrived at services, balancers, queues and streams, paused or not, including retries but not health checks or heartbeats. A request counts at each node on its way; select one system with `of`. Caches count hits and misses instead. One that waits for the node's `cpuPerEvent` counts when its turn comes, unless it arrived during a pause.",
   ),
   count(
     "requests-retried",
@@ -28,7 +28,7 @@ export const serviceMetrics: readonly Metric[] = [
   count(
     "requests-expired",
     "expired",
-    "Requests that a service dropped because their `patience` ran out, their propagated deadline passed or their caller canceled them, whether they were queued or had started.",
+    "Requests that a service dropped because their `queueTimeout` ran out, their propagated deadline passed or their caller canceled them, whether they were queued or had started.",
   ),
   count("requests-rejected", "refused", "Requests that a service or a queue rejected because it was full."),
   count("requests-throttled", "throttled", "Requests over the rate limit of a service or a balancer."),
@@ -45,7 +45,7 @@ export const serviceMetrics: readonly Metric[] = [
   count(
     "ejections",
     "ejections",
-    "Times that a balancer took a backend out of rotation because its health `checks` failed or `ejects` applied. Each balancer replica and each of the two mechanisms counts separately. Draining is not counted.",
+    "Times that a balancer took a backend out of rotation because its health `healthCheck` failed or `passiveHealthCheck` applied. Each balancer replica and each of the two mechanisms counts separately. Draining is not counted.",
   ),
   {
     ...sampled("cache-hits", "Reads that caches served from memory, with a fresh or a stale value."),
@@ -103,7 +103,7 @@ export const serviceMetrics: readonly Metric[] = [
   {
     ...sampled(
       "cpu-utilization",
-      "The mean fraction of the `cores` of services in use, while their replicas were not down. A request uses a core for its `work`, including the time that `slow-node` with a `factor`, `contention`, `warmUp`, `start` and `pauses` add to it, but not while it waits for a call. A paused replica uses none. Without `cores`, each slot has a core. It is weighted by core time. CPU time per event is not measured: the metric is unknown for nodes with `cpu`, and leaves out the `add` of `slow-node`.",
+      "The mean fraction of the `cores` of services in use, while their replicas were not down. A request uses a core for its `serviceTime`, including the time that `slow-node` with a `factor`, `contention`, `warmUp`, `coldStart` and `pauses` add to it, but not while it waits for a call. A paused replica uses none. Without `cores`, each slot has a core. It is weighted by core time. CPU time per event is not measured: the metric is unknown for nodes with `cpuPerEvent`, and leaves out the `add` of `slow-node`.",
     ),
     isFraction: true,
     compute: (view) => (hasEventCost(view) ? null : fractionInUse(view, "cores")),
@@ -111,13 +111,13 @@ export const serviceMetrics: readonly Metric[] = [
       growth(view, "time of cores") === null
         ? "it measures the cores of services, and none of these nodes has cores"
         : hasEventCost(view)
-          ? "it measures the `work` of services, but these nodes also spend `cpu` time on each event"
+          ? "it measures the `serviceTime` of services, but these nodes also spend `cpuPerEvent` time on each event"
           : whyUnavailable(view, "cores"),
   },
   {
     ...sampled(
       "in-flight mean",
-      "The mean number of requests inside services: running, queued, waiting for a call, or waiting for a pause to end. A request that waits for the node's `cpu` has not entered yet.",
+      "The mean number of requests inside services: running, queued, waiting for a call, or waiting for a pause to end. A request that waits for the node's `cpuPerEvent` has not entered yet.",
     ),
     compute(view) {
       const inside = growth(view, "time inside");
@@ -138,7 +138,7 @@ export const serviceMetrics: readonly Metric[] = [
   highest(
     "queue-age max",
     "ms",
-    "The greatest age of a message in a queue, from when it was stored until it was acknowledged, dropped or dead-lettered. It includes messages that wait for their `delay`, for a redelivery or behind their key, and those that are delivered or prefetched but not acknowledged. For a stream it equals `message-age max`.",
+    "The greatest age of a message in a queue, from when it was stored until it was acknowledged, dropped or dead-lettered. It includes messages that wait for their `deliveryDelay`, for a redelivery or behind their key, and those that are delivered or prefetched but not acknowledged. For a stream it equals `message-age max`.",
   ),
   timeUntil("active", "so many slots are in use"),
   timeUntil("queue-length", "so many requests wait for a slot, the CPU or the end of a pause"),

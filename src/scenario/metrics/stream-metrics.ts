@@ -30,7 +30,7 @@ export const streamMetrics: readonly Metric[] = [
   highest(
     "consumer-lag max",
     "",
-    "The greatest consumer lag of a group: the retained messages from the first unprocessed one of each partition on. With `inFlight` above 1, this can include processed messages.",
+    "The greatest consumer lag of a group: the retained messages from the first unprocessed one of each partition on. With `maxPollRecords` above 1, this can include processed messages.",
   ),
   highest(
     "message-age max",

@@ -11,6 +11,7 @@ import { MOST_ERRORS, toInputErrors, type Problem } from "./diagnostic.ts";
 import { expandRegions } from "../compile/regions.ts";
 import type { Param, Scenario } from "../scenario.ts";
 import type { SettingText } from "../settings/settings.ts";
+import { explainOldNames, migrateScenario } from "./yaml-parser.ts";
 import { readYaml, type DocumentData, type YamlText } from "./yaml-text.ts";
 
 export interface ParseOptions {
@@ -42,11 +43,37 @@ export function parseScenario(
   if (!read.ok) return read;
   const wrongRoot = checkRoot(read.value);
   if (wrongRoot !== undefined) return err([wrongRoot]);
-  const applied = applySettings(read.value, set);
+  if (valueAtPath(read.value.data, ["lightcone"]) !== 1) return parseCurrentVersion(read.value, options);
+  const migrated = migrateScenario(read.value);
+  if (!migrated.ok) return migrated;
+  const parsed = parseCurrentVersion(migrated.value.yaml, options);
+  return parsed.ok ? parsed : err(parsed.error.map(migrated.value.locate));
+}
+
+/**
+ * Converts the text of a version 1 scenario to version 2, preserving its comments and layout.
+ *
+ * @returns The new text, undefined if the scenario is already version 2, or the errors of an invalid scenario.
+ */
+export function migrateSource(
+  source: string | Uint8Array,
+  file: string,
+): Result<string | undefined, readonly InputError[]> {
+  const parsed = parseScenario(source, file);
+  if (!parsed.ok) return parsed;
+  const { text } = parsed.value;
+  const original = readYaml(source, file);
+  return ok(original.ok && original.value.text === text ? undefined : text);
+}
+
+function parseCurrentVersion(yaml: YamlText, options: ParseOptions): Result<Scenario, readonly InputError[]> {
+  const { set = [], original = yaml.data } = options;
+  const applied = applySettings(yaml, set);
   if (!applied.ok) return applied;
   const { edited, settings } = applied.value;
-  const { scenario, problems } = readDocument({ ...edited, original: original ?? read.value.data }, options);
-  if (scenario === undefined) return err(toInputErrors(problems, read.value, settings).slice(0, MOST_ERRORS));
+  const { scenario, problems } = readDocument({ ...edited, original }, options);
+  if (scenario === undefined)
+    return err(explainOldNames(toInputErrors(problems, yaml, settings).slice(0, MOST_ERRORS), yaml));
   recordFaultLines(scenario, edited);
   return ok(scenario);
 }
@@ -68,7 +95,7 @@ function readDocument(
 type Checked = ReturnType<typeof checkNames>;
 
 function checkRoot({ data, file }: YamlText): InputError | undefined {
-  const accepted = ["a map that begins with lightcone: 1"];
+  const accepted = ["a map that begins with lightcone: 2"];
   if (data === null || data === undefined)
     return { file, line: 1, column: 1, problem: "the document is empty", accepted };
   if (typeof data === "object" && !Array.isArray(data)) return undefined;
@@ -115,7 +142,7 @@ function toScenario(
   checked: Checked,
   options: ParseOptions,
 ): Scenario {
-  const { budget, until } = document.run;
+  const { limits, until } = document.run;
   const { faults: writtenFaults = [] } = yaml.data as {
     readonly faults?: Scenario["writtenFaults"];
   };
@@ -132,7 +159,11 @@ function toScenario(
     summary: document.summary,
     seed: document.seed,
     untilUs: until,
-    budget: { events: budget.events, memoryBytes: budget.memory, underWay: budget.underWay },
+    limits: {
+      events: limits.events,
+      memoryBytes: limits.memory,
+      pendingEventsPerOperation: limits.pendingEventsPerOperation,
+    },
     replicas: checked.replicas,
     clients: checked.clients,
     replicaOptions: checked.replicaOptions,

@@ -9,7 +9,8 @@ import { valueAtPath, type Path } from "./source-location.ts";
 // Suggestions are needed only for an invalid scenario, so the web app loads them with this module.
 export { findMeant };
 
-const RESIZE = 'list spare nodes in "down" and add them with "restart", or remove nodes with "crash"';
+const RESIZE =
+  'list spare nodes in "initiallyDown" and add them with "restart", or remove nodes with "crash"';
 
 const WARM =
   'a cache starts empty; to fill it first, start "rate" with a ramp, as in [[0s, 10/s], [30s, 500/s]], and put the faults after it';
@@ -17,12 +18,12 @@ const WARM =
 /** Alternatives to features of other tools that are neither a setting nor a fault here. */
 const FEATURE_HINTS: ReadonlyMap<string, string> = new Map([
   ["autoscale", `there is no autoscaler, so ${RESIZE}`],
-  ["errorRate", 'there is no such setting, but a "lossy" fault drops a fraction of the messages'],
+  ["errorRate", 'there is no such setting, but a "packet-loss" fault drops a fraction of the messages'],
 ]);
 
 /** Where the settings of Kafka belong that are not keys of a stream itself. */
 const STREAM_HINTS: ReadonlyMap<string, string> = new Map([
-  ["sessionTimeout", 'use "session" in one of the "groups"'],
+  ["sessionTimeout", 'use "sessionTimeout" in one of the "consumerGroups"'],
   [
     "acks",
     'a stream is not replicated; "durable" decides whether it acknowledges a message before it is on disk',
@@ -32,7 +33,7 @@ const STREAM_HINTS: ReadonlyMap<string, string> = new Map([
 /** Common guesses for the key `to`, each with the fault that it is tried in. */
 const GUESSES_FOR_TO: ReadonlyMap<string, string> = new Map([
   ["rate", "load"],
-  ["set", "change"],
+  ["set", "reconfigure"],
 ]);
 
 type Issue = z.core.$ZodIssue;
@@ -94,11 +95,11 @@ export function unknownKey(path: Path, data: unknown): Problem {
     key === "for" &&
     map.length === 2 &&
     map[0] === "faults" &&
-    valueAtPath(data, [...map, "change"]) !== undefined
+    valueAtPath(data, [...map, "reconfigure"]) !== undefined
   )
     return {
       ...unknown,
-      problem: `${problem}: to end a "change", add a second one with the original values`,
+      problem: `${problem}: to end a "reconfigure", add a second one with the original values`,
     };
   const fault = map.length === 2 && map[0] === "faults" ? GUESSES_FOR_TO.get(key) : undefined;
   if (fault !== undefined && valueAtPath(data, [...map, fault]) !== undefined)
@@ -142,7 +143,7 @@ export function unknownKey(path: Path, data: unknown): Problem {
 function changedIn(section: "services" | "clients", map: Path, data: unknown): string[] | undefined {
   if (map.length !== 3 || map[0] !== "faults" || map[2] !== "to") return undefined;
   const known = Object.keys(valueAtPath(data, [section]) ?? {});
-  const names = [valueAtPath(data, [...map.slice(0, 2), "change"])]
+  const names = [valueAtPath(data, [...map.slice(0, 2), "reconfigure"])]
     .flat()
     .map(String)
     .map(
@@ -255,7 +256,8 @@ function wrongValue(path: Path, accepted: readonly string[], data: unknown): Pro
 }
 
 function valueHint(path: Path, value: string): string | undefined {
-  if (path.at(-1) === "order" && /^lifo$/i.test(value)) return 'only the "queue" of a service can be lifo';
+  if (path.at(-1) === "order" && /^lifo$/i.test(value))
+    return 'only the "queueDiscipline" of a service can be lifo';
   if (path[0] === "faults" && path.at(-1) === "partition") return "list the groups, as in [[n1], [rest]]";
   return undefined;
 }
@@ -296,7 +298,7 @@ function wrongUnion(issue: Extract<Issue, { code: "invalid_union" }>, path: Path
 }
 
 /** Faults of a node that correspond to faults of a link. */
-const NODE_FAULTS: Readonly<Record<string, string>> = { slow: "slow-node", cut: "isolate" };
+const NODE_FAULTS: Readonly<Record<string, string>> = { "slow-link": "slow-node", cut: "isolate" };
 
 /** Explains a fault that takes a link and was given something other than two ends. */
 function wrongLink(path: Path, data: unknown): Problem | undefined {
@@ -332,9 +334,9 @@ function constants(path: Path, data: unknown): readonly string[] {
 const CUT_OFF = "a comma ends a value inside of braces, so put the whole in quotes";
 
 const POPULARITY =
-  '"keys" is a count, and the distribution belongs in "popularity", as in { keys: 1000, popularity: zipf(1) }';
+  '"keys" is a count, and the distribution belongs in "keyDistribution", as in { keys: 1000, keyDistribution: zipf(1) }';
 
-const PURGE = 'to empty a cache, use "ask" with "to: purge"';
+const PURGE = 'to empty a cache, use "admin" with "command: purge"';
 
 /** How to write the actions that are not kinds of faults. */
 const FAULT_HINTS: ReadonlyMap<string, string> = new Map([

@@ -9,6 +9,11 @@ export const parseDocument = ((...args: Parameters<typeof whole.parseDocument>) 
 
 export const parseYaml: typeof whole.parseYaml = (text, file) => parser!.parseYaml(text, file);
 
+export const migrateScenario: typeof whole.migrateScenario = (yaml) => parser!.migrateScenario(yaml);
+
+export const explainOldNames: typeof whole.explainOldNames = (errors, yaml) =>
+  parser!.explainOldNames(errors, yaml);
+
 export const hasYamlParser: typeof whole.hasYamlParser = () => parser !== undefined;
 
 export const loadYamlParser: typeof whole.loadYamlParser = async () => {

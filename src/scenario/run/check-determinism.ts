@@ -66,7 +66,7 @@ export function verify(scenario: Scenario, options: VerifyOptions = {}): Verific
       return answer(describeDifference(one, other));
     if (one.events % STATES_EVERY === 0 && one.stateHash() !== other.stateHash())
       return answer(`the states differ after event ${one.events - 1}`);
-    if (one.events < Math.min(lookAt, scenario.budget.events)) continue;
+    if (one.events < Math.min(lookAt, scenario.limits.events)) continue;
     lookAt = nextLook(one.events);
     onProgress?.(one);
     const budget = findExceeded(scenario, one) ?? (shouldStop?.() === true ? WALL_TIME : undefined);

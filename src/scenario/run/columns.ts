@@ -23,9 +23,9 @@ export function columnsOf({ metrics, checks, claims }: Scenario): Column[] {
       name,
       valueOf: (result) => result.checks[index]!.verdict,
     })),
-    ...claims.map(({ say }, index): Column => ({
+    ...claims.map(({ description }, index): Column => ({
       kind: "claim",
-      name: say,
+      name: description,
       valueOf: (result) => result.claims[index]!.verdict,
     })),
   ];

@@ -1,7 +1,7 @@
 import { stateBytes, type Cluster } from "../../runtime/index.ts";
 import type { Scenario } from "../scenario.ts";
 
-export type Budget = Scenario["budget"];
+export type Budget = Scenario["limits"];
 
 /** The number of events between two budget checks or progress reports. The event budget is enforced exactly. */
 export const LOOK_EVERY = 2_000;
@@ -27,16 +27,16 @@ export function nextLook(events: number): number {
  * budget of events would take minutes. So what is under way is held against the operations that were begun. A long queue passes,
  * because each who waits in it was an operation.
  */
-export function findExceeded({ budget }: { readonly budget: Budget }, cluster: Cluster): string | undefined {
+export function findExceeded({ limits }: { readonly limits: Budget }, cluster: Cluster): string | undefined {
   const { events } = cluster;
-  if (events >= budget.events) return `${budget.events} events`;
+  if (events >= limits.events) return `${limits.events} events`;
   if (cluster.eventsAtOnce >= MOST_AT_ONCE) return STANDSTILL;
   const { begun } = cluster.recorder;
-  const most = ALWAYS_ALLOWED + budget.underWay * begun;
+  const most = ALWAYS_ALLOWED + limits.pendingEventsPerOperation * begun;
   if (events % LOOK_EVERY === 0 && cluster.kernel.queue.count > most)
     return `${most} events under way at once for ${begun} ${begun === 1 ? "operation" : "operations"}`;
-  if (estimateBytes(cluster) > budget.memoryBytes)
-    return `${Math.round(budget.memoryBytes / 1e6)} MB of memory`;
+  if (estimateBytes(cluster) > limits.memoryBytes)
+    return `${Math.round(limits.memoryBytes / 1e6)} MB of memory`;
   return undefined;
 }
 

@@ -212,7 +212,7 @@ class ScenarioRun implements Run {
     const { maxEvents = Infinity, untilUs = Infinity, shouldStop } = limits;
     const { cluster } = this;
     while (cluster.events < maxEvents) {
-      const lookAt = Math.min(nextLook(cluster.events), this.scenario.budget.events);
+      const lookAt = Math.min(nextLook(cluster.events), this.scenario.limits.events);
       const isAtTime = this.#execute(untilUs, Math.min(maxEvents, lookAt));
       if (isAtTime && untilUs >= cluster.spec.untilUs) return "done";
       // The scenario's budgets are checked at fixed event counts, so that the limits of a call do not affect the result.

@@ -30,7 +30,7 @@ export function scenarioSchemaText(): string {
 }
 
 function isPolicy(value: unknown): value is JsonSchema {
-  return (value as JsonSchema | null)?.properties?.["propagates"] !== undefined;
+  return (value as JsonSchema | null)?.properties?.["propagateDeadline"] !== undefined;
 }
 
 let known: JsonSchema | undefined;

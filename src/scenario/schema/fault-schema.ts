@@ -49,7 +49,7 @@ const when = {
   until: duration
     .optional()
     .describe("with `every`: repetitions start before this time, not at it. Default: the end of the run"),
-  muted: z.boolean().default(false).describe("true: the fault stays in the plan and has no effect"),
+  disabled: z.boolean().default(false).describe("true: the fault stays in the plan and has no effect"),
 };
 const span = duration.optional().describe("ends automatically after this duration");
 
@@ -132,16 +132,16 @@ const faultForms = (known: typeof workloads) => ({
         "`partitions` ends partition, isolate and cut; `links` ends slow, lossy, duplicate and reorder; `all` ends both, and slow-node, clock-drift, disk-slow and disk-lose",
       ),
   }),
-  slow: z.strictObject({
+  "slow-link": z.strictObject({
     ...when,
-    slow: links,
+    "slow-link": links,
     factor: factor.default(1).describe("factor of the delay"),
     add: duration.prefault("0").describe("time added"),
     for: span,
   }),
-  lossy: z.strictObject({
+  "packet-loss": z.strictObject({
     ...when,
-    lossy: links,
+    "packet-loss": links,
     probability: probability.describe("probability for each message"),
     for: span,
   }),
@@ -182,9 +182,9 @@ const faultForms = (known: typeof workloads) => ({
     add: duration.prefault("0").describe("time added"),
     for: span,
   }),
-  "disk-lose": z.strictObject({
+  "disk-lose-writes": z.strictObject({
     ...when,
-    "disk-lose": selector.describe(
+    "disk-lose-writes": selector.describe(
       "nodes whose disk acknowledges syncs, but loses these writes if the node crashes before the fault ends",
     ),
     for: span,
@@ -200,32 +200,34 @@ const faultForms = (known: typeof workloads) => ({
     add: duration.prefault("0").describe("CPU time added to each event"),
     for: span,
   }),
-  ask: z.strictObject({
+  admin: z.strictObject({
     ...when,
-    ask: selector.describe("the node that an operator asks"),
-    to: z.string().min(1).describe("the request, a word of the program"),
-    about: selector
+    admin: selector.describe("the node that an operator asks"),
+    command: z.string().min(1).describe("the request, a word of the program"),
+    target: selector
       .optional()
       .describe(
         "the nodes that it applies to: any number for drain, ready and replay, one for transfer-leadership",
       ),
   }),
-  change: z.strictObject({
+  reconfigure: z.strictObject({
     ...when,
-    change: selector.describe("clients or services that get other settings while they run"),
+    reconfigure: selector.describe("clients or services that get other settings while they run"),
     to: z
       .strictObject({
         policy: callPolicy.describe(
           "of clients that have a policy; replaces the whole policy, so omitted settings return to their defaults, and resets its state",
         ),
-        slots: wholeNumber(1, 100_000).describe("of a service; requests in service finish first"),
-        work: distribution.describe("of a service, cache or balancer; applies to requests that start later"),
-        queue: z
+        concurrency: wholeNumber(1, 100_000).describe("of a service; requests in service finish first"),
+        serviceTime: distribution.describe(
+          "of a service, cache or balancer; applies to requests that start later",
+        ),
+        queueDiscipline: z
           .enum(["fifo", "lifo", "priority", "fair"])
           .describe("of a service; also reorders queued requests. `shed.newestFirst` applies only with fifo"),
-        room: wholeNumber(1).describe("of a service"),
-        patience: distribution.describe("of a service; also applies to queued requests"),
-        limit: rateLimit.describe("rate limit of a service or balancer"),
+        maxInFlight: wholeNumber(1).describe("of a service"),
+        queueTimeout: distribution.describe("of a service; also applies to queued requests"),
+        rateLimit: rateLimit.describe("rate limit of a service or balancer"),
       })
       .partial()
       .describe("the new settings: `{ policy: { timeout: 1s } }`, `{ room: 40 }`"),
@@ -234,7 +236,7 @@ const faultForms = (known: typeof workloads) => ({
     ...when,
     load: selector.describe("clients whose load changes"),
     to: rate.describe("operations that they begin together in a time"),
-    over: duration
+    ramp: duration
       .prefault("0")
       .describe("time in which the load changes, in a straight line; at once unless given"),
     for: span,
@@ -272,9 +274,9 @@ const faultForms = (known: typeof workloads) => ({
     nth: wholeNumber(1).optional().describe("its place among those, from the oldest; 1 unless given"),
     copy: z.boolean().default(false).describe("true: the message stays under way and may arrive again"),
   }),
-  fire: z.strictObject({
+  "fire-timer": z.strictObject({
     ...when,
-    fire: selector.describe("nodes whose timer fires immediately"),
+    "fire-timer": selector.describe("nodes whose timer fires immediately"),
     timer: z.string().min(1).describe("the timer, by the program's name for it"),
     key: wholeNumber(0).default(0).describe("number of the timer, where a program runs several of one name"),
   }),
@@ -299,8 +301,8 @@ export const NEMESIS_KINDS = [
   "bridge",
   "majority-ring",
   "cut",
-  "slow",
-  "lossy",
+  "slow-link",
+  "packet-loss",
   "duplicate",
   "reorder",
   "clock-step",
@@ -317,7 +319,7 @@ export const nemesisSchema = z
     kinds: z
       .array(z.enum(NEMESIS_KINDS))
       .min(1)
-      .default(["crash", "pause", "partition", "cut", "slow", "lossy"])
+      .default(["crash", "pause", "partition", "cut", "slow-link", "packet-loss"])
       .describe("kinds of fault, each equally likely; see faults.md for their targets and sizes"),
     every: distribution
       .prefault("exponential(2s)")
@@ -329,12 +331,12 @@ export const nemesisSchema = z
       .describe(
         "end time; applies `heal: all`, `resume: all` and `restart: all`, which also affect `faults` and nodes that are `down`. Clock steps remain",
       ),
-    quiet: duration
+    quietPeriod: duration
       .optional()
       .describe("instead of `until`: time without faults before the end of the run; 5s unless given"),
   })
-  .refine((nemesis) => nemesis.until === undefined || nemesis.quiet === undefined, {
+  .refine((nemesis) => nemesis.until === undefined || nemesis.quietPeriod === undefined, {
     message: "until and quiet both set the end; give one of them",
-    path: ["quiet"],
+    path: ["quietPeriod"],
   });
 export type Nemesis = z.output<typeof nemesisSchema>;

@@ -64,13 +64,15 @@ export const exploreFor = (known: typeof workloads) =>
       .max(8)
       .default([])
       .describe("operations of clients, each of which arrives at most once, at any time and any replica"),
-    crashes: few.default(0).describe("most crashes; a node that is down may restart at any time"),
-    duplicates: few.default(0).describe("most messages that arrive twice"),
-    timeouts: few
+    maxCrashes: few.default(0).describe("most crashes; a node that is down may restart at any time"),
+    maxDuplicates: few.default(0).describe("most messages that arrive twice"),
+    maxTimeouts: few
       .optional()
       .describe("most timers that fire, of all nodes together; any number unless given"),
-    terms: wholeNumber(0).optional().describe("highest term, ballot or epoch; any unless given"),
-    entries: wholeNumber(0).optional().describe("most entries in the log of a node; any number unless given"),
+    maxTerms: wholeNumber(0).optional().describe("highest term, ballot or epoch; any unless given"),
+    maxEntries: wholeNumber(0)
+      .optional()
+      .describe("most entries in the log of a node; any number unless given"),
     symmetry: z
       .boolean()
       .default(false)

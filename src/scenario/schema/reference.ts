@@ -8,10 +8,10 @@ import { programs } from "../programs.ts";
 import { code, describeSection, table } from "./reference-tables.ts";
 import { MOST_BYTES } from "../parse/yaml-text.ts";
 
-const EXAMPLE = `lightcone: 1
+const EXAMPLE = `lightcone: 2
 title: A leader is cut off from its followers
 concept: consensus
-cluster: { nodes: 5, program: raft, options: { electionTimeout: 150ms..300ms, heartbeat: 50ms } }
+cluster: { nodes: 5, program: raft, options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms } }
 network: { latency: "lognormal(5ms, 0.4)", loss: 0 }
 workload: { clients: 3, rate: 20/s, mix: { read: 50, write: 40, cas: 10 }, keys: 1 }
 faults:
@@ -22,7 +22,7 @@ params: { loss: { path: network.loss, range: [0, 0.3] } }
 checks: [linearizable, raft/election-safety]
 metrics: [time-to-leader, latency p99]
 claims:
-  - { say: "No acknowledged write is lost", expect: "check(linearizable) == valid" }
+  - { description: "No acknowledged write is lost", expect: "check(linearizable) == valid" }
 lesson: ./a-leader-is-cut-off.md`;
 
 const QUANTITIES: readonly (readonly [string, string])[] = [
@@ -54,7 +54,7 @@ const ANSWERED: Readonly<Record<string, string>> = {
   abd: REGISTER,
   causal: REGISTER,
   chain: REGISTER_WITH_CAS,
-  "multi-leader": "by `data`: `key-value` (read, write), `counter`, `set` or `text`",
+  "multi-leader": "by `crdt`: `key-value` (read, write), `counter`, `set` or `text`",
   "multi-paxos": REGISTER_WITH_CAS,
   "primary-backup": REGISTER_WITH_CAS,
   quorum: REGISTER,
@@ -124,7 +124,7 @@ const WRITTEN_LIKE: Readonly<Record<string, string>> = {
   services: "A map of names to systems, each with the keys of `cluster`; at most 2000 nodes in all.",
   clients:
     "A map of names to groups, each with the keys of `workload` except `clients`, and with `calls` (required), the name of the " +
-    "system that they call, `directory`, a system that names the node to ask, and `nodes`, the number of clients, people1 to peopleN, or their names; 1 unless given.",
+    "system that they call, `discovery`, a system that names the node to ask, and `count`, the number of clients, people1 to peopleN, or their names; 1 unless given.",
 };
 
 /** The workloads that each program answers, in the registry's order. */
@@ -186,7 +186,7 @@ function checksPart(): string[] {
     "11. Overlapping operations of a scripted client. They run in separate sessions, which affects session tokens and session guarantees.",
     "12. An undecided check.",
     "",
-    "Otherwise, the main result is the check that passed (of several consistency models, one that no other implies). If a default check leaves out the requests to other systems, it names those that it covers. For `concept: overload` and for services without `checks`, it is instead",
+    "Otherwise, the main result is the check that passed (of several consistency models, one that no other implies). If a default check leaves out the requests to other systems, it names those that it covers. For `concept: overload` and for services without `healthCheck`, it is instead",
     "the recovery verdict, an availability below 99%, updates that were applied more than once, or the availability. If clients only read, the recovery verdict precedes a check that passed.",
     "Repeated updates precede a recovery under a lasting fault. Counts of messages and updates are not added up over",
     "consumer groups or systems, because one message can count in several: the result gives the largest count, as a lower bound.",
@@ -269,7 +269,7 @@ function claimsPart(): string[] {
     "`--until` moves the end of the run. Checks, and claims and metrics without a time, describe the shortened run, so they can differ in",
     "the full run. A time span without `to` ends where the run does. If `at`, `from` or `to` names a time that the run did not reach, the",
     "metric has no value and the question is unknown, even if part of the time span was simulated and even when compared with `none`.",
-    "The same applies to the metrics of a run that is still in progress, or that `run.budget`, `--time-limit` or Ctrl-C stopped. All claims",
+    "The same applies to the metrics of a run that is still in progress, or that `run.limits`, `--time-limit` or Ctrl-C stopped. All claims",
     "of such a run are unknown.",
     "",
     ...table(["question", "answer"], rows),

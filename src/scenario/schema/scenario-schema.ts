@@ -24,7 +24,9 @@ const names = z.array(name).min(1).max(MOST_NODES);
 function checkSum(groups: Readonly<Record<string, unknown>>, ctx: z.RefinementCtx): void {
   const sum = Object.values(groups).reduce<number>((all, group) => {
     // A group with another mistake has not been read to the end.
-    const { nodes = 0 } = group as { readonly nodes?: number | readonly string[] };
+    const { count, nodes = count ?? 0 } = group as Partial<
+      Record<"count" | "nodes", number | readonly string[]>
+    >;
     return all + (typeof nodes === "number" ? nodes : nodes.length);
   }, 0);
   if (sum <= MOST_NODES) return;
@@ -42,7 +44,7 @@ const messageKind = z.string().regex(NAME, "a kind of message is a name");
 
 const link = {
   latency: distribution.describe("delay of a message"),
-  latencyOf: z
+  latencyByMessage: z
     .record(messageKind, distribution)
     .describe("delay by kind of message, such as AppendEntries; takes precedence over any `latency`"),
   loss: probability.describe("probability that a message is lost"),
@@ -50,7 +52,7 @@ const link = {
   reorder: probability.describe(
     "probability that a message is delayed further, so that others overtake it; with `fifo` or `connections` they wait for it instead",
   ),
-  reorderBy: distribution.describe("the further delay"),
+  reorderDelay: distribution.describe("the further delay"),
   fifo: z.boolean().describe("messages arrive in order, as over one TCP connection"),
   bandwidth: bandwidth.describe(
     "bandwidth from one node to one other node, not shared with other pairs. Default: unlimited. Messages of clients and services have 100 bytes",
@@ -65,10 +67,10 @@ const someOfLink = z.strictObject(link).partial().shape;
 const connections = {
   connections: z
     .strictObject({
-      silence: positiveDuration
+      timeout: positiveDuration
         .prefault("15s")
         .describe("a process closes a connection when nothing that it sent was answered for so long"),
-      retransmission: positiveDuration
+      retransmitTimeout: positiveDuration
         .prefault("200ms")
         .describe("wait before a lost message is sent again; twice as long each further time"),
     })
@@ -100,11 +102,11 @@ const linkForms = {
 const network = z.strictObject({
   ...link,
   latency: link.latency.prefault("1ms"),
-  latencyOf: link.latencyOf.optional(),
+  latencyByMessage: link.latencyByMessage.optional(),
   loss: link.loss.prefault(0),
   duplicate: link.duplicate.prefault(0),
   reorder: link.reorder.prefault(0),
-  reorderBy: link.reorderBy.prefault("exponential(10ms)"),
+  reorderDelay: link.reorderDelay.prefault("exponential(10ms)"),
   fifo: link.fifo.default(false),
   bandwidth: link.bandwidth.optional(),
   buffer: link.buffer.optional(),
@@ -133,7 +135,7 @@ const commonCluster = {
     .record(name, z.record(z.string(), z.unknown()))
     .default({})
     .describe("options that differ for one node"),
-  down: z
+  initiallyDown: z
     .union([wholeNumber(0), z.array(name).max(MOST_NODES)])
     .prefault(0)
     .describe(
@@ -141,8 +143,8 @@ const commonCluster = {
     ),
   disk: z
     .strictObject({
-      sync: distribution.prefault("0").describe("latency of a sync"),
-      flush: positiveDuration
+      fsyncLatency: distribution.prefault("0").describe("latency of a sync"),
+      flushInterval: positiveDuration
         .optional()
         .describe(
           "lazy fsync: syncs are acknowledged, but written out at this interval only, by one node after the other; a crash loses the rest. A sync with a latency of its own, such as voteSync, is written at once",
@@ -160,7 +162,7 @@ const commonCluster = {
     )
     .default({})
     .describe("clocks with an offset or a drift, by node"),
-  cpu: z
+  cpuPerEvent: z
     .union([duration, z.record(name, duration)])
     .prefault("0")
     .describe("processor time of one event; or by node"),
@@ -197,8 +199,26 @@ function serviceForm([program, { options }]: [string, Known["programs"][string]]
       ...common,
     })
     .transform((form) => {
-      const { program: _program, replicas, nodeOptions, down, disk, clocks, cpu, ...own } = form;
-      return { program, nodes: replicas, nodeOptions, down, disk, clocks, cpu, options: own };
+      const {
+        program: _program,
+        replicas,
+        nodeOptions,
+        initiallyDown,
+        disk,
+        clocks,
+        cpuPerEvent,
+        ...own
+      } = form;
+      return {
+        program,
+        nodes: replicas,
+        nodeOptions,
+        initiallyDown,
+        disk,
+        clocks,
+        cpuPerEvent,
+        options: own,
+      };
     });
 }
 
@@ -218,8 +238,8 @@ type WorkloadForm = z.ZodObject<{ kind: z.ZodOptional<z.ZodLiteral<string>> }>;
 type ClientsForm = z.ZodObject<{
   kind: z.ZodOptional<z.ZodLiteral<string>>;
   calls: typeof name;
-  directory: z.ZodOptional<typeof name>;
-  nodes: z.ZodPrefault<z.ZodUnion<[z.ZodNumber, z.ZodArray<typeof name>]>>;
+  discovery: z.ZodOptional<typeof name>;
+  count: z.ZodPrefault<z.ZodUnion<[z.ZodNumber, z.ZodArray<typeof name>]>>;
 }>;
 
 /** A workload as an entry of `clients`: its key names the clients, and it says whom they call. */
@@ -227,12 +247,12 @@ function clientsForm(schema: z.ZodType): ClientsForm {
   const { clients: _, ...shape } = (schema as z.ZodObject).shape;
   return z.strictObject({
     calls: name.describe("the system that they call, by its key under `services`"),
-    directory: name
+    discovery: name
       .optional()
       .describe(
         "a system that names the node to ask, such as the Sentinels of a Redis store; its clients ask no other node until it names one",
       ),
-    nodes: z
+    count: z
       .union([wholeNumber(1, MOST_NODES), names])
       .prefault(1)
       .describe("number of clients, named after their key: people1 to peopleN; or their names"),
@@ -244,11 +264,11 @@ const DEFAULT_EVENTS = 20_000_000;
 
 const run = z.strictObject({
   until: positiveDuration.describe("virtual time at which the run ends"),
-  budget: z
+  limits: z
     .strictObject({
       events: wholeNumber(1).prefault(DEFAULT_EVENTS).describe("limit of events"),
       memory: bytes.prefault("1GB").describe("approximate limit of memory"),
-      underWay: wholeNumber(0)
+      pendingEventsPerOperation: wholeNumber(0)
         .prefault(50)
         .describe(
           "limit of events under way at once for each operation begun, beyond the first 100000: it ends a run whose requests multiply",
@@ -256,8 +276,8 @@ const run = z.strictObject({
     })
     .prefault({})
     .describe("a run that exceeds it ends with the verdict unknown"),
-  order: z
-    .enum(["timed", "planned"])
+  scheduling: z
+    .enum(["timed", "manual"])
     .default("timed")
     .describe(
       "planned: a message arrives, a timer fires and a sync that takes time completes only when a fault says so (`deliver`, `fire`, `sync`), and clocks stand still; the counter-examples of `lightcone model-check` are written like this",
@@ -297,7 +317,7 @@ const check = z.union([
 ]);
 
 const claim = z.strictObject({
-  say: z.string().min(1).describe("the assertion in words"),
+  description: z.string().min(1).describe("the assertion in words"),
   with: z
     .record(z.string().min(1), z.unknown())
     .optional()
@@ -312,14 +332,14 @@ const claim = z.strictObject({
 
 const predict = z
   .strictObject({
-    ask: z.string().min(1).describe("the question"),
+    question: z.string().min(1).describe("the question"),
     choices: z.array(z.string().min(1)).min(2).describe("the answers to choose from"),
     answer: wholeNumber(1).describe("number of the right choice, from 1"),
     at: duration.optional().describe("the moment at which the run stops to ask"),
-    seen: duration
+    revealAt: duration
       .optional()
       .describe("the moment at which the run has shown the answer: the explanation waits for it"),
-    why: z.string().optional().describe("the explanation, shown with the answer"),
+    explanation: z.string().optional().describe("the explanation, shown with the answer"),
   })
   .refine((one) => one.answer <= one.choices.length, {
     error: ({ input }) => {
@@ -368,11 +388,11 @@ const view = z
 
 /** The keys of a scenario document, each with a schema of its own, in the order in which a document is best written. */
 const sectionsFor = (known: Known) => ({
-  lightcone: z.literal(1).describe("the version of this format"),
+  lightcone: z.literal(2).describe("the version of this format"),
   title: z.string().min(1).max(200).describe("the headline"),
   concept: z.string().default("").describe("the concept it belongs to, such as consensus"),
   summary: z.string().default("").describe("one sentence for the gallery"),
-  also: z
+  keywords: z
     .array(z.string().min(1).max(60))
     .default([])
     .describe("other names of the subject, the plainest first, by which the gallery's search finds it"),
@@ -402,7 +422,7 @@ const sectionsFor = (known: Known) => ({
     ),
   faults: z.array(known.faultEntry).default([]).describe("faults, each with its time"),
   nemesis: nemesisSchema.optional().describe("further faults, drawn from the seed"),
-  explore: exploreFor(known.workloads)
+  modelCheck: exploreFor(known.workloads)
     .optional()
     .describe("bounds and properties of `lightcone model-check`; no run depends on them"),
   run: run.describe("length and limits of the run"),

@@ -4,6 +4,7 @@ import { documentFormat, type SectionName } from "../schema/scenario-schema.ts";
 import { withValues } from "../edit/edit-value.ts";
 import { formatPath, parsePath, withValueAt, type Path } from "../parse/source-location.ts";
 import { MOST_ERRORS } from "../parse/diagnostic.ts";
+import { migrateSetting } from "../migrate/migrate.ts";
 import { readValue } from "./setting-value.ts";
 import {
   findSetting,
@@ -28,11 +29,12 @@ export function applySettings(
   const settings: Setting[] = [];
   const errors: InputError[] = [];
   let { data } = yaml;
-  for (const [name, value] of texts) {
+  for (const text of texts) {
+    const [name, value] = migrateSetting(text, data);
     const path = findSetting({ ...yaml, data }, name);
     const problem = "problem" in path ? path : change(yaml.document, path, value);
     if (problem !== undefined)
-      errors.push({ file: `--set ${name}=${value}`, line: 0, column: 0, ...problem });
+      errors.push({ file: `--set ${text.join("=")}`, line: 0, column: 0, ...problem });
     else if (!("problem" in path)) {
       settings.push({ path, value });
       data = withValueAt(data, path, readValue(value));

@@ -18,7 +18,7 @@ interface Call {
 export function systemsInUse(document: ScenarioDocument): readonly System[] {
   const entries = clientGroupsOf(document)
     .filter((group) => maySend(group, document))
-    .flatMap(({ calls, directory }) => [calls, directory ?? calls]);
+    .flatMap(({ calls, discovery }) => [calls, discovery ?? calls]);
   const reached = reachableVia(callsBetween(document))(entries);
   return systemsOf(document).filter(({ name }) => entries.length === 0 || reached.has(name));
 }

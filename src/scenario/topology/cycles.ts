@@ -22,7 +22,7 @@ interface DeclaredCycle extends Cycle {
 
 /** The component options that describe a cycle. */
 export interface CycleOptions {
-  readonly pauses?: { readonly every: Distribution };
+  readonly pauses?: { readonly interval: Distribution };
   readonly ttl?: number;
 }
 
@@ -58,9 +58,9 @@ export function cyclesOf(systems: readonly System[]): DeclaredCycle[] {
   for (const { name = "cluster", program, settings, optionsAt } of systems) {
     const { pauses, ttl = Infinity } = settings.options as CycleOptions;
     if (pauses !== undefined) {
-      const periodUs = Math.round(meanUs(pauses.every));
+      const periodUs = Math.round(meanUs(pauses.interval));
       const description = `"${name}" pauses about every ${formatDuration(periodUs)}`;
-      const mayActEarly = pauses.every.kind !== "constant";
+      const mayActEarly = pauses.interval.kind !== "constant";
       cycles.push({ path: [...optionsAt, "pauses"], description, periodUs, mayActEarly });
     }
     if (ttl < Infinity) {
@@ -111,9 +111,9 @@ export function findClosedLoopBeat(
   untilUs: number,
   cyclesUs: ReadonlyMap<string, number>,
 ): string | undefined {
-  const loops = clientGroupsOf(document).flatMap(({ name = "clients", calls, directory }): Source[] => {
+  const loops = clientGroupsOf(document).flatMap(({ name = "clients", calls, discovery }): Source[] => {
     const cycleUs = cyclesUs.get(name);
-    const systems = [calls, directory ?? calls];
+    const systems = [calls, discovery ?? calls];
     return cycleUs === undefined
       ? []
       : [{ name: `the requests of "${name}"`, systems, perUs: 1 / cycleUs, from: 0, until: Infinity }];
@@ -129,19 +129,19 @@ export function findClosedLoopBeat(
 }
 
 function periodicSources(document: Scenario["document"]): Source[] {
-  const groups = clientGroupsOf(document).flatMap(({ name = "workload", workload, calls, directory }) => {
+  const groups = clientGroupsOf(document).flatMap(({ name = "workload", workload, calls, discovery }) => {
     const { arrivals, rate = 0, from = 0, until = Infinity } = workload as ArrivalOptions;
     const load = document.faults
-      .flatMap((fault) => ("load" in fault && !fault.muted && fault.for === undefined ? [fault] : []))
+      .flatMap((fault) => ("load" in fault && !fault.disabled && fault.for === undefined ? [fault] : []))
       .findLast((fault) => meanUs(fault.at) === 0 && fault.load.length === 1 && fault.load[0] === name);
     // A curve stays at its last rate.
     const perUs = load?.to ?? (typeof rate === "number" ? rate : rate.at(-1)![1]);
     return arrivals === "constant" && perUs > 0
-      ? [{ name: `the arrivals of "${name}"`, systems: [calls, directory ?? calls], perUs, from, until }]
+      ? [{ name: `the arrivals of "${name}"`, systems: [calls, discovery ?? calls], perUs, from, until }]
       : [];
   });
   const pauses = systemsInUse(document).flatMap(({ name, settings }) => {
-    const every = (settings.options as CycleOptions).pauses?.every;
+    const every = (settings.options as CycleOptions).pauses?.interval;
     return every?.kind === "constant"
       ? [
           {

@@ -6,13 +6,13 @@ import { isSystem, settingsOf, Topology, type Edge } from "../warnings/topology.
 /** The component options through which load can reduce capacity or add work. */
 interface FeedbackOptions {
   readonly contention?: unknown;
-  readonly ejects?: unknown;
-  readonly checks?: unknown;
+  readonly passiveHealthCheck?: unknown;
+  readonly healthCheck?: unknown;
   readonly retries?: { readonly most?: number };
-  readonly deliveries?: number;
-  readonly expiries?: number;
+  readonly maxDeliveries?: number;
+  readonly maxStalledCount?: number;
   /** The preset, which the other options override. */
-  readonly like?: FeedbackOptions;
+  readonly preset?: FeedbackOptions;
 }
 
 /**
@@ -43,15 +43,16 @@ export function findFeedback(scenario: Scenario, active: readonly ClientGroup[])
 function describeFeedback(systems: readonly System[], edges: readonly Edge[]): string[] {
   const ofSystems = systems.flatMap(({ name = "cluster", program, settings }) => {
     const options = settings.options as FeedbackOptions;
-    const { contention, ejects, checks, retries, like } = options;
-    const isBalancer = program.name === "balancer";
+    const { contention, passiveHealthCheck, healthCheck, retries, preset } = options;
+    const isBalancer = program.name === "load-balancer";
     return [
       contention !== undefined && `contention in "${name}"`,
       isBalancer &&
-        (ejects ?? checks ?? like?.ejects ?? like?.checks) !== undefined &&
+        (passiveHealthCheck ?? healthCheck ?? preset?.passiveHealthCheck ?? preset?.healthCheck) !==
+          undefined &&
         `ejection by "${name}"`,
-      isBalancer && (retries?.most ?? like?.retries?.most ?? 0) > 0 && `retries by "${name}"`,
-      program.name === "queue" && canRedeliver({ ...like, ...options }) && `redelivery by "${name}"`,
+      isBalancer && (retries?.most ?? preset?.retries?.most ?? 0) > 0 && `retries by "${name}"`,
+      program.name === "queue" && canRedeliver({ ...preset, ...options }) && `redelivery by "${name}"`,
     ];
   });
   const ofCalls = edges.flatMap(({ from, policy }) => {
@@ -59,14 +60,17 @@ function describeFeedback(systems: readonly System[], edges: readonly Edge[]): s
     const retriesByDefault = isSystem(from)
       ? ["service", "cache"].includes(from.program.name)
       : settingsOf(from).retry;
-    const retries = policy === undefined ? retriesByDefault : (policy.retry?.attempts ?? 1) > 1;
+    const retries = policy === undefined ? retriesByDefault : (policy.retry?.maxAttempts ?? 1) > 1;
     const caller = `"${from.name ?? "workload"}"`;
-    return [retries && `retries by ${caller}`, policy?.hedge !== undefined && `hedging by ${caller}`];
+    return [retries && `retries by ${caller}`, policy?.hedging !== undefined && `hedging by ${caller}`];
   });
   return Array.from(new Set([...ofSystems, ...ofCalls].filter((text) => typeof text === "string")));
 }
 
-/** With `expiries`, expired leases have a limit of their own. */
-function canRedeliver({ deliveries = Infinity, expiries = deliveries }: FeedbackOptions): boolean {
-  return deliveries > 1 || expiries > 1;
+/** With `maxStalledCount`, expired leases have a limit of their own. */
+function canRedeliver({
+  maxDeliveries = Infinity,
+  maxStalledCount = maxDeliveries,
+}: FeedbackOptions): boolean {
+  return maxDeliveries > 1 || maxStalledCount > 1;
 }

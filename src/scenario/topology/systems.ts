@@ -33,7 +33,7 @@ export interface ClientGroup {
   /** The key of the system that it calls; undefined for `workload`. */
   readonly calls: string | undefined;
   /** The key of the system that names the node to ask. */
-  readonly directory: string | undefined;
+  readonly discovery: string | undefined;
 }
 
 /** Sections that describe systems; each is missing where it could not be read. */
@@ -59,16 +59,16 @@ function findSystems({ cluster, services = {} }: Described): readonly System[] {
 }
 
 /** Returns the names of the replicas that are down from the start. */
-export function sparesOf({ replicas, settings: { down } }: System): readonly string[] {
-  return typeof down === "number" ? replicas.slice(replicas.length - down) : down;
+export function sparesOf({ replicas, settings: { initiallyDown } }: System): readonly string[] {
+  return typeof initiallyDown === "number" ? replicas.slice(replicas.length - initiallyDown) : initiallyDown;
 }
 
 export function clientGroupsOf({ workload, clients = {} }: Described): readonly ClientGroup[] {
   const short = workload === undefined ? [] : [toClientGroup(undefined, ["workload"], workload)];
   const groups = Object.keys(clients).map((name) => {
-    const { nodes, calls, directory, ...rest } = clients[name]!;
-    const own = { ...rest, clients: typeof nodes === "number" ? numbered(name, nodes) : nodes };
-    return toClientGroup(name, ["clients", name], own, { calls, directory });
+    const { count, calls, discovery, ...rest } = clients[name]!;
+    const own = { ...rest, clients: typeof count === "number" ? numbered(name, count) : count };
+    return toClientGroup(name, ["clients", name], own, { calls, discovery });
   });
   return [...short, ...groups];
 }
@@ -131,10 +131,10 @@ function toClientGroup(
   name: string | undefined,
   path: Path,
   workload: object,
-  { calls, directory }: { readonly calls?: string; readonly directory?: string | undefined } = {},
+  { calls, discovery }: { readonly calls?: string; readonly discovery?: string | undefined } = {},
 ): ClientGroup {
   const kind = workloadOf(workload);
-  return { name, path, workload, kind: kind.name, clients: kind.clientNames(workload), calls, directory };
+  return { name, path, workload, kind: kind.name, clients: kind.clientNames(workload), calls, discovery };
 }
 
 function numbered(name: string, count: number): string[] {

@@ -171,9 +171,9 @@ function isLink(
 }
 
 function checkSlowness(fault: FaultEntry, path: Path): Problem[] {
-  if (!("slow" in fault || "slow-node" in fault || "disk-slow" in fault)) return [];
+  if (!("slow-link" in fault || "slow-node" in fault || "disk-slow" in fault)) return [];
   if (fault.factor !== 1 || fault.add !== 0) return [];
-  const key = "slow" in fault ? "slow" : "slow-node" in fault ? "slow-node" : "disk-slow";
+  const key = "slow-link" in fault ? "slow-link" : "slow-node" in fault ? "slow-node" : "disk-slow";
   const problem = `"${key}" needs a "factor" other than 1 or an "add" above 0`;
   return [{ path: [...path, key], atKey: true, problem }];
 }

@@ -145,7 +145,7 @@ function checkTimes({ run, nemesis, predict, view }: Sections): Problem[] {
   within(nemesis?.from, ["nemesis", "from"]);
   within(nemesis?.until, ["nemesis", "until"]);
   within(predict?.at, ["predict", "at"]);
-  within(predict?.seen, ["predict", "seen"]);
+  within(predict?.revealAt, ["predict", "revealAt"]);
   within(view?.from, ["view", "from"]);
   within(view?.to, ["view", "to"]);
   return problems;

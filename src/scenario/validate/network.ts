@@ -50,12 +50,14 @@ export function checkNetwork({ network }: Sections, known: Nodes): Problem[] {
 function checkMessageKinds(network: NonNullable<Sections["network"]>, systems: Nodes["systems"]): Problem[] {
   const sent = systems.flatMap(({ program }) => Object.keys(program.messages));
   const kinds = Array.from(new Set([...sent, ...Object.keys(CLIENT_MESSAGES)]));
-  const check = (latencyOf: object | undefined, path: Path): Problem[] =>
-    unknownKeys(Object.keys(latencyOf ?? {}), [...path, "latencyOf"], "kind of message", kinds);
+  const check = (latencyByMessage: object | undefined, path: Path): Problem[] =>
+    unknownKeys(Object.keys(latencyByMessage ?? {}), [...path, "latencyByMessage"], "kind of message", kinds);
   return [
-    ...check(network.latencyOf, ["network"]),
-    ...check(network.clients?.latencyOf, ["network", "clients"]),
-    ...network.links.flatMap(({ latencyOf }, index) => check(latencyOf, ["network", "links", index])),
+    ...check(network.latencyByMessage, ["network"]),
+    ...check(network.clients?.latencyByMessage, ["network", "clients"]),
+    ...network.links.flatMap(({ latencyByMessage }, index) =>
+      check(latencyByMessage, ["network", "links", index]),
+    ),
   ];
 }
 

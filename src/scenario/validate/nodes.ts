@@ -29,7 +29,7 @@ export function checkNodeNames({ systems, groups }: Nodes): Problem[] {
   for (const { nodesAt, replicas } of systems)
     replicas.forEach((name, index) => visit(name, "node", [...nodesAt, index]));
   for (const { path, name: group, clients } of groups) {
-    const key = group === undefined ? "clients" : "nodes";
+    const key = group === undefined ? "clients" : "count";
     clients.forEach((name, index) => visit(name, "node", [...path, key, index]));
   }
   return problems;
@@ -136,18 +136,19 @@ export function checkNodeLists({ view }: Sections, nodes: Nodes): Problem[] {
 }
 
 function checkListsOf({ path, settings, replicas }: System, clients: readonly string[]): Problem[] {
-  const { down, clocks, cpu } = settings;
+  const { initiallyDown, clocks, cpuPerEvent } = settings;
   const all = [...replicas, ...clients];
   const problems: Problem[] = [];
-  if (typeof down !== "number") pushAll(problems, unknownItems(down, [...path, "down"], "node", replicas));
-  else if (down > replicas.length)
+  if (typeof initiallyDown !== "number")
+    pushAll(problems, unknownItems(initiallyDown, [...path, "initiallyDown"], "node", replicas));
+  else if (initiallyDown > replicas.length)
     problems.push({
-      path: [...path, "down"],
+      path: [...path, "initiallyDown"],
       problem: `there are only ${replicas.length} replicas`,
-      found: String(down),
+      found: String(initiallyDown),
     });
   pushAll(problems, unknownKeys(Object.keys(clocks), [...path, "clocks"], "node", all));
-  if (typeof cpu !== "number")
-    pushAll(problems, unknownKeys(Object.keys(cpu), [...path, "cpu"], "node", all));
+  if (typeof cpuPerEvent !== "number")
+    pushAll(problems, unknownKeys(Object.keys(cpuPerEvent), [...path, "cpuPerEvent"], "node", all));
   return problems;
 }

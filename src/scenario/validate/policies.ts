@@ -8,7 +8,7 @@ import type { DocumentData } from "../parse/yaml-text.ts";
 const REPLACED = {
   timeout: "policy.timeout",
   deadline: "policy.deadline",
-  backoff: "policy.retry.wait",
+  backoff: "policy.retry.initialBackoff",
   retry: "policy.retry",
 };
 

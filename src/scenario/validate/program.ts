@@ -18,7 +18,7 @@ export function checkProgram({ faults = [], nemesis }: Sections, nodes: Nodes): 
       fault === undefined
         ? []
         : [
-            ...("ask" in fault ? checkRequest(fault, index, nodes) : []),
+            ...("admin" in fault ? checkRequest(fault, index, nodes) : []),
             ...checkRoleWords(fault, index, nodes),
           ],
     ),
@@ -48,12 +48,12 @@ export function answersClients({ messages }: Program): boolean {
 }
 
 function checkRequest(
-  { ask, to: request }: Extract<FaultEntry, { ask: readonly string[] }>,
+  { admin, command: request }: Extract<FaultEntry, { admin: readonly string[] }>,
   index: number,
   nodes: Nodes,
 ): Problem[] {
   const path = ["faults", index, "to"];
-  const asked = ask.flatMap((word) => systemsMeantBy(word, nodes)).map(({ program }) => program);
+  const asked = admin.flatMap((word) => systemsMeantBy(word, nodes)).map(({ program }) => program);
   const known = [...new Set(asked.flatMap(({ requests = [] }) => requests))];
   if (known.length === 0)
     return [{ path, problem: `the program "${asked[0]!.name}" knows no requests`, found: request }];

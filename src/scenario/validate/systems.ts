@@ -134,7 +134,7 @@ function withPrograms(names: readonly string[]): string[] {
 }
 
 function checkCall(
-  { calls, directory, path, kind }: ClientGroup,
+  { calls, discovery, path, kind }: ClientGroup,
   systems: readonly System[],
   names: readonly string[],
 ): Problem[] {
@@ -142,8 +142,8 @@ function checkCall(
   const system = systems.find(({ name }) => name === calls);
   if (system === undefined) return [unknownAt([...path, "calls"], "system", calls, names)];
   const { program, settings } = system;
-  if (directory !== undefined && !systems.some((one) => one.name === directory && isDirectory(one.program)))
-    return [notADirectory(directory, [...path, "directory"], systems)];
+  if (discovery !== undefined && !systems.some((one) => one.name === discovery && isDirectory(one.program)))
+    return [notADirectory(discovery, [...path, "discovery"], systems)];
   const answered = program.answers?.(settings.options) ?? KEY_VALUE;
   if (!answersClients(program) || answered.includes(kind)) return [];
   const problem = `the program "${program.name}" of "${calls}" does not answer the operations of "${kind}"`;

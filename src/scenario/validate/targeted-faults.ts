@@ -11,10 +11,10 @@ import { takesOperation, workloadOf } from "../compile/workload.ts";
 /** Faults that are aimed at one client or one message, and can hit nothing: no such client, operation or kind of message. */
 export function checkAimed(fault: FaultEntry, nodes: Nodes, path: Path): Problem[] {
   if ("operation" in fault) return checkOperation(fault, nodes, path);
-  if ("change" in fault) return checkChange(fault, nodes, path);
-  if ("ask" in fault) return checkCommandTargets(fault, nodes, path);
+  if ("reconfigure" in fault) return checkChange(fault, nodes, path);
+  if ("admin" in fault) return checkCommandTargets(fault, nodes, path);
   if ("deliver" in fault) return checkType(fault.type, nodes, path);
-  if ("fire" in fault) return checkTimer(fault, nodes, path);
+  if ("fire-timer" in fault) return checkTimer(fault, nodes, path);
   if (!("drop-message" in fault || "delay-message" in fault)) return [];
   return [...checkSent(fault, path), ...checkType(fault.type, nodes, path)];
 }
@@ -52,14 +52,14 @@ function wrongOperation(what: object, kinds: readonly WorkloadKind[], path: Path
 
 /** Settings that a program cannot be given while it runs, and a policy for clients that have none. */
 function checkChange(
-  { change, to }: Extract<FaultEntry, { change: readonly string[] }>,
+  { reconfigure, to }: Extract<FaultEntry, { reconfigure: readonly string[] }>,
   nodes: Nodes,
   path: Path,
 ): Problem[] {
   if (Object.keys(to).length === 0) return [{ path: [...path, "to"], problem: "nothing is changed" }];
   const isSystem = (word: string): boolean =>
     nodes.replicas.includes(word) || nodes.systems.some(({ name }) => name === word);
-  return change.flatMap((word): Problem[] => {
+  return reconfigure.flatMap((word): Problem[] => {
     const groups = nodes.groups.filter(({ name, clients }) => name === word || clients.includes(word));
     if (
       groups.some(({ workload }) => (workload as { policy?: unknown }).policy === undefined) &&
@@ -83,7 +83,7 @@ function checkChange(
     if (known.length === 0)
       return [
         {
-          path: [...path, "change"],
+          path: [...path, "reconfigure"],
           problem: `nothing can be changed in ${word} while it runs`,
           found: word,
         },
@@ -102,27 +102,27 @@ function checkChange(
 
 /** Rejects an `about` that names more nodes than the command can use. */
 function checkCommandTargets(
-  { ask, to, about }: Extract<FaultEntry, { ask: readonly string[] }>,
+  { admin, command, target }: Extract<FaultEntry, { admin: readonly string[] }>,
   nodes: Nodes,
   path: Path,
 ): Problem[] {
-  const program = ask
+  const program = admin
     .flatMap((word) => systemsMeantBy(word, nodes))
-    .find((system) => system.program.requests?.includes(to) === true)?.program;
-  if (about === undefined || program === undefined || program.commandTargets === "many") return [];
-  const place = [...path, "about"];
+    .find((system) => system.program.requests?.includes(command) === true)?.program;
+  if (target === undefined || program === undefined || program.commandTargets === "many") return [];
+  const place = [...path, "target"];
   if (program.commandTargets === undefined)
-    return [{ path: place, atKey: true, problem: `the command "${to}" takes no "about"` }];
+    return [{ path: place, atKey: true, problem: `the command "${command}" takes no "target"` }];
   const isGroup = (word: string): boolean =>
     /^all$|(^|\.)followers$/.test(word) ||
     nodes.systems.some(({ name, replicas }) => name === word && replicas.length > 1);
-  if (new Set(about).size === 1 && !isGroup(about[0]!)) return [];
-  const problem = `the command "${to}" takes one node, but "about" names several`;
-  return [{ path: place, problem, found: about.join(", "), accepted: ["one node", "follower", "random"] }];
+  if (new Set(target).size === 1 && !isGroup(target[0]!)) return [];
+  const problem = `the command "${command}" takes one node, but "target" names several`;
+  return [{ path: place, problem, found: target.join(", "), accepted: ["one node", "follower", "random"] }];
 }
 
 function checkTimer(
-  { fire, timer }: Extract<FaultEntry, { fire: readonly string[] }>,
+  { "fire-timer": fire, timer }: Extract<FaultEntry, { "fire-timer": readonly string[] }>,
   nodes: Nodes,
   path: Path,
 ): Problem[] {

@@ -13,7 +13,7 @@ import { isSystem, settingsOf, type Owner, type Topology } from "./topology.ts";
  */
 export function ineffectiveFaults(topology: Topology): string[] {
   const planned = topology.scenario.document.faults.flatMap((fault, index) => {
-    const reason = !fault.muted && (whyNeutral(fault) || whyInapplicable(fault, topology));
+    const reason = !fault.disabled && (whyNeutral(fault) || whyInapplicable(fault, topology));
     return reason === false ? [] : [`\`faults[${index}]\` ${describeReason(reason)}`];
   });
   return [...planned, ...ofNemesis(topology)];
@@ -36,7 +36,7 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
   const idle = (from: readonly string[], to: readonly string[]): string | false =>
     !topology.communicate(topology.ownersOf(from), topology.ownersOf(to)) && "these nodes never communicate";
   if ("disk-stall" in fault) return all(fault["disk-stall"], noDisk);
-  if ("disk-lose" in fault) return all(fault["disk-lose"], noDisk);
+  if ("disk-lose-writes" in fault) return all(fault["disk-lose-writes"], noDisk);
   if ("disk-slow" in fault) return all(fault["disk-slow"], noDisk);
   if ("clock-step" in fault) {
     // The run reports an unread step as a missed fault, which a scenario may demonstrate on purpose.
@@ -89,7 +89,12 @@ function whyNoWork(owner: Owner, topology: Topology): string | false {
   const system = isSystem(owner) ? owner : topology.systemNamed(owner.calls);
   const hasWork = isSystem(owner) && owner.program.workTimers !== undefined;
   const addsCost = topology.faults.some((fault) => "slow-node" in fault && fault.add > 0);
-  return !hasWork && !addsCost && system.settings.cpu === 0 && "`factor` multiplies a `cpu` of 0; use `add`";
+  return (
+    !hasWork &&
+    !addsCost &&
+    system.settings.cpuPerEvent === 0 &&
+    "`factor` multiplies a `cpuPerEvent` of 0; use `add`"
+  );
 }
 
 function whyNoLoad(
@@ -106,7 +111,7 @@ function whyNoLoad(
   const firstUs = at.kind === "constant" ? earliestUs(at) : at.kind === "uniform" ? at.highUs : Infinity;
   const lastUs = every === undefined ? firstUs : (fault.until ?? Infinity);
   // Another load may ramp from this one's rate.
-  const startsRamp = topology.faults.some((other) => other !== fault && "load" in other && other.over > 0);
+  const startsRamp = topology.faults.some((other) => other !== fault && "load" in other && other.ramp > 0);
   return (
     lastUs + forUs <= from &&
     !startsRamp &&
@@ -137,7 +142,7 @@ function ofNemesis(topology: Topology): string[] {
   if (nemesis === undefined) return [];
   if (!canStrike(nemesis, untilUs))
     return [
-      "`nemesis` has no effect: its first fault, at `from` plus `every`, is not before `until`; by default, the last 5s are `quiet`.",
+      "`nemesis` has no effect: its first fault, at `from` plus `every`, is not before `until`; by default, the last 5s are `quietPeriod`.",
     ];
   // The default kinds include crashes, which always apply.
   if (!hasPath(written, ["nemesis", "kinds"])) return [];

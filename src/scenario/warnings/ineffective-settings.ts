@@ -32,7 +32,7 @@ import {
 type Findings = readonly [Path, Ineffective];
 
 /** The new settings of a `change` fault. */
-type Change = Extract<FaultEntry, { change: unknown }>["to"];
+type Change = Extract<FaultEntry, { reconfigure: unknown }>["to"];
 
 /**
  * Warns about settings that cannot affect any run, because they need another setting, caller or fault that the scenario lacks.
@@ -74,7 +74,9 @@ export function optionPath(parent: Path, option: string): Path {
 /** Resolves the shorthand `retries: 5` for `retries: { most: 5 }`. */
 function writtenPath(path: Path, written: unknown): Path {
   const parent = path.slice(0, -1);
-  return path.at(-1) === "most" && typeof valueAtPath(written, parent) === "number" ? parent : path;
+  return (path.at(-1) === "most" || path.at(-1) === "max") && typeof valueAtPath(written, parent) === "number"
+    ? parent
+    : path;
 }
 
 /** Returns the part of a warning that follows the name of the setting or fault. */
@@ -86,7 +88,8 @@ export function describeReason(reason: string): string {
 export function isNeutral(option: string, value: unknown): boolean {
   // These are true by default.
   if (value === false)
-    return !/^(holds|dependencies|fencing|commitWait|durable|retry|(.*\.)?atFailure)$/.test(option);
+    return !/^(blocking|dependencies|fencing|commitWait|durable|retry|(.*\.)?onFailure)$/.test(option);
+  if (value === "all") return option.endsWith("retryMethods");
   if (value === 0) return option !== "priority";
   return value === undefined || (typeof value === "string" && /^(0+(\.0*)?[a-z%]*|none)$/.test(value));
 }
@@ -101,7 +104,7 @@ function ofSystem(
   const variants = topology.optionsOf(system);
   const usage = usageOf(system, flows, topology, addsFaults);
   // An option is ineffective only if it is so on every replica, and no `change` can make it effective.
-  const isFixed = !topology.isChanged(system, "slots", "room", "queue", "limit");
+  const isFixed = !topology.isChanged(system, "concurrency", "maxInFlight", "queueDiscipline", "rateLimit");
   // The timers of a node without peers have nothing to do, but each of them still takes CPU time.
   const chargesTimers =
     !isService(system) && system.replicas.length === 1 && mayDelayTimers(system, topology);
@@ -110,8 +113,8 @@ function ofSystem(
     isService(system) &&
     metricsAskedFor(topology.scenario).some(({ name }) =>
       name === "cpu-utilization"
-        ? option === "cores" || option === "slots"
-        : name === "utilization" && option === "slots",
+        ? option === "cores" || option === "concurrency"
+        : name === "utilization" && option === "concurrency",
     );
   const commonTo = (all: readonly unknown[]): Ineffective => {
     const [first = {}, ...others] = all.map((options) => program.ineffectiveOptions?.(options, usage) ?? {});
@@ -119,7 +122,7 @@ function ofSystem(
       ([option]) =>
         others.every((other) => typeof other[option] === "string") &&
         !isMeasured(option) &&
-        (isFixed || !["queue", "patience", "shed", "cores"].includes(option)),
+        (isFixed || !["queueDiscipline", "queueTimeout", "loadShedding", "cores"].includes(option)),
     );
     return Object.fromEntries(
       common.map(([option, reason]) => [option, reason && (chargesTimers ? NEVER_APPLIES + reason : reason)]),
@@ -144,8 +147,9 @@ function ofSystem(
     [
       path,
       {
-        "disk.sync": noDisk,
-        "disk.flush": noDisk || (settings.disk.flush !== undefined && !crashes && "no node crashes"),
+        "disk.fsyncLatency": noDisk,
+        "disk.flushInterval":
+          noDisk || (settings.disk.flushInterval !== undefined && !crashes && "no node crashes"),
         ...Object.fromEntries(clocks),
       },
     ],
@@ -156,7 +160,10 @@ function ofSystem(
 function ofStoppedNodes(system: System): Ineffective {
   return Object.fromEntries(
     sparesOf(system).flatMap((name) =>
-      ["nodeOptions", "cpu"].map((key) => [`${key}.${name}`, "the node is `down` and never restarts"]),
+      ["nodeOptions", "cpuPerEvent"].map((key) => [
+        `${key}.${name}`,
+        "the node is `initiallyDown` and never restarts",
+      ]),
     ),
   );
 }
@@ -165,7 +172,8 @@ function overriddenOnAllNodes({ replicas, settings: { nodeOptions } }: System): 
   const [first = [], ...others] = replicas.map((name) => Object.keys(nodeOptions[name] ?? {}));
   // The system's own `calls` and `groups` determine which systems its nodes may call.
   const keys = first.filter(
-    (key) => !["calls", "groups"].includes(key) && others.every((other) => other.includes(key)),
+    (key) =>
+      !["calls", "consumer", "consumerGroups"].includes(key) && others.every((other) => other.includes(key)),
   );
   return Object.fromEntries(
     keys.map((key) => [key, `${NEVER_APPLIES}\`nodeOptions\` replaces it on every node`]),
@@ -207,8 +215,8 @@ function ofChanges(
   addsFaults: boolean,
 ): Findings[] {
   const changes = topology.scenario.document.faults.flatMap((fault, index) =>
-    "change" in fault && !fault.muted
-      ? [{ index, to: fault.to, owners: topology.ownersOf(fault.change) }]
+    "reconfigure" in fault && !fault.disabled
+      ? [{ index, to: fault.to, owners: topology.ownersOf(fault.reconfigure) }]
       : [],
   );
   const checks = new Map<System, ((to: Change) => Ineffective)[]>();
@@ -250,11 +258,16 @@ function createChangeCheck(
 ): (to: Change) => Ineffective {
   const states = [initial, ...all];
   // Assume the combination of changes under which the most requests wait.
-  const slots = states.reduce((min, state) => Math.min(min, state.slots ?? Infinity), Infinity);
-  const isRoomFixed = all.every(({ room }) => room === undefined);
+  const slots = states.reduce((min, state) => Math.min(min, state.concurrency ?? Infinity), Infinity);
+  const isRoomFixed = all.every(({ maxInFlight }) => maxInFlight === undefined);
   const check = (change: Change): Ineffective =>
     program.ineffectiveOptions?.(
-      { ...initial, ...(!isRoomFixed && { room: undefined }), ...change, ...(slots < Infinity && { slots }) },
+      {
+        ...initial,
+        ...(!isRoomFixed && { maxInFlight: undefined }),
+        ...change,
+        ...(slots < Infinity && { concurrency: slots }),
+      },
       usage,
     ) ?? {};
   const summarize = (key: keyof Change): { isConstant: boolean; replacesEffect: boolean } => {
@@ -264,7 +277,7 @@ function createChangeCheck(
     // Replacing a value that has an effect is itself an effect. Only a FIFO queue can switch to newest first.
     const replacesEffect = values.some((value) =>
       value === "fifo"
-        ? "shed" in initial && initial.shed !== undefined
+        ? "loadShedding" in initial && initial.loadShedding !== undefined
         : value !== undefined && !check({ [key]: value })[key],
     );
     return { isConstant: values.every((value) => isSame(value, values[0])), replacesEffect };
@@ -275,7 +288,10 @@ function createChangeCheck(
     const whole = keysOf(to).map((key): [string, string | false] => {
       const { isConstant, replacesEffect } = summaries.get(key)!;
       // Setting these again still resets the limiter, the adaptive limit or the queue timeouts.
-      const resets = key === "limit" || key === "patience" || (key === "room" && typeof to.room === "object");
+      const resets =
+        key === "rateLimit" ||
+        key === "queueTimeout" ||
+        (key === "maxInFlight" && typeof to.maxInFlight === "object");
       if (isConstant) return [key, `${resets ? NEVER_APPLIES : ""}the setting already has this value`];
       return [key, !replacesEffect && (check({ [key]: to[key] })[key] ?? false)];
     });
@@ -288,7 +304,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
   const isTarget = (selector: readonly string[]): boolean => topology.ownersOf(selector).includes(system);
   const callees = new Set(edges.filter(({ from }) => from === system).map(({ to }) => to));
   // An exploration issues its own operations.
-  const isExplored = valueAtPath(scenario.written, ["explore"]) !== undefined;
+  const isExplored = valueAtPath(scenario.written, ["modelCheck"]) !== undefined;
   return {
     replicas: system.replicas.length,
     calleeReplicas: callees.size === 1 ? Array.from(callees)[0]!.replicas.length : 0,
@@ -306,7 +322,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
     hasClockBehind:
       Object.values(system.settings.clocks).some(({ offset }) => offset < 0) ||
       faults.some((fault) => "clock-step" in fault && fault.by < 0 && isTarget(fault["clock-step"])),
-    isOperated: faults.some((fault) => "ask" in fault && isTarget(fault.ask)),
+    isOperated: faults.some((fault) => "admin" in fault && isTarget(fault.admin)),
     hasConnections: linksOf(topology).some(([, link]) => link.connections !== undefined),
     hasReads: isExplored || flows.some(({ kind }) => kind === "reads"),
     hasWrites: isExplored || flows.some(({ kind }) => kind === "writes"),
@@ -326,7 +342,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
     priorityProblem: new Set(flows.map(priorityOf)).size <= 1 && "all requests have the same `priority`",
     cancellationProblem:
       !flows.some(({ carries }) => carries.has("cancellation")) &&
-      "no cancellation arrives; that requires `cancels: true` and a timeout or hedge in the `policy` of the direct caller, because only balancers pass cancellations on",
+      "no cancellation arrives; that requires `propagateCancellation: true` and a timeout or hedge in the `policy` of the direct caller, because only balancers pass cancellations on",
   };
 }
 
@@ -356,15 +372,17 @@ function partlyDeduplicated(system: System, flows: readonly Flow[], topology: To
 
 /** Warns about each `change` to a queue discipline under which `shed.newestFirst` stops working. */
 function disabledNewestFirst(system: System, topology: Topology): string[] {
-  const options = topology.optionsOf(system) as readonly { shed?: { newestFirst: boolean } }[];
-  if (!options.some(({ shed }) => shed?.newestFirst === true)) return [];
-  const setting = formatPath([...system.optionsAt, "shed", "newestFirst"]);
+  const options = topology.optionsOf(system) as readonly { loadShedding?: { adaptiveLifo: boolean } }[];
+  if (!options.some(({ loadShedding }) => loadShedding?.adaptiveLifo === true)) return [];
+  const setting = formatPath([...system.optionsAt, "loadShedding", "adaptiveLifo"]);
   return topology.scenario.document.faults.flatMap((fault, index) =>
-    "change" in fault &&
-    !fault.muted &&
-    (fault.to.queue ?? "fifo") !== "fifo" &&
-    topology.ownersOf(fault.change).includes(system)
-      ? [`\`faults[${index}].to.queue\` disables \`${setting}\`, which applies only to \`queue: fifo\`.`]
+    "reconfigure" in fault &&
+    !fault.disabled &&
+    (fault.to.queueDiscipline ?? "fifo") !== "fifo" &&
+    topology.ownersOf(fault.reconfigure).includes(system)
+      ? [
+          `\`faults[${index}].to.queueDiscipline\` disables \`${setting}\`, which applies only to \`queueDiscipline: fifo\`.`,
+        ]
       : [],
   );
 }
@@ -383,13 +401,13 @@ function unusableSlots(system: System, topology: Topology, warnings: readonly st
   const { document, written } = topology.scenario;
   const limit = bound.limit * from.replicas.length;
   const changes = document.faults.flatMap((fault, index) =>
-    "change" in fault && !fault.muted && topology.ownersOf(fault.change).includes(system)
+    "reconfigure" in fault && !fault.disabled && topology.ownersOf(fault.reconfigure).includes(system)
       ? [["faults", index, "to"]]
       : [],
   );
   return [system.optionsAt, ...changes].flatMap((parent) => {
-    const slots = valueAtPath(written, [...parent, "slots"]);
-    const name = `\`${formatPath([...parent, "slots"])}\``;
+    const slots = valueAtPath(written, [...parent, "concurrency"]);
+    const name = `\`${formatPath([...parent, "concurrency"])}\``;
     return typeof slots === "number" && slots > limit && !warnings.some((text) => text.startsWith(name))
       ? `${name} is ${slots}, but \`${formatPath(optionPath(from.optionsAt, option))}\` allows at most ${counted(limit, "request")} in flight per node unless one times out.`
       : [];
@@ -419,12 +437,12 @@ function ofClients(group: ClientGroup, topology: Topology, addsFaults: boolean):
 
 function ofClientSettings(
   group: ClientGroup,
-  { rate, think, from, until = Infinity, keys, retry, timeout, deadline, session }: WorkloadSettings,
+  { rate, thinkTime, from, until = Infinity, keys, retry, timeout, deadline, session }: WorkloadSettings,
   topology: Topology,
   addsFaults: boolean,
 ): Ineffective {
   const callee = topology.systemNamed(group.calls);
-  const isScripted = rate === undefined && think === undefined && "it requires `rate` or `think`";
+  const isScripted = rate === undefined && thinkTime === undefined && "it requires `rate` or `thinkTime`";
   const isLate =
     from >= Math.min(until, topology.scenario.untilUs) &&
     "`from` is not before `until` and the end of the run";
@@ -432,14 +450,14 @@ function ofClientSettings(
   // The timeout starts again with each of up to two redirects.
   const longestUs = 3 * timeout;
   return {
-    ...Object.fromEntries(["from", "until", "operations", "mix"].map((key) => [key, isScripted])),
+    ...Object.fromEntries(["from", "until", "maxOperations", "mix"].map((key) => [key, isScripted])),
     rate: isLate,
-    think: isLate,
+    thinkTime: isLate,
     arrivals: rate === undefined && "it requires `rate`",
-    popularity:
+    keyDistribution:
       isScripted || ((typeof keys === "number" ? keys : keys?.length) === 1 && "there is only one key"),
     target: isAlone,
-    reads: isAlone || (!topology.kindsOf(group).includes("reads") && "these clients do not read"),
+    readTarget: isAlone || (!topology.kindsOf(group).includes("reads") && "these clients do not read"),
     timeout: timeout > deadline && `${NEVER_APPLIES}\`deadline\` expires first`,
     deadline:
       !retry &&
@@ -494,9 +512,10 @@ function ofPolicies(topology: Topology, flows: ReadonlyMap<System, readonly Flow
 
 /** A run counts a retry as soon as it is scheduled, so it cannot report one that the deadline always prevents. */
 function ofFirstRetry(policy: CallPolicy): Ineffective {
-  const { timeoutUs, grows, deadlineUs, retry } = policy;
+  const { timeoutUs, timeoutMultipliers, deadlineUs, retry } = policy;
   if (retry === undefined || !hasRetries(policy)) return {};
-  const failureUs = retry.on.join() === "timeout" && timeoutUs < Infinity ? timeoutUs * grows[0]! : 0;
+  const failureUs =
+    retry.retryOn.join() === "timeout" && timeoutUs < Infinity ? timeoutUs * timeoutMultipliers[0]! : 0;
   const backoffs = [false, true].map((wasThrottled) => retryWaitUs(retry, 1, wasThrottled, 0, 0, 0));
   const earliestUs = Math.floor(failureUs + Math.min(...backoffs));
   return { retry: earliestUs > deadlineUs && `${NEVER_APPLIES}\`deadline\` expires before the first retry` };
@@ -506,21 +525,31 @@ function ofFirstRetry(policy: CallPolicy): Ineffective {
 function ofConflicts(from: Owner, { retry }: CallPolicy, topology: Topology): Ineffective {
   if (
     retry === undefined ||
-    retry.attempts === 1 ||
+    retry.maxAttempts === 1 ||
     isSystem(from) ||
     !topology.operationsOf(from).has("update")
   )
     return {};
   const schedule =
-    retry.on.length > 0 ? [] : ["wait", "factor", "upTo", "jitter", "extra", "compounds", "capLast"];
+    retry.retryOn.length > 0
+      ? []
+      : [
+          "initialBackoff",
+          "multiplier",
+          "maxBackoff",
+          "jitter",
+          "additiveJitter",
+          "compoundJitter",
+          "capAfterJitter",
+        ];
   return Object.fromEntries(["retry", ...schedule.map((key) => `retry.${key}`)].map((key) => [key, false]));
 }
 
 /** True if a pause or a busy CPU may delay a timer of the owner, so that a timeout is handled only after the deadline. */
 function mayDelayTimers(owner: Owner, topology: Topology): boolean {
   const usesCpu = isSystem(owner)
-    ? owner.settings.cpu !== 0
-    : topology.systems.some(({ settings }) => typeof settings.cpu !== "number");
+    ? owner.settings.cpuPerEvent !== 0
+    : topology.systems.some(({ settings }) => typeof settings.cpuPerEvent !== "number");
   const delayed = topology.faults.flatMap((fault) =>
     "pause" in fault ? fault.pause : "slow-node" in fault ? fault["slow-node"] : [],
   );
@@ -530,74 +559,92 @@ function mayDelayTimers(owner: Owner, topology: Topology): boolean {
 }
 
 function hasRetries({ retry }: CallPolicy): boolean {
-  return retry !== undefined && retry.attempts !== 1 && retry.on.length > 0;
+  return retry !== undefined && retry.maxAttempts !== 1 && retry.retryOn.length > 0;
 }
 
 function ofLayers(policy: CallPolicy): Ineffective {
-  const { timeoutUs, retry, hedge, breaker, limit, room, outside, inside, timesQueue } = policy;
+  const { timeoutUs, retry, hedging, circuitBreaker, rateLimit, bulkhead, outside, inside, timesQueue } =
+    policy;
   const noRetries = !hasRetries(policy) && "there are no retries";
-  const attempts = noRetries === false ? retry!.attempts : 1;
-  const backoff = ["wait", "throttledWait", "factor", "upTo", "jitter", "extra", "onlySafe", "retryAfter"];
-  const noWindow = breaker?.of !== "time" && "it applies only to a window of time";
-  const isCount = breaker?.isShare === false && "it applies only if `opens` is a percentage";
+  const attempts = noRetries === false ? retry!.maxAttempts : 1;
+  const backoff = [
+    "initialBackoff",
+    "throttledBackoff",
+    "multiplier",
+    "maxBackoff",
+    "jitter",
+    "additiveJitter",
+    "retryMethods",
+    "retryAfter",
+  ];
+  const noWindow = circuitBreaker?.windowKind !== "time" && "it applies only to a window of time";
+  const isCount =
+    circuitBreaker?.isRate === false && "it applies only if `failureRateThreshold` is a percentage";
   const isDecorrelated = retry?.jitter === "decorrelated";
-  const isCapped = (key: "waitUs" | "throttledWaitUs"): string | false =>
+  const isCapped = (key: "initialBackoffUs" | "throttledBackoffUs"): string | false =>
     retry !== undefined &&
-    retry[key] > retry.upToUs &&
-    (isDecorrelated || !(retry.capLast || retry.compounds)) &&
-    `${NEVER_APPLIES}\`upTo\` reduces it to ${formatDuration(retry.upToUs)}`;
-  const hasQueue = (room?.queue ?? 0) > 0;
+    retry[key] > retry.maxBackoffUs &&
+    (isDecorrelated || !(retry.capAfterJitter || retry.compoundJitter)) &&
+    `${NEVER_APPLIES}\`maxBackoff\` reduces it to ${formatDuration(retry.maxBackoffUs)}`;
+  const hasQueue = (bulkhead?.queueSize ?? 0) > 0;
   const gates = [...outside, ...inside];
   const isDefaultOrder =
-    (outside.length === 0 || (noRetries !== false && hedge === undefined && !hasQueue)) &&
+    (outside.length === 0 || (noRetries !== false && hedging === undefined && !hasQueue)) &&
     !(timesQueue && hasQueue) &&
     isSame(
       gates,
-      ["throttle", "breaker", "limit", "room"].filter((gate) => gates.some((one) => one === gate)),
+      ["adaptiveThrottling", "circuitBreaker", "rateLimit", "bulkhead"].filter((gate) =>
+        gates.some((one) => one === gate),
+      ),
     );
   return {
     ...Object.fromEntries(backoff.map((key) => [`retry.${key}`, noRetries])),
-    "retry.on": retry?.attempts === 1 && noRetries,
-    "retry.wait": noRetries || isCapped("waitUs"),
-    "retry.throttledWait": noRetries || isCapped("throttledWaitUs"),
-    "retry.factor": noRetries || (retry?.attempts === 2 && !isDecorrelated && "there is only one retry"),
-    "retry.extra": noRetries || (retry?.compounds === true && !isDecorrelated && "`compounds` ignores it"),
-    "retry.compounds":
+    "retry.retryOn": retry?.maxAttempts === 1 && noRetries,
+    "retry.initialBackoff": noRetries || isCapped("initialBackoffUs"),
+    "retry.throttledBackoff": noRetries || isCapped("throttledBackoffUs"),
+    "retry.multiplier":
+      noRetries || (retry?.maxAttempts === 2 && !isDecorrelated && "there is only one retry"),
+    "retry.additiveJitter":
+      noRetries || (retry?.compoundJitter === true && !isDecorrelated && "`compoundJitter` ignores it"),
+    "retry.compoundJitter":
       noRetries || (isDecorrelated && "decorrelated jitter always grows from the previous wait"),
-    "retry.capLast":
+    "retry.capAfterJitter":
       noRetries ||
-      ((isDecorrelated || retry?.compounds === true) &&
+      ((isDecorrelated || retry?.compoundJitter === true) &&
         "a wait that grows from the previous one is always capped last"),
-    "retry.retryAfter.beyond":
+    "retry.retryAfter.onExceeded":
       !noRetries &&
-      Math.min(retry!.retryAfter.upToUs, retry!.retryAfter.overUs) === Infinity &&
-      "it requires `retryAfter.upTo` or `retryAfter.over`",
-    "retry.retryAfter.over":
+      Math.min(retry!.retryAfter.maxUs, retry!.retryAfter.maxExtraUs) === Infinity &&
+      "it requires `retryAfter.max` or `retryAfter.maxExtra`",
+    "retry.retryAfter.maxExtra":
       !noRetries &&
-      retry!.retryAfter.overUs >= retry!.retryAfter.upToUs &&
-      `${NEVER_APPLIES}\`retryAfter.upTo\` is always reached first`,
+      retry!.retryAfter.maxExtraUs >= retry!.retryAfter.maxUs &&
+      `${NEVER_APPLIES}\`retryAfter.max\` is always reached first`,
     order: isDefaultOrder && "with these layers, it is equivalent to the default order",
-    budget: noRetries,
-    grows: timeoutUs === Infinity && "there is no `timeout`",
-    [`grows.${attempts}`]: timeoutUs < Infinity && `a call has at most ${counted(attempts, "round")}`,
-    "breaker.atLeast": isCount,
-    "breaker.reached": isCount,
-    "breaker.countsRefused": isCount || noWindow,
-    "breaker.keeps":
-      (breaker?.of === "row" && "the success that closes the breaker also ends the consecutive failures") ||
-      (breaker?.goodCloses === false &&
-        (breaker.tries === 0 || breaker.triesFail > 0) &&
-        "with `tries: 0` or `triesFail`, the breaker always closes with an empty window"),
-    "breaker.slots": noWindow,
-    "breaker.movedBy": noWindow,
-    "breaker.triesFail":
-      (breaker?.tries === 0 && "`tries` is 0") ||
-      (breaker?.tries === 1 &&
-        breaker.keeps === "nothing" &&
-        breaker.late === "decides" &&
-        "with `tries: 1`, the first result decides"),
-    "limit.burst": limit?.by !== "bucket" && "it applies only to `by: bucket`",
-    "room.wait": room?.queue === 0 && "it requires `room.queue`",
+    retryBudget: noRetries,
+    timeoutMultipliers: timeoutUs === Infinity && "there is no `timeout`",
+    [`timeoutMultipliers.${attempts}`]:
+      timeoutUs < Infinity && `a call has at most ${counted(attempts, "round")}`,
+    "circuitBreaker.minCalls": isCount,
+    "circuitBreaker.compat.inclusiveThreshold": isCount,
+    "circuitBreaker.compat.countShortCircuited": isCount || noWindow,
+    "circuitBreaker.compat.retainOnClose":
+      (circuitBreaker?.windowKind === "row" &&
+        "the success that closes the breaker also ends the consecutive failures") ||
+      (circuitBreaker?.closeOnLateSuccess === false &&
+        (circuitBreaker.halfOpenCalls === 0 || circuitBreaker.halfOpenFailureThreshold > 0) &&
+        "with `halfOpenCalls: 0` or `halfOpenFailureThreshold`, the breaker always closes with an empty window"),
+    "circuitBreaker.buckets": noWindow,
+    "circuitBreaker.compat.windowAdvance": noWindow,
+    "circuitBreaker.halfOpenFailureThreshold":
+      (circuitBreaker?.halfOpenCalls === 0 && "`halfOpenCalls` is 0") ||
+      (circuitBreaker?.halfOpenCalls === 1 &&
+        circuitBreaker.retainOnClose === "nothing" &&
+        circuitBreaker.lateResults === "decides" &&
+        "with `halfOpenCalls: 1`, the first result decides"),
+    "rateLimit.burst":
+      rateLimit?.algorithm !== "token-bucket" && "it applies only to `algorithm: token-bucket`",
+    "bulkhead.queueTimeout": bulkhead?.queueSize === 0 && "it requires `bulkhead.queueSize`",
   };
 }
 
@@ -609,36 +656,36 @@ function ofContext(
   topology: Topology,
 ): Ineffective {
   const { from, to } = edge;
-  const { breaker } = policy;
+  const { circuitBreaker } = policy;
   const lacks = (field: "deadline" | "cancellation"): string => {
     const isDropped = isSystem(from) && incoming.some(({ carries }) => carries.has(field));
     return `this policy has no \`timeout\` or \`deadline\`${isDropped ? `, and a ${from.program.name} does not pass on its caller's ${field}` : ""}`;
   };
   const inheritsDeadline =
-    policy.propagates &&
+    policy.propagateDeadline &&
     isSystem(from) &&
     from.program.forwards?.includes("deadline") === true &&
     incoming.some(({ carries }) => carries.has("deadline"));
   const ignored = whyIgnored(to, "cancellation", topology);
-  const givesUp = hasTimeout(policy) || inheritsDeadline || policy.hedge !== undefined;
+  const givesUp = hasTimeout(policy) || inheritsDeadline || policy.hedging !== undefined;
   return {
     ...(hasRetries(policy) &&
       !reachesRateLimit(to, topology) &&
       Object.fromEntries(
-        ["upTo", "over", "beyond"].map((key) => [
+        ["max", "maxExtra", "onExceeded"].map((key) => [
           `retry.retryAfter.${key}`,
-          "only a rate `limit` sends Retry-After, and these calls reach none",
+          "only a `rateLimit` sends Retry-After, and these calls reach none",
         ]),
       )),
-    "breaker.tries":
-      breaker !== undefined &&
-      breaker.tries > 1 &&
-      breaker.inherited.tries > 0 &&
-      breaker.triesFail === 0 &&
+    "circuitBreaker.halfOpenCalls":
+      circuitBreaker !== undefined &&
+      circuitBreaker.halfOpenCalls > 1 &&
+      circuitBreaker.inherited.halfOpenCalls > 0 &&
+      circuitBreaker.halfOpenFailureThreshold === 0 &&
       isSequential({ ...edge, policy }, topology) &&
-      `${NEVER_APPLIES}each client has one call in flight, and without \`triesFail\` the first result decides`,
-    cancels: givesUp ? ignored && NEVER_APPLIES + ignored : lacks("cancellation"),
-    propagates:
+      `${NEVER_APPLIES}each client has one call in flight, and without \`halfOpenFailureThreshold\` the first result decides`,
+    propagateCancellation: givesUp ? ignored && NEVER_APPLIES + ignored : lacks("cancellation"),
+    propagateDeadline:
       !inheritsDeadline && (hasTimeout(policy) ? whyIgnored(to, "deadline", topology) : lacks("deadline")),
   };
 }
@@ -646,9 +693,10 @@ function ofContext(
 function reachesRateLimit(first: System, topology: Topology): boolean {
   const reached = new Set([first]);
   for (const system of reached) {
-    const options = topology.optionsOf(system) as readonly { readonly limit?: unknown }[];
-    const isSelectable = topology.isChanged(system, "limit") || topology.hasParameter(system, "limit");
-    if (isSelectable || options.some(({ limit }) => limit !== undefined)) return true;
+    const options = topology.optionsOf(system) as readonly { readonly rateLimit?: unknown }[];
+    const isSelectable =
+      topology.isChanged(system, "rateLimit") || topology.hasParameter(system, "rateLimit");
+    if (isSelectable || options.some(({ rateLimit }) => rateLimit !== undefined)) return true;
     for (const { from, to } of topology.edges) if (from === system) reached.add(to);
   }
   return false;
@@ -689,9 +737,10 @@ function ofNetwork(topology: Topology, addsFaults: boolean): Findings[] {
   const isInOrder =
     !reorders &&
     nemesis === undefined &&
-    !topology.faults.some((fault) => "slow" in fault || "delay-message" in fault) &&
+    !topology.faults.some((fault) => "slow-link" in fault || "delay-message" in fault) &&
     links.every(
-      ([, { latency, latencyOf }]) => (latency?.kind ?? "constant") === "constant" && latencyOf === undefined,
+      ([, { latency, latencyByMessage }]) =>
+        (latency?.kind ?? "constant") === "constant" && latencyByMessage === undefined,
     );
   return [
     ...links.map(([path, link]): Findings => {
@@ -699,7 +748,7 @@ function ofNetwork(topology: Topology, addsFaults: boolean): Findings[] {
       return [
         path,
         {
-          reorderBy: !reorders && "no message is reordered; it requires `reorder`",
+          reorderDelay: !reorders && "no message is reordered; it requires `reorder`",
           buffer:
             (!hasBandwidth && "it requires `bandwidth`") ||
             (isConnected && "connections never drop messages"),

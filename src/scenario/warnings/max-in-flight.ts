@@ -15,7 +15,9 @@ export function maxInFlight(system: System, topology: Topology): number {
   const { network, nemesis } = topology.scenario.document;
   const isDisturbed =
     nemesis !== undefined ||
-    topology.faults.some((fault) => !("change" in fault) || "work" in fault.to || "policy" in fault.to) ||
+    topology.faults.some(
+      (fault) => !("reconfigure" in fault) || "serviceTime" in fault.to || "policy" in fault.to,
+    ) ||
     [network, network.clients ?? {}, ...network.links].some(
       (link) => "duplicate" in link && link.duplicate !== 0,
     );
@@ -44,8 +46,12 @@ function concurrencyOf({ from, concurrency, policy }: Edge): InFlightBound {
     const { limit, timeoutUs } = concurrency?.bound ?? unbounded;
     return { limit: limit * from.replicas.length, timeoutUs };
   }
-  const { think, script = [], overrides, timeout, deadline } = settingsOf(from);
-  if (think === undefined || policy?.hedge !== undefined || script.length + Object.keys(overrides).length > 0)
+  const { thinkTime, script = [], overrides, timeout, deadline } = settingsOf(from);
+  if (
+    thinkTime === undefined ||
+    policy?.hedging !== undefined ||
+    script.length + Object.keys(overrides).length > 0
+  )
     return unbounded;
   return {
     limit: from.clients.length,
@@ -53,13 +59,14 @@ function concurrencyOf({ from, concurrency, policy }: Edge): InFlightBound {
   };
 }
 
-/** Returns a time that the work on one request practically never exceeds; Infinity if there is none. */
+/** Returns a time that the serviceTime on one request practically never exceeds; Infinity if there is none. */
 function safeTimeoutUs(options: unknown): number {
-  const { work, pauses, start, contention } = options as { readonly work?: Distribution } & Record<
-    string,
-    unknown
-  >;
+  const { serviceTime, pauses, coldStart, contention } = options as {
+    readonly serviceTime?: Distribution;
+  } & Record<string, unknown>;
   const isPlain =
-    work !== undefined && LIGHT_TAILS.has(work.kind) && (pauses ?? start ?? contention) === undefined;
-  return isPlain ? SAFE_TIMEOUT_FACTOR * meanUs(work) : Infinity;
+    serviceTime !== undefined &&
+    LIGHT_TAILS.has(serviceTime.kind) &&
+    (pauses ?? coldStart ?? contention) === undefined;
+  return isPlain ? SAFE_TIMEOUT_FACTOR * meanUs(serviceTime) : Infinity;
 }

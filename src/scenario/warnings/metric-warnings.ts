@@ -16,11 +16,14 @@ function ignoredCores(system: System, topology: Topology): string[] {
   );
   if (!isReported) return [];
   const changed = topology.faults.flatMap((fault) =>
-    "change" in fault && topology.ownersOf(fault.change).includes(system) ? (fault.to.slots ?? []) : [],
+    "reconfigure" in fault && topology.ownersOf(fault.reconfigure).includes(system)
+      ? (fault.to.concurrency ?? [])
+      : [],
   );
-  const options = topology.optionsOf(system) as readonly { slots?: number; cores?: number }[];
-  if (options.every(({ slots = 0, cores = Infinity }) => cores >= Math.max(slots, ...changed))) return [];
+  const options = topology.optionsOf(system) as readonly { concurrency?: number; cores?: number }[];
+  if (options.every(({ concurrency = 0, cores = Infinity }) => cores >= Math.max(concurrency, ...changed)))
+    return [];
   return [
-    `The metric "utilization" counts slots, but "${system.name ?? "cluster"}" has fewer \`cores\` than \`slots\`, so its CPU can be saturated while slots are free. See "cpu-utilization".`,
+    `The metric "utilization" counts slots, but "${system.name ?? "cluster"}" has fewer \`cores\` than \`concurrency\`, so its CPU can be saturated while slots are free. See "cpu-utilization".`,
   ];
 }

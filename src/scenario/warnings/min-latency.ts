@@ -4,19 +4,19 @@ import type { RequestKind, Topology } from "./topology.ts";
 
 /** Options of services and balancers that take time. */
 interface Working {
-  readonly work?: Distribution;
+  readonly serviceTime?: Distribution;
   readonly calls?: string | readonly (readonly Call[])[];
 }
 
 interface Call {
   readonly to: string;
-  readonly share?: number;
+  readonly probability?: number;
   readonly only?: RequestKind;
 }
 
 /**
  * Returns a function that gives a lower bound, in µs, on the latency of a successful request to a system: the round trip on the
- * fastest link, the service time, and the calls that every request of that kind makes. A store's own work counts as 0.
+ * fastest link, the service time, and the calls that every request of that kind makes. A store's own serviceTime counts as 0.
  */
 export function minLatencies(topology: Topology): (system: System, kind: RequestKind) => number {
   const { faults, scenario } = topology;
@@ -24,18 +24,19 @@ export function minLatencies(topology: Topology): (system: System, kind: Request
   if (faults.some((fault) => "factor" in fault && fault.factor < 1)) return () => 0;
   const latencies = [network, network.clients, ...network.links].flatMap((link) => [
     ...(link?.latency === undefined ? [] : [link.latency]),
-    ...Object.values(link?.latencyOf ?? {}),
+    ...Object.values(link?.latencyByMessage ?? {}),
   ]);
   const roundTripUs = 2 * latencies.reduce((min, latency) => Math.min(min, leastUs(latency)), Infinity);
   const known = { reads: new Map<System, number>(), writes: new Map<System, number>() };
   /** Returns the bound of a system, given the bounds of the systems that it calls. */
   const ofSystem = (system: System, kind: RequestKind, ofCallee: (callee: System) => number): number => {
-    if (system.program.name !== "service" && system.program.name !== "balancer") return roundTripUs;
-    const ofCall = ({ to, share = 1, only = kind }: Call): number =>
-      share < 1 || only !== kind ? 0 : ofCallee(topology.systemNamed(to));
-    const ofReplica = ({ work, calls = [] }: Working): number => {
+    if (system.program.name !== "service" && system.program.name !== "load-balancer") return roundTripUs;
+    const ofCall = ({ to, probability = 1, only = kind }: Call): number =>
+      probability < 1 || only !== kind ? 0 : ofCallee(topology.systemNamed(to));
+    const ofReplica = ({ serviceTime, calls = [] }: Working): number => {
       const steps = typeof calls === "string" ? [[{ to: calls }]] : calls;
-      const workUs = work === undefined || topology.isChanged(system, "work") ? 0 : leastUs(work);
+      const workUs =
+        serviceTime === undefined || topology.isChanged(system, "serviceTime") ? 0 : leastUs(serviceTime);
       return steps.reduce((sum, step) => sum + Math.max(...step.map(ofCall)), workUs);
     };
     return roundTripUs + Math.min(...(topology.optionsOf(system) as readonly Working[]).map(ofReplica));

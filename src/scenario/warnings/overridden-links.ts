@@ -36,7 +36,9 @@ export function findOverridden(topology: Topology): (link: Link) => Ineffective 
     // An override of `latencyOf` replaces only the kinds of message that it names.
     const paths = Object.keys(link).flatMap((key) => {
       if (NOT_SETTINGS.includes(key)) return [];
-      return key === "latencyOf" ? Object.keys(link.latencyOf ?? {}).map((kind) => [key, kind]) : [[key]];
+      return key === "latencyByMessage"
+        ? Object.keys(link.latencyByMessage ?? {}).map((kind) => [key, kind])
+        : [[key]];
     });
     const overridden = paths.filter((path) => {
       const setters = later.filter((override) => valueAtPath(override.link, path) !== undefined);

@@ -5,18 +5,18 @@ import type { System } from "../topology/systems.ts";
 interface PassingOn {
   readonly calls: string | readonly (readonly CallTo[])[];
   /** Of a cache. */
-  readonly writes?: string;
+  readonly writePolicy?: string;
 }
 
 interface CallTo {
   readonly to: string;
-  readonly share?: number;
+  readonly probability?: number;
   readonly only?: "reads" | "writes";
 }
 
 /**
  * The systems that a request for the operation `f` comes to: the one that is asked, and those that it needs for its answer. A call that
- * only a share of requests makes is left out. A cache is taken to have no answer of its own.
+ * only a probability of requests makes is left out. A cache is taken to have no answer of its own.
  */
 export function reachedSystems(asked: System, f: string, systems: readonly System[]): ReadonlySet<System> {
   const reached = new Set([asked]);
@@ -27,13 +27,13 @@ export function reachedSystems(asked: System, f: string, systems: readonly Syste
 }
 
 function passesTo({ program, settings }: System, isRead: boolean): readonly string[] {
-  if (!["service", "balancer", "cache"].includes(program.name)) return [];
-  const { calls, writes } = settings.options as PassingOn;
-  if (typeof calls === "string") return writes === "behind" && !isRead ? [] : [calls];
+  if (!["service", "load-balancer", "cache"].includes(program.name)) return [];
+  const { calls, writePolicy } = settings.options as PassingOn;
+  if (typeof calls === "string") return writePolicy === "write-behind" && !isRead ? [] : [calls];
   const kind = isRead ? "reads" : "writes";
   return calls
     .flat()
-    .filter(({ share = 1, only = kind }) => share === 1 && only === kind)
+    .filter(({ probability = 1, only = kind }) => probability === 1 && only === kind)
     .map(({ to }) => to);
 }
 
@@ -55,8 +55,8 @@ export function refusedBy({ program, settings }: System): {
   operations: readonly string[];
   setting?: string;
 } {
-  const isBehind = program.name === "cache" && (settings.options as PassingOn).writes === "behind";
+  const isBehind = program.name === "cache" && (settings.options as PassingOn).writePolicy === "write-behind";
   return isBehind
-    ? { operations: ["cas"], setting: "writes: behind" }
+    ? { operations: ["cas"], setting: "writePolicy: write-behind" }
     : { operations: program.refuses ?? [] };
 }

@@ -46,11 +46,12 @@ function contextOn(
   // A proxy passes on the context unchanged. Other callers send a deadline only if their policy says so.
   if (isSystem(from) && from.program.forwards?.includes("cancellation") === true) return inherited;
   const hasDeadline =
-    policy !== undefined && (hasTimeout(policy) || (policy.propagates && inherited.includes("deadline")));
+    policy !== undefined &&
+    (hasTimeout(policy) || (policy.propagateDeadline && inherited.includes("deadline")));
   return [
     ...inherited.filter((field) => field !== "deadline"),
-    ...(hasDeadline && policy.propagates ? (["deadline"] as const) : []),
-    ...(policy?.cancels === true && (hasDeadline || policy.hedge !== undefined)
+    ...(hasDeadline && policy.propagateDeadline ? (["deadline"] as const) : []),
+    ...(policy?.propagateCancellation === true && (hasDeadline || policy.hedging !== undefined)
       ? (["cancellation"] as const)
       : []),
   ];
@@ -65,7 +66,8 @@ export function whyIgnored(first: System, field: ContextField, topology: Topolog
     if (topology.optionsOf(system).some((options) => program.honors?.(options).includes(field))) return false;
     // Labels on clients are in use if a fault or a parameter can select a queue or limit that reads them.
     const isSelectable =
-      topology.isChanged(system, "queue", "limit") || topology.hasParameter(system, "queue", "limit");
+      topology.isChanged(system, "queueDiscipline", "rateLimit") ||
+      topology.hasParameter(system, "queueDiscipline", "rateLimit");
     if (isSelectable && (field === "tenant" || field === "priority")) return false;
     const callees = topology.edges.filter(({ from }) => from === system).map(({ to }) => to);
     if (program.forwards?.includes(field) === true) for (const callee of callees) reached.add(callee);
@@ -78,10 +80,10 @@ export function whyIgnored(first: System, field: ContextField, topology: Topolog
 }
 
 const NEEDS: Readonly<Record<ContextField, string>> = {
-  tenant: "has `queue: fair`, `weights`, `shards` or a limit per tenant",
+  tenant: "has `queueDiscipline: fair`, `tenantWeights`, `shuffleShardSize` or a limit per tenant",
   priority: "has a priority queue",
   deadline: "is a service",
-  cancellation: "is a service with `cancels: true`",
+  cancellation: "is a service with `cancellable: true`",
 };
 
 /** Explains that the requests of a system have only one tenant; false if they have several. See also {@link mergedTenants}. */

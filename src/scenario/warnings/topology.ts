@@ -23,7 +23,7 @@ export interface Edge {
 /** The settings that most kinds of workload have; durations in µs. */
 export interface WorkloadSettings {
   readonly rate?: unknown;
-  readonly think?: unknown;
+  readonly thinkTime?: unknown;
   readonly from: number;
   readonly until?: number;
   readonly keys?: number | readonly string[];
@@ -73,14 +73,14 @@ export class Topology {
     this.scenario = scenario;
     this.systems = systemsOf(document);
     this.groups = clientGroupsOf(document);
-    this.faults = document.faults.filter(({ muted }) => !muted);
+    this.faults = document.faults.filter(({ disabled }) => !disabled);
     for (const owner of [...this.systems, ...this.groups])
       for (const name of [owner.name ?? "", ...(isSystem(owner) ? owner.replicas : owner.clients)])
         this.#owners.set(name, owner);
     for (const group of this.groups) this.#operations.set(group, this.#findOperations(group));
     for (const fault of this.faults)
-      if ("change" in fault)
-        for (const owner of this.ownersOf(fault.change))
+      if ("reconfigure" in fault)
+        for (const owner of this.ownersOf(fault.reconfigure))
           this.#changed.set(owner, new Set([...(this.#changed.get(owner) ?? []), ...Object.keys(fault.to)]));
     let first = 0;
     for (const system of this.systems)
@@ -117,8 +117,8 @@ export class Topology {
         .map((system) => [system, system] as const),
       ...this.edges.map(({ from, to }) => [from, to] as const),
       ...this.groups
-        .filter(({ directory }) => directory !== undefined)
-        .map((group) => [group, this.systemNamed(group.directory)] as const),
+        .filter(({ discovery }) => discovery !== undefined)
+        .map((group) => [group, this.systemNamed(group.discovery)] as const),
     ];
   }
 
@@ -180,9 +180,9 @@ export class Topology {
 
   #findOperations(group: ClientGroup): ReadonlySet<string> {
     const fixedMix: Record<string, number> = group.kind === "write-then-read" ? { write: 1, read: 1 } : {};
-    const { rate, think, mix = fixedMix, script = [] } = settingsOf(group);
+    const { rate, thinkTime, mix = fixedMix, script = [] } = settingsOf(group);
     const drawn =
-      rate === undefined && think === undefined ? [] : Object.keys(mix).filter((f) => mix[f]! > 0);
+      rate === undefined && thinkTime === undefined ? [] : Object.keys(mix).filter((f) => mix[f]! > 0);
     const injected = this.faults.flatMap((fault) =>
       "operation" in fault && group.clients.includes(fault.operation) ? operationsIn(fault.do) : [],
     );

@@ -16,10 +16,10 @@ export function withPresets(findings: Ineffective, written: unknown, parsed: unk
   // Every policy has a finding for `retry`.
   const policies = Object.keys(findings).flatMap((option) => /^(.*policy\.)retry$/.exec(option)?.[1] ?? []);
   const presets = ["", ...policies].flatMap((prefix) => {
-    const option = `${prefix}like`;
+    const option = `${prefix}preset`;
     const own = valueAtPath(written, optionPath([], option).slice(0, -1));
-    if (!isGroup(own) || own["like"] === undefined) return [];
-    const preset = prefix === "" ? valueAtPath(parsed, ["like"]) : presetOfPolicy(own);
+    if (!isGroup(own) || own["preset"] === undefined) return [];
+    const preset = prefix === "" ? valueAtPath(parsed, ["preset"]) : presetOfPolicy(own);
     if (!isGroup(preset)) return [];
     return [[option, untriggeredPreset(preset, own, (setting) => findings[prefix + setting])] as const];
   });
@@ -28,8 +28,8 @@ export function withPresets(findings: Ineffective, written: unknown, parsed: unk
 }
 
 /** Returns the settings that the `like` of a valid policy stands for. */
-function presetOfPolicy({ like }: Settings): Settings {
-  return [like as string | readonly string[]]
+function presetOfPolicy({ preset: names }: Settings): Settings {
+  return [names as string | readonly string[]]
     .flat()
     .map((name) => findPreset(policyPresets, name))
     .reduce<Settings>((all, preset) => ("policy" in preset ? override(all, preset.policy) : all), {});
@@ -46,19 +46,23 @@ function untriggeredPreset(
   own: Settings,
   findingOf: (setting: string) => Ineffective[string] | undefined,
 ): string | false {
-  const supplied = Object.entries(preset).flatMap(([key, value]) => {
-    const written = own[key];
-    if (written === undefined) return key;
-    // In a shared group, the preset may be why the group never acted, as when its `retry.on` rules out a retry.
-    return isGroup(value) && isGroup(written)
-      ? Object.keys(value).flatMap((part) => (part in written ? [] : `${key}.${part}`))
-      : [];
-  });
+  const supplied = suppliedSettings(preset, own, "");
   if (supplied.length === 0) return "all its settings are overridden";
   return (
     supplied.every((setting) => typeof findingOf(setting) === "string") &&
     `its ${supplied.map((setting) => `\`${setting}\``).join(", ")} never acted`
   );
+}
+
+/** Returns the dotted paths of the preset's settings that `own` does not override. */
+function suppliedSettings(preset: Settings, own: Settings, prefix: string): string[] {
+  return Object.entries(preset).flatMap(([key, value]) => {
+    const written = own[key];
+    const isMerged = prefix === "" ? isGroup(written) : key === "compat";
+    if (isMerged && isGroup(value))
+      return suppliedSettings(value, isGroup(written) ? written : {}, `${prefix}${key}.`);
+    return written === undefined ? prefix + key : [];
+  });
 }
 
 function isGroup(value: unknown): value is Settings {

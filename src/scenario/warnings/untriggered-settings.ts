@@ -50,7 +50,7 @@ export function untriggeredSettings(
     const evidence = running.map((name) => byNode.get(name)!["lastSlot"]);
     if (!evidence.every((one) => typeof one === "string")) continue;
     const slots = `${evidence[0]} while \`${formatPath(limit)}\` held requests back`;
-    for (const name of running) byNode.set(name, { ...byNode.get(name), slots });
+    for (const name of running) byNode.set(name, { ...byNode.get(name), concurrency: slots });
   }
   const optionsByNode = new Map(cluster.nodes.map(({ name, spec }) => [name, spec.options]));
   const commonTo = (names: readonly string[], parent: Path): UntriggeredSetting[] => {
@@ -80,8 +80,8 @@ export function untriggeredSettings(
       ...ofNodes(group, "overrides", settingsOf(group).overrides),
     ]),
     ...scenario.document.faults.flatMap((fault, index) =>
-      "change" in fault && !fault.muted
-        ? commonTo(topology.ownersOf(fault.change).flatMap(namesOf), ["faults", index, "to"])
+      "reconfigure" in fault && !fault.disabled
+        ? commonTo(topology.ownersOf(fault.reconfigure).flatMap(namesOf), ["faults", index, "to"])
         : [],
     ),
     ...ofConnections(topology, cluster),
@@ -114,7 +114,7 @@ function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [cal
       const limit =
         concurrency !== undefined && isSystem(from)
           ? optionPath(from.optionsAt, concurrency.option)
-          : [...policyAt, "room"];
+          : [...policyAt, "bulkhead"];
       return [[to, limit] as const];
     });
   });
@@ -123,8 +123,8 @@ function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [cal
 /** The network does not record on which link a timer expired, so one that did counts for all links. */
 function ofConnections(topology: Topology, { network }: Cluster): UntriggeredSetting[] {
   const findings = Object.entries({
-    silence: !network.hasClosedSilent && "never expired",
-    retransmission: !network.hasRetransmitted && "no message retransmitted",
+    timeout: !network.hasClosedSilent && "never expired",
+    retransmitTimeout: !network.hasRetransmitted && "no message retransmitted",
   });
   return linksOf(topology).flatMap(([link]) =>
     findings.flatMap(([key, evidence]) => {
@@ -160,7 +160,8 @@ function callersOfExpiredDeadlines(
 /** Withdraws the findings about `propagates` and about the time limits that a policy has sent. */
 function withoutPropagated(findings: Ineffective): Ineffective {
   const mayHaveActed = (option: string): boolean =>
-    /policy\.(propagates|timeout|deadline)$/.test(option) && typeof findings[`${option}.sent`] !== "string";
+    /policy\.(propagateDeadline|timeout|deadline)$/.test(option) &&
+    typeof findings[`${option}.sent`] !== "string";
   return Object.fromEntries(Object.entries(findings).filter(([option]) => !mayHaveActed(option)));
 }
 

@@ -95,7 +95,7 @@ function remarksOnCalls(
 
 /** Warns about a load balancer in front of a store in which only one node accepts writes. */
 function balancedStore({ name, program, settings }: System, topology: Topology): string[] {
-  if (program.name !== "balancer") return [];
+  if (program.name !== "load-balancer") return [];
   const { calls } = settings.options as { readonly calls: string };
   const store = topology.systemNamed(calls);
   if (store.replicas.length === 1 || store.program.roleOf === undefined) return [];
@@ -115,11 +115,11 @@ function listedSpares(system: System, topology: Topology): string[] {
   // The members of a store are part of its configuration, and a system without a running replica is simply down.
   if (!isService(system) || spares.length === 0 || spares.length === system.replicas.length) return [];
   const warning = (caller: string | undefined, effect: string, advice: string): string =>
-    `\`${formatPath([...system.path, "down"])}\`: "${caller ?? "workload"}" ${effect} the replicas of "${system.name ?? "cluster"}" that are not running. ${advice}`;
+    `\`${formatPath([...system.path, "initiallyDown"])}\`: "${caller ?? "workload"}" ${effect} the replicas of "${system.name ?? "cluster"}" that are not running. ${advice}`;
   return topology.edges.flatMap(({ from, to }) => {
     if (to !== system || (isSystem(from) && from.program.answersFirst === true)) return [];
     const isStatic = "has a static member list, so it can send requests to";
-    const useBalancer = "To avoid this, call them through a balancer with `checks`.";
+    const useBalancer = "To avoid this, call them through a balancer with `healthCheck`.";
     if (!isSystem(from)) {
       const { target = "" } = from.workload as { readonly target?: string };
       const isPinned = system.replicas.includes(target) && !spares.includes(target);
@@ -134,9 +134,9 @@ function listedSpares(system: System, topology: Topology): string[] {
     if (membership === "sharded")
       return warning(from.name, "has static shards, which can include", "Such a shard has less capacity.");
     const mayDrain = topology.faults.some(
-      (fault) => "ask" in fault && topology.ownersOf(fault.ask).includes(from),
+      (fault) => "admin" in fault && topology.ownersOf(fault.admin).includes(from),
     );
-    return mayDrain ? [] : warning(from.name, isStatic, "To avoid this, add `checks` to the balancer.");
+    return mayDrain ? [] : warning(from.name, isStatic, "To avoid this, add `healthCheck` to the balancer.");
   });
 }
 
@@ -194,11 +194,11 @@ function idlePartitions(group: ClientGroup, topology: Topology): string[] {
   const system = topology.systemNamed(group.calls);
   if (topology.edges.some(({ from, to }) => to === system && from !== group)) return [];
   const partitions = system.program.partitions?.(system.settings.options) ?? 1;
-  const { keys = partitions, rate, think, script = [] } = settingsOf(group);
+  const { keys = partitions, rate, thinkTime, script = [] } = settingsOf(group);
   // Scripted and injected operations can name other keys.
   if (script.length > 0 || topology.faults.some((fault) => "operation" in fault)) return [];
   const count = typeof keys === "number" ? keys : keys.length;
-  if (count >= partitions || (rate === undefined && think === undefined)) return [];
+  if (count >= partitions || (rate === undefined && thinkTime === undefined)) return [];
   return [
     `With ${counted(count, "key")} in \`${group.path.join(".")}.keys\`, ${partitions - count} of the ${partitions} partitions of "${system.name}" or more get no message.`,
   ];
@@ -209,7 +209,7 @@ function idlePartitions(group: ClientGroup, topology: Topology): string[] {
  * a burst out, but the clients that a limit rejects together return together.
  */
 function synchronizedClients(group: ClientGroup, topology: Topology, minLatency: MinLatency): string[] {
-  const think = settingsOf(group).think as Distribution | undefined;
+  const think = settingsOf(group).thinkTime as Distribution | undefined;
   const count = group.clients.length;
   if (think?.kind !== "constant" || count < 2) return [];
   const callee = topology.systemNamed(group.calls);
@@ -225,22 +225,29 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
   if (exceeded === undefined) return [];
   const time = formatDuration(think.us);
   return [
-    `\`${formatPath([...group.path, "think"])}\` is constant, so all ${count} clients send their first request at the same instant and can stay in lockstep. Such bursts can exceed \`${formatPath(exceeded.path)}\` even at a low mean load. For independent clients, use \`think: exponential(${time})\`.`,
+    `\`${formatPath([...group.path, "thinkTime"])}\` is constant, so all ${count} clients send their first request at the same instant and can stay in lockstep. Such bursts can exceed \`${formatPath(exceeded.path)}\` even at a low mean load. For independent clients, use \`thinkTime: exponential(${time})\`.`,
   ];
 }
 
 /** Returns the settings of a system that reject simultaneous requests, with the number that all its replicas admit together. */
 function burstLimits(system: System, topology: Topology): { path: Path; requests: number }[] {
-  const { room, limit } = system.settings.options as { readonly room?: unknown } & Pick<CallPolicy, "limit">;
-  const burstOf = (rate: CallPolicy["limit"]) => (rate?.by === "bucket" ? rate.burst : rate?.calls);
+  const { maxInFlight, rateLimit } = system.settings.options as { readonly maxInFlight?: unknown } & Pick<
+    CallPolicy,
+    "rateLimit"
+  >;
+  const burstOf = (rate: CallPolicy["rateLimit"]) =>
+    rate?.algorithm === "token-bucket" ? rate.burst : rate?.calls;
   const limits: (readonly [Path, unknown])[] = [
-    [[...system.optionsAt, "room"], system.program.answersFirst === true ? undefined : room],
-    [[...system.optionsAt, "limit"], burstOf(limit)],
+    [[...system.optionsAt, "maxInFlight"], system.program.answersFirst === true ? undefined : maxInFlight],
+    [[...system.optionsAt, "rateLimit"], burstOf(rateLimit)],
     ...topology.edges
       .filter(({ from }) => from === system && system.program.answersFirst !== true)
       .flatMap(({ policy, policyAt }): (readonly [Path, unknown])[] => [
-        [[...policyAt, "room"], policy?.room && policy.room.calls + policy.room.queue],
-        [[...policyAt, "limit"], burstOf(policy?.limit)],
+        [
+          [...policyAt, "bulkhead"],
+          policy?.bulkhead && policy.bulkhead.maxConcurrent + policy.bulkhead.queueSize,
+        ],
+        [[...policyAt, "rateLimit"], burstOf(policy?.rateLimit)],
       ]),
   ];
   return limits.flatMap(([path, requests]) =>
@@ -258,8 +265,9 @@ function shortTimeouts(group: ClientGroup, topology: Topology, minLatency: MinLa
   const callee = topology.systemNamed(group.calls);
   // The response to an earlier attempt completes a retried request, unless a policy can tell which attempt it belongs to.
   const acceptsLate =
-    policy === undefined ? retry : !isService(callee) && (policy.retry ?? policy.hedge) !== undefined;
-  const attemptUs = policy === undefined ? timeout : policy.timeoutUs * Math.max(...policy.grows);
+    policy === undefined ? retry : !isService(callee) && (policy.retry ?? policy.hedging) !== undefined;
+  const attemptUs =
+    policy === undefined ? timeout : policy.timeoutUs * Math.max(...policy.timeoutMultipliers);
   const longestUs = Math.min(acceptsLate ? Infinity : attemptUs, policy?.deadlineUs ?? deadline);
   const kinds = topology.kindsOf(group);
   const hopeless = kinds.filter((kind) => minLatency(callee, kind) >= longestUs);

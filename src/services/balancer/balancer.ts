@@ -28,10 +28,10 @@ import { createBalancer, EVIDENCE, type BalancerState } from "./state.ts";
 
 /** Spreads the requests of its callers over the nodes of one system, and gives their answers back. */
 export const balancer: Program<BalancerState, ClientRequest | ClientReply | Cancel, WrittenBalancer> = {
-  name: "balancer",
+  name: "load-balancer",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
   timers: ["work", "timeout", "check", "return"],
-  workTimers: ["work"],
+  workTimers: ["serviceTime"],
   ignoresWallClock: true,
   init: (options, ctx) => createBalancer(options, ctx),
   onRestart: (_durable, ctx, options) => createBalancer(options, ctx),
@@ -42,7 +42,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     if (state.waiting > 0) admit(state, ctx);
   },
   onTimer(state, name, ctx, key) {
-    if (name === "work") onWorkDone(state, key, ctx);
+    if (name === "serviceTime") onWorkDone(state, key, ctx);
     else if (name === "timeout") onTimeout(state, key, ctx);
     else if (name === "return") onReturn(state, key, ctx);
     else check(state, ctx, sendCheck);
@@ -61,10 +61,10 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     return reason;
   },
   cancels: true,
-  changes: ["limit", "work"],
+  changes: ["rateLimit", "serviceTime"],
   onChange(state, to) {
     state.options = { ...state.options, ...to };
-    if ("limit" in to) state.limiter.clear();
+    if ("rateLimit" in to) state.limiter.clear();
   },
   describe,
   notes: ["health"],
@@ -74,9 +74,10 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     options.connections === undefined
       ? []
       : pending.flatMap((one) => (one?.client === undefined ? [] : one.arrivedUs)),
-  isAdaptive: ({ options }) => (options.ejects ?? options.checks ?? options.limit) !== undefined,
-  cooldowns: ({ limiter, options }, nowUs) => limitCooldowns(limiter.values(), options.limit, nowUs),
-  reactions: ({ limiter, options }) => limitReactions(limiter.values(), options.limit),
+  isAdaptive: ({ options }) =>
+    (options.passiveHealthCheck ?? options.healthCheck ?? options.rateLimit) !== undefined,
+  cooldowns: ({ limiter, options }, nowUs) => limitCooldowns(limiter.values(), options.rateLimit, nowUs),
+  reactions: ({ limiter, options }) => limitReactions(limiter.values(), options.rateLimit),
   countdowns: (state, _, nowUs) => healthCountdowns(state, nowUs),
   measures: {
     arrived: { ...counter("requests that arrived"), whilePaused: "arrivals" },
@@ -119,24 +120,25 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     state.waitingLoad,
     state.pending.filter((one) => one !== undefined && one.server >= 0 && isLoad(one.request)).length,
     state.servers.alive.length,
-    burstInUse(state.limiter, state.options.limit, nowUs),
+    burstInUse(state.limiter, state.options.rateLimit, nowUs),
   ],
   assumptions: [
     "A balancer takes any number of requests, unless it has a rate limit.",
     "A balancer follows the redirect of a store to its leader.",
   ],
-  hasOtherBottleneck: ({ limit }) => limit !== undefined,
+  hasOtherBottleneck: ({ rateLimit }) => rateLimit !== undefined,
   saturation: ({ saturation }) => [saturation],
-  honors: ({ shards, limit }) => (shards !== undefined || limit?.per === "tenant" ? ["tenant"] : []),
+  honors: ({ shuffleShardSize, rateLimit }) =>
+    shuffleShardSize !== undefined || rateLimit?.per === "tenant" ? ["tenant"] : [],
   forwards: ["tenant", "priority", "deadline", "cancellation"],
   untriggeredOptions: ({ options, throttled, hadFailure, triggered }) => ({
     // Apart from `drawsSame`, presets differ from the defaults only in how they handle failures and waits for a connection.
-    like:
+    preset:
       !hadFailure &&
       !triggered.connections &&
-      !(options.rule === "two-choices" && options.drawsSame) &&
+      !(options.algorithm === "power-of-two-choices" && options.withReplacement) &&
       "no attempt failed",
-    limit: throttled === 0 && "no request throttled",
+    rateLimit: throttled === 0 && "no request throttled",
     ...Object.fromEntries(Object.entries(EVIDENCE).map(([key, text]) => [key, !(key in triggered) && text])),
   }),
   ineffectiveOptions: ineffectiveBalancerOptions,

@@ -13,7 +13,7 @@ export function chooseFor(state: BalancerState, pending: Pending, ctx: Context):
   const turns = shard ?? servers;
   const some = { ...servers, alive: candidatesFor(state, pending, ctx), turn: turns.turn };
   // As in HAProxy's redispatch, a retry goes back to the node at which it just failed only if no other can take it.
-  const avoided = options.rule === "hash" ? undefined : pending.failedAt.at(-1);
+  const avoided = options.algorithm === "hash" ? undefined : pending.failedAt.at(-1);
   if (avoided !== undefined && some.alive.some((server) => server !== avoided && !isFull(state, server)))
     some.alive = some.alive.filter((server) => server !== avoided);
   const chosen = choose(some, options, key, ctx);
@@ -29,7 +29,7 @@ export function candidatesFor(state: BalancerState, pending: Pending, ctx: Conte
 }
 
 export function isFull({ servers, options: { connections } }: BalancerState, server: number): boolean {
-  return connections !== undefined && servers.all[server]!.inFlight >= connections.most;
+  return connections !== undefined && servers.all[server]!.inFlight >= connections.max;
 }
 
 function shardFor(
@@ -37,7 +37,7 @@ function shardFor(
   { client, request }: Pending,
   ctx: Context,
 ): Shard | undefined {
-  if (options.shards === undefined) return undefined;
+  if (options.shuffleShardSize === undefined) return undefined;
   // The name is hashed, because node ids change when systems are added.
-  return shardOf(shards, request.tenant ?? ctx.nameOf(client!), options.shards, servers.all);
+  return shardOf(shards, request.tenant ?? ctx.nameOf(client!), options.shuffleShardSize, servers.all);
 }

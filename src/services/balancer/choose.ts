@@ -16,34 +16,39 @@ interface Warmth {
 /** The node that gets a request with this key. A rule that goes by the key may give a full one. */
 export function choose(
   servers: Servers,
-  { rule, slowStart, connections, draws = 2, drawsSame }: BalancerOptions,
+  { algorithm, slowStart, connections, choiceCount = 2, withReplacement }: BalancerOptions,
   key: string,
   ctx: Context,
 ): Choice {
   const { all } = servers;
   let { alive } = servers;
   if (alive.length === 0) return "none";
-  if (rule === "hash") return alive[hashText(key) % alive.length]!;
-  if (rule === "consistent-hash") return onRing(servers, hashText(key));
+  if (algorithm === "hash") return alive[hashText(key) % alive.length]!;
+  if (algorithm === "consistent-hash") return onRing(servers, hashText(key));
   if (connections !== undefined) {
-    alive = withConnections(servers, connections.most);
+    alive = withConnections(servers, connections.max);
     if (alive.length === 0) return "full";
   }
   // Weights matter only where they differ, now or because a node has just come back.
   const nowUs = slowStart === 0 ? 0 : ctx.monotonicTime();
   const areEqual =
     servers.areEqual && (slowStart === 0 || alive.every((place) => isWarm(all[place]!, slowStart, nowUs)));
-  if (rule === "least-connections" && areEqual) return fewest(servers, alive);
+  if (algorithm === "least-connections" && areEqual) return fewest(servers, alive);
   const warmth: Warmth = { slowStart, nowUs };
-  if (rule === "least-connections") return inWeightedTurn(all, leastLoaded(all, alive, warmth), warmth);
-  if (rule === "round-robin") return areEqual ? inTurn(servers, alive) : inWeightedTurn(all, alive, warmth);
+  if (algorithm === "least-connections") return inWeightedTurn(all, leastLoaded(all, alive, warmth), warmth);
+  if (algorithm === "round-robin")
+    return areEqual ? inTurn(servers, alive) : inWeightedTurn(all, alive, warmth);
   let chosen = areEqual ? draw(alive, NONE, ctx) : drawWeighted(all, alive, NONE, warmth, ctx);
-  if (rule === "random" || alive.length === 1) return chosen;
+  if (algorithm === "random" || alive.length === 1) return chosen;
   // The first draw wins a tie, so idle nodes get requests in proportion to their weights.
-  const drawn = drawsSame ? [] : [chosen];
-  for (let left = (drawsSame ? draws : Math.min(draws, alive.length)) - 1; left > 0; left--) {
+  const drawn = withReplacement ? [] : [chosen];
+  for (
+    let left = (withReplacement ? choiceCount : Math.min(choiceCount, alive.length)) - 1;
+    left > 0;
+    left--
+  ) {
     const other = areEqual ? draw(alive, drawn, ctx) : drawWeighted(all, alive, drawn, warmth, ctx);
-    if (!drawsSame) drawn.splice(indexFrom(drawn, other), 0, other);
+    if (!withReplacement) drawn.splice(indexFrom(drawn, other), 0, other);
     if (loadOf(all[other]!, warmth) < loadOf(all[chosen]!, warmth)) chosen = other;
   }
   return chosen;

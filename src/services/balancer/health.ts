@@ -10,19 +10,19 @@ export function check(
   send: (state: BalancerState, server: number, ctx: Context) => void,
 ): void {
   for (const place of state.servers.all.keys()) send(state, place, ctx);
-  ctx.setTimer("check", state.options.checks!.every);
+  ctx.setTimer("check", state.options.healthCheck!.interval);
 }
 
 /** A check has ended: so many of a kind in a row take the node out, or bring it back. */
 export function onChecked(state: BalancerState, place: number, isPassed: boolean, ctx: Context): void {
   const { servers, options, triggered } = state;
   const server = servers.all[place]!;
-  const { down, up } = options.checks!;
+  const { unhealthyThreshold, healthyThreshold } = options.healthCheck!;
   server.streak = isPassed ? Math.max(0, server.streak) + 1 : Math.min(0, server.streak) - 1;
-  const changes = server.isDown ? server.streak >= up : -server.streak >= down;
-  if (server.isDown && isPassed) triggered["checks.up"] = true;
+  const changes = server.isDown ? server.streak >= healthyThreshold : -server.streak >= unhealthyThreshold;
+  if (server.isDown && isPassed) triggered["healthCheck.healthyThreshold"] = true;
   if (!changes) return;
-  triggered[server.isDown ? "slowStart" : "checks"] = true;
+  triggered[server.isDown ? "slowStart" : "healthCheck"] = true;
   server.isDown = !server.isDown;
   if (server.isDown) state.ejections++;
   server.sinceUs = ctx.monotonicTime();
@@ -33,22 +33,25 @@ export function onChecked(state: BalancerState, place: number, isPassed: boolean
 /** A client's request failed at a node. The only node is never ejected: nothing would be gained. */
 export function onFailure(state: BalancerState, place: number, failure: Failure, ctx: Context): void {
   const { servers, options, triggered } = state;
-  const { ejects } = options;
+  const { passiveHealthCheck } = options;
   const server = servers.all[place]!;
-  if (ejects === undefined || !ejects.on.includes(failure)) return;
+  if (passiveHealthCheck === undefined || !passiveHealthCheck.on.includes(failure)) return;
   if (server.outUntilUs > 0 || servers.all.length === 1) return;
   const nowUs = ctx.monotonicTime();
   server.failures.push(nowUs);
-  if (nowUs - server.failures[0]! > ejects.of) triggered["ejects.of"] = true;
-  while (server.failures.length > ejects.failures || nowUs - server.failures[0]! > ejects.of)
+  if (nowUs - server.failures[0]! > passiveHealthCheck.window) triggered["passiveHealthCheck.window"] = true;
+  while (
+    server.failures.length > passiveHealthCheck.maxFailures ||
+    nowUs - server.failures[0]! > passiveHealthCheck.window
+  )
     server.failures.shift();
-  if (server.failures.length < ejects.failures) return;
-  triggered.ejects = true;
+  if (server.failures.length < passiveHealthCheck.maxFailures) return;
+  triggered.passiveHealthCheck = true;
   state.ejections++;
   server.failures = [];
-  server.outUntilUs = nowUs + ejects.for;
+  server.outUntilUs = nowUs + passiveHealthCheck.ejectionDuration;
   refresh(servers);
-  ctx.setTimer("return", ejects.for, place);
+  ctx.setTimer("return", passiveHealthCheck.ejectionDuration, place);
   ctx.note("health", `${ctx.nameOf(server.node)} is ejected`);
 }
 
@@ -85,16 +88,16 @@ export function drain(
 
 /** Returns the progress of each backend toward an ejection, a change of its health status and its full weight. */
 export function healthCountdowns({ servers, options }: BalancerState, nowUs: number): Countdown[] {
-  const { ejects, checks, slowStart } = options;
+  const { passiveHealthCheck, healthCheck, slowStart } = options;
   return servers.all.flatMap(({ failures, streak, isDown, sinceUs }) => [
     {
       name: "ejection threshold",
-      remaining: (ejects?.failures ?? 0) - failures.length,
-      windowUs: ejects?.of ?? 0,
+      remaining: (passiveHealthCheck?.maxFailures ?? 0) - failures.length,
+      windowUs: passiveHealthCheck?.window ?? 0,
     },
     {
       name: "health check threshold",
-      elapsedUs: Math.max(0, isDown ? streak : -streak) * (checks?.every ?? 0),
+      elapsedUs: Math.max(0, isDown ? streak : -streak) * (healthCheck?.interval ?? 0),
     },
     {
       name: "end of the slow start",

@@ -5,7 +5,7 @@ import { duration, positiveDuration, wholeNumber, type Distribution } from "../.
 export const RULES = [
   "round-robin",
   "random",
-  "two-choices",
+  "power-of-two-choices",
   "least-connections",
   "hash",
   "consistent-hash",
@@ -16,35 +16,35 @@ export type Rule = (typeof RULES)[number];
  * The ways in which a request fails at a node. `refused`, `throttled` and `error` are answers; `unreachable`: no process was there to take
  * it; `disconnected`: the connection ended before an answer came.
  */
-export const FAILURES = ["refused", "throttled", "error", "unreachable", "disconnected", "timeout"] as const;
+export const FAILURES = ["rejected", "throttled", "error", "unreachable", "disconnected", "timeout"] as const;
 export type Failure = (typeof FAILURES)[number];
 
 /** How a balancer spreads requests over the nodes of a system, and how it notices those that are broken. Complete. Times in µs. */
 export interface BalancerOptions {
   readonly calls: string;
-  readonly rule: Rule;
+  readonly algorithm: Rule;
   /** Nodes drawn by the rule of two choices; 2 unless given. */
-  readonly draws?: number;
+  readonly choiceCount?: number;
   /** Several of them may be the same node. */
-  readonly drawsSame: boolean;
+  readonly withReplacement: boolean;
   /** By name of a node; 1 unless given. */
   readonly weights: Readonly<Record<string, number>>;
   readonly timeout: number;
   readonly retries: Retries;
-  readonly checks: HealthChecks | undefined;
-  readonly ejects: Ejection | undefined;
+  readonly healthCheck: HealthChecks | undefined;
+  readonly passiveHealthCheck: Ejection | undefined;
   readonly slowStart: number;
   readonly connections: Connections | undefined;
   /** Nodes of each tenant; all unless given. */
-  readonly shards: number | undefined;
-  readonly limit: RateLimit | undefined;
+  readonly shuffleShardSize: number | undefined;
+  readonly rateLimit: RateLimit | undefined;
   /** Time that a request spends in the balancer. */
-  readonly work: Distribution | undefined;
+  readonly serviceTime: Distribution | undefined;
 }
 
 export interface Retries {
   readonly most: number;
-  readonly to: "rule" | "another" | "same" | "same-then-rule";
+  readonly to: "algorithm" | "another" | "same" | "same-then-algorithm";
   /** Before the same node is asked again. */
   readonly wait: number;
   readonly on: readonly Failure[];
@@ -53,24 +53,24 @@ export interface Retries {
 
 /** Requests of its own, by which it finds out whether a node answers. */
 export interface HealthChecks {
-  readonly every: number;
+  readonly interval: number;
   readonly timeout: number;
-  readonly down: number;
-  readonly up: number;
+  readonly unhealthyThreshold: number;
+  readonly healthyThreshold: number;
 }
 
 /** Watching clients' requests: so many failures within `of` take a node out for a while. */
 export interface Ejection {
-  readonly failures: number;
-  readonly of: number;
-  readonly for: number;
+  readonly maxFailures: number;
+  readonly window: number;
+  readonly ejectionDuration: number;
   readonly on: readonly Failure[];
 }
 
 /** Requests under way at one node. Others wait in the balancer, for `wait` at most. */
 export interface Connections {
-  readonly most: number;
-  readonly wait: number;
+  readonly max: number;
+  readonly queueTimeout: number;
 }
 
 const failures = z.array(z.enum(FAILURES));
@@ -79,9 +79,9 @@ const retries = z
   .strictObject({
     most: wholeNumber(0, 100).describe("further attempts; 0 unless given"),
     to: z
-      .enum(["rule", "another", "same", "same-then-rule"])
+      .enum(["algorithm", "another", "same", "same-then-algorithm"])
       .describe(
-        "rule: by the rule, which avoids the node that just failed if another is available (`hash` does not). another: by the rule, but to no node twice. same: to the same node. same-then-rule: to the same node, and the last one by the rule. Default: rule",
+        "rule: by the rule, which avoids the node that just failed if another is available (`hash` does not). another: by the rule, but to no node twice. same: to the same node. same-then-algorithm: to the same node, and the last one by the rule. Default: rule",
       ),
     wait: duration.describe(
       "delay before a retry at the same node, during which the request counts as in flight there; default: none",
@@ -99,24 +99,26 @@ const retries = z
 
 const connections = z
   .strictObject({
-    most: wholeNumber(1).describe("requests under way at one node"),
-    wait: positiveDuration.describe("maximum time to wait for a free connection. Default: `timeout`"),
+    max: wholeNumber(1).describe("requests under way at one node"),
+    queueTimeout: positiveDuration.describe("maximum time to wait for a free connection. Default: `timeout`"),
   })
   .partial();
 
 /** Keys of a balancer that a preset may have. */
 export const balancerKnobs = {
-  rule: z
+  algorithm: z
     .enum(RULES)
     .optional()
     .describe(
       "the node that gets a request: in turn; any; of two drawn ones that with fewer requests under way; the one with the fewest of all; by the key, modulo the number of nodes or on a ring. round-robin unless given",
     ),
-  draws: wholeNumber(2, 100).optional().describe("two-choices: number of nodes drawn; 2 unless given"),
-  drawsSame: z
+  choiceCount: wholeNumber(2, 100)
+    .optional()
+    .describe("power-of-two-choices: number of nodes drawn; 2 unless given"),
+  withReplacement: z
     .boolean()
     .optional()
-    .describe("two-choices: the draws may give the same node; false unless given"),
+    .describe("power-of-two-choices: the draws may give the same node; false unless given"),
   timeout: positiveDuration
     .optional()
     .describe("wait for a node's answer; then the request has failed. 60s unless given"),
@@ -124,24 +126,24 @@ export const balancerKnobs = {
     .union([wholeNumber(0, 100).transform((most): z.output<typeof retries> => ({ most })), retries])
     .optional()
     .describe("further attempts when a request fails at a node: 2"),
-  checks: z
+  healthCheck: z
     .strictObject({
-      every: positiveDuration.prefault("2s").describe("interval of the checks of one node"),
+      interval: positiveDuration.prefault("2s").describe("interval of the checks of one node"),
       timeout: positiveDuration
         .prefault("2s")
         .describe("a check that is not answered within this has failed"),
-      down: wholeNumber(1).prefault(3).describe("failed checks in a row that take a node out"),
-      up: wholeNumber(1).prefault(2).describe("passed checks in a row that bring it back"),
+      unhealthyThreshold: wholeNumber(1).prefault(3).describe("failed checks in a row that take a node out"),
+      healthyThreshold: wholeNumber(1).prefault(2).describe("passed checks in a row that bring it back"),
     })
     .optional()
     .describe(
       "active health checks. A check fails if it is refused or unanswered; any other response passes, including `throttled`. A service handles it as a request without downstream calls, and a cache answers it after its `work`. Checks count in the `utilization` of a service, but not in request counts, queue lengths or backlogs",
     ),
-  ejects: z
+  passiveHealthCheck: z
     .strictObject({
-      failures: wholeNumber(1).describe("failed requests that take a node out; 1 unless given"),
-      of: positiveDuration.describe("window in which failures are counted. Default: 10s"),
-      for: positiveDuration.describe("time for which the node gets no requests. Default: 10s"),
+      maxFailures: wholeNumber(1).describe("failed requests that take a node out; 1 unless given"),
+      window: positiveDuration.describe("window in which failures are counted. Default: 10s"),
+      ejectionDuration: positiveDuration.describe("time for which the node gets no requests. Default: 10s"),
       on: failures.describe("failures that count, as in `retries`; all but throttled unless given"),
     })
     .partial()
@@ -155,7 +157,7 @@ export const balancerKnobs = {
       "time over which the weight of a node that returns to rotation rises linearly from 1% to its full value",
     ),
   connections: z
-    .union([wholeNumber(1).transform((most): z.output<typeof connections> => ({ most })), connections])
+    .union([wholeNumber(1).transform((max): z.output<typeof connections> => ({ max })), connections])
     .optional()
     .describe("requests under way at one node; others wait in the balancer: 10"),
 };

@@ -14,18 +14,18 @@ export const BALANCER_PRESETS: Readonly<Record<string, BalancerPreset>> = {
     server: "HAProxy with Debian's time-outs",
     versions: ["2.6.12"],
     options: {
-      rule: "round-robin",
-      drawsSame: true,
+      algorithm: "round-robin",
+      withReplacement: true,
       timeout: "50s",
       retries: { most: 3, to: "same", wait: "1s", on: ["unreachable"] },
-      connections: { wait: "5s" },
+      connections: { queueTimeout: "5s" },
     },
   },
   nginx: {
     server: "nginx",
     versions: ["1.22.1"],
     options: {
-      rule: "round-robin",
+      algorithm: "round-robin",
       timeout: "1min",
       retries: {
         most: 100,
@@ -34,7 +34,12 @@ export const BALANCER_PRESETS: Readonly<Record<string, BalancerPreset>> = {
         onlyIdempotent: true,
       },
       // It counts whole seconds, of which more than ten must have passed.
-      ejects: { failures: 1, of: "10s", for: "11s", on: ["unreachable", "disconnected", "timeout"] },
+      passiveHealthCheck: {
+        maxFailures: 1,
+        window: "10s",
+        ejectionDuration: "11s",
+        on: ["unreachable", "disconnected", "timeout"],
+      },
     },
   },
 };

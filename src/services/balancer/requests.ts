@@ -35,16 +35,16 @@ const SESSIONS = { request: 0, probe: 1 };
 export function onRequest(state: BalancerState, client: NodeId, request: ClientRequest, ctx: Context): void {
   if (isLoad(request)) state.arrived++;
   if (isRetry(request)) state.repeated++;
-  const { limit, work } = state.options;
-  const retryAfterUs = limit && checkRate(state.limiter, limit, client, request, ctx.monotonicTime());
+  const { rateLimit, serviceTime } = state.options;
+  const retryAfterUs = rateLimit && checkRate(state.limiter, rateLimit, client, request, ctx.monotonicTime());
   if (retryAfterUs !== undefined) {
     if (isLoad(request)) state.throttled++;
     answer(client, request, { outcome: "fail", error: "throttled", retryAfterUs }, ctx);
     return;
   }
   const place = addPending(state, client, request, ctx);
-  if (work === undefined) forward(state, place, ctx);
-  else ctx.setTimer("work", ctx.drawUs(work), place);
+  if (serviceTime === undefined) forward(state, place, ctx);
+  else ctx.setTimer("work", ctx.drawUs(serviceTime), place);
 }
 
 /** A caller no longer waits: neither does the balancer, and it says so to the node. */
@@ -89,11 +89,16 @@ function forward(state: BalancerState, place: number, ctx: Context): void {
 /** Whether the connection limit removes a backend from the rule's choice. Hash rules wait for their backend instead. */
 function avoidsFullBackend(state: BalancerState): boolean {
   const {
-    options: { connections, rule },
+    options: { connections, algorithm },
     servers,
     triggered,
   } = state;
-  if (connections === undefined || triggered.connections || rule === "hash" || rule === "consistent-hash")
+  if (
+    connections === undefined ||
+    triggered.connections ||
+    algorithm === "hash" ||
+    algorithm === "consistent-hash"
+  )
     return false;
   return servers.alive.some((server) => isFull(state, server));
 }
@@ -106,7 +111,7 @@ function waitFor(state: BalancerState, place: number, queue: number, ctx: Contex
   changeWaiting(state, pending, 1);
   state.triggered.connections = true;
   enqueue(state.queues[queue]!, { place, id: pending.id });
-  ctx.setTimer("timeout", state.options.connections!.wait, place);
+  ctx.setTimer("timeout", state.options.connections!.queueTimeout, place);
 }
 
 /** Sends those that wait for a connection, as far as there is one. To be called after whatever may have freed one. */
@@ -151,8 +156,8 @@ function sendTo(state: BalancerState, place: number, server: number, ctx: Contex
   if (deadlineUs !== undefined)
     request.deadlineUs = Math.max(0, deadlineOf(pending.request, pending.arrivedUs) - ctx.monotonicTime());
   ctx.send<ClientRequest>(node, request);
-  const { timeout, checks } = state.options;
-  ctx.setTimer("timeout", pending.client === undefined ? checks!.timeout : timeout, place);
+  const { timeout, healthCheck } = state.options;
+  ctx.setTimer("timeout", pending.client === undefined ? healthCheck!.timeout : timeout, place);
 }
 
 function sessionOf(request: ClientRequest, place: number, ctx: Context): number {
@@ -213,7 +218,7 @@ function followRedirect(state: BalancerState, place: number, { leader }: ClientR
 /** An answer that speaks of the node rather than of the request. */
 function failureOf({ outcome, error }: ClientReply): Failure | undefined {
   if (outcome === "ok" || error === undefined || error === "too-late") return undefined;
-  return error === "refused" || error === "throttled" ? error : "error";
+  return error === "refused" ? "rejected" : error === "throttled" ? error : "error";
 }
 
 /** The connection to a node has ended. */
@@ -235,11 +240,11 @@ export function onTimeout(state: BalancerState, place: number, ctx: Context): vo
   const pending = state.pending[place]!;
   // `timeout` is also the default of `connections.wait`.
   if (pending.waits !== "retry")
-    state.triggered[pending.client === undefined ? "checks.timeout" : "timeout"] = true;
+    state.triggered[pending.client === undefined ? "healthCheck.timeout" : "timeout"] = true;
   if (pending.waits === undefined) {
     onUnanswered(state, place, "timeout", ctx);
   } else if (pending.waits === "connection") {
-    state.triggered["connections.wait"] = true;
+    state.triggered["connections.queueTimeout"] = true;
     state.saturation.heldBack++;
     giveUp(state, place, "refused", ctx);
   } else {
@@ -274,8 +279,9 @@ function retry(state: BalancerState, place: number, failure: Failure, ctx: Conte
   const { most, to, wait, on, onlyIdempotent } = state.options.retries;
   const { f } = pending.request;
   if (!on.includes(failure)) return false;
-  // With `same-then-rule`, `most` also decides where the first retry goes.
-  if (pending.retries > 0 || most === 1 || to === "same-then-rule") state.triggered["retries.most"] = true;
+  // With `same-then-algorithm`, `most` also decides where the first retry goes.
+  if (pending.retries > 0 || most === 1 || to === "same-then-algorithm")
+    state.triggered["retries.most"] = true;
   if (pending.retries >= most) return false;
   if (onlyIdempotent && pending.isUncertain && f !== "read" && f !== "write") {
     state.triggered["retries.onlyIdempotent"] = true;
@@ -288,7 +294,7 @@ function retry(state: BalancerState, place: number, failure: Failure, ctx: Conte
   if (isLoad(pending.request)) state.retried++;
   tellTime(pending, TIME_PART.retry, ctx);
   ctx.cancelTimer("timeout", place);
-  if (to === "same" || (to === "same-then-rule" && pending.retries < most)) {
+  if (to === "same" || (to === "same-then-algorithm" && pending.retries < most)) {
     // As in HAProxy, the request keeps counting against its node. Otherwise, a dead node would always be the least loaded.
     pending.id = ++state.sent;
     pending.waits = "retry";

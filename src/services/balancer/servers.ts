@@ -41,7 +41,7 @@ const POINTS = 160;
 export function createServers(
   nodes: readonly NodeId[],
   names: readonly string[],
-  { weights, rule }: BalancerOptions,
+  { weights, algorithm }: BalancerOptions,
   isDown: (node: NodeId) => boolean,
 ): Servers {
   const all = nodes.map((node, place): Server => {
@@ -60,7 +60,7 @@ export function createServers(
     };
   });
   const points =
-    rule === "consistent-hash"
+    algorithm === "consistent-hash"
       ? names.flatMap((name, place) =>
           Array.from({ length: POINTS }, (_, point) => [hashText(`${name}-${point}`), place] as const),
         )

@@ -13,15 +13,15 @@ export const EVIDENCE = {
   retries: "no retry",
   timeout: "never expired",
   connections: "delayed or diverted no request",
-  "connections.wait": "never expired",
+  "connections.queueTimeout": "never expired",
   "retries.most": "no request needed a second retry",
   "retries.wait": "no retry on the same backend",
   "retries.onlyIdempotent": "prevented no retry",
-  checks: "no backend marked down",
-  "checks.timeout": "never expired",
-  "checks.up": "no backend passed a check while it was down",
-  ejects: "no backend ejected",
-  "ejects.of": "no failure left the window",
+  healthCheck: "no backend marked down",
+  "healthCheck.timeout": "never expired",
+  "healthCheck.healthyThreshold": "no backend passed a check while it was down",
+  passiveHealthCheck: "no backend ejected",
+  "passiveHealthCheck.window": "no failure left the window",
   slowStart: "no backend returned",
 } as const;
 
@@ -73,9 +73,9 @@ export interface Waiter {
 export function createBalancer(written: WrittenBalancer, ctx: Context): BalancerState {
   const options = completeOptions(written);
   const nodes = ctx.resolve(options.calls);
-  if (options.checks !== undefined) ctx.setTimer("check", options.checks.every);
+  if (options.healthCheck !== undefined) ctx.setTimer("check", options.healthCheck.interval);
   // Without health checks, nothing would add a spare once it has started.
-  const startsDown = (node: NodeId): boolean => options.checks !== undefined && ctx.isStoppedSpare(node);
+  const startsDown = (node: NodeId): boolean => options.healthCheck !== undefined && ctx.isStoppedSpare(node);
   return {
     options,
     servers: createServers(
@@ -98,7 +98,7 @@ export function createBalancer(written: WrittenBalancer, ctx: Context): Balancer
     repeated: 0,
     throttled: 0,
     retried: 0,
-    triggered: nodes.some(startsDown) ? { checks: true } : {},
+    triggered: nodes.some(startsDown) ? { healthCheck: true } : {},
     hadFailure: false,
     failed: 0,
     answered: 0,

@@ -51,10 +51,10 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
       onEnded(state, onDownstreamAnswer(state.downstream, from, message, ctx), ctx);
       return;
     }
-    const { work } = state.options;
+    const { serviceTime } = state.options;
     const asker = { client: from, request: message, arrivedUs: ctx.monotonicTime() };
-    if (work === undefined) onRequest(state, asker, ctx);
-    else ctx.setTimer("work", ctx.drawUs(work), putIn<Task>(state.tasks, { kind: "request", asker }));
+    if (serviceTime === undefined) onRequest(state, asker, ctx);
+    else ctx.setTimer("work", ctx.drawUs(serviceTime), putIn<Task>(state.tasks, { kind: "request", asker }));
   },
   onTimer(state, name, ctx, key) {
     if (name === "write-behind") onWriteBehind(state, ctx);
@@ -70,7 +70,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     purge(state);
     return undefined;
   },
-  changes: ["work"],
+  changes: ["serviceTime"],
   onChange(state, to) {
     state.options = { ...state.options, ...to };
   },
@@ -87,9 +87,9 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   }),
   describe,
   cooldowns: ({ downstream }, nowUs) => downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
-  storedData: ({ refreshedUs, options: { ttl = Infinity, stale } }) =>
-    refreshedUs === undefined ? undefined : { refreshedUs, lifetimeUs: ttl + stale },
-  defersWrites: ({ writes }) => writes === "behind",
+  storedData: ({ refreshedUs, options: { ttl = Infinity, staleWhileRevalidate } }) =>
+    refreshedUs === undefined ? undefined : { refreshedUs, lifetimeUs: ttl + staleWhileRevalidate },
+  defersWrites: ({ writePolicy }) => writePolicy === "write-behind",
   isAdaptive: () => true,
   reactions: ({ downstream }) => downstream.flatMap(({ caller }) => reactionsOf(caller)),
   countdowns: ({ downstream }) => downstream.flatMap(({ caller }) => countdownsOf(caller)),
@@ -100,7 +100,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   measureDown: (saved) => measureDownCache(saved as CrashLosses),
   assumptions: [
     "A cache is empty after a restart, and what it has not written yet is lost.",
-    "An application and its cache are one node: the way between them takes no time but `work`.",
+    "An application and its cache are one node: the way between them takes no time but `serviceTime`.",
   ],
   forwards: ["tenant", "priority"],
   saturation: ({ downstream }) => [saturationOf(downstream[0]!.caller)],
@@ -117,17 +117,17 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     downstream,
   }) {
     const { layers } = downstream[0]!.caller;
-    const noExpiry = (option: "ttl" | "absent"): string | false =>
+    const noExpiry = (option: "ttl" | "negativeTtl"): string | false =>
       expired[option] + refreshed[option] === 0 && "expired no entry that was read again";
     return {
       ttl: noExpiry("ttl"),
-      absent: !hasLateAbsentHit && noExpiry("absent"),
-      jitter: noExpiry("ttl") && noExpiry("absent"),
-      refresh: refreshed.ttl + refreshed.absent === 0 && "no entry refreshed",
-      renews: !hasRenewedHit && "no hit on an entry older than its TTL",
-      entries: evicted === 0 && "no eviction",
-      evicts: evicted === 0 && "no eviction",
-      stale: stale === 0 && "no stale response",
+      negativeTtl: !hasLateAbsentHit && noExpiry("negativeTtl"),
+      ttlJitter: noExpiry("ttl") && noExpiry("negativeTtl"),
+      refreshAhead: refreshed.ttl + refreshed.negativeTtl === 0 && "no entry refreshed",
+      slidingTtl: !hasRenewedHit && "no hit on an entry older than its TTL",
+      capacity: evicted === 0 && "no eviction",
+      eviction: evicted === 0 && "no eviction",
+      staleWhileRevalidate: stale === 0 && "no stale response",
       singleFlight: joined === 0 && "no read joined a fetch",
       leases: joined + voided === 0 && !hasLeaseConflict && "no fetch shared and no value discarded",
       ...(layers && guarded.untriggered("policy", [layers])),
@@ -171,7 +171,7 @@ function describe(state: CacheState): NodeDescription {
   return {
     brief: ratio,
     rows: [
-      ["entries", `${entries.size} of ${options.entries}`],
+      ["entries", `${entries.size} of ${options.capacity}`],
       ["reads", `${reads}: ${ratio}`],
       ["fetched", String(callerOf(state).readsSent)],
       ["evicted", String(evicted)],

@@ -21,29 +21,32 @@ export function keep(state: CacheState, key: string, value: Entry["value"], ctx:
 
 /** The time to live of an entry begins, or begins anew. */
 export function begin(
-  { entries, options: { refresh, renews } }: CacheState,
+  { entries, options: { refreshAhead, slidingTtl } }: CacheState,
   key: string,
   { value, storedUs }: Pick<Entry, "value" | "storedUs">,
   ttlUs: number,
   nowUs: number,
 ): void {
   const freshUntilUs = nowUs + ttlUs;
-  const refreshFromUs = refresh === undefined ? Infinity : nowUs + Math.round(refresh * ttlUs);
+  const refreshFromUs = refreshAhead === undefined ? Infinity : nowUs + Math.round(refreshAhead * ttlUs);
   const entry = { value, storedUs, freshUntilUs, refreshFromUs };
-  entries.set(key, renews === true ? { ...entry, ttlUs } : entry);
+  entries.set(key, slidingTtl === true ? { ...entry, ttlUs } : entry);
 }
 
 /** A draw for each entry where there is jitter, whatever its value. */
 function ttlOf({ options }: CacheState, value: Entry["value"], ctx: Context): number {
-  const { jitter } = options;
-  const factor = jitter === 0 ? 1 : 1 - jitter * ctx.random();
+  const { ttlJitter } = options;
+  const factor = ttlJitter === 0 ? 1 : 1 - ttlJitter * ctx.random();
   const us = options[lifetimeOption(options, value)] ?? Infinity;
   return us === Infinity || us === 0 ? us : Math.max(1, Math.round(us * factor));
 }
 
 /** Returns the option that sets the lifetime of an entry with this value. */
-export function lifetimeOption({ absent }: CacheState["options"], value: Entry["value"]): "ttl" | "absent" {
-  return absent !== undefined && (value ?? null) === null ? "absent" : "ttl";
+export function lifetimeOption(
+  { negativeTtl }: CacheState["options"],
+  value: Entry["value"],
+): "ttl" | "negativeTtl" {
+  return negativeTtl !== undefined && (value ?? null) === null ? "negativeTtl" : "ttl";
 }
 
 /** The entry of a key that is asked for; undefined when there is none. */

@@ -21,7 +21,7 @@ export const cacheMeasures = {
   evicted: counter("entries that made room for others", ({ evicted }) => evicted),
   writes: counter("requests that change something", ({ writes }) => writes),
   entries: { ...gauge("entries", ({ entries }) => entries.size), role: "warmth" },
-  room: gauge("entries that it has room for", ({ options }) => options.entries),
+  room: gauge("entries that it has room for", ({ options }) => options.capacity),
   unwritten: gauge(
     "keys whose acknowledged value the store does not have yet",
     ({ unwritten }) => unwritten.size,

@@ -14,24 +14,24 @@ import {
 } from "../../runtime/index.ts";
 import { POLICY_NAMES, type PolicyName } from "./policies.ts";
 
-export const WRITES = ["delete", "update", "behind", "around"] as const;
+export const WRITES = ["invalidate", "write-through", "write-behind", "write-around"] as const;
 
 /** A cache before another system. Times in µs. */
 export interface CacheOptions {
   readonly calls: string;
-  readonly entries: number;
-  readonly evicts: PolicyName;
+  readonly capacity: number;
+  readonly eviction: PolicyName;
   readonly ttl?: number | undefined;
-  readonly renews?: boolean | undefined;
-  readonly jitter: number;
-  readonly absent?: number | undefined;
-  readonly writes: (typeof WRITES)[number];
-  readonly delay?: number | undefined;
+  readonly slidingTtl?: boolean | undefined;
+  readonly ttlJitter: number;
+  readonly negativeTtl?: number | undefined;
+  readonly writePolicy: (typeof WRITES)[number];
+  readonly flushInterval?: number | undefined;
   readonly singleFlight: boolean;
   readonly leases: boolean;
-  readonly stale: number;
-  readonly refresh?: number | undefined;
-  readonly work?: Distribution | undefined;
+  readonly staleWhileRevalidate: number;
+  readonly refreshAhead?: number | undefined;
+  readonly serviceTime?: Distribution | undefined;
   readonly policy?: CallPolicy | undefined;
 }
 
@@ -42,34 +42,34 @@ export const cacheOptions = z.strictObject({
     .describe(
       "the system whose answers it keeps, by its key under `services`: a store, a service, or another cache",
     ),
-  entries: wholeNumber(1, 100_000_000).prefault(10_000).describe("keys that it has room for"),
-  evicts: z.enum(POLICY_NAMES).default("lru").describe("the key that has to go when there is no room"),
+  capacity: wholeNumber(1, 100_000_000).prefault(10_000).describe("keys that it has room for"),
+  eviction: z.enum(POLICY_NAMES).default("lru").describe("the key that has to go when there is no room"),
   ttl: positiveDuration
     .optional()
     .describe(
       "time to live: what is older is asked for again. Entries stay until they are evicted or deleted unless given",
     ),
-  renews: z
+  slidingTtl: z
     .boolean()
     .optional()
     .describe(
       "a hit begins the entry's `ttl` anew, which is then its longest time without a request: time to idle",
     ),
-  jitter: probability
+  ttlJitter: probability
     .prefault("0%")
     .describe("each entry lives up to this share shorter than `ttl`, so that not all end at once"),
-  absent: duration
+  negativeTtl: duration
     .optional()
     .describe(
       "negative caching: time for which it remembers that a key holds nothing; as `ttl` unless given, 0s never",
     ),
-  writes: z
+  writePolicy: z
     .enum(WRITES)
-    .default("delete")
+    .default("invalidate")
     .describe(
       "a write goes to the store, and then the entry is deleted (cache aside) or updated (write through); behind: it is answered at once and goes to the store after `delay`; around: the entry stays as it is",
     ),
-  delay: positiveDuration
+  flushInterval: positiveDuration
     .optional()
     .describe("with `writes: behind`: time between two rounds of writes to the store; 100ms unless given"),
   singleFlight: z
@@ -82,18 +82,18 @@ export const cacheOptions = z.strictObject({
     .describe(
       "an answer that was fetched while its key was written is not kept: it may be the old value. One request at a time fetches a key, as with `singleFlight`",
     ),
-  stale: duration
+  staleWhileRevalidate: duration
     .prefault("0s")
     .describe(
       "stale while revalidating: for so long after its `ttl` an old value is answered while the new one is fetched",
     ),
-  refresh: probability
+  refreshAhead: probability
     .refine((share) => share > 0 && share < 1, "a share of `ttl` between 0 and 1")
     .optional()
     .describe(
       "refresh ahead: a value that is asked for after this share of its `ttl` is fetched anew before it ends",
     ),
-  work: distribution.optional().describe("time that the cache spends on a request; none unless given"),
+  serviceTime: distribution.optional().describe("time that the cache spends on a request; none unless given"),
   policy: callPolicy
     .optional()
     .describe("time-outs, retries and the rest of its calls, as the `policy` of a service"),
@@ -105,13 +105,13 @@ export function cacheCalls({ calls, policy }: CacheOptions): readonly SystemCall
 
 /** Settings that have no effect beside others: somebody meant something else. */
 export function cacheProblems(options: CacheOptions): readonly OptionProblem[] {
-  const { ttl, renews, jitter, stale, refresh, writes, leases } = options;
+  const { ttl, slidingTtl, ttlJitter, staleWhileRevalidate, refreshAhead, writePolicy, leases } = options;
   const problems: OptionProblem[] = (
     [
-      ["renews", renews === true],
-      ["jitter", jitter > 0],
-      ["stale", stale > 0],
-      ["refresh", refresh !== undefined],
+      ["slidingTtl", slidingTtl === true],
+      ["ttlJitter", ttlJitter > 0],
+      ["staleWhileRevalidate", staleWhileRevalidate > 0],
+      ["refreshAhead", refreshAhead !== undefined],
     ] as const
   )
     .filter(([, isGiven]) => isGiven && ttl === undefined)
@@ -121,7 +121,7 @@ export function cacheProblems(options: CacheOptions): readonly OptionProblem[] {
       found: option,
       accepted: ["ttl: 60s"],
     }));
-  if (leases && writes === "behind")
+  if (leases && writePolicy === "write-behind")
     problems.push({
       option: "leases",
       problem:
@@ -133,17 +133,19 @@ export function cacheProblems(options: CacheOptions): readonly OptionProblem[] {
 }
 
 export function ineffectiveCacheOptions(
-  { writes, leases }: CacheOptions,
+  { writePolicy, leases }: CacheOptions,
   { hasReads, hasWrites }: Usage,
 ): Ineffective {
   const noReads = !hasReads && "no reads arrive";
   const noWrites = !hasWrites && "no writes arrive";
-  const staysEmpty = (!hasWrites || writes === "delete" || writes === "around") && noReads;
+  const staysEmpty =
+    (!hasWrites || writePolicy === "invalidate" || writePolicy === "write-around") && noReads;
   return {
-    ...Object.fromEntries(["ttl", "absent", "leases"].map((option) => [option, noReads])),
-    entries: staysEmpty,
+    ...Object.fromEntries(["ttl", "negativeTtl", "leases"].map((option) => [option, noReads])),
+    capacity: staysEmpty,
     singleFlight: noReads || (leases && "`leases` already coalesces fetches"),
-    writes: noWrites || staysEmpty,
-    delay: (writes !== "behind" && "it applies only to `writes: behind`") || noWrites,
+    writePolicy: noWrites || staysEmpty,
+    flushInterval:
+      (writePolicy !== "write-behind" && "it applies only to `writePolicy: write-behind`") || noWrites,
   };
 }

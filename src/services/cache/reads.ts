@@ -17,8 +17,8 @@ export function onRead(state: CacheState, asker: Asker, ctx: Context): void {
     state.expired[lifetimeOption(state.options, entry.value)]++;
   if (
     entry?.ttlUs !== undefined &&
-    nowUs >= entry.storedUs + Math.round((state.options.refresh ?? 1) * entry.ttlUs) &&
-    nowUs < entry.freshUntilUs + state.options.stale
+    nowUs >= entry.storedUs + Math.round((state.options.refreshAhead ?? 1) * entry.ttlUs) &&
+    nowUs < entry.freshUntilUs + state.options.staleWhileRevalidate
   )
     state.hasRenewedHit = true;
   if (unwritten !== undefined) {
@@ -29,14 +29,14 @@ export function onRead(state: CacheState, asker: Asker, ctx: Context): void {
     reply(asker, entry.value, ctx);
     const { options } = state;
     if (
-      lifetimeOption(options, entry.value) === "absent" &&
+      lifetimeOption(options, entry.value) === "negativeTtl" &&
       nowUs >= entry.storedUs + (options.ttl ?? Infinity)
     )
       state.hasLateAbsentHit = true;
     if (nowUs >= entry.refreshFromUs && fetchAhead(state, asker, ctx))
       state.refreshed[lifetimeOption(state.options, entry.value)]++;
     if (entry.ttlUs !== undefined) begin(state, key, entry, entry.ttlUs, nowUs);
-  } else if (entry !== undefined && nowUs < entry.freshUntilUs + state.options.stale) {
+  } else if (entry !== undefined && nowUs < entry.freshUntilUs + state.options.staleWhileRevalidate) {
     state.stale++;
     reply(asker, entry.value, ctx);
     fetchAhead(state, asker, ctx);

@@ -43,9 +43,9 @@ export interface CacheState {
   evicted: number;
   rejectedFlushes: number;
   /** Reads that found an expired entry, by the option that set its lifetime. */
-  readonly expired: { ttl: number; absent: number };
+  readonly expired: { ttl: number; negativeTtl: number };
   /** Fetches that `refresh` started, by the same option. */
-  readonly refreshed: { ttl: number; absent: number };
+  readonly refreshed: { ttl: number; negativeTtl: number };
   voided: number;
   writes: number;
   readonly crashed: CrashLosses;
@@ -118,10 +118,10 @@ export function createCache(
   ctx: Context,
   crashed: CrashLosses = { unflushed: 0, unconfirmed: 0 },
 ): CacheState {
-  const { calls, policy, evicts, entries } = options;
+  const { calls, policy, eviction, capacity } = options;
   return {
     options,
-    keys: createReplacement(evicts, entries),
+    keys: createReplacement(eviction, capacity),
     entries: new PersistentMap(),
     downstream: [createDownstream({ to: calls, index: 0, policy }, undefined, ctx)],
     tasks: createPlaces(),
@@ -139,8 +139,8 @@ export function createCache(
     stale: 0,
     evicted: 0,
     rejectedFlushes: 0,
-    expired: { ttl: 0, absent: 0 },
-    refreshed: { ttl: 0, absent: 0 },
+    expired: { ttl: 0, negativeTtl: 0 },
+    refreshed: { ttl: 0, negativeTtl: 0 },
     voided: 0,
     writes: 0,
     crashed,

@@ -9,7 +9,7 @@ import { ownTime, type Asker, type CacheState, type Task } from "./state.ts";
 export function onWrite(state: CacheState, asker: Asker, ctx: Context): void {
   const { request } = asker;
   state.writes++;
-  if (state.options.writes === "behind") {
+  if (state.options.writePolicy === "write-behind") {
     writeBehind(state, asker, ctx);
     return;
   }
@@ -25,15 +25,16 @@ export function onWritten(state: CacheState, asker: Asker, ended: EndedCall, ctx
   const { type, value, error } = ended;
   const isUnchanged = type === "fail" && error === undefined;
   const isSole = !state.options.leases || endWriting(state, key);
-  if (!isUnchanged && state.options.writes !== "around") {
-    const updates = type === "ok" && state.options.writes === "update";
+  if (!isUnchanged && state.options.writePolicy !== "write-around") {
+    const updates = type === "ok" && state.options.writePolicy === "write-through";
     state.hasLeaseConflict ||= updates && !isSole;
     if (updates && isSole) keep(state, key, writtenBy(request), ctx);
     else forget(state, key);
   }
   const time = ownTime(asker);
   addCall(time, ended.call, ctx.monotonicTime());
-  const isStateless = type === "ok" && ended.call.isStateless && state.options.writes !== "update";
+  const isStateless =
+    type === "ok" && ended.call.isStateless && state.options.writePolicy !== "write-through";
   const result = { outcome: type, value, ...(error !== undefined && { error }) };
   answer(client, request, isStateless ? { outcome: type, isStateless } : result, ctx, time);
 }
@@ -55,8 +56,9 @@ function endWriting(state: CacheState, key: string): boolean {
   const { writing } = state;
   const under = writing.get(key)!;
   // Other options would have reused the fetch. If it is merely not stored, `voided` counts it when it succeeds.
-  const { singleFlight, stale, refresh } = state.options;
-  state.hasLeaseConflict ||= state.fetches.has(key) && (singleFlight || stale > 0 || refresh !== undefined);
+  const { singleFlight, staleWhileRevalidate, refreshAhead } = state.options;
+  state.hasLeaseConflict ||=
+    state.fetches.has(key) && (singleFlight || staleWhileRevalidate > 0 || refreshAhead !== undefined);
   voidFetches(state, key);
   under.count--;
   if (under.count === 0) writing.delete(key);
@@ -106,8 +108,8 @@ export function onWriteBehind(state: CacheState, ctx: Context): void {
   if (state.unwritten.size > 0) planRound(state, ctx);
 }
 
-function planRound({ options: { delay = 100_000 } }: CacheState, ctx: Context): void {
-  ctx.setTimer("write-behind", delay);
+function planRound({ options: { flushInterval = 100_000 } }: CacheState, ctx: Context): void {
+  ctx.setTimer("write-behind", flushInterval);
 }
 
 /** What did not arrive, or has changed since, goes with the next round. */

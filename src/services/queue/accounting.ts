@@ -49,7 +49,7 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
   const removed = new Set(
     onDisk.filter((one) => !pending.has(one.id) && !deadLettered.has(one.operationId)).map(({ id }) => id),
   );
-  const restored = options.acknowledges === "before" ? onDisk.filter(({ id }) => pending.has(id)) : onDisk;
+  const restored = options.delivery === "at-most-once" ? onDisk.filter(({ id }) => pending.has(id)) : onDisk;
   return {
     options,
     removed: Array.from(removed),
@@ -73,7 +73,10 @@ export function measureDownQueue(accounting: QueueAccounting, nowUs: number): re
   const expiredOf = (timesUs: readonly number[]): number =>
     countLeading(timesUs.length, (index) => nowUs - timesUs[index]! > options.ttl);
   const dropped = expiredOf(storedUs);
-  const pastDelay = countLeading(storedUs.length, (index) => nowUs - storedUs[index]! >= options.delay);
+  const pastDelay = countLeading(
+    storedUs.length,
+    (index) => nowUs - storedUs[index]! >= options.deliveryDelay,
+  );
   const due = Math.max(0, pastDelay - dropped);
   const age = dropped === storedUs.length ? 0 : nowUs - storedUs[dropped]!;
   const values: Partial<Record<string, number>> = {
@@ -83,10 +86,10 @@ export function measureDownQueue(accounting: QueueAccounting, nowUs: number): re
     interrupted,
     "queue-length": storedUs.length - dropped,
     due,
-    room: options.room === Infinity ? 0 : options.room,
+    room: options.maxLength === Infinity ? 0 : options.maxLength,
     "dead-letters": deadLetters,
     age,
-    "unacknowledged age": Math.max(0, age - options.delay),
+    "unacknowledged age": Math.max(0, age - options.deliveryDelay),
   } satisfies Partial<Record<keyof typeof queueMeasures, number>>;
   return Object.keys(queueMeasures).map((name) => values[name] ?? 0);
 }

@@ -26,16 +26,16 @@ function acknowledgeKnown(state: QueueState, sender: Sender, ctx: Context): void
 }
 
 function take(state: QueueState, sender: Sender, ctx: Context): void {
-  const { room, overflow } = state.options;
-  if (state.waiting < room) {
+  const { maxLength, overflow } = state.options;
+  if (state.waiting < maxLength) {
     storeNew(state, sender, ctx);
   } else if (overflow === "drop-oldest") {
     drop(state, state.byAge[0]!.place, "room", ctx);
     storeNew(state, sender, ctx);
-  } else if (overflow === "wait") {
+  } else if (overflow === "block") {
     state.triggered.backpressure = true;
     block(state, sender);
-  } else if (overflow === "refuse") {
+  } else if (overflow === "reject") {
     state.counts.refused++;
     answer(sender.client, sender.request, { outcome: "fail", error: "refused" }, ctx);
   } else {
@@ -73,7 +73,7 @@ export function tell({ client, request }: Sender, ctx: Context): void {
 
 /** Admits blocked senders while there is room. A copy that was waiting when its original was stored is a duplicate, however long it waits. */
 export function admit(state: QueueState, ctx: Context): void {
-  while (fifoLength(state.blocked) > 0 && state.waiting < state.options.room) {
+  while (fifoLength(state.blocked) > 0 && state.waiting < state.options.maxLength) {
     const sender = dequeue(state.blocked)!;
     const copies = state.blockedCopies.get(sender.request.operationId);
     if (copies?.isStored === true || isKnown(state, sender, ctx)) acknowledgeKnown(state, sender, ctx);

@@ -17,7 +17,7 @@ export function isAboutConsumer({ id }: ClientReply): boolean {
 /** Sends each consumer a heartbeat, to distinguish a restart from slowness later. A spare gets no messages until it responds. */
 export function checkAll(state: QueueState, ctx: Context): void {
   state.consumers.forEach((consumer, index) => {
-    consumer.isSilent = !ctx.hasRoles(state.options.calls) && ctx.isStoppedSpare(consumer.node);
+    consumer.isSilent = !ctx.hasRoles(state.options.consumer) && ctx.isStoppedSpare(consumer.node);
     if (consumer.isSilent) doubt(state, index, ctx);
     else ask(state, index, ctx);
   });
@@ -26,7 +26,9 @@ export function checkAll(state: QueueState, ctx: Context): void {
 /** Sends a heartbeat to a consumer, or to every node of a store with roles. */
 function ask({ consumers, options }: QueueState, index: number, ctx: Context): void {
   const request = createRequest(sessionAt(ctx.self, 1, index), CHECK_ID, undefined, HEARTBEAT);
-  for (const node of ctx.hasRoles(options.calls) ? ctx.resolve(options.calls) : [consumers[index]!.node])
+  for (const node of ctx.hasRoles(options.consumer)
+    ? ctx.resolve(options.consumer)
+    : [consumers[index]!.node])
     ctx.send<ClientRequest>(node, request);
 }
 
@@ -87,7 +89,7 @@ function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ct
     if (!delivery.hasEnded) return;
     expire(state, delivery, ctx);
     if (
-      state.options.acknowledges === "before" &&
+      state.options.delivery === "at-most-once" &&
       !(inDoubt ??= ctx.callsInDoubt(delivery.node, (session) => isSessionOf(ctx.self, session))).has(
         delivery.id,
       )

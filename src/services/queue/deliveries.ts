@@ -33,7 +33,7 @@ function send(state: QueueState, place: number, consumer: number, ctx: Context):
   const { tenant, priority } = message;
   const { node } = state.consumers[consumer]!;
   const id = ++state.sent;
-  const isForgotten = state.options.acknowledges === "before";
+  const isForgotten = state.options.delivery === "at-most-once";
   message.deliveries++;
   if (message.deliveries > 1 || message.isRedriven) state.counts.redelivered++;
   message.sentUs = ctx.monotonicTime();
@@ -54,7 +54,7 @@ function send(state: QueueState, place: number, consumer: number, ctx: Context):
   if (tenant !== undefined) request.tenant = tenant;
   if (priority !== 5) request.priority = priority;
   ctx.send<ClientRequest>(node, request);
-  ctx.setTimer("lease", state.options.lease, delivery);
+  ctx.setTimer("lease", state.options.visibilityTimeout, delivery);
   ctx.setTimer("probe", CHECK_US, delivery);
   if (!isForgotten) return;
   state.awaited.set(id, message.sentUs);
@@ -75,7 +75,7 @@ export function onAnswer(state: QueueState, reply: ClientReply, ctx: Context): v
   if (delivery === undefined && lateFor === undefined) return;
   state.unanswered.delete(id);
   if (outcome === "ok") state.counts.processed++;
-  if (state.options.acknowledges === "before") {
+  if (state.options.delivery === "at-most-once") {
     if (!isFinalAnswer(state.failedCopies, reply)) state.unanswered.set(id, lateFor ?? delivery!.message);
     else if (outcome !== "ok") state.counts.lost++;
   }
@@ -93,7 +93,7 @@ export function onAnswer(state: QueueState, reply: ClientReply, ctx: Context): v
   } else if (outcome === "redirect") {
     // The store did not accept the message, so the next attempt does not repeat this one.
     message.deliveries--;
-    putBack(state, delivery.message, "place", ctx);
+    putBack(state, delivery.message, "original", ctx);
   } else {
     state.counts.rejected++;
     message.rejections++;
@@ -107,7 +107,7 @@ function onLateAnswer(state: QueueState, place: number, deliveryId: number, ctx:
   // A message with a greater id has reused the index.
   if (message === undefined || message.id > deliveryId || message.where === "done") return;
   state.triggered.late = true;
-  if (state.options.late === "refused") return;
+  if (state.options.lateAck === "rejected") return;
   if (message.where === "out") {
     state.deliveries.at[message.delivery]!.hasEnded = true;
     acknowledge(state, place, ctx);
@@ -130,9 +130,9 @@ export function onLeaseOver(state: QueueState, place: number, ctx: Context): voi
   delivery.isOverdue = true;
   state.awaited.delete(delivery.id);
   state.consumers[consumer]!.slowDeliveries.delete(place);
-  ctx.setTimer("lease", FURTHER_LEASES * state.options.lease, place);
+  ctx.setTimer("lease", FURTHER_LEASES * state.options.visibilityTimeout, place);
   expire(state, delivery, ctx);
-  if (ctx.hasRoles(state.options.calls)) {
+  if (ctx.hasRoles(state.options.consumer)) {
     doubtStore(state, ctx);
     endDelivery(state, place, ctx);
   } else doubt(state, consumer, ctx);
@@ -140,7 +140,7 @@ export function onLeaseOver(state: QueueState, place: number, ctx: Context): voi
 
 /** Returns the deliveries with `acknowledges: before` that still wait for a response, and count as neither lost nor unconfirmed. */
 export function atMostOnceDeliveries({ options, deliveries, unanswered }: QueueState): Delivery[] {
-  if (options.acknowledges !== "before") return [];
+  if (options.delivery !== "at-most-once") return [];
   return deliveries.at.filter((one) => one !== undefined).filter(({ id }) => !unanswered.has(id));
 }
 
@@ -148,7 +148,7 @@ export function atMostOnceDeliveries({ options, deliveries, unanswered }: QueueS
 export function overdueCooldowns({ deliveries, overdue, options }: QueueState): Cooldown[] {
   const isStalled = 2 * overdue > deliveries.at.length - deliveries.free.length;
   return isStalled
-    ? [{ name: "wait for overdue deliveries", durationUs: FURTHER_LEASES * options.lease }]
+    ? [{ name: "wait for overdue deliveries", durationUs: FURTHER_LEASES * options.visibilityTimeout }]
     : [];
 }
 
@@ -156,7 +156,7 @@ export function overdueCooldowns({ deliveries, overdue, options }: QueueState): 
 export function onLost(state: QueueState, node: NodeId, ctx: Context): void {
   const index = state.consumers.findIndex((consumer) => consumer.node === node);
   if (index < 0) return;
-  if (ctx.hasRoles(state.options.calls)) {
+  if (ctx.hasRoles(state.options.consumer)) {
     endAll(state, index, ctx);
     doubtStore(state, ctx);
     return;

@@ -68,7 +68,7 @@ function isLeaderless({ leader, hasRedirected }: Consumer): boolean {
 }
 
 function nodeAfter({ options }: QueueState, node: NodeId, ctx: Context): NodeId {
-  const nodes = ctx.resolve(options.calls);
+  const nodes = ctx.resolve(options.consumer);
   return nodes[(nodes.indexOf(node) + 1) % nodes.length]!;
 }
 

@@ -33,24 +33,24 @@ export function putBackOrBury(
   why: "rejected" | "expired",
   ctx: Context,
 ): void {
-  const { back, deliveries, expiries: mostExpiries } = state.options;
+  const { requeue, maxDeliveries, maxStalledCount: mostExpiries } = state.options;
   const { rejections, expiries } = state.messages.at[place]!;
   const failures = mostExpiries === Infinity ? rejections + expiries : rejections;
-  state.triggered.deliveries ||= failures >= deliveries;
+  state.triggered.deliveries ||= failures >= maxDeliveries;
   // Without `expiries`, expired deliveries count toward `deliveries`.
   state.triggered.expiries ||=
-    expiries >= mostExpiries || (expiries > 0 && rejections + expiries >= deliveries);
-  if (failures >= deliveries || expiries >= mostExpiries) {
+    expiries >= mostExpiries || (expiries > 0 && rejections + expiries >= maxDeliveries);
+  if (failures >= maxDeliveries || expiries >= mostExpiries) {
     bury(state, place, ctx);
     return;
   }
-  state.triggered[`back.${why}`] ||=
-    sizeOf(state.messages) > 1 && (back[why] !== "front" || !isFirst(state, place));
-  putBack(state, place, back[why], ctx);
+  state.triggered[`requeue.${why}`] ||=
+    sizeOf(state.messages) > 1 && (requeue[why] !== "head" || !isFirst(state, place));
+  putBack(state, place, requeue[why], ctx);
 }
 
 /** Whether a message is the oldest one in a queue that no redelivery has reordered. */
 function isFirst({ held, messages, triggered }: QueueState, place: number): boolean {
-  const mayBeReordered = triggered["back.rejected"] === true || triggered["back.expired"] === true;
+  const mayBeReordered = triggered["requeue.rejected"] === true || triggered["requeue.expired"] === true;
   return !mayBeReordered && held.keys().next().value === messages.at[place]!.id;
 }

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { positiveDuration, wholeNumber } from "../../runtime/index.ts";
 
-const backTo = z.enum(["place", "front", "end"]);
+const backTo = z.enum(["original", "head", "tail"]);
 export type BackTo = z.output<typeof backTo>;
 
 const back = z
@@ -17,27 +17,27 @@ export const queueKnobs = {
   prefetch: wholeNumber(1, 100_000)
     .optional()
     .describe("messages that one consumer has at once; 1 unless given"),
-  lease: positiveDuration
+  visibilityTimeout: positiveDuration
     .optional()
     .describe(
       "visibility timeout: a message returns to the queue if there is no response within this time. The delivery still counts against the `prefetch` of its consumer until the response arrives, or for three more leases. Default: 30s",
     ),
-  back: z
+  requeue: z
     .union([backTo, back])
     .optional()
     .describe("where a message goes back to: its old place, the front or the end; place unless given"),
-  deliveries: wholeNumber(1)
+  maxDeliveries: wholeNumber(1)
     .optional()
     .describe(
       "delivery limit: a message that has failed so often becomes a dead letter; without it there is none",
     ),
-  expiries: wholeNumber(1)
+  maxStalledCount: wholeNumber(1)
     .optional()
     .describe(
       "a separate limit for deliveries without a response; without it they count toward `deliveries`",
     ),
-  late: z
-    .enum(["accepted", "refused"])
+  lateAck: z
+    .enum(["accepted", "rejected"])
     .optional()
     .describe(
       "the answer of a consumer whose lease is over still acknowledges its message, or not; accepted unless given",

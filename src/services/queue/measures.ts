@@ -25,7 +25,7 @@ export const queueMeasures = {
   finished: {
     ...counter(
       "messages that were both processed and acknowledged, each counted once",
-      ({ options, counts }) => (options.acknowledges === "before" ? counts.processed : counts.acknowledged),
+      ({ options, counts }) => (options.delivery === "at-most-once" ? counts.processed : counts.acknowledged),
     ),
     role: "completed",
   },
@@ -57,7 +57,7 @@ export const queueMeasures = {
     ...gauge(
       "messages acknowledged before delivery that had no response when their lease expired or the queue crashed",
       ({ options, unanswered, counts }) =>
-        counts.unconfirmed + (options.acknowledges === "before" ? unanswered.size : 0),
+        counts.unconfirmed + (options.delivery === "at-most-once" ? unanswered.size : 0),
     ),
     fate: "unconfirmed",
   },
@@ -75,8 +75,8 @@ export const queueMeasures = {
     role: "backlog",
     whilePaused: "requests",
   },
-  room: gauge("messages that may wait, 0 where there is no bound", ({ options: { room } }) =>
-    room === Infinity ? 0 : room,
+  room: gauge("messages that may wait, 0 where there is no bound", ({ options: { maxLength } }) =>
+    maxLength === Infinity ? 0 : maxLength,
   ),
   out: gauge(
     "messages in the hands of consumers",
@@ -86,7 +86,7 @@ export const queueMeasures = {
     ...gauge(
       "delivered messages that have had no response and whose lease has not expired",
       ({ options, held, waiting, awaited }) =>
-        options.acknowledges === "before" ? awaited.size : held.size - waiting,
+        options.delivery === "at-most-once" ? awaited.size : held.size - waiting,
     ),
     role: "in-flight",
   },
@@ -106,7 +106,7 @@ export const queueMeasures = {
     ...gauge(
       "time for which the oldest message, waiting or delivered, has been due, µs",
       ({ held, awaited, options }, nowUs) =>
-        Math.max(ageOfFirst(held, nowUs) - options.delay, ageOfFirst(awaited, nowUs)),
+        Math.max(ageOfFirst(held, nowUs) - options.deliveryDelay, ageOfFirst(awaited, nowUs)),
     ),
     role: "lag",
   },

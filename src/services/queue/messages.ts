@@ -23,8 +23,8 @@ export function store(
 ): void {
   const { f, key, value, operationId, tenant, priority } = stored;
   const storedUs = restored?.storedUs ?? ctx.monotonicTime();
-  const { perKey, delay, durable } = state.options;
-  const delayUs = storedUs + delay - ctx.monotonicTime();
+  const { orderByKey, deliveryDelay, durable } = state.options;
+  const delayUs = storedUs + deliveryDelay - ctx.monotonicTime();
   const message: Message = {
     id: restored?.id ?? ++state.sent,
     f,
@@ -53,14 +53,14 @@ export function store(
     state.delayed++;
     ctx.setTimer("due", delayUs, place);
   }
-  const behind = perKey ? state.behind.get(message.key) : undefined;
+  const behind = orderByKey ? state.behind.get(message.key) : undefined;
   if (behind !== undefined) {
     state.triggered.perKey = true;
     message.where = "behind";
     enqueue(behind, place);
     return;
   }
-  if (perKey) state.behind.set(message.key, createFifo());
+  if (orderByKey) state.behind.set(message.key, createFifo());
   makeReady(state, place);
 }
 
@@ -209,11 +209,11 @@ export function putBack(state: QueueState, place: number, to: BackTo, ctx: Conte
   // A message that has outlived its TTL is dropped immediately.
   state.triggered.redelivery ||= ctx.monotonicTime() - message.storedUs <= state.options.ttl;
   startWaiting(state, place, ctx);
-  if (to === "front") message.position = --state.first;
-  else if (to === "end") message.position = ++state.last;
+  if (to === "head") message.position = --state.first;
+  else if (to === "tail") message.position = ++state.last;
   // Without a network that takes time, a message that is refused at once would come back for ever in one moment.
   const least = message.sentUs === ctx.monotonicTime() ? LEAST_PAUSE_US : 0;
-  const pauseUs = Math.max(state.options.pause, least);
+  const pauseUs = Math.max(state.options.redeliveryDelay, least);
   message.where = "later";
   if (pauseUs > 0) ctx.setTimer("due", pauseUs, place);
   else makeReady(state, place);
@@ -239,10 +239,10 @@ export function restore(
 ): void {
   for (const cell of Object.keys(durable.cells)) if (cell.startsWith(CELL)) ctx.disk.write(cell, null);
   const messages = messagesOnDisk(durable).filter(
-    ({ id }) => state.options.acknowledges !== "before" || !removed.has(id),
+    ({ id }) => state.options.delivery !== "at-most-once" || !removed.has(id),
   );
   if (messages.some(({ id }, index) => index > 0 && id < messages[index - 1]!.id))
-    state.triggered.order = state.triggered["back.rejected"] = state.triggered["back.expired"] = true;
+    state.triggered.order = state.triggered["requeue.rejected"] = state.triggered["requeue.expired"] = true;
   // A redelivery can change the order of the queue, but `held` is ordered by age.
   for (const { id, storedUs } of messages.toSorted((one, other) => one.id - other.id))
     state.held.set(id, storedUs);

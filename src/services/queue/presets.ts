@@ -13,28 +13,32 @@ export const QUEUE_PRESETS: Readonly<Record<string, QueuePreset>> = {
   rabbitmq: {
     server: "RabbitMQ, a quorum queue",
     versions: ["3.10.8"],
-    options: { lease: "60s", back: { rejected: "end", expired: "front" }, late: "refused" },
+    options: {
+      visibilityTimeout: "60s",
+      requeue: { rejected: "tail", expired: "head" },
+      lateAck: "rejected",
+    },
   },
   beanstalkd: {
     server: "beanstalkd",
     versions: ["1.12"],
-    options: { lease: "60s", back: "place", late: "refused" },
+    options: { visibilityTimeout: "60s", requeue: "original", lateAck: "rejected" },
   },
   bullmq: {
     server: "BullMQ",
     versions: ["6.7.12"],
     options: {
-      lease: "30s",
-      back: { rejected: "end", expired: "front" },
-      late: "refused",
-      deliveries: 1,
-      expiries: 2,
+      visibilityTimeout: "30s",
+      requeue: { rejected: "tail", expired: "head" },
+      lateAck: "rejected",
+      maxDeliveries: 1,
+      maxStalledCount: 2,
     },
   },
   jetstream: {
     server: "NATS JetStream, a work queue",
     versions: ["2.9.10"],
-    options: { lease: "30s", back: "front", late: "accepted" },
+    options: { visibilityTimeout: "30s", requeue: "head", lateAck: "accepted" },
   },
 };
 

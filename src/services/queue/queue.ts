@@ -59,7 +59,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   onMessage(state, from, message, ctx) {
     if (message.kind === "Request") onSend(state, { client: from, request: message }, ctx);
     else if (!isAboutConsumer(message)) onAnswer(state, message, ctx);
-    else if (ctx.hasRoles(state.options.calls)) onStoreHeartbeat(state, from, message, ctx);
+    else if (ctx.hasRoles(state.options.consumer)) onStoreHeartbeat(state, from, message, ctx);
     else onThere(state, message, ctx);
     goOn(state, ctx);
   },
@@ -96,7 +96,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   undelivered(state, _nowUs, missing) {
     const dueUs = [
       ...state.messages.at.flatMap((one) =>
-        one === undefined || one.where === "done" ? [] : one.storedUs + state.options.delay,
+        one === undefined || one.where === "done" ? [] : one.storedUs + state.options.deliveryDelay,
       ),
       ...atMostOnceDeliveries(state).flatMap(({ id, sentUs }) => (missing?.has(id) ? [] : sentUs)),
     ];
@@ -115,7 +115,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   cooldowns: (state) => [
     ...overdueCooldowns(state),
     ...(state.delayed > 0
-      ? [{ name: "delivery delay", durationUs: state.options.delay, isLatent: true } as const]
+      ? [{ name: "delivery delay", durationUs: state.options.deliveryDelay, isLatent: true } as const]
       : []),
   ],
   measures: queueMeasures,
@@ -128,7 +128,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     "A restart of the queue resets the failure counts of its messages.",
     "The replicas of a queue share nothing: limits, order and deduplication apply to each one separately.",
     "An acknowledgement reaches the queue's disk within a second: a crash before that has its message delivered again.",
-    "With `acknowledges: before`, the removal of a message is durable as soon as it is sent, and takes no time.",
+    "With `delivery: before`, the removal of a message is durable as soon as it is sent, and takes no time.",
   ],
   usesDisk: ({ durable = true }) => durable,
   honors: ({ order }) => (order === "priority" ? ["priority"] : []),
@@ -139,31 +139,34 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     const noRedelivery = triggered.redelivery !== true && "no unexpired message requeued";
     // An overflow may drop a message by its position.
     const noChoice = triggered.order !== true && triggered.room !== true;
-    const noRejected = noChoice || triggered["back.rejected"] !== true;
-    const noExpired = noChoice || triggered["back.expired"] !== true;
+    const noRejected = noChoice || triggered["requeue.rejected"] !== true;
+    const noExpired = noChoice || triggered["requeue.expired"] !== true;
     const sameOrder = "same delivery order as the default, `place`";
     return {
       ttl: triggered.ttl !== true && "no message expired",
-      room: noOverflow,
+      maxLength: noOverflow,
       overflow: noOverflow,
-      deduplicates: deduplicated === 0 && "no duplicate dropped",
-      lease: neverFired("lease") && "no lease expired",
-      pause: noRedelivery,
-      back: noRedelivery || (noRejected && noExpired && sameOrder),
-      "back.rejected": noRejected && sameOrder,
-      "back.expired": noExpired && sameOrder,
+      deduplicationWindow: deduplicated === 0 && "no duplicate dropped",
+      visibilityTimeout: neverFired("lease") && "no lease expired",
+      redeliveryDelay: noRedelivery,
+      requeue: noRedelivery || (noRejected && noExpired && sameOrder),
+      "requeue.rejected": noRejected && sameOrder,
+      "requeue.expired": noExpired && sameOrder,
       prefetch: triggered.prefetch !== true && "no message was ready while another was in flight",
-      deliveries: triggered.deliveries !== true && "no message reached the limit",
-      expiries: triggered.expiries !== true && "no message reached the limit",
-      late: triggered.late !== true && "no late success for a pending message",
-      perKey: triggered.perKey !== true && "no message waited for its key",
+      maxDeliveries: triggered.deliveries !== true && "no message reached the limit",
+      maxStalledCount: triggered.expiries !== true && "no message reached the limit",
+      lateAck: triggered.late !== true && "no late success for a pending message",
+      orderByKey: triggered.perKey !== true && "no message waited for its key",
     };
   },
   ineffectiveOptions: ({ order }, { hasWrites, priorityProblem }) =>
     hasWrites
       ? { order: order === "priority" && priorityProblem }
       : Object.fromEntries(
-          Object.keys(queueOptions.shape).map((option) => [option, option !== "calls" && "no writes arrive"]),
+          Object.keys(queueOptions.shape).map((option) => [
+            option,
+            option !== "consumer" && "no writes arrive",
+          ]),
         ),
 };
 
@@ -178,7 +181,7 @@ function flush(state: QueueState, ctx: Context): void {
 /** There may be room for senders that wait, and consumers for what has come. */
 function goOn(state: QueueState, ctx: Context): void {
   deliver(state, ctx);
-  while (fifoLength(state.blocked) > 0 && state.waiting < state.options.room) {
+  while (fifoLength(state.blocked) > 0 && state.waiting < state.options.maxLength) {
     admit(state, ctx);
     deliver(state, ctx);
   }

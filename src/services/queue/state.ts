@@ -71,8 +71,8 @@ export interface QueueState extends SyncedSteps<Sender> {
       | "expiries"
       | "late"
       | "prefetch"
-      | "back.rejected"
-      | "back.expired",
+      | "requeue.rejected"
+      | "requeue.expired",
       boolean
     >
   >;
@@ -183,8 +183,8 @@ export interface Consumer {
 
 export function createQueueState(written: WrittenQueue, ctx: Context, durable?: Durable): QueueState {
   const options = completeQueue(written);
-  const nodes = ctx.resolve(options.calls);
-  const consumers = (ctx.hasRoles(options.calls) ? nodes.slice(0, 1) : nodes).map(createConsumer);
+  const nodes = ctx.resolve(options.consumer);
+  const consumers = (ctx.hasRoles(options.consumer) ? nodes.slice(0, 1) : nodes).map(createConsumer);
   return {
     options,
     unsynced: [],
@@ -205,7 +205,8 @@ export function createQueueState(written: WrittenQueue, ctx: Context, durable?: 
     free: createFreeSlots(),
     blocked: createFifo(),
     blockedCopies: new Map(),
-    window: options.deduplicates === 0 ? undefined : createWindow(options.deduplicates, durable),
+    window:
+      options.deduplicationWindow === 0 ? undefined : createWindow(options.deduplicationWindow, durable),
     dead: [],
     isFlushing: false,
     first: 0,

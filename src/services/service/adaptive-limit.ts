@@ -10,11 +10,11 @@ import { positiveDuration, wholeNumber } from "../../runtime/index.ts";
  * Source: Netflix, concurrency-limits, `AIMDLimit` and `Gradient2Limit` with their defaults; background in "Performance Under Load" (2018).
  */
 export interface AdaptiveRoom {
-  readonly by: "aimd" | "gradient";
-  readonly start: number;
-  readonly least: number;
-  readonly most: number;
-  readonly timeoutUs: number;
+  readonly algorithm: "aimd" | "gradient";
+  readonly initialLimit: number;
+  readonly minLimit: number;
+  readonly maxLimit: number;
+  readonly latencyThresholdUs: number;
 }
 
 export interface RoomNow {
@@ -30,36 +30,36 @@ export interface RoomNow {
 const rule = z.enum(["aimd", "gradient"]);
 
 const fields = z.strictObject({
-  by: rule.describe(
+  algorithm: rule.describe(
     "`aimd`: the limit increases by 1 after each timely request, and decreases by 10% after one that is late or has a failed call. `gradient`: the limit decreases when latency exceeds its recent average. Both grow only while at least half of the limit is in use, and ignore requests that were dropped from the queue",
   ),
-  start: wholeNumber(1).prefault(20).describe("requests that may be inside at first"),
-  least: wholeNumber(1).prefault(20).describe("never fewer"),
-  most: wholeNumber(1).prefault(200).describe("never more"),
-  timeout: positiveDuration
+  initialLimit: wholeNumber(1).prefault(20).describe("requests that may be inside at first"),
+  minLimit: wholeNumber(1).prefault(20).describe("never fewer"),
+  maxLimit: wholeNumber(1).prefault(200).describe("never more"),
+  latencyThreshold: positiveDuration
     .prefault("5s")
     .describe("by aimd: a request that spends longer inside was not in time"),
 });
 
 /** `aimd`, `gradient`, or all knobs. */
 export const adaptiveRoom = z
-  .union([rule.transform((by) => fields.parse({ by })), fields])
-  .transform(({ timeout, ...room }, context): AdaptiveRoom => {
-    if (room.start < room.least || room.start > room.most)
+  .union([rule.transform((algorithm) => fields.parse({ algorithm })), fields])
+  .transform(({ latencyThreshold, ...room }, context): AdaptiveRoom => {
+    if (room.initialLimit < room.minLimit || room.initialLimit > room.maxLimit)
       context.addIssue({
         code: "custom",
-        message: `the room cannot begin with ${room.start}: it has ${room.least} places at least and ${room.most} at most`,
-        path: ["start"],
+        message: `the room cannot begin with ${room.initialLimit}: it has ${room.minLimit} places at least and ${room.maxLimit} at most`,
+        path: ["initialLimit"],
       });
-    return { ...room, timeoutUs: timeout };
+    return { ...room, latencyThresholdUs: latencyThreshold };
   });
 
 /** Requests at the beginning whose plain mean is the usual time, and the length of the average that follows. */
 const FIRST = 10;
 const LAST = 600;
 
-export function createRoom({ start }: AdaptiveRoom): RoomNow {
-  return { size: start, usualUs: 0, seen: 0, triggered: {} };
+export function createRoom({ initialLimit }: AdaptiveRoom): RoomNow {
+  return { size: initialLimit, usualUs: 0, seen: 0, triggered: {} };
 }
 
 /** A request has left after `spentUs`; it was one of `inside`. */
@@ -71,23 +71,23 @@ export function adaptRoom(
   hasFailed: boolean,
 ): void {
   const size =
-    policy.by === "aimd"
+    policy.algorithm === "aimd"
       ? sizeByTimeout(room, policy, spentUs, inside, hasFailed)
       : sizeByGradient(room, Math.max(1, spentUs), inside);
-  if (size < policy.least) room.triggered.least = true;
-  if (size > policy.most) room.triggered.most = true;
-  if (spentUs > policy.timeoutUs) room.triggered.timeout = true;
-  room.size = Math.max(policy.least, Math.min(policy.most, size));
+  if (size < policy.minLimit) room.triggered.least = true;
+  if (size > policy.maxLimit) room.triggered.most = true;
+  if (spentUs > policy.latencyThresholdUs) room.triggered.timeout = true;
+  room.size = Math.max(policy.minLimit, Math.min(policy.maxLimit, size));
 }
 
 function sizeByTimeout(
   { size }: RoomNow,
-  { timeoutUs }: AdaptiveRoom,
+  { latencyThresholdUs }: AdaptiveRoom,
   spentUs: number,
   inside: number,
   hasFailed: boolean,
 ): number {
-  if (hasFailed || spentUs > timeoutUs) return Math.floor(size * 0.9);
+  if (hasFailed || spentUs > latencyThresholdUs) return Math.floor(size * 0.9);
   return inside * 2 >= size ? size + 1 : size;
 }
 

@@ -9,7 +9,7 @@ export interface CallTo {
   /** What it does about time-outs and errors; the service's `policy` unless given. */
   readonly policy?: CallPolicy | undefined;
   /** The share of requests that need it; all unless given. */
-  readonly share?: number | undefined;
+  readonly probability?: number | undefined;
   /** Only requests that read, or only those that change something; all unless given. */
   readonly only?: "reads" | "writes" | undefined;
   /** Its place among all calls of the service. */
@@ -23,11 +23,17 @@ export type CallStep = readonly CallTo[];
 
 const system = z.string().min(1);
 const one = z.union([
-  system.transform((to) => ({ to, isShort: true, policy: undefined, share: undefined, only: undefined })),
+  system.transform((to) => ({
+    to,
+    isShort: true,
+    policy: undefined,
+    probability: undefined,
+    only: undefined,
+  })),
   z
     .strictObject({
       to: system.describe("the system that is called"),
-      share: probability.optional().describe("requests that need the call: 10%; all unless given"),
+      probability: probability.optional().describe("requests that need the call: 10%; all unless given"),
       only: z
         .enum(["reads", "writes"])
         .optional()
@@ -49,10 +55,10 @@ export const callList = z
   .union([one, z.array(z.union([one, z.array(one).min(1)]))])
   .transform((written): readonly CallStep[] => {
     let index = 0;
-    const placed = ({ to, share, only, policy, isShort }: One, ...at: number[]): CallTo => ({
+    const placed = ({ to, probability, only, policy, isShort }: One, ...at: number[]): CallTo => ({
       to,
       ...(policy === undefined ? {} : { policy }),
-      ...(share === undefined ? {} : { share }),
+      ...(probability === undefined ? {} : { probability }),
       ...(only === undefined ? {} : { only }),
       index: index++,
       at: isShort ? at : [...at, "to"],

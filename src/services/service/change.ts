@@ -10,12 +10,12 @@ import { shareCpus } from "./work.ts";
 
 /** Settings that a service can be given while it runs. */
 export const SERVICE_CHANGES: readonly (keyof ServiceOptions)[] = [
-  "slots",
-  "work",
-  "queue",
-  "room",
-  "patience",
-  "limit",
+  "concurrency",
+  "serviceTime",
+  "queueDiscipline",
+  "maxInFlight",
+  "queueTimeout",
+  "rateLimit",
 ];
 
 /** The new settings hold for those who wait, too; what is in work goes on as it began. */
@@ -24,15 +24,16 @@ export function onServiceChange(state: ServiceState, to: Partial<ServiceOptions>
   const nowUs = ctx.monotonicTime();
   const options = { ...before, ...to };
   state.options = options;
-  changeOccupancy(capacity, Math.max(options.slots, inUse.present) - capacity.present, nowUs);
+  changeOccupancy(capacity, Math.max(options.concurrency, inUse.present) - capacity.present, nowUs);
   if (hasSharedWork(options)) shareCpus(state, ctx);
-  if (options.queue !== before.queue) state.queue = reorderQueue(state.queue, options.queue, jobs);
-  if (to.room !== undefined) state.room = undefined;
-  if (to.limit !== undefined) state.limiter.clear();
-  if (to.patience !== undefined) {
+  if (options.queueDiscipline !== before.queueDiscipline)
+    state.queue = reorderQueue(state.queue, options.queueDiscipline, jobs);
+  if (to.maxInFlight !== undefined) state.adaptiveLimit = undefined;
+  if (to.rateLimit !== undefined) state.limiter.clear();
+  if (to.queueTimeout !== undefined) {
     for (const place of waitingPlaces(state.queue, jobs)) {
       const job = jobs.at[place]!;
-      job.patienceUs = ctx.drawUs(to.patience);
+      job.queueTimeoutUs = ctx.drawUs(to.queueTimeout);
       ctx.setTimer("patience", remainingWaitUs(job, nowUs), place);
     }
   }

@@ -7,9 +7,9 @@ export function describeService(state: ServiceState): NodeDescription {
   const busy = state.inUse.present;
   const waiting = queue.length - queue.checks;
   return {
-    brief: waiting > 0 ? `${busy} busy, ${waiting} wait` : `${busy} of ${options.slots} busy`,
+    brief: waiting > 0 ? `${busy} busy, ${waiting} wait` : `${busy} of ${options.concurrency} busy`,
     rows: [
-      ["slots in use", `${busy} of ${options.slots}`],
+      ["slots in use", `${busy} of ${options.concurrency}`],
       ["waiting", String(waiting)],
       ["inside", inside(state)],
       ...(state.checks.inside > 0 ? [["health checks inside", String(state.checks.inside)] as const] : []),
@@ -30,6 +30,8 @@ function inMs(us: number): string {
   return Number.isNaN(us) ? "–" : `${(us / 1000).toFixed(1)} ms`;
 }
 
-function inside({ occupancy, room }: ServiceState): string {
-  return room === undefined ? String(occupancy.present) : `${occupancy.present} of ${Math.floor(room.size)}`;
+function inside({ occupancy, adaptiveLimit }: ServiceState): string {
+  return adaptiveLimit === undefined
+    ? String(occupancy.present)
+    : `${occupancy.present} of ${Math.floor(adaptiveLimit.size)}`;
 }

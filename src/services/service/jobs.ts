@@ -17,7 +17,7 @@ export interface Job {
   /** Where its time went, from when its work begins. */
   time: TimeParts | undefined;
   /** The longest wait that `patience` allows, µs; Infinity without a limit. */
-  patienceUs: number;
+  queueTimeoutUs: number;
   /** The longest wait that load shedding allows, µs; Infinity without a limit. */
   maxWaitUs: number;
   /** When its service time ends, on the work clock, µs; set only where the service can start to share its CPUs later. */
@@ -49,5 +49,5 @@ export function waitOf({ request, arrivedUs }: Job, nowUs: number): number {
 
 /** Returns how much longer a request may wait for a slot, µs. It is negative if the request has waited too long. */
 export function remainingWaitUs(job: Job, nowUs: number): number {
-  return Math.min(job.patienceUs, job.maxWaitUs) - waitOf(job, nowUs);
+  return Math.min(job.queueTimeoutUs, job.maxWaitUs) - waitOf(job, nowUs);
 }

@@ -83,7 +83,7 @@ export const serviceMeasures = {
       ({ limiter, options, downstream }, nowUs) =>
         downstream.reduce(
           (sum, { caller }) => sum + callerBurst(caller, nowUs),
-          burstInUse(limiter, options.limit, nowUs),
+          burstInUse(limiter, options.rateLimit, nowUs),
         ),
     ),
     role: "burst",

@@ -42,12 +42,17 @@ interface InWork {
 }
 
 /** True if the speed of a request can vary from its start. Pauses count only once the first one begins. */
-export function hasSharedWork({ slots, cores = slots, contention, start }: ServiceOptions): boolean {
-  return cores < slots || contention !== undefined || start !== undefined;
+export function hasSharedWork({
+  concurrency,
+  cores = concurrency,
+  contention,
+  coldStart,
+}: ServiceOptions): boolean {
+  return cores < concurrency || contention !== undefined || coldStart !== undefined;
 }
 
-export function createProgress({ weights }: ServiceOptions, ctx: Context): Progress {
-  const all = new Set([1, ...Object.values(weights)]);
+export function createProgress({ tenantWeights }: ServiceOptions, ctx: Context): Progress {
+  const all = new Set([1, ...Object.values(tenantWeights)]);
   return {
     shares: [...all].sort((a, b) => b - a).map((weight) => ({ weight, given: 0, count: 0, inWork: [] })),
     sinceUs: ctx.workTime(),
@@ -161,7 +166,8 @@ function forEachSpeed(
     count += share.count;
     weights += share.weight * share.count;
   }
-  const slowness = contention === undefined ? 1 : 1 + power(count / contention.at, contention.power);
+  const slowness =
+    contention === undefined ? 1 : 1 + power(count / contention.halfSpeedAt, contention.exponent);
   let left = cores;
   for (const share of shares) {
     const { weight } = share;

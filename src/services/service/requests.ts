@@ -49,9 +49,9 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
   counts.arrived++;
   if (isRetry(request)) counts.repeated++;
   const nowUs = ctx.monotonicTime();
-  if (options.shed !== undefined) trackCpuBacklog(state.cpuBacklog, request, nowUs);
-  if (options.limit !== undefined) {
-    const retryAfterUs = checkRate(state.limiter, options.limit, client, request, nowUs);
+  if (options.loadShedding !== undefined) trackCpuBacklog(state.cpuBacklog, request, nowUs);
+  if (options.rateLimit !== undefined) {
+    const retryAfterUs = checkRate(state.limiter, options.rateLimit, client, request, nowUs);
     if (retryAfterUs !== undefined) {
       counts.throttled++;
       reply(state, client, request, { outcome: "fail", error: "throttled", retryAfterUs }, ctx);
@@ -71,13 +71,13 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
     unanswered: 0,
     hasLeft: false,
     time: undefined,
-    patienceUs: Infinity,
+    queueTimeoutUs: Infinity,
     maxWaitUs: Infinity,
     workEndUs: 0,
     results: undefined,
     lane: 0,
   };
-  const hasSlot = state.inUse.present < options.slots;
+  const hasSlot = state.inUse.present < options.concurrency;
   if (!hasSlot || waitOf(job, nowUs) > 0) limitWait(state, job, nowUs, ctx);
   const reason = hasSlot ? dropReasonAtSlot(state, job, nowUs) : overdueReason(job, nowUs);
   if (reason !== undefined) {
@@ -85,10 +85,10 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
     return;
   }
   const place = putIn(state.jobs, job);
-  if (options.cancels) state.places.set(attemptNumber(request), place);
+  if (options.cancellable) state.places.set(attemptNumber(request), place);
   const inside = roomInUse(state);
   if (inside > 0) state.hadOverlap = true;
-  if (inside >= options.slots) state.hadExcess = true;
+  if (inside >= options.concurrency) state.hadExcess = true;
   if (isProbe(request)) {
     state.checks.inside++;
   } else {
@@ -101,16 +101,16 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
   }
   counts.waited++;
   if (state.queue.length > 0) state.hadBacklog = true;
-  joinQueue(state.queue, options.queue, state.jobs, place);
+  joinQueue(state.queue, options.queueDiscipline, state.jobs, place);
   if (hasPatience(options)) ctx.setTimer("patience", remainingWaitUs(job, nowUs), place);
 }
 
 function limitWait(state: ServiceState, job: Job, nowUs: number, ctx: Context): void {
-  const { patience, shed } = state.options;
-  if (patience !== undefined) job.patienceUs = ctx.drawUs(patience);
-  if (shed?.by !== "timeout") return;
-  job.maxWaitUs = isStanding(state, shed, nowUs) ? shed.targetUs : shed.intervalUs;
-  state.hadShortWait ||= job.maxWaitUs === shed.targetUs;
+  const { queueTimeout, loadShedding } = state.options;
+  if (queueTimeout !== undefined) job.queueTimeoutUs = ctx.drawUs(queueTimeout);
+  if (loadShedding?.algorithm !== "timeout") return;
+  job.maxWaitUs = isStanding(state, loadShedding, nowUs) ? loadShedding.targetUs : loadShedding.intervalUs;
+  state.hadShortWait ||= job.maxWaitUs === loadShedding.targetUs;
 }
 
 /** Whether requests have been waiting for a slot, or for the CPU, for more than an interval without a break. */
@@ -132,8 +132,8 @@ function overdueReason(job: Job, nowUs: number): DropReason | undefined {
   return remainingWaitUs(job, nowUs) < 0 ? timeoutReason(job) : undefined;
 }
 
-function timeoutReason({ patienceUs, maxWaitUs }: Job): DropReason {
-  return maxWaitUs <= patienceUs ? "shed" : "expired";
+function timeoutReason({ queueTimeoutUs, maxWaitUs }: Job): DropReason {
+  return maxWaitUs <= queueTimeoutUs ? "shed" : "expired";
 }
 
 /** Decides whether to drop a request that could take a slot now, and updates CoDel. Its `patience` timer may be overdue. */
@@ -142,7 +142,7 @@ function dropReasonAtSlot(state: ServiceState, job: Job, nowUs: number): DropRea
   const reason = overdueReason(job, nowUs);
   if (reason !== undefined || codel === undefined) return reason;
   const behind = hasCpuBacklog(state, nowUs) ? Infinity : queue.length;
-  return isShed(codel, options.shed!, waitOf(job, nowUs), behind, nowUs) ? "shed" : undefined;
+  return isShed(codel, options.loadShedding!, waitOf(job, nowUs), behind, nowUs) ? "shed" : undefined;
 }
 
 function drop(state: ServiceState, { client, request }: Job, reason: DropReason, ctx: Context): void {
@@ -155,8 +155,8 @@ function isFull(state: ServiceState): boolean {
 }
 
 /** Waiting requests have a timer each. */
-function hasPatience({ patience, shed }: ServiceOptions): boolean {
-  return patience !== undefined || shed?.by === "timeout";
+function hasPatience({ queueTimeout, loadShedding }: ServiceOptions): boolean {
+  return queueTimeout !== undefined || loadShedding?.algorithm === "timeout";
 }
 
 /** A request has waited as long as the service lets it. */
@@ -195,7 +195,7 @@ export function onWorkDone(state: ServiceState, place: number, ctx: Context): vo
   const nowUs = ctx.monotonicTime();
   changeRunning(state, -1, nowUs);
   time[TIME_PART.service] = nowUs - arrivedUs - time[TIME_PART.queue]!;
-  if (!state.options.holds && state.options.calls.length > 0) freeSlot(state, nowUs, ctx);
+  if (!state.options.blocking && state.options.calls.length > 0) freeSlot(state, nowUs, ctx);
   nextStep(state, place, job, nowUs, ctx);
 }
 
@@ -231,7 +231,7 @@ export function onCallEnded(state: ServiceState, { place: tag, call: ended }: An
 function begin(state: ServiceState, place: number, job: Job, nowUs: number, ctx: Context): void {
   const waitedUs = nowUs - job.arrivedUs;
   changeOccupancy(state.inUse, 1, nowUs);
-  if (state.inUse.present >= state.options.slots) state.hadAllSlotsInUse = true;
+  if (state.inUse.present >= state.options.concurrency) state.hadAllSlotsInUse = true;
   if (isProbe(job.request)) changeOccupancy(state.checks.inUse, 1, nowUs);
   else recordValue(state.wait, waitedUs);
   job.time = createTimeParts(waitedUs);
@@ -295,14 +295,14 @@ function resultOf({ results }: Job): Answer {
   return valueIndex < 0 ? { outcome: "fail" } : { outcome: "info", error: "partial" };
 }
 
-function isConditional({ share, only }: CallTo): boolean {
-  return share !== undefined || only !== undefined;
+function isConditional({ probability, only }: CallTo): boolean {
+  return probability !== undefined || only !== undefined;
 }
 
 /** One draw for each call with a share, whatever the request is. */
 function drawCalls(step: CallStep, { f }: ClientRequest, ctx: Context): CallStep {
   const kind = f === "read" ? "reads" : "writes";
-  return step.filter(({ share = 1, only = kind }) => ctx.random() < share && only === kind);
+  return step.filter(({ probability = 1, only = kind }) => ctx.random() < probability && only === kind);
 }
 
 /** What calls take over from a request; undefined where there is nothing. */
@@ -321,15 +321,21 @@ function finish(
   nowUs: number,
   ctx: Context,
 ): void {
-  const { room } = state.options;
-  if (typeof room === "object")
-    adaptRoom(state.room!, room, nowUs - job.arrivedUs, roomInUse(state), result.error !== undefined);
+  const { maxInFlight } = state.options;
+  if (typeof maxInFlight === "object")
+    adaptRoom(
+      state.adaptiveLimit!,
+      maxInFlight,
+      nowUs - job.arrivedUs,
+      roomInUse(state),
+      result.error !== undefined,
+    );
   depart(state, job, nowUs);
   reply(state, job.client, job.request, result, ctx, result.error === undefined ? job.time : undefined);
   if (result.error === undefined) countsOf(state, job.request).served++;
   else if (result.error === "too-late" && isTooLate(job, nowUs)) countsOf(state, job.request).expired++;
   else countsOf(state, job.request).failed++;
-  const hadSlot = state.options.holds || state.options.calls.length === 0;
+  const hadSlot = state.options.blocking || state.options.calls.length === 0;
   if (job.unanswered === 0) takeOut(state.jobs, place);
   else job.hasLeft = true;
   if (hadSlot) freeSlot(state, nowUs, ctx);
@@ -338,23 +344,25 @@ function finish(
 /** The next request begins, of those that somebody still waits for and that are not shed. */
 function freeSlot(state: ServiceState, nowUs: number, ctx: Context): void {
   changeOccupancy(state.inUse, -1, nowUs);
-  if (state.capacity.present > state.options.slots) changeOccupancy(state.capacity, -1, nowUs);
-  if (state.inUse.present < state.options.slots) takeOne(state, nowUs, ctx);
+  if (state.capacity.present > state.options.concurrency) changeOccupancy(state.capacity, -1, nowUs);
+  if (state.inUse.present < state.options.concurrency) takeOne(state, nowUs, ctx);
 }
 
 /** Slots that are free are filled: there may be more of them than before. */
 export function startWaiting(state: ServiceState, ctx: Context): void {
-  while (state.queue.length > 0 && state.inUse.present < state.options.slots)
+  while (state.queue.length > 0 && state.inUse.present < state.options.concurrency)
     takeOne(state, ctx.monotonicTime(), ctx);
 }
 
 function takeOne(state: ServiceState, nowUs: number, ctx: Context): void {
   const { queue, jobs, options, codel } = state;
-  const { shed } = options;
+  const { loadShedding } = options;
   const isNewestNext =
-    shed?.newestFirst === true && options.queue === "fifo" && isStanding(state, shed, nowUs);
+    loadShedding?.adaptiveLifo === true &&
+    options.queueDiscipline === "fifo" &&
+    isStanding(state, loadShedding, nowUs);
   state.hadNewestFirst ||= isNewestNext && queue.length > 1;
-  const order = isNewestNext ? "lifo" : options.queue;
+  const order = isNewestNext ? "lifo" : options.queueDiscipline;
   for (let place = takeNext(queue, order, jobs); place !== undefined; place = takeNext(queue, order, jobs)) {
     const job = jobs.at[place]!;
     if (hasPatience(options)) ctx.cancelTimer("patience", place);
@@ -376,7 +384,7 @@ function isTooLate({ request, arrivedUs }: Job, nowUs: number): boolean {
 }
 
 function depart(state: ServiceState, { arrivedUs, request, time }: Job, nowUs: number): void {
-  if (state.options.cancels) state.places.delete(attemptNumber(request));
+  if (state.options.cancellable) state.places.delete(attemptNumber(request));
   if (isProbe(request)) {
     state.checks.inside--;
     if (time !== undefined) changeOccupancy(state.checks.inUse, -1, nowUs);
@@ -387,5 +395,5 @@ function depart(state: ServiceState, { arrivedUs, request, time }: Job, nowUs: n
     changeOccupancy(state.occupancy, -1, nowUs);
     state.arrivalsInsideUs = (state.arrivalsInsideUs - arrivedUs) | 0;
   }
-  if (state.options.start !== undefined && roomInUse(state) === 0) state.isOff = true;
+  if (state.options.coldStart !== undefined && roomInUse(state) === 0) state.isOff = true;
 }

@@ -95,25 +95,26 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   cooldowns: ({ downstream, limiter, options, startedUs, coldStartUs }, nowUs, workUs) => [
     ...(workUs < startedUs ? [{ name: "cold start", durationUs: coldStartUs }] : []),
     ...downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
-    ...limitCooldowns(limiter.values(), options.limit, nowUs),
-    ...(options.warmUp !== undefined && workUs < startedUs + options.warmUp.for
-      ? [{ name: "warm-up", durationUs: options.warmUp.for }]
+    ...limitCooldowns(limiter.values(), options.rateLimit, nowUs),
+    ...(options.warmUp !== undefined && workUs < startedUs + options.warmUp.duration
+      ? [{ name: "warm-up", durationUs: options.warmUp.duration }]
       : []),
   ],
   // With shared cores, the number of requests can grow while the remaining work shrinks.
-  isAdaptive: ({ options, room, downstream }) =>
-    (room ?? options.limit ?? options.cores ?? options.contention) !== undefined ||
+  isAdaptive: ({ options, adaptiveLimit, downstream }) =>
+    (adaptiveLimit ?? options.rateLimit ?? options.cores ?? options.contention) !== undefined ||
     downstream.some(({ caller }) => isAdaptiveCaller(caller)),
   reactions: ({ coldStarts, downstream, limiter, options }) => [
     { name: "a cold start", count: coldStarts },
     ...downstream.flatMap(({ caller }) => reactionsOf(caller)),
-    ...limitReactions(limiter.values(), options.limit),
+    ...limitReactions(limiter.values(), options.rateLimit),
   ],
   countdowns: ({ downstream }) => downstream.flatMap(({ caller }) => countdownsOf(caller)),
   spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
   outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
-  hasOtherBottleneck: ({ slots, cores, contention, room, limit }) =>
-    (cores ?? contention ?? limit) !== undefined || (typeof room === "number" && room < slots),
+  hasOtherBottleneck: ({ concurrency, cores, contention, maxInFlight, rateLimit }) =>
+    (cores ?? contention ?? rateLimit) !== undefined ||
+    (typeof maxInFlight === "number" && maxInFlight < concurrency),
   saturation: ({ callerOf, downstream }) => callerOf.map((index) => saturationOf(downstream[index]!.caller)),
   measures: serviceMeasures,
   measure: measureService,
@@ -126,12 +127,12 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   honors: serviceHonors,
   forwards: ["tenant", "priority", "deadline"],
   untriggeredOptions,
-  timerlessOptions: ["queue", "shed.target", "shed.newestFirst"],
+  timerlessOptions: ["queueDiscipline", "loadShedding.target", "loadShedding.adaptiveLifo"],
   ineffectiveOptions: ineffectiveServiceOptions,
 };
 
 function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => string | false): Ineffective {
-  const { options, room, checks, hadWork, downstream, callerOf } = state;
+  const { options, adaptiveLimit, checks, hadWork, downstream, callerOf } = state;
   const [refused, throttled] = [state.refused + checks.refused, state.throttled + checks.throttled];
   const [shed, expired] = [state.shed + checks.shed, state.expired + checks.expired];
   const calls = options.calls.flat();
@@ -146,20 +147,26 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
   });
   const noWork = !hadWork && "no request had any work";
   return {
-    slots: options.slots > 1 && !state.hadOverlap && "never two concurrent requests",
-    room: refused === 0 && "no request rejected",
-    "room.least": room !== undefined && !room.triggered.least && "stopped no decrease",
-    "room.most": room !== undefined && !room.triggered.most && "stopped no increase",
-    "room.timeout": room !== undefined && !room.triggered.timeout && "no request exceeded it",
-    holds: !options.holds && !state.hadExcess && "never more requests than slots",
+    concurrency: options.concurrency > 1 && !state.hadOverlap && "never two concurrent requests",
+    maxInFlight: refused === 0 && "no request rejected",
+    "maxInFlight.minLimit":
+      adaptiveLimit !== undefined && !adaptiveLimit.triggered.least && "stopped no decrease",
+    "maxInFlight.maxLimit":
+      adaptiveLimit !== undefined && !adaptiveLimit.triggered.most && "stopped no increase",
+    "maxInFlight.latencyThreshold":
+      adaptiveLimit !== undefined && !adaptiveLimit.triggered.timeout && "no request exceeded it",
+    blocking: !options.blocking && !state.hadExcess && "never more requests than slots",
     pauses: neverFired("pause") && "no pause began",
-    limit: throttled === 0 && "no request throttled",
-    shed: shed === 0 && !state.hadNewestFirst && "no request shed",
-    "shed.target":
-      options.shed?.by === "timeout" && !state.hadShortWait && "no request joined a standing queue",
-    "shed.newestFirst": !state.hadNewestFirst && "no request overtook another while waiting for a slot",
-    patience: shed + expired === 0 && "no queue timeout",
-    queue: !state.hadBacklog && "never more than one queued request",
+    rateLimit: throttled === 0 && "no request throttled",
+    loadShedding: shed === 0 && !state.hadNewestFirst && "no request shed",
+    "loadShedding.target":
+      options.loadShedding?.algorithm === "timeout" &&
+      !state.hadShortWait &&
+      "no request joined a standing queue",
+    "loadShedding.adaptiveLifo":
+      !state.hadNewestFirst && "no request overtook another while waiting for a slot",
+    queueTimeout: shed + expired === 0 && "no queue timeout",
+    queueDiscipline: !state.hadBacklog && "never more than one queued request",
     cores: (!state.hadSharedCore && "never more requests in service than cores") || noWork,
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any work during a warm-up",
@@ -169,7 +176,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     // Not an option: it decides whether the `propagates` of the callers has acted.
     inheritedDeadline:
       expired === 0 &&
-      downstream.every(({ caller }) => caller.layers?.triggered.propagates !== true) &&
+      downstream.every(({ caller }) => caller.layers?.triggered.propagateDeadline !== true) &&
       "never expired",
   };
 }

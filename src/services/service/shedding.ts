@@ -11,19 +11,19 @@ import type { CodelPolicy } from "./codel.ts";
  * Source of the latter: Maurer 2015, "Fail at scale", ACM Queue 13(8), "Controlled delay" and "Adaptive LIFO".
  */
 export interface Shedding extends CodelPolicy {
-  readonly by: "codel" | "timeout";
-  readonly newestFirst: boolean;
+  readonly algorithm: "codel" | "timeout";
+  readonly adaptiveLifo: boolean;
 }
 
 const rule = z.enum(["codel", "timeout"]);
 
 const fields = z.strictObject({
-  by: rule.describe(
+  algorithm: rule.describe(
     "codel: RFC 8289, based on the queueing delay of each dequeued request. timeout: a request may wait for `interval`, but only for `target` if it arrives when the queue has not been empty for an interval",
   ),
   target: positiveDuration.prefault("5ms").describe("a wait that is short enough"),
   interval: positiveDuration.prefault("100ms").describe("time for which waits may be longer"),
-  newestFirst: z
+  adaptiveLifo: z
     .boolean()
     .default(false)
     .describe(
@@ -33,14 +33,17 @@ const fields = z.strictObject({
 
 /** `codel`, `timeout`, or all knobs. */
 export const shedding = z
-  .union([rule.transform((by) => fields.parse({ by })), fields])
-  .transform(({ by, target, interval, newestFirst }, context): Shedding => {
+  .union([rule.transform((algorithm) => fields.parse({ algorithm })), fields])
+  .transform(({ algorithm, target, interval, adaptiveLifo }, context): Shedding => {
     const refuse = (key: string, message: string): void =>
       context.addIssue({ code: "custom", message, path: [key] });
     if (target > interval) refuse("target", "`target` must not exceed `interval`");
-    if (newestFirst && by === "codel")
-      refuse("newestFirst", "the newest have hardly waited, so CoDel would shed nobody: use `by: timeout`");
-    return { by, targetUs: target, intervalUs: interval, newestFirst };
+    if (adaptiveLifo && algorithm === "codel")
+      refuse(
+        "adaptiveLifo",
+        "the newest have hardly waited, so CoDel would shed nobody: use `algorithm: timeout`",
+      );
+    return { algorithm, targetUs: target, intervalUs: interval, adaptiveLifo };
   });
 
 /** The time span in which requests wait for the node's CPU without a break. A service sees only the requests that it has read. */

@@ -45,7 +45,7 @@ export interface ServiceState {
   readonly codel: Codel | undefined;
   /** Load shedding treats it as part of the queue. Not updated without `shed`. */
   readonly cpuBacklog: CpuBacklog;
-  room: RoomNow | undefined;
+  adaptiveLimit: RoomNow | undefined;
   /** One for each combination of system and policy. */
   readonly downstream: readonly Downstream[];
   /** The index in `downstream`, by the `index` of a call. */
@@ -113,7 +113,7 @@ const NO_COUNTS: Counts = {
 };
 
 export function createService(options: ServiceOptions, ctx: Context): ServiceState {
-  if (options.pauses !== undefined) ctx.setTimer("pause", ctx.drawUs(options.pauses.every));
+  if (options.pauses !== undefined) ctx.setTimer("pause", ctx.drawUs(options.pauses.interval));
   const calls = options.calls.flat();
   // Calls to one system share the state of the service's policy. A call with its own policy has its own state.
   const names = calls.map(({ to, policy, index }) => (policy === undefined ? to : index));
@@ -123,20 +123,20 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     jobs: createPlaces(),
     places: new Map(),
     taken: new Map(),
-    queue: createQueue(options.weights),
+    queue: createQueue(options.tenantWeights),
     inUse: createOccupancy(ctx.monotonicTime()),
-    capacity: { ...createOccupancy(ctx.monotonicTime()), present: options.slots },
+    capacity: { ...createOccupancy(ctx.monotonicTime()), present: options.concurrency },
     running: 0,
     busyCores: createOccupancy(ctx.monotonicTime()),
     progress: hasSharedWork(options) ? createProgress(options, ctx) : undefined,
     startedUs: -Infinity,
     coldStartUs: 0,
     coldStarts: 0,
-    isOff: options.start !== undefined,
+    isOff: options.coldStart !== undefined,
     limiter: new Map(),
-    codel: options.shed?.by === "codel" ? createCodel() : undefined,
+    codel: options.loadShedding?.algorithm === "codel" ? createCodel() : undefined,
     cpuBacklog: { sinceUs: 0, untilUs: -Infinity },
-    room: typeof options.room === "object" ? createRoom(options.room) : undefined,
+    adaptiveLimit: typeof options.maxInFlight === "object" ? createRoom(options.maxInFlight) : undefined,
     downstream: distinct.map((name, index) =>
       createDownstream({ ...calls[names.indexOf(name)]!, index }, options.policy, ctx),
     ),
@@ -171,6 +171,9 @@ export function roomInUse({ occupancy, checks }: ServiceState): number {
 }
 
 /** Requests that may be inside now; undefined where there is no bound. */
-export function roomOf({ options: { room }, room: adapted }: ServiceState): number | undefined {
-  return typeof room === "object" ? Math.floor(adapted!.size) : room;
+export function roomOf({
+  options: { maxInFlight },
+  adaptiveLimit: adapted,
+}: ServiceState): number | undefined {
+  return typeof maxInFlight === "object" ? Math.floor(adapted!.size) : maxInFlight;
 }

@@ -11,11 +11,11 @@ export function beginWork(state: ServiceState, place: number, job: Job, ctx: Con
   if (state.isOff) {
     state.isOff = false;
     state.coldStarts++;
-    state.coldStartUs = ctx.drawUs(options.start!);
+    state.coldStartUs = ctx.drawUs(options.coldStart!);
     stallUntil(progress!, options, ctx.workTime() + state.coldStartUs, ctx);
     startProcess(state, progress!.stalledUntilUs, ctx);
   }
-  const workUs = ctx.drawUs(options.work);
+  const workUs = ctx.drawUs(options.serviceTime);
   if (workUs > 0) state.hadWork = true;
   if (progress !== undefined) {
     if (workUs > 0 && ctx.workTime() < (progress.warmUp?.at(-1)?.[0] ?? 0)) state.hadWarmUpWork = true;
@@ -38,7 +38,7 @@ export function stopWork({ progress, options }: ServiceState, place: number, ctx
 /** Draws the remaining service times again if they are memoryless, so that runs with different seeds diverge immediately. */
 export function redrawWork(state: ServiceState, ctx: Context): void {
   const { options, progress, jobs } = state;
-  if (options.work.kind !== "exponential") return;
+  if (options.serviceTime.kind !== "exponential") return;
   for (const [place, job] of jobs.at.entries()) {
     if (progress?.active[place] !== undefined) cancelWork(progress, options, place, ctx);
     else if (!ctx.cancelTimer("work", place)) continue;
@@ -48,10 +48,10 @@ export function redrawWork(state: ServiceState, ctx: Context): void {
 
 /** Another of the service's `pauses` begins; one that is in progress becomes longer. */
 export function onPause(state: ServiceState, ctx: Context): void {
-  const { every, for: length } = state.options.pauses!;
+  const { interval, duration: length } = state.options.pauses!;
   const progress = shareCpus(state, ctx);
   const untilUs = Math.max(progress.stalledUntilUs, ctx.workTime()) + ctx.drawUs(length);
-  ctx.setTimer("pause", Math.max(1, ctx.drawUs(every)));
+  ctx.setTimer("pause", Math.max(1, ctx.drawUs(interval)));
   stallUntil(progress, state.options, untilUs, ctx);
 }
 
@@ -68,7 +68,7 @@ export function shareCpus(state: ServiceState, ctx: Context): Progress {
 }
 
 function weightOfJob({ options }: ServiceState, { client, request }: Job): number {
-  return weightOf(options.weights, tenantOf(client, request));
+  return weightOf(options.tenantWeights, tenantOf(client, request));
 }
 
 /** Notes that the process, which has no request in service, starts at `startedUs` on the work clock and warms up from then on. */
@@ -77,7 +77,7 @@ export function startProcess(state: ServiceState, startedUs: number, ctx: Contex
   state.startedUs = startedUs;
   if (warmUp === undefined) return;
   shareCpus(state, ctx).warmUp = [
-    [startedUs, warmUp.from],
-    [startedUs + warmUp.for, 1],
+    [startedUs, warmUp.initialSpeed],
+    [startedUs + warmUp.duration, 1],
   ];
 }

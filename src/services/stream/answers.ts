@@ -63,7 +63,7 @@ function onError(
   if (group.options.commit === "after") {
     ctx.cancelTimer("poll", timerKey(group, place));
     group.retried++;
-    ctx.setTimer("retry", group.options.retry, timerKey(group, place));
+    ctx.setTimer("retry", group.options.retryBackoff, timerKey(group, place));
     return;
   }
   const delivery = group.deliveries.at[place]!;

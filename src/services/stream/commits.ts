@@ -5,8 +5,8 @@ import { syncToken, type StreamState } from "./state.ts";
 
 /** A partition has come further, and its offset will be committed with the next ones. */
 export function commitLater(state: StreamState, group: ConsumerGroup, partition: number, ctx: Context): void {
-  const { interval } = group.options;
-  if (interval === 0) {
+  const { commitInterval } = group.options;
+  if (commitInterval === 0) {
     commit(state, group, partition, group.done[partition]!, ctx);
     return;
   }
@@ -19,7 +19,7 @@ export function commitLater(state: StreamState, group: ConsumerGroup, partition:
 export function setCommitTimer(group: ConsumerGroup, ctx: Context): void {
   if (group.isCommitDue || group.uncommitted.size === 0) return;
   group.isCommitDue = true;
-  ctx.setTimer("commit", group.options.interval, group.index);
+  ctx.setTimer("commit", group.options.commitInterval, group.index);
 }
 
 /** To be called when `done` has changed other than by a commit. */
@@ -29,8 +29,8 @@ export function keepPosition(
   partition: number,
   ctx: Context,
 ): void {
-  const { commit: when, interval } = group.options;
-  if (when === "before" || interval === 0) return;
+  const { commit: when, commitInterval } = group.options;
+  if (when === "before" || commitInterval === 0) return;
   ctx.disk.write(cells.position(group.name, partition), group.done[partition]!);
   followSync(state, undefined, ctx, syncToken);
 }

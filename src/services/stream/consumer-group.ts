@@ -105,7 +105,7 @@ export function createGroup(
     name,
     index,
     options,
-    members: ctx.resolve(options.calls).map((node) => createMember(node, startOf(node), ctx)),
+    members: ctx.resolve(options.consumer).map((node) => createMember(node, startOf(node), ctx)),
     committed,
     done,
     next: done.slice(),

@@ -22,7 +22,7 @@ export function deliver(state: StreamState, group: ConsumerGroup, partition: num
   if (group.members[member]!.startedUs === undefined) return;
   if (!passOverDropped(state, group, partition, ctx)) return;
   const { length } = state.logs[partition]!.messages;
-  while (underWay.length < group.options.inFlight && next[partition]! < length) {
+  while (underWay.length < group.options.maxPollRecords && next[partition]! < length) {
     const offset = next[partition]!;
     next[partition] = offset + 1;
     const place = putIn(deliveries, {
@@ -81,12 +81,12 @@ const RESEND_AFTER_US = 1_000_000;
  */
 export function sendAgain(group: ConsumerGroup, place: number, ctx: Context): boolean {
   const { request, member, waitUs, isLate } = group.deliveries.at[place]!;
-  const isOverdue = waitUs >= group.options.maxPoll;
+  const isOverdue = waitUs >= group.options.maxPollInterval;
   if (isOverdue) group.overdue++;
   if (isOverdue && !isLate) return false;
   ctx.send<ClientRequest>(group.members[member]!.node, { ...request!, isRetransmission: true });
   if (isOverdue)
-    ctx.setTimer("poll", Math.max(group.options.maxPoll, RESEND_AFTER_US), timerKey(group, place));
+    ctx.setTimer("poll", Math.max(group.options.maxPollInterval, RESEND_AFTER_US), timerKey(group, place));
   else waitFor(group, place, ctx, waitUs);
   return true;
 }
@@ -94,7 +94,7 @@ export function sendAgain(group: ConsumerGroup, place: number, ctx: Context): bo
 /** Sets the next `poll` of a message that its consumer has had for `sinceUs`. */
 function waitFor(group: ConsumerGroup, place: number, ctx: Context, sinceUs = 0): void {
   const delivery = group.deliveries.at[place]!;
-  delivery.waitUs = Math.min(group.options.maxPoll, 2 * sinceUs + RESEND_AFTER_US);
+  delivery.waitUs = Math.min(group.options.maxPollInterval, 2 * sinceUs + RESEND_AFTER_US);
   ctx.setTimer("poll", delivery.waitUs - sinceUs, timerKey(group, place));
 }
 

@@ -86,7 +86,7 @@ export const streamMeasures = {
     role: "in-flight",
   },
   slots: gauge("messages that consumers may have at once", ({ groups, logs }) =>
-    groups.reduce((sum, { options }) => sum + options.inFlight * logs.length, 0),
+    groups.reduce((sum, { options }) => sum + options.maxPollRecords * logs.length, 0),
   ),
 } satisfies Readonly<Record<string, Measured>>;
 

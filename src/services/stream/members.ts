@@ -20,7 +20,7 @@ export const HEARTBEAT_US = 3_000_000;
 /** Asks all consumers of a group whether they are there, members or not, and does so again. */
 export function sendHeartbeats(group: ConsumerGroup, ctx: Context): void {
   group.members.forEach((_, place) => sendHeartbeat(group, place, ctx));
-  const everyUs = Math.min(HEARTBEAT_US, Math.ceil(group.options.session / 3));
+  const everyUs = Math.min(HEARTBEAT_US, Math.ceil(group.options.sessionTimeout / 3));
   ctx.setTimer("heartbeat", everyUs, group.index);
 }
 
@@ -42,7 +42,9 @@ export function askForCommits(group: ConsumerGroup, ctx: Context): void {
 
 /** The sessions of all members begin. */
 export function openSessions(group: ConsumerGroup, ctx: Context): void {
-  group.members.forEach((_, place) => ctx.setTimer("session", group.options.session, timerKey(group, place)));
+  group.members.forEach((_, place) =>
+    ctx.setTimer("session", group.options.sessionTimeout, timerKey(group, place)),
+  );
   ctx.setTimer("heartbeat", 0, group.index);
 }
 
@@ -61,7 +63,7 @@ export function onHeartbeat(
   const isAnother = !isFirst && member.startedUs !== startedUs;
   member.startedUs = startedUs;
   if (isFirst || isAnother) keepMember(state, group, member, ctx);
-  ctx.setTimer("session", group.options.session, timerKey(group, place));
+  ctx.setTimer("session", group.options.sessionTimeout, timerKey(group, place));
   if (isAnother) forgetLate(group, place, ctx);
   if (isAnother && member.isIn) {
     member.isOverdue = false;

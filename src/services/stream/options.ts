@@ -13,22 +13,22 @@ import { assignors } from "./assignors.ts";
 /** Consumers that share the messages of a stream: the nodes of one system. */
 export interface GroupOptions {
   /** The consumers' key under `services`. */
-  readonly calls: string;
+  readonly consumer: string;
   readonly assignor: keyof typeof assignors;
   /** A consumer's offset is committed before it gets a message (at most once), or after it has processed it (at least once). */
   readonly commit: "before" | "after";
-  readonly interval: number;
-  readonly session: number;
-  readonly maxPoll: number;
-  readonly inFlight: number;
+  readonly commitInterval: number;
+  readonly sessionTimeout: number;
+  readonly maxPollInterval: number;
+  readonly maxPollRecords: number;
   readonly rebalance: "eager" | "cooperative";
-  readonly pause: number;
-  readonly retry: number;
+  readonly rebalanceDuration: number;
+  readonly retryBackoff: number;
 }
 
 /** Messages that a partition keeps. */
 export interface Retention {
-  readonly for: number;
+  readonly duration: number;
   readonly messages: number;
 }
 
@@ -37,11 +37,11 @@ export interface StreamOptions {
   /** All messages are kept unless given. */
   readonly retention?: Retention | undefined;
   readonly durable: boolean;
-  readonly groups: Readonly<Record<string, GroupOptions>>;
+  readonly consumerGroups: Readonly<Record<string, GroupOptions>>;
 }
 
 const fields = z.strictObject({
-  calls: z.string().min(1).describe("the consumers: a system whose program is `service`"),
+  consumer: z.string().min(1).describe("the consumers: a system whose program is `service`"),
   assignor: z
     .enum(Object.keys(assignors) as [keyof typeof assignors])
     .default("range")
@@ -54,18 +54,18 @@ const fields = z.strictObject({
     .describe(
       "before: an offset is committed when its message is sent, so a message is processed at most once. after: when it was processed, at least once",
     ),
-  interval: duration
+  commitInterval: duration
     .optional()
     .describe(
       "time between two commits, with `commit: after`; what a consumer has processed since the last one is delivered again when it dies; 5s unless given",
     ),
-  session: positiveDuration
+  sessionTimeout: positiveDuration
     .prefault("45s")
     .describe("a consumer that answers no heartbeat for so long is dead"),
-  maxPoll: positiveDuration
+  maxPollInterval: positiveDuration
     .prefault("5min")
     .describe("a consumer that takes longer to process a message leaves the group until it is done"),
-  inFlight: wholeNumber(1, 1_000)
+  maxPollRecords: wholeNumber(1, 1_000)
     .prefault(1)
     .describe(
       "messages of a partition that a consumer has at once. With more than one, several slots change their order, and one that fails is processed after those behind it",
@@ -76,8 +76,8 @@ const fields = z.strictObject({
     .describe(
       "partitions that stand still when consumers come or go: eager, all; cooperative, those that get another consumer",
     ),
-  pause: duration.prefault("1s").describe("time for which they stand still"),
-  retry: positiveDuration
+  rebalanceDuration: duration.prefault("1s").describe("time for which they stand still"),
+  retryBackoff: positiveDuration
     .optional()
     .describe(
       "backoff before a message is redelivered after an error, with `commit: after`. The message counts against `inFlight` meanwhile. Default: 100ms",
@@ -86,7 +86,7 @@ const fields = z.strictObject({
 
 const group = fields
   .superRefine(({ commit, ...given }, context) => {
-    for (const option of ["interval", "retry"] as const)
+    for (const option of ["commitInterval", "retryBackoff"] as const)
       if (commit === "before" && given[option] !== undefined)
         context.addIssue({
           code: "custom",
@@ -95,10 +95,10 @@ const group = fields
           params: { accepted: ["commit: after"] },
         });
   })
-  .transform(({ interval = 5_000_000, retry = 100_000, ...others }): GroupOptions => ({
+  .transform(({ commitInterval = 5_000_000, retryBackoff = 100_000, ...others }): GroupOptions => ({
     ...others,
-    interval,
-    retry,
+    commitInterval,
+    retryBackoff,
   }));
 
 export const streamOptions = z.strictObject({
@@ -107,15 +107,15 @@ export const streamOptions = z.strictObject({
     .describe("parts of the log; the messages of one key are all in one of them, in order"),
   retention: z
     .union([
-      positiveDuration.transform((us): Retention => ({ for: us, messages: Infinity })),
+      positiveDuration.transform((us): Retention => ({ duration: us, messages: Infinity })),
       z
         .strictObject({
-          for: positiveDuration.optional().describe("a message is kept for so long"),
+          duration: positiveDuration.optional().describe("a message is kept for so long"),
           messages: wholeNumber(1).optional().describe("newest messages of each partition that are kept"),
         })
-        .refine((written) => Object.keys(written).length > 0, "a retention requires `for` or `messages`")
+        .refine((written) => Object.keys(written).length > 0, "a retention requires `duration` or `messages`")
         .transform((written): Retention => ({
-          for: written.for ?? Infinity,
+          duration: written.duration ?? Infinity,
           messages: written.messages ?? Infinity,
         })),
     ])
@@ -127,42 +127,44 @@ export const streamOptions = z.strictObject({
     .boolean()
     .default(false)
     .describe("a message is acknowledged when it is on disk; before that unless given"),
-  groups: z
+  consumerGroups: z
     .record(z.string().min(1), group)
     .default({})
     .describe("groups of consumers, by name; each group gets every message"),
 });
 
-export function streamCalls({ groups, partitions }: StreamOptions): readonly SystemCall[] {
-  return Object.entries(groups).map(([name, { calls, commit, maxPoll, session, inFlight }]) => ({
-    at: ["groups", name, "calls"],
-    system: calls,
-    programs: ["service"],
-    only: "writes",
-    retriesForever: commit === "after",
-    concurrency: {
-      bound: { limit: partitions * inFlight, timeoutUs: Math.min(maxPoll, session) },
-      option: inFlight === 1 ? "partitions" : `groups.${name}.inFlight`,
-    },
-    warnings: ({ length }, answerUs) => [
-      ...(length <= partitions
-        ? []
-        : [
-            `The group "${name}" has ${counted(length, "consumer")} for ${counted(partitions, "partition")}: ` +
-              `${length - partitions} will have nothing to do. With \`partitions: ${length}\` all have one.`,
-          ]),
-      ...(maxPoll >= answerUs
-        ? []
-        : [
-            `Consumers of the group "${name}" leave it with every message: none is processed within ${formatDuration(maxPoll)}, the \`maxPoll\`, ` +
-              `but after ${formatDuration(answerUs)} at the earliest. \`maxPoll: ${formatDuration(10 * answerUs)}\` leaves time for it.`,
-          ]),
-    ],
-  }));
+export function streamCalls({ consumerGroups, partitions }: StreamOptions): readonly SystemCall[] {
+  return Object.entries(consumerGroups).map(
+    ([name, { consumer, commit, maxPollInterval, sessionTimeout, maxPollRecords }]) => ({
+      at: ["consumerGroups", name, "consumer"],
+      system: consumer,
+      programs: ["service"],
+      only: "writes",
+      retriesForever: commit === "after",
+      concurrency: {
+        bound: { limit: partitions * maxPollRecords, timeoutUs: Math.min(maxPollInterval, sessionTimeout) },
+        option: maxPollRecords === 1 ? "partitions" : `groups.${name}.inFlight`,
+      },
+      warnings: ({ length }, answerUs) => [
+        ...(length <= partitions
+          ? []
+          : [
+              `The group "${name}" has ${counted(length, "consumer")} for ${counted(partitions, "partition")}: ` +
+                `${length - partitions} will have nothing to do. With \`partitions: ${length}\` all have one.`,
+            ]),
+        ...(maxPollInterval >= answerUs
+          ? []
+          : [
+              `Consumers of the group "${name}" leave it with every message: none is processed within ${formatDuration(maxPollInterval)}, the \`maxPollInterval\`, ` +
+                `but after ${formatDuration(answerUs)} at the earliest. \`maxPollInterval: ${formatDuration(10 * answerUs)}\` leaves time for it.`,
+            ]),
+      ],
+    }),
+  );
 }
 
 export function streamProblems(
-  { groups }: StreamOptions,
+  { consumerGroups }: StreamOptions,
   replicas: readonly string[],
 ): readonly OptionProblem[] {
   const problems: OptionProblem[] = [];
@@ -173,10 +175,10 @@ export function streamProblems(
       found: String(replicas.length),
       accepted: ["1"],
     });
-  const names = Object.keys(groups);
+  const names = Object.keys(consumerGroups);
   if (names.length > MOST_SYSTEMS)
     problems.push({
-      option: "groups",
+      option: "consumerGroups",
       key: names[MOST_SYSTEMS]!,
       problem: `a stream has at most ${MOST_SYSTEMS} groups`,
       found: String(names.length),

@@ -49,7 +49,7 @@ export function dropOld(log: PartitionLog, partition: number, retention: Retenti
   const { messages } = log;
   const { length } = messages;
   log.first = Math.max(log.first, length - retention.messages);
-  const oldestUs = ctx.monotonicTime() - retention.for;
+  const oldestUs = ctx.monotonicTime() - retention.duration;
   while (log.first < length && valueAt(messages, log.first)!.atUs < oldestUs) log.first++;
   if (log.first < (messages.fold?.count ?? 0) + FOLD_EVERY) return;
   foldList(messages, log.first, null);
@@ -63,7 +63,7 @@ export function firstRetained(
   nowUs: number,
 ): number {
   if (retention === undefined) return first;
-  const oldestUs = nowUs - retention.for;
+  const oldestUs = nowUs - retention.duration;
   const expired = countLeading(
     messages.length - first,
     (index) => valueAt(messages, first + index)!.atUs < oldestUs,

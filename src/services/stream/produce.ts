@@ -44,7 +44,7 @@ function append(
   state.appended++;
   addMessage(logs[partition]!, partition, message, options.retention, ctx);
   for (const group of groups) {
-    const isFull = group.underWay.get(partition)?.length === group.options.inFlight;
+    const isFull = group.underWay.get(partition)?.length === group.options.maxPollRecords;
     const waiting = logs[partition]!.messages.length - 1 - group.next[partition]!;
     recordArrival(group.saturation, isFull ? waiting : 0);
     deliver(state, group, partition, ctx);

@@ -21,7 +21,7 @@ export function rebalance(state: StreamState, group: ConsumerGroup, why: string,
   group.rebalances++;
   const left = group.members.filter(({ isIn }) => isIn).length;
   ctx.note("rebalance", `${group.name}: ${why}; ${left} of ${group.members.length} consumers`, left);
-  ctx.setTimer("rebalance", options.pause, group.index);
+  ctx.setTimer("rebalance", options.rebalanceDuration, group.index);
 }
 
 /** A rebalance is over. */

@@ -56,7 +56,7 @@ export function createStream(
     newest,
     unsynced: [],
     syncing: [],
-    groups: Object.entries(options.groups).map(([name, own], index) => {
+    groups: Object.entries(options.consumerGroups).map(([name, own], index) => {
       const group = createGroup(name, index, own, keptOf(name, partitions, cells), ctx);
       group.lost = accounting?.[index]!.lost ?? 0;
       for (const [id, delivery] of accounting?.[index]!.unconfirmed ?? []) {

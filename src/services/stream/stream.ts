@@ -73,7 +73,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   },
   refuses: ["read"],
   partitions: ({ partitions }) => partitions,
-  consumerGroups: ({ groups }) => Object.keys(groups).length,
+  consumerGroups: ({ consumerGroups }) => Object.keys(consumerGroups).length,
   owes: unprocessed,
   atMostOnceDeliveries: ({ groups }) =>
     groups.flatMap(({ options, deliveries, members }) =>
@@ -97,7 +97,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     "A consumer's heartbeats are answered however busy it is.",
     "A stream's disk keeps how far consumers are, which Kafka's consumers know themselves; what they work on when the stream dies comes again.",
     "With `commit: before`, an offset is durable as soon as its message is sent, and committing it takes no time.",
-    "Messages are pushed: with `commit: before`, those sent to a consumer that is down are lost, up to `inFlight` for each partition.",
+    "Messages are pushed: with `commit: before`, those sent to a consumer that is down are lost, up to `maxPollRecords` for each partition.",
     "A rebalance takes a fixed time, in which consumers finish what they have.",
   ],
   untriggeredOptions: (state, neverFired, nowUs) => ({
@@ -106,33 +106,37 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
       state.groups.flatMap(({ name, options, owner, rebalances, overdue, retried, hadOverlap }) =>
         Object.entries({
           // A short session also makes heartbeats more frequent.
-          session: rebalances === 0 && options.session >= 3 * HEARTBEAT_US && "no consumer left the group",
+          sessionTimeout:
+            rebalances === 0 && options.sessionTimeout >= 3 * HEARTBEAT_US && "no consumer left the group",
           assignor: rebalances === 0 && owner.length === 1 && "one partition and no rebalance",
-          interval: neverFired("commit"),
-          inFlight: options.inFlight > 1 && !hadOverlap && "never two messages of a partition in flight",
-          maxPoll: overdue === 0 && "never expired",
-          retry: retried === 0 && "no failed delivery",
+          commitInterval: neverFired("commit"),
+          maxPollRecords:
+            options.maxPollRecords > 1 && !hadOverlap && "never two messages of a partition in flight",
+          maxPollInterval: overdue === 0 && "never expired",
+          retryBackoff: retried === 0 && "no failed delivery",
           rebalance: rebalances === 0 && "no rebalance",
-          pause: rebalances === 0 && "no rebalance",
+          rebalanceDuration: rebalances === 0 && "no rebalance",
         }).map(([key, evidence]) => [`groups.${name}.${key}`, evidence]),
       ),
     ),
   }),
-  ineffectiveOptions: ({ groups }, { calleeReplicas, hasWrites }) => {
+  ineffectiveOptions: ({ consumerGroups }, { calleeReplicas, hasWrites }) => {
     const noWrites = !hasWrites && "no writes arrive";
     // Heartbeats and rebalances also occur without messages. A rebalance moves partitions and commits their offsets.
     const onlyRebalances = noWrites && NEVER_APPLIES + noWrites;
     const ofGroup = {
       assignor: (calleeReplicas === 1 && "the group has only one consumer") || onlyRebalances,
       commit: onlyRebalances,
-      ...Object.fromEntries(["interval", "maxPoll", "inFlight", "retry"].map((key) => [key, noWrites])),
+      ...Object.fromEntries(
+        ["commitInterval", "maxPollInterval", "maxPollRecords", "retryBackoff"].map((key) => [key, noWrites]),
+      ),
     };
     return {
       partitions: onlyRebalances,
       retention: noWrites,
       durable: noWrites,
       ...Object.fromEntries(
-        Object.keys(groups).flatMap((name) =>
+        Object.keys(consumerGroups).flatMap((name) =>
           Object.entries(ofGroup).map(([key, reason]) => [`groups.${name}.${key}`, reason]),
         ),
       ),
@@ -154,8 +158,8 @@ function start(state: StreamState, ctx: Context): StreamState {
 /** Returns each message once for every consumer group that has yet to process it. */
 function unprocessed(state: StreamState, nowUs: number): readonly PendingUpdate[] {
   const firsts = retainedOffsets(state, nowUs);
-  return state.groups.flatMap(({ done, next, deliveries, members, options: { calls, commit } }) => {
-    const to = [calls];
+  return state.groups.flatMap(({ done, next, deliveries, members, options: { consumer, commit } }) => {
+    const to = [consumer];
     const isAtMostOnce = commit === "before";
     const retained = state.logs.flatMap(({ messages }, partition) =>
       valuesOf(messages, Math.max(firsts[partition]!, (isAtMostOnce ? next : done)[partition]!)),

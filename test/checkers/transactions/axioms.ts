@@ -180,7 +180,7 @@ class Axioms {
     return true;
   }
 
-  /** PL-2: every read by itself returns a version that somebody before committed, or what the transaction wrote. */
+  /** "PL-2": every read by itself returns a version that somebody before committed, or what the transaction wrote. */
   #readsCommitted(at: number): boolean {
     const operation = this.#order[at]!;
     if (operation.type !== "ok") return true;

@@ -11,7 +11,7 @@ import { isThorough } from "../../thorough.ts";
 const subject = subjectOf(
   open(`lightcone: 1
 title: T
-cluster: { nodes: 3, program: raft, disk: { sync: 1ms } }
+cluster: { nodes: 3, program: raft, disk: { fsyncLatency: 1ms } }
 network: { latency: "lognormal(5ms, 0.4)" }
 workload: { clients: 2, rate: 20/s }
 run: { until: 2s }

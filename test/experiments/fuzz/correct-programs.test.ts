@@ -6,8 +6,8 @@ import { tries } from "../../thorough.ts";
 /** `npm run soak:fuzz` looks at 100,000. */
 const RUNS = Number(process.env["FUZZ_RUNS"] ?? tries(2_000));
 
-const registers = "workload: { think: 10ms }";
-const transactions = "workload: { kind: transactions, think: 10ms }";
+const registers = "workload: { thinkTime: 10ms }";
+const transactions = "workload: { kind: transactions, thinkTime: 10ms }";
 
 /** A limit for what hangs: a hundred times what a run takes. */
 const HANGS_AFTER_MS = 60_000 + 200 * RUNS;
@@ -15,33 +15,33 @@ const HANGS_AFTER_MS = 60_000 + 200 * RUNS;
 /** Programs with what they promise, under any fault that ends. */
 const STORES: Readonly<Record<string, string>> = {
   abd: `cluster: { program: abd }\n${registers}\nchecks: [linearizable, abd/*]`,
-  "acceptors without a proposer of their own": `cluster: { program: multi-paxos, options: { proposers: anyone } }\n${registers}\nchecks: [linearizable, multi-paxos/*]`,
-  causal: `cluster: { program: causal, disk: { sync: 1ms } }\n${registers}\nchecks: [causal, causal/*]`,
-  chain: `cluster: { program: chain, nodes: 4, disk: { sync: 1ms } }\n${registers}\nchecks: [linearizable, chain/*]`,
-  counters: `cluster: { program: multi-leader, options: { data: g-counter } }\nworkload: { kind: counter, think: 10ms }\nchecks: [convergence]`,
-  "primary-backup": `cluster: { program: primary-backup, options: { mode: semi-sync }, disk: { sync: 1ms } }\n${registers}\nchecks: [linearizable, primary-backup/*]`,
+  "acceptors without a proposer of their own": `cluster: { program: multi-paxos, options: { proposers: any } }\n${registers}\nchecks: [linearizable, multi-paxos/*]`,
+  causal: `cluster: { program: causal, disk: { fsyncLatency: 1ms } }\n${registers}\nchecks: [causal, causal/*]`,
+  chain: `cluster: { program: chain, nodes: 4, disk: { fsyncLatency: 1ms } }\n${registers}\nchecks: [linearizable, chain/*]`,
+  counters: `cluster: { program: multi-leader, options: { crdt: g-counter } }\nworkload: { kind: counter, thinkTime: 10ms }\nchecks: [convergence]`,
+  "primary-backup": `cluster: { program: primary-backup, options: { mode: semi-sync }, disk: { fsyncLatency: 1ms } }\n${registers}\nchecks: [linearizable, primary-backup/*]`,
   quorum: `cluster: { program: quorum, options: { r: 2, w: 2 } }\n${registers}\nchecks: [quorum/*]`,
-  raft: `cluster: { program: raft, nodes: 5, disk: { sync: 1ms } }\n${registers}\nchecks: [linearizable, raft/*]`,
-  spanner: `cluster: { program: spanner, nodes: 2, disk: { sync: 1ms } }\n${transactions}\nchecks: [serializable, spanner/*]`,
-  transactional: `cluster: { program: transactional, nodes: 1, options: { isolation: serializable }, disk: { sync: 1ms } }\n${transactions}\nchecks: [strict-serializable, transactional/*]`,
+  raft: `cluster: { program: raft, nodes: 5, disk: { fsyncLatency: 1ms } }\n${registers}\nchecks: [linearizable, raft/*]`,
+  spanner: `cluster: { program: spanner, nodes: 2, disk: { fsyncLatency: 1ms } }\n${transactions}\nchecks: [serializable, spanner/*]`,
+  transactional: `cluster: { program: transactional, nodes: 1, options: { isolation: serializable }, disk: { fsyncLatency: 1ms } }\n${transactions}\nchecks: [strict-serializable, transactional/*]`,
 };
 
 const graph = (services: string, checks: string): string =>
-  `services: { ${services} }\nclients: { app: { calls: front, nodes: 2, think: 20ms } }\nchecks: [${checks}]`;
+  `services: { ${services} }\nclients: { app: { calls: front, count: 2, thinkTime: 20ms } }\nchecks: [${checks}]`;
 
 /** Service graphs. A proxy turns a duplicated or retried request into a new write, so these promise invariants but no consistency level. */
 const GRAPHS: Readonly<Record<string, string>> = {
   "a balancer, services and Raft": graph(
-    "front: { program: balancer, calls: api }, api: { replicas: 2, slots: 4, calls: db }, db: { program: raft }",
+    "front: { program: load-balancer, calls: api }, api: { replicas: 2, concurrency: 4, calls: db }, db: { program: raft }",
     "service/*, raft/*",
   ),
   "a cache and a chain": graph("front: { program: cache, calls: db }, db: { program: chain }", "chain/*"),
   "a queue, workers and a causal store": graph(
-    "front: { program: queue, calls: worker }, worker: { replicas: 2, calls: db }, db: { program: causal }",
+    "front: { program: queue, consumer: worker }, worker: { replicas: 2, calls: db }, db: { program: causal }",
     "service/*, causal/*",
   ),
   "a stream, workers and Spanner": graph(
-    "front: { program: stream, groups: { all: { calls: worker } } }, worker: { calls: db }, db: { program: spanner }",
+    "front: { program: stream, consumerGroups: { all: { consumer: worker } } }, worker: { calls: db }, db: { program: spanner }",
     "service/*, spanner/*",
   ),
 };

@@ -21,7 +21,7 @@ checks: [linearizable]
 
 const dirtyReads = `lightcone: 1
 title: T
-cluster: { nodes: 1, program: transactional, options: { isolation: read-committed, step: 10ms, bug: dirty-read } }
+cluster: { nodes: 1, program: transactional, options: { isolation: read-committed, operationTime: 10ms, bug: dirty-read } }
 workload: { kind: transactions, style: rw-register, clients: 2, rate: 20/s }
 run: { until: 1s }
 checks: [read-committed]

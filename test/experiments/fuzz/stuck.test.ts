@@ -29,7 +29,11 @@ it.each([
 });
 
 it("reports a system as stuck if it makes no progress for 28 times its longest timeout", () => {
-  const cluster = { program: "raft", nodes: 2, options: { electionTimeout: "30s..60s", heartbeat: "5s" } };
+  const cluster = {
+    program: "raft",
+    nodes: 2,
+    options: { electionTimeout: "30s..60s", heartbeatInterval: "5s" },
+  };
   const stuck = confirmStuck(trial(cluster, {}), new TrialRunner())!;
   expect(stuck["run"]).toEqual({ until: `${2 + 14 * 120}s` });
   expect(isPatient(stuck)).toBe(true);

@@ -9,13 +9,13 @@ import { refute } from "./refute.ts";
 const raft = (options: string, rest = ""): string =>
   `cluster: { nodes: 3, program: raft, options: { reads: log, ${options} }${rest} }`;
 const paxos = (bug: string): string =>
-  `cluster: { nodes: 3, program: multi-paxos, options: { proposers: anyone, bug: ${bug} } }`;
+  `cluster: { nodes: 3, program: multi-paxos, options: { proposers: any, bug: ${bug} } }`;
 const primaryBackup = (bug: string): string =>
   `cluster: { nodes: 3, program: primary-backup, options: { mode: semi-sync, bug: ${bug} } }`;
 const chain = (bug: string): string => `cluster: { nodes: 3, program: chain, options: { bug: ${bug} } }`;
 
 const twoWrites = "operations: [{ write: [x, 1] }, { write: [x, 2] }]";
-const twoTerms = "terms: 2, entries: 2, timeouts: 3, operations: [{ write: [x, 1] }]";
+const twoTerms = "terms: 2, capacity: 2, timeouts: 3, operations: [{ write: [x, 1] }]";
 const withCrash = "timeouts: 3, crashes: 1, operations: [{ write: [x, 1] }]";
 
 it.each([
@@ -34,7 +34,7 @@ it.each([
   [primaryBackup("ack-before-backup"), withCrash, "primary-backup/durability"],
   [primaryBackup("ignore-epoch"), withCrash, "primary-backup/durability"],
   [primaryBackup("shorter-log-takes-over"), withCrash, "primary-backup/durability"],
-  [chain("answer-before-tail"), withCrash, "chain/durability"],
+  [chain("respond-before-tail"), withCrash, "chain/durability"],
   [chain("join-without-history"), withCrash, "chain/durability"],
   [
     "cluster: { nodes: 3, program: quorum, options: { n: 3, r: 1, w: 3, readRepair: false, bug: newest-by-arrival } }",

@@ -44,5 +44,5 @@ it("counts each message as delivered or lost: n! × 2^n orders", () => {
 });
 
 it("counts the orders with a duplicate: n! + n × (n + 1)! / 2", () => {
-  expect([1, 2, 3].map((nodes) => ordersOf(nodes, () => 0, { duplicates: 1 }))).toEqual([2, 8, 42]);
+  expect([1, 2, 3].map((nodes) => ordersOf(nodes, () => 0, { maxDuplicates: 1 }))).toEqual([2, 8, 42]);
 });

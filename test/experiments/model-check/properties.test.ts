@@ -4,7 +4,7 @@ import { openText } from "./open-text.ts";
 
 /** What is found of one property of two-phase commit with two resource managers, and in how many steps. */
 function judge(explore: string): string {
-  const sections = `cluster: { nodes: 3, program: two-phase }\nexplore: { ${explore} }`;
+  const sections = `cluster: { nodes: 3, program: two-phase-commit }\nexplore: { ${explore} }`;
   const exploration = new Exploration(openText(sections));
   exploration.advance(Infinity);
   const { finding, steps } = exploration.finish("complete").properties.at(-1)!;

@@ -7,7 +7,7 @@ import { openText } from "./open-text.ts";
 function explore(managers: number, messages: "set" | "once" | "lossy", symmetry = false) {
   const exploration = new Exploration(
     openText(
-      `cluster: { nodes: ${managers + 1}, program: two-phase }\nexplore: { messages: ${messages}, symmetry: ${symmetry} }`,
+      `cluster: { nodes: ${managers + 1}, program: two-phase-commit }\nexplore: { messages: ${messages}, symmetry: ${symmetry} }`,
     ),
   );
   exploration.advance(Infinity);
@@ -20,7 +20,7 @@ it("has 288 states, 1,146 transitions and depth 11 with 3 resource managers whos
     states: 288,
     transitions: 1_146,
     depth: 11,
-    found: ["two-phase/consistency holds"],
+    found: ["two-phase-commit/consistency holds"],
   });
 });
 
@@ -37,7 +37,7 @@ it("has 80 and 314 states with 3 and 5 resource managers that are interchangeabl
 it("does not take separate writes for duplicates in a store with idempotency keys", () => {
   const exploration = new Exploration(
     openText(`cluster: { nodes: 1, program: single-node, options: { idempotency: 24h } }
-explore: { operations: [{ write: [x, 1] }, { write: [y, 2] }, { write: [z, 3] }], always: [primary <= 1] }`),
+modelCheck: { operations: [{ write: [x, 1] }, { write: [y, 2] }, { write: [z, 3] }], always: [primary <= 1] }`),
   );
   exploration.advance(Infinity);
   // The ordered subsets of three writes: 1 + 3 + 6 + 6.

@@ -67,7 +67,7 @@ function covers({ everyS }: RareResult, exactS: number): boolean {
 function lightQueue(service: string, more = "", rate = "30/s"): SweepSource {
   const text = `lightcone: 1
 title: A queue
-services: { s: { work: exponential(10ms), ${service} } }
+services: { s: { serviceTime: exponential(10ms), ${service} } }
 clients: { users: { calls: s, rate: ${rate}, mix: { read: 1 }, policy: {} } }
 run: { until: 60s }
 ${more}`;
@@ -75,18 +75,18 @@ ${more}`;
 }
 
 function withWork(work: string): SweepSource {
-  return { ...lightQueue(""), set: [["services.s.work", work]] };
+  return { ...lightQueue(""), set: [["services.s.serviceTime", work]] };
 }
 
 describe("when the assumptions of splitting fail", () => {
   it("counts a level that every periodic pause reaches", () => {
-    const { method, everyS } = search(lightQueue("pauses: { every: 40s, for: 1s }"), question);
+    const { method, everyS } = search(lightQueue("pauses: { interval: 40s, duration: 1s }"), question);
     expect(method).toBe("direct");
     expect(everyS!.value / 40).toBeCloseTo(1, 1);
   });
 
   it.each([
-    ['"s" pauses about every', lightQueue("pauses: { every: 24h, for: 1s }"), 0],
+    ['"s" pauses about every', lightQueue("pauses: { interval: 24h, duration: 1s }"), 0],
     ['the fault "pause s1 for 1s" at 50s', lightQueue("", "faults: [{ at: 50s, pause: s1, for: 1s }]"), 1],
     ['the request rate of "users" changes', lightQueue("", "", "[[0s, 1/s], [59s, 1/s], [59s, 1000/s]]"), 1],
     ["only part of the run", lightQueue("", "", "30/s, until: 90s"), 0],
@@ -134,7 +134,7 @@ describe("when the assumptions of splitting fail", () => {
 });
 
 describe("the mean time to a level", () => {
-  const contention = "slots: 1000, contention: { at: 6, power: 2 }";
+  const contention = "concurrency: 1000, contention: { halfSpeedAt: 6, exponent: 2 }";
   const contended = (level: number): number => (100 * level) / (1 + (level / 6) ** 2);
   it.each([
     ["a common level", "direct", "", 50, () => 100, 4],
@@ -217,7 +217,7 @@ describe("rare events", () => {
     const { text } = lightQueue("");
     const behind = text
       .replace("calls: s", "calls: b")
-      .replace("services: {", "services: { b: { program: balancer, calls: s },");
+      .replace("services: {", "services: { b: { program: load-balancer, calls: s },");
     const { probability } = search(
       { file, text: behind, set: [] },
       { ...question, threshold: 3, splits: 10 },

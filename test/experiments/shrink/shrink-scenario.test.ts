@@ -59,7 +59,7 @@ it("finds nothing to make small in a run without a violation", () => {
 
 const database = `lightcone: 1
 title: A database that shows uncommitted data
-cluster: { nodes: 1, program: transactional, options: { isolation: read-committed, step: 10ms, bug: dirty-read } }
+cluster: { nodes: 1, program: transactional, options: { isolation: read-committed, operationTime: 10ms, bug: dirty-read } }
 workload: { kind: transactions, style: rw-register, clients: 3, rate: 100/s }
 run: { until: 1s }
 checks: [read-committed]

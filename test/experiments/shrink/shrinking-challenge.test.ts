@@ -3,7 +3,7 @@ import { Luck } from "../../../src/experiments/fuzz/random.ts";
 import { plainPasses, type Plain } from "../../../src/experiments/shrink/plain-passes.ts";
 import { shrink } from "../../../src/experiments/shrink/shrink.ts";
 
-/** Of https://github.com/jlink/shrinking-challenge: what fails, and how a value is drawn. */
+/** Of https://github.com/jlink/"shrinking-challenge": what fails, and how a value is drawn. */
 interface Challenge {
   readonly fails: (value: Plain) => boolean;
   readonly draw: (luck: Luck) => Plain;

@@ -53,7 +53,7 @@ describe("porcupine's operations", () => {
     [{ type: "put", key: "x", value: 1 }, { err: "timeout" }, "info: put x 1"],
     [{ type: "delete", key: "x" }, {}, "ok: write x null = null"],
     [{ op: "cas", key: "x", args: [1, 2] }, false, "fail: cas x [1,2]"],
-  ])("mean what they say: %j", (input, output, expected) => {
+  ])("mean what they description: %j", (input, output, expected) => {
     expect(tell(recordingOf(operation(3, 1, 2, input, output)))).toEqual([`3 ${expected}`]);
   });
 

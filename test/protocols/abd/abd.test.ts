@@ -12,7 +12,7 @@ interface Setup {
 function runOf({ options = "{}", nodes = 3, rest }: Setup, seed = "1"): Run {
   const text = `lightcone: 1
 title: T
-cluster: { nodes: ${nodes}, program: abd, options: ${options}, disk: { sync: "exponential(1ms)" } }
+cluster: { nodes: ${nodes}, program: abd, options: ${options}, disk: { fsyncLatency: "exponential(1ms)" } }
 ${rest}
 `;
   const parsed = parseScenario(text, "f.yaml");
@@ -32,15 +32,15 @@ const HELD = "linearizable valid, abd/monotonic-tags valid, abd/unique-tags vali
 
 const nemesis = `
 network: { latency: "lognormal(5ms, 0.6)", loss: 0.02, duplicate: 0.02 }
-workload: { clients: 4, think: "exponential(20ms)", keys: 2, mix: { read: 1, write: 1 }, target: random, timeout: 150ms, until: 4s }
-nemesis: { from: 200ms, until: 4s, every: "exponential(250ms)", for: 50ms..400ms, kinds: [crash, pause, partition, isolate, cut, slow] }
+workload: { clients: 4, thinkTime: "exponential(20ms)", keys: 2, mix: { read: 1, write: 1 }, target: random, timeout: 150ms, until: 4s }
+nemesis: { from: 200ms, until: 4s, every: "exponential(250ms)", for: 50ms..400ms, kinds: [crash, pause, partition, isolate, cut, slow-link] }
 run: { until: 6s }`;
 
 const seeds = Array.from({ length: isThorough ? 40 : 10 }, (_, index) => String(index + 1));
 
 /** Two reads after a write that has reached only n1: the first by way of n1, the second by way of nodes that lack it. */
 const inversion = `
-network: { latency: 5ms, links: [{ from: n1, to: [n2, n3], latencyOf: { Update: 200ms, QueryReply: 200ms } }] }
+network: { latency: 5ms, links: [{ from: n1, to: [n2, n3], latencyByMessage: { Update: 200ms, QueryReply: 200ms } }] }
 workload:
   clients: 3
   script:

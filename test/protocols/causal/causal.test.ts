@@ -15,8 +15,8 @@ import { homes, judge, seen, verdictOf, workload } from "./judge.ts";
 const overtaken: StoreSetup = {
   latency: "5ms",
   sync: "1ms",
-  faults: [[0, { do: "slow", from: ["n1"], to: ["n3"], factor: 1, addUs: 300 * MS }]],
-  options: { interval: "2s" },
+  faults: [[0, { do: "slow-link", from: ["n1"], to: ["n3"], factor: 1, addUs: 300 * MS }]],
+  options: { antiEntropyInterval: "2s" },
   workload: {
     clients: 3,
     overrides: { c1: { target: "n1" }, c2: { target: "n2" }, c3: { target: "n3" } },
@@ -37,7 +37,7 @@ describe("dependencies", () => {
     const run = runStore("causal", overtaken);
     expect(seen(run)).toEqual(["question", null, null, "reply", "question"]);
     expect(notesOf(run, "held").map(({ node, text }) => [run.nameOf(node), text])).toEqual([
-      ["n3", 'holds y "reply" back: write 1 of n1 is missing'],
+      ["n3", 'holds y "reply" requeue: write 1 of n1 is missing'],
     ]);
     expect(run.violations).toEqual([]);
     expect(judge(run)).toBeUndefined();
@@ -62,7 +62,10 @@ describe("dependencies", () => {
   });
 
   it("are what does it: without them the reply is seen before the question", () => {
-    const run = runStore("causal", { ...overtaken, options: { interval: "2s", dependencies: false } });
+    const run = runStore("causal", {
+      ...overtaken,
+      options: { antiEntropyInterval: "2s", dependencies: false },
+    });
     expect(seen(run)).toEqual(["question", "reply", null, "reply", "question"]);
     expect(run.violations.map(({ invariant }) => invariant)).toEqual(["causal/causal-order"]);
     expect(judge(run)).toBe("WriteCOInitRead");
@@ -147,9 +150,9 @@ describe("conflicts", () => {
   it("are none between two writes of a client without a token that moves: both arrive", () => {
     const run = runStore("causal", {
       latency: "5ms",
-      options: { conflicts: "arrival", interval: "1s" },
+      options: { conflicts: "arrival", antiEntropyInterval: "1s" },
       faults: [
-        [0, { do: "slow", from: ["n1"], to: ["n2", "n3"], factor: 1, addUs: 500 * MS }],
+        [0, { do: "slow-link", from: ["n1"], to: ["n2", "n3"], factor: 1, addUs: 500 * MS }],
         [150 * MS, { do: "cut", from: ["c1"], to: ["n1"] }],
       ],
       workload: {
@@ -221,9 +224,9 @@ describe("the invariants", () => {
     const run = runStore("causal", {
       latency: "5ms",
       sync: "1ms",
-      options: { interval: "1s" },
+      options: { antiEntropyInterval: "1s" },
       faults: [
-        [50 * MS, { do: "disk-lose", nodes: ["n1"], forUs: 300 * MS }],
+        [50 * MS, { do: "disk-lose-writes", nodes: ["n1"], forUs: 300 * MS }],
         [150 * MS, { do: "crash", nodes: ["n1"], forUs: 20 * MS }],
       ],
       workload: {
@@ -242,8 +245,8 @@ describe("the invariants", () => {
 describe("a session's token", () => {
   const moving = (session: string, patience = "100ms"): StoreSetup => ({
     latency: "5ms",
-    options: { patience, interval: "50ms" },
-    faults: [[0, { do: "slow", from: ["n1"], to: ["n2"], factor: 1, addUs: 80 * MS }]],
+    options: { patience, antiEntropyInterval: "50ms" },
+    faults: [[0, { do: "slow-link", from: ["n1"], to: ["n2"], factor: 1, addUs: 80 * MS }]],
     workload: {
       clients: 1,
       target: "n1",

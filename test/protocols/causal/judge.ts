@@ -7,7 +7,7 @@ import { badPatternOf } from "./bad-patterns.ts";
 /** Values are written once; many clients over few keys, so that much is concurrent. */
 export const workload = {
   clients: 4,
-  think: "exponential(15ms)",
+  thinkTime: "exponential(15ms)",
   keys: 2,
   mix: { read: 1, write: 1 },
   until: "3.5s",

@@ -79,12 +79,12 @@ describe("random schedules", () => {
     const patternsOf = (setup: StoreSetup): Set<string | undefined> =>
       new Set((isThorough ? [1, 2, 3, 4, 5] : [1, 2]).map((seed) => judge(runStore("causal", setup, seed))));
     const latency = "lognormal(2ms, 1)";
-    const faults = [[0, { do: "slow", from: ["n1"], to: ["n3"], factor: 1, addUs: 100 * MS }]] as const;
+    const faults = [[0, { do: "slow-link", from: ["n1"], to: ["n3"], factor: 1, addUs: 100 * MS }]] as const;
     const common = { latency, faults, untilUs: 4 * SECOND };
     expect(patternsOf({ ...common, workload: moving })).not.toContain(undefined);
     const readers = {
       clients: 9,
-      think: "exponential(3ms)",
+      thinkTime: "exponential(3ms)",
       keys: 4,
       mix: { read: 4, write: 1 },
       until: "1s",

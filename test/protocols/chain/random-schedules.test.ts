@@ -6,12 +6,12 @@ import { plansWithTrueClocks } from "../raft/random-faults.ts";
 import { checkHistory, contentsOf, operationsOf, runStore, SECOND, storeSpec } from "../store-cluster.ts";
 import { tries } from "../../thorough.ts";
 
-const workload = { clients: 3, think: "exponential(30ms)", keys: 2, until: "3.5s", timeout: "200ms" };
+const workload = { clients: 3, thinkTime: "exponential(30ms)", keys: 2, until: "3.5s", timeout: "200ms" };
 const quiet = { nodes: 5, untilUs: 6 * SECOND, workload };
 const sync = fc.constantFrom("0", "1ms..3ms", "exponential(15ms)");
 const seed = fc.nat(1_000_000);
 /** A chain has nobody to hand over to. */
-const faults = plansWithTrueClocks.map((plan) => plan.filter(([, fault]) => fault.do !== "ask"));
+const faults = plansWithTrueClocks.map((plan) => plan.filter(([, fault]) => fault.do !== "admin"));
 
 describe("random schedules", () => {
   it("leave histories linearizable and the chain's invariants whole, and the copies agree in the end", () => {
@@ -28,7 +28,7 @@ describe("random schedules", () => {
   });
 
   it("reads anywhere are not linearizable, without any fault", () => {
-    const anywhere = { ...workload, clients: 6, reads: "random", think: "exponential(10ms)", keys: 1 };
+    const anywhere = { ...workload, clients: 6, reads: "random", thinkTime: "exponential(10ms)", keys: 1 };
     for (const luck of [1, 2, 3]) {
       const cluster = runStore("chain", { ...quiet, workload: anywhere, options: { reads: "any" } }, luck);
       expect(checkHistory(cluster).verdict).toBe("invalid");

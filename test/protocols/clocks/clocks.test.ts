@@ -10,7 +10,7 @@ const seeds = ["1", "2", "3", "4", "5"];
 function runOf(clock: string, { clocks = "{}", faults = "[]", seed = "1", loss = 0 } = {}): Run {
   const text = `lightcone: 1
 title: T
-cluster: { nodes: 4, program: clocks, options: { clock: ${clock}, wait: exponential(20ms) }, clocks: ${clocks} }
+cluster: { nodes: 4, program: clocks, options: { clock: ${clock}, interval: exponential(20ms) }, clocks: ${clocks} }
 network: { latency: "lognormal(5ms, 0.5)", loss: ${loss}, duplicate: ${loss} }
 faults: ${faults}
 run: { until: 5s }

@@ -55,7 +55,7 @@ describe("known-bad variants", () => {
     (replication) => {
       const add = (client: string): object => ({ at: "100ms", client, add: ["x", 1] });
       const cluster = runStore("multi-leader", {
-        options: { data: "g-counter", bug: "merge-by-sum", replication },
+        options: { crdt: "g-counter", bug: "merge-by-sum", replication },
         workload: {
           kind: "counter",
           clients: 2,

@@ -108,9 +108,9 @@ describe("operations", () => {
       { at: "200ms", client: "c2", remove: ["x", 1] },
     ];
     const setup = {
-      options: { data: "or-set", interval: "2s" },
+      options: { crdt: "or-set", gossipInterval: "2s" },
       workload: { kind: "set", clients: 2, overrides: at, script },
-      faults: [[0, { do: "slow", from: ["n1"], to: ["n3"], factor: 1, addUs: 500 * MS }]],
+      faults: [[0, { do: "slow-link", from: ["n1"], to: ["n3"], factor: 1, addUs: 500 * MS }]],
     } as const;
     const cluster = Cluster.create(storeSpec("multi-leader", setup), "1", "off");
     cluster.run(400 * MS);
@@ -123,7 +123,9 @@ describe("operations", () => {
 
   it("come again by anti-entropy when all copies were lost", () => {
     const script = [{ at: "100ms", client: "c1", write: ["x", 1] }];
-    const faults = [[50 * MS, { do: "lossy", from: ["n1"], to: ["all"], probability: 1, forUs: 200 * MS }]];
+    const faults = [
+      [50 * MS, { do: "packet-loss", from: ["n1"], to: ["all"], probability: 1, forUs: 200 * MS }],
+    ];
     expect(held({}, { script, overrides: { c1: { target: "n1", timeout: "100ms" } } }, { faults })).toEqual([
       { x: 1 },
       { x: 1 },

@@ -15,7 +15,7 @@ interface Setup {
 function runOf({ options = "{}", nodes = 5, rest }: Setup, seed = "1"): Run {
   const text = `lightcone: 1
 title: T
-cluster: { nodes: ${nodes}, program: multi-paxos, options: ${options}, disk: { sync: "exponential(1ms)" } }
+cluster: { nodes: ${nodes}, program: multi-paxos, options: ${options}, disk: { fsyncLatency: "exponential(1ms)" } }
 ${rest}
 `;
   const parsed = parseScenario(text, "f.yaml");
@@ -39,7 +39,7 @@ const notes = (run: Run, kind: string): number =>
 
 const nemesis = (kinds: string): string => `
 network: { latency: "lognormal(5ms, 0.6)", loss: 0.02, duplicate: 0.02 }
-workload: { clients: 4, think: "exponential(20ms)", keys: 2, timeout: 150ms, until: 4s }
+workload: { clients: 4, thinkTime: "exponential(20ms)", keys: 2, timeout: 150ms, until: 4s }
 nemesis: { from: 200ms, until: 4s, every: "exponential(200ms)", for: 50ms..400ms, kinds: [${kinds}] }
 run: { until: 7s }`;
 const anything = nemesis("crash, pause, partition, isolate, cut, slow");
@@ -48,7 +48,7 @@ const seeds = Array.from({ length: isThorough ? 30 : 5 }, (_, index) => String(i
 
 /** Two proposers, whose second phase is slower than a first phase: each outbids the other in between. */
 const duel = `
-network: { latency: 5ms, latencyOf: { Accept: 30ms } }
+network: { latency: 5ms, latencyByMessage: { Accept: 30ms } }
 workload:
   clients: 2
   deadline: 20s
@@ -61,7 +61,7 @@ describe("Multi-Paxos (Lamport, Paxos Made Simple)", () => {
   it("is safe and linearizable under any faults, with a distinguished proposer and without (§2.2, §3)", () => {
     for (const seed of seeds) {
       expect(failedChecks(runOf({ rest: anything }, seed)), `seed ${seed}`).toEqual([]);
-      const anyone = runOf({ options: "{ proposers: anyone }", nodes: 3, rest: anything }, seed);
+      const anyone = runOf({ options: "{ proposers: any }", nodes: 3, rest: anything }, seed);
       expect(failedChecks(anyone), `anyone, seed ${seed}`).toEqual([]);
     }
   });
@@ -97,7 +97,7 @@ describe("Multi-Paxos (Lamport, Paxos Made Simple)", () => {
 
   it("needs a single phase for each command once a proposer is established (§3)", () => {
     const rest = `
-workload: { clients: 1, think: 10ms, from: 1s, mix: { write: 1 } }
+workload: { clients: 1, thinkTime: 10ms, from: 1s, mix: { write: 1 } }
 run: { until: 5s }`;
     const run = runOf({ rest });
     const prepared = valuesOf(run.cluster.notes).filter(({ kind }) => kind === "prepare");
@@ -107,10 +107,10 @@ run: { until: 5s }`;
   });
 
   it("makes no progress while two proposers outbid each other; random backoff ends it (§2.4)", () => {
-    const livelock = runOf({ options: "{ proposers: anyone, backoff: 0s }", rest: duel });
+    const livelock = runOf({ options: "{ proposers: any, backoff: 0s }", rest: duel });
     expect(livelock.result().operations.ok).toBe(0);
     expect(notes(livelock, "prepare")).toBeGreaterThan(100);
-    const ended = runOf({ options: '{ proposers: anyone, backoff: "exponential(50ms)" }', rest: duel });
+    const ended = runOf({ options: '{ proposers: any, backoff: "exponential(50ms)" }', rest: duel });
     expect(ended.result().operations.ok).toBe(2);
     // Nobody was answered, so there is nothing to judge.
     expect(failedChecks(livelock)).toEqual(["linearizable inapplicable"]);
@@ -122,7 +122,7 @@ run: { until: 5s }`;
     ["ignore-accepted", "isolate, partition, crash"],
     ["accept-anything", "pause, isolate, partition"],
   ])("with the mistake %s is found out", (bug, kinds) => {
-    const options = `{ proposers: anyone, bug: ${bug} }`;
+    const options = `{ proposers: any, bug: ${bug} }`;
     const found = seeds.flatMap((seed) =>
       failedChecks(runOf({ options, nodes: 3, rest: nemesis(kinds) }, seed)),
     );

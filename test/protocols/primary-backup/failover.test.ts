@@ -53,7 +53,7 @@ describe("failover", () => {
 
   it("by hand: nobody takes over until an operator asks", () => {
     const options = { failover: "manual" };
-    const promote: [number, Fault] = [SECOND, { do: "ask", nodes: ["n3"], request: "promote", about: [] }];
+    const promote: [number, Fault] = [SECOND, { do: "admin", nodes: ["n3"], request: "promote", target: [] }];
     const setup = { ...exact, options, workload, faults: [crashAt(401, "n1")] };
     expect(failoversOf(runStore("primary-backup", setup))).toEqual([]);
     const cluster = runStore("primary-backup", { ...setup, faults: [...setup.faults, promote] });
@@ -70,7 +70,7 @@ describe("failover", () => {
       ])("despite %s", (_, load) => {
         const promote: [number, Fault] = [
           SECOND,
-          { do: "ask", nodes: ["n2"], request: "promote", about: [] },
+          { do: "admin", nodes: ["n2"], request: "promote", target: [] },
         ];
         const cluster = runStore("primary-backup", {
           ...exact,
@@ -88,7 +88,7 @@ describe("failover", () => {
   it.each([["n2"], ["n2", "n3"]].map((nodes) => [nodes]))(
     "by hand: has a primary after the promotion of %j under load",
     (nodes) => {
-      const faults: [number, Fault][] = [[SECOND, { do: "ask", nodes, request: "promote", about: [] }]];
+      const faults: [number, Fault][] = [[SECOND, { do: "admin", nodes, request: "promote", target: [] }]];
       const load = { clients: 2, rate: "100/s", mix: { write: 1 }, until: "2s" };
       const setup = {
         nodes: 5,
@@ -113,7 +113,7 @@ describe("failover", () => {
   it("by hand: of two backups that are promoted together, the one with the later epoch takes over", () => {
     const promote: [number, Fault] = [
       SECOND,
-      { do: "ask", nodes: ["n2", "n3"], request: "promote", about: [] },
+      { do: "admin", nodes: ["n2", "n3"], request: "promote", target: [] },
     ];
     const setup = {
       ...exact,
@@ -127,7 +127,7 @@ describe("failover", () => {
   it("by hand: a promoted backup that is refused does not block the promotion of another", () => {
     const promote = (ms: number, node: string): [number, Fault] => [
       ms * MS,
-      { do: "ask", nodes: [node], request: "promote", about: [] },
+      { do: "admin", nodes: [node], request: "promote", target: [] },
     ];
     const cut: [number, Fault] = [180 * MS, { do: "cut", from: ["n1"], to: ["n3"] }];
     const faults = [cut, crashAt(230, "n1"), promote(300, "n3"), promote(1200, "n2")];
@@ -250,7 +250,7 @@ describe("fencing", () => {
 
 describe("modes that promise less", () => {
   const overrides = { c1: { target: "n1", retry: false }, c3: { reads: "n3" } };
-  const busy = { clients: 3, think: "exponential(20ms)", keys: 1, timeout: "100ms", overrides };
+  const busy = { clients: 3, thinkTime: "exponential(20ms)", keys: 1, timeout: "100ms", overrides };
   const cutOff: [number, Fault] = [500 * MS, { do: "isolate", nodes: ["leader"], forUs: 800 * MS }];
   const invalid = (options: object): number => {
     let count = 0;

@@ -9,7 +9,7 @@ cluster: { nodes: 3, program: primary-backup, options: { mode: semi-sync } }
 faults:
   - { at: 1ms, crash: n1 }
   - { at: 2ms, restart: n1 }
-  - { at: 3ms, fire: n1, timer: failover }
+  - { at: 3ms, fire-timer: n1, timer: failover }
   - { at: 4ms, deliver: [n1, n2], type: Takeover }
   - { at: 5ms, deliver: [n2, n1], type: TakeoverReply }
   - { at: 6ms, deliver: [n1, n2], type: Append }
@@ -17,7 +17,7 @@ faults:
   - { at: 8ms, deliver: [n1, n2], type: Append }
   - { at: 9ms, deliver: [n2, n1], type: AppendReply }
   - { at: 10ms, deliver: [n1, n2], type: Append }
-run: { until: 20ms, order: planned }`;
+run: { until: 20ms, scheduling: manual }`;
 
 it("does not take the refusal of an earlier epoch's entries for one of its own", () => {
   const run = createRun(openText(text), {});

@@ -14,7 +14,7 @@ import {
 } from "../store-cluster.ts";
 import { tries } from "../../thorough.ts";
 
-const workload = { clients: 3, think: "exponential(30ms)", keys: 2, until: "3.5s", timeout: "200ms" };
+const workload = { clients: 3, thinkTime: "exponential(30ms)", keys: 2, until: "3.5s", timeout: "200ms" };
 const quiet = { nodes: 5, untilUs: 6 * SECOND, workload };
 const sync = fc.constantFrom("0", "1ms..3ms", "exponential(15ms)");
 const seed = fc.nat(1_000_000);
@@ -22,7 +22,7 @@ const seed = fc.nat(1_000_000);
 const faults = plans.map((plan) => plan.map(([at, fault]): [number, Fault] => [at, promoting(fault)]));
 
 function promoting(fault: Fault): Fault {
-  return fault.do === "ask" ? { ...fault, nodes: fault.about, request: "promote", about: [] } : fault;
+  return fault.do === "admin" ? { ...fault, nodes: fault.target, request: "promote", target: [] } : fault;
 }
 
 /** The options that promise linearizability. */

@@ -26,7 +26,7 @@ function convergence(options: object): CheckResult {
 
 describe("what a node holds", () => {
   it("is compared among a key's homes only", () => {
-    expect(convergence({ antiEntropy: "100ms" })).toMatchObject({
+    expect(convergence({ antiEntropyInterval: "100ms" })).toMatchObject({
       verdict: "valid",
       why: "n1, n2, n3, n4, n5 hold the same under 20 keys",
     });

@@ -246,7 +246,7 @@ describe("a session's token", () => {
     ],
   };
   const faults: StoreSetup["faults"] = [
-    [0, { do: "slow", from: ["n1", "n2"], to: ["n3"], factor: 1, addUs: 130 * MS }],
+    [0, { do: "slow-link", from: ["n1", "n2"], to: ["n3"], factor: 1, addUs: 130 * MS }],
   ];
   const options = { r: 1, w: 1, timeout: "300ms" };
 
@@ -288,7 +288,7 @@ describe("anti-entropy with Merkle trees (§4.7)", () => {
   for (const placement of ["first", "ring"]) {
     it(`makes all homes equal, and sends keys of ranges that differ only (placement ${placement})`, () => {
       const cluster = runOf({
-        options: { placement, readRepair: false, w: 1, antiEntropy: "100ms" },
+        options: { placement, readRepair: false, w: 1, antiEntropyInterval: "100ms" },
         workload,
         faults: [[590 * MS, cut]],
         untilUs: 4 * SECOND,
@@ -306,7 +306,7 @@ describe("anti-entropy with Merkle trees (§4.7)", () => {
   }
 
   it("does nothing but compare roots when nothing differs", () => {
-    const cluster = runOf({ options: { antiEntropy: "50ms" }, workload, untilUs: 3 * SECOND });
+    const cluster = runOf({ options: { antiEntropyInterval: "50ms" }, workload, untilUs: 3 * SECOND });
     const { trace } = cluster.kernel;
     const later = Array.from({ length: trace.length }, (_, event) => event).slice(trace.firstAfter(SECOND));
     const sent = later.map((event) => trace.payload(event) as AnyMessage | undefined).filter(Boolean);
@@ -323,7 +323,7 @@ describe("anti-entropy with Merkle trees (§4.7)", () => {
 
   it("rebuilds its trees after a crash", () => {
     const cluster = runOf({
-      options: { readRepair: false, w: 1, antiEntropy: "100ms" },
+      options: { readRepair: false, w: 1, antiEntropyInterval: "100ms" },
       workload,
       faults: [[590 * MS, { do: "crash", nodes: ["n3"], forUs: 200 * MS }]],
       untilUs: 4 * SECOND,

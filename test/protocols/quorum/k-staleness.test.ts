@@ -14,8 +14,8 @@ cluster:
   nodes: 3
   program: quorum
   options: { n: 3, r: ${r}, w: 1, placement: first, readRepair: false, timeout: 2s }
-network: { latency: 100us..200us, links: [{ within: replicas, latencyOf: { Write: 500ms } }] }
-workload: { clients: 1, target: random, mix: { read: 9, write: 1 }, think: 1ms }
+network: { latency: 100us..200us, links: [{ within: replicas, latencyByMessage: { Write: 500ms } }] }
+workload: { clients: 1, target: random, mix: { read: 9, write: 1 }, thinkTime: 1ms }
 run: { until: 40s }
 checks: [quorum/*]
 `;

@@ -41,7 +41,7 @@ describe("known-bad variants", () => {
         ],
       },
       // n1's write reaches n2, and is acknowledged; its copy for n3 comes after n2's own write.
-      faults: [[0, { do: "slow", from: ["n1"], to: ["n3"], factor: 1, addUs: 100 * MS }]],
+      faults: [[0, { do: "slow-link", from: ["n1"], to: ["n3"], factor: 1, addUs: 100 * MS }]],
     };
     const bad = runStore("quorum", {
       ...setup,

@@ -89,8 +89,8 @@ describe("get and put (§4.5)", () => {
         workload,
         options: { placement: "first", r, w, timeout: "400ms" },
         faults: [
-          [0, { do: "slow", from: ["n2"], to: ["n4"], factor: 1, addUs: 20 * MS }],
-          [0, { do: "slow", from: ["n3"], to: ["n4"], factor: 1, addUs: 40 * MS }],
+          [0, { do: "slow-link", from: ["n2"], to: ["n4"], factor: 1, addUs: 20 * MS }],
+          [0, { do: "slow-link", from: ["n3"], to: ["n4"], factor: 1, addUs: 40 * MS }],
         ],
       });
       return operationsOf(cluster).map(({ invokeUs, completeUs }) => (completeUs! - invokeUs!) / MS);
@@ -122,7 +122,7 @@ describe("r + w > n", () => {
   // Nothing times out: a request that is sent again may be carried out again, after a later write.
   const workload = {
     clients: 4,
-    think: "exponential(5ms)",
+    thinkTime: "exponential(5ms)",
     mix: { read: 1, write: 1 },
     target: "random",
     timeout: "10s",
@@ -194,8 +194,8 @@ describe("r + w > n", () => {
         ],
       },
       faults: [
-        [0, { do: "slow", from: ["n4"], to: ["n2", "n3"], factor: 1, addUs: 400 * MS }],
-        [0, { do: "slow", from: ["n1"], to: ["n6"], factor: 1, addUs: 100 * MS }],
+        [0, { do: "slow-link", from: ["n4"], to: ["n2", "n3"], factor: 1, addUs: 400 * MS }],
+        [0, { do: "slow-link", from: ["n1"], to: ["n6"], factor: 1, addUs: 100 * MS }],
       ],
     });
     expect(operationsOf(cluster).map(({ output }) => output)).toEqual([1, 1, null]);
@@ -223,7 +223,7 @@ describe("r + w > n", () => {
       },
       faults: [
         [90 * MS, { do: "isolate", nodes: ["n1"], forUs: 200 * MS }],
-        [300 * MS, { do: "slow", from: ["n1"], to: ["n2"], factor: 1, addUs: 30 * MS }],
+        [300 * MS, { do: "slow-link", from: ["n1"], to: ["n2"], factor: 1, addUs: 30 * MS }],
       ],
     });
     expect(operationsOf(cluster).map(({ type, output }) => [type, output])).toEqual([

@@ -17,7 +17,7 @@ import { tries } from "../../thorough.ts";
 
 const workload = {
   clients: 3,
-  think: "exponential(30ms)",
+  thinkTime: "exponential(30ms)",
   keys: 4,
   mix: { read: 1, write: 1 },
   target: "random",
@@ -41,7 +41,7 @@ const options = fc
       ...rest,
       conflicts: siblings && rest.versions === "vector" ? "siblings" : "lww",
       hintedHandoff: rest.sloppy,
-      antiEntropy: "80ms",
+      antiEntropyInterval: "80ms",
       timeout: "60ms",
     },
   }));
@@ -80,7 +80,12 @@ describe("random schedules", () => {
   it("never lose both of two concurrent writes: what was acknowledged is there or was superseded", () => {
     fc.assert(
       fc.property(plans, seed, (faults, luck) => {
-        const siblings = { versions: "vector", conflicts: "siblings", antiEntropy: "80ms", timeout: "60ms" };
+        const siblings = {
+          versions: "vector",
+          conflicts: "siblings",
+          antiEntropyInterval: "80ms",
+          timeout: "60ms",
+        };
         const writers = { ...workload, mix: { write: 1 }, keys: 1, until: "1s" };
         const cluster = runStore("quorum", { ...base, options: siblings, workload: writers, faults }, luck);
         const [{ values } = { values: new Set<string>() }] = holdings(cluster).values();

@@ -53,7 +53,7 @@ describe("a deletion", () => {
   });
 
   it("is forgotten by each replica when its own clock says so", () => {
-    const cluster = runOf({ tombstones: "2s" }, [[0, { do: "clock-step", nodes: ["n3"], byUs: 500 * MS }]]);
+    const cluster = runOf({ tombstoneTtl: "2s" }, [[0, { do: "clock-step", nodes: ["n3"], byUs: 500 * MS }]]);
     expect(forgetting(cluster)).toEqual(["n3 2505", "n1 3005", "n2 3005"]);
     expect(holdersOf(cluster)).toEqual([]);
   });
@@ -63,20 +63,20 @@ describe("a deletion", () => {
       { at: "1.5s", write: ["x", 2] },
       { at: "2.5s", delete: "x" },
     ];
-    expect(forgetting(runOf({ tombstones: "2s" }, [], rest))).toEqual(["n1 4505", "n2 4505", "n3 4505"]);
+    expect(forgetting(runOf({ tombstoneTtl: "2s" }, [], rest))).toEqual(["n1 4505", "n2 4505", "n3 4505"]);
   });
 
   it("that came due while a replica was down is forgotten after its restart", () => {
-    expect(forgetting(runOf({ tombstones: "2s" }, down(2 * SECOND, 2 * SECOND)))).toContain("n3 4000");
-    expect(forgetting(runOf({ tombstones: "2s" }, down(1.5 * SECOND, SECOND)))).toContain("n3 3005");
+    expect(forgetting(runOf({ tombstoneTtl: "2s" }, down(2 * SECOND, 2 * SECOND)))).toContain("n3 4000");
+    expect(forgetting(runOf({ tombstoneTtl: "2s" }, down(1.5 * SECOND, SECOND)))).toContain("n3 3005");
   });
 
   it("stays forgotten through a restart", () => {
-    expect(holdersOf(runOf({ tombstones: "1s" }, down(3 * SECOND, SECOND)))).toEqual([]);
+    expect(holdersOf(runOf({ tombstoneTtl: "1s" }, down(3 * SECOND, SECOND)))).toEqual([]);
   });
 
   it("can be read by the session that made it, though nobody remembers it", () => {
-    const cluster = runOf({ tombstones: "1s" }, [], [readAt("1.5s"), readAt("4s")], "token");
+    const cluster = runOf({ tombstoneTtl: "1s" }, [], [readAt("1.5s"), readAt("4s")], "token");
     expect(readsOf(cluster)).toEqual([null, null]);
   });
 });
@@ -86,11 +86,11 @@ describe("a replica that was away", () => {
 
   it.each([
     ["read repair", {}, [readAt("4s")]],
-    ["anti-entropy", { readRepair: false, antiEntropy: "100ms" }, []],
+    ["anti-entropy", { readRepair: false, antiEntropyInterval: "100ms" }, []],
   ])("brings a forgotten row back by %s", (_way, options, rest) => {
     const everywhere = ["n1 1", "n2 1", "n3 1"];
-    expect(holdersOf(runOf({ tombstones: "2s", ...options }, away, rest))).toEqual(everywhere);
-    expect(holdersOf(runOf({ tombstones: "4s", ...options }, away, rest))).toEqual([]);
+    expect(holdersOf(runOf({ tombstoneTtl: "2s", ...options }, away, rest))).toEqual(everywhere);
+    expect(holdersOf(runOf({ tombstoneTtl: "4s", ...options }, away, rest))).toEqual([]);
     expect(holdersOf(runOf(options, away, rest))).toEqual(["n1 null", "n2 null", "n3 null"]);
   });
 
@@ -98,14 +98,14 @@ describe("a replica that was away", () => {
     const missed = down(50 * MS, 500 * MS);
     const standIn: Faults = [...missed, [300 * MS, { do: "crash", nodes: ["n4"], forUs: 4 * SECOND }]];
     const hinted = { hintedHandoff: true, readRepair: false };
-    expect(holdersOf(runOf({ tombstones: "2s", ...hinted }, standIn))).toEqual(["n3 1"]);
-    expect(holdersOf(runOf({ tombstones: "4s", ...hinted }, standIn))).toEqual([]);
+    expect(holdersOf(runOf({ tombstoneTtl: "2s", ...hinted }, standIn))).toEqual(["n3 1"]);
+    expect(holdersOf(runOf({ tombstoneTtl: "4s", ...hinted }, standIn))).toEqual([]);
   });
 });
 
 it("Merkle trees agree once a deletion is forgotten, whoever has heard of it", () => {
   const late: Faults = [[0, { do: "clock-step", nodes: ["n2"], byUs: -300 * MS }]];
-  const cluster = runOf({ tombstones: "1s", antiEntropy: "50ms" }, late);
+  const cluster = runOf({ tombstoneTtl: "1s", antiEntropyInterval: "50ms" }, late);
   const forgotten = notesOf(cluster, "forget").at(-1)!.timeUs;
   expect(notesOf(cluster, "anti-entropy").filter(({ timeUs }) => timeUs > forgotten + 100 * MS)).toEqual([]);
   for (const name of ["n1", "n2", "n3"]) {
@@ -118,9 +118,9 @@ it("Merkle trees agree once a deletion is forgotten, whoever has heard of it", (
 it("only physical timestamps say when a deletion is old", () => {
   const problemsOf = (options: object): unknown[] =>
     quorumProblems(quorumOptions.parse(options), ["n1", "n2", "n3"]).map(({ option }) => option);
-  expect(problemsOf({ tombstones: "1s" })).toEqual([]);
-  expect(problemsOf({ tombstones: "1s", versions: "lamport" })).toEqual(["tombstones"]);
-  expect(problemsOf({ tombstones: "1s", versions: "vector" })).toEqual(["tombstones"]);
+  expect(problemsOf({ tombstoneTtl: "1s" })).toEqual([]);
+  expect(problemsOf({ tombstoneTtl: "1s", versions: "lamport" })).toEqual(["tombstones"]);
+  expect(problemsOf({ tombstoneTtl: "1s", versions: "vector" })).toEqual(["tombstones"]);
 });
 
 describe("under faults that a quorum tolerates", () => {
@@ -129,9 +129,9 @@ describe("under faults that a quorum tolerates", () => {
     const run = createRun(
       open(`lightcone: 1
 title: T
-cluster: { nodes: 5, program: quorum, options: { r: 2, w: 2, antiEntropy: 200ms, timeout: 50ms${tombstones} } }
+cluster: { nodes: 5, program: quorum, options: { r: 2, w: 2, antiEntropyInterval: 200ms, timeout: 50ms${tombstones} } }
 workload: { clients: 3, rate: 60/s, keys: 10, mix: { read: 50, write: 25, delete: 25 }, target: random, retry: false, until: 9s }
-nemesis: { kinds: [crash, pause, isolate, partition, cut, slow, lossy], every: 1s, for: 1s, quiet: 2s }
+nemesis: { kinds: [crash, pause, isolate, partition, cut, slow-link, packet-loss], every: 1s, for: 1s, quietPeriod: 2s }
 run: { until: 10s }
 checks: [quorum/*]
 metrics: [resurrected-keys]
@@ -148,6 +148,6 @@ metrics: [resurrected-keys]
 
   it("no deleted value returns while deletions are remembered, and some do if they are soon forgotten", () => {
     expect(returned("")).toBe(0);
-    expect(returned(", tombstones: 100ms")).toBeGreaterThan(0);
+    expect(returned(", tombstoneTtl: 100ms")).toBeGreaterThan(0);
   });
 });

@@ -59,7 +59,7 @@ describe("elections", () => {
     const setup: Setup = {
       options: {
         electionTimeout: "150ms",
-        heartbeat: "75ms",
+        heartbeatInterval: "75ms",
         initialLeader: "n1",
         initialLog: [9, 8, 7, 6, 5],
         candidateSync: "0ms..8ms",
@@ -95,7 +95,7 @@ describe("elections", () => {
   it("go to the target of a transfer, without an election timeout", () => {
     const cluster = runOf({
       options: { initialLeader: "n1", preVote: true, checkQuorum: true },
-      faults: [[SECOND, { do: "ask", nodes: ["leader"], request: "transfer-leadership", about: ["n4"] }]],
+      faults: [[SECOND, { do: "admin", nodes: ["leader"], request: "transfer-leadership", target: ["n4"] }]],
     });
     const [elected] = notesOf(cluster, "elected");
     expect(elected).toMatchObject({ node: 3, value: 2 });
@@ -123,7 +123,7 @@ describe("crashes", () => {
       );
       const cluster = runOf(
         {
-          workload: { clients: 3, think: "10ms", keys: 3, timeout: "100ms" },
+          workload: { clients: 3, thinkTime: "10ms", keys: 3, timeout: "100ms" },
           faults: crashes,
           sync: "15ms",
           untilUs: 4 * SECOND,

@@ -5,7 +5,7 @@ import { MS, notesOf, runOf, SECOND, type Setup } from "./raft-cluster.ts";
 const etcd: Setup = {
   options: {
     electionTimeout: "1s..2s",
-    heartbeat: "100ms",
+    heartbeatInterval: "100ms",
     tick: "100ms",
     checkQuorum: true,
     initialLeader: "n1",

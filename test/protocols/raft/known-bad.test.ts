@@ -31,7 +31,7 @@ const schedules: readonly KnownBad[] = [
       faults: [
         [1 * MS, { do: "crash", nodes: far, forUs: 100 * MS }],
         [1 * MS, { do: "cut", from: ["n1"], to: ["n2"] }],
-        [1 * MS, { do: "slow", from: ["n2"], to: far, factor: 1, addUs: 50 * MS }],
+        [1 * MS, { do: "slow-link", from: ["n2"], to: far, factor: 1, addUs: 50 * MS }],
         [314 * MS, { do: "crash", nodes: ["n3", "n4"], forUs: 36 * MS }],
       ],
     },
@@ -157,7 +157,7 @@ const schedules: readonly KnownBad[] = [
       },
       faults: [
         [90 * MS, { do: "cut", from: ["n1"], to: ["n3"] }],
-        [120 * MS, { do: "slow", from: ["n1"], to: ["n2"], factor: 1, addUs: 40 * MS, forUs: 5 * MS }],
+        [120 * MS, { do: "slow-link", from: ["n1"], to: ["n2"], factor: 1, addUs: 40 * MS, forUs: 5 * MS }],
         [162 * MS, { do: "crash", nodes: ["n1"], forUs: 1_000 * MS }],
       ],
     },

@@ -3,14 +3,14 @@ import { valuesOf } from "../../../src/base/index.ts";
 import type { Fault } from "../../../src/runtime/index.ts";
 import { runOf, MS, SECOND, type Setup } from "./raft-cluster.ts";
 
-const link = { connections: { silenceUs: 15 * SECOND, resendUs: 200 * MS } };
+const link = { connections: { timeoutUs: 15 * SECOND, resendUs: 200 * MS } };
 const crash: Fault = { do: "crash", nodes: ["n1"] };
 const pause: Fault = { do: "pause", nodes: ["n1"] };
 
 /** Time from a fault to the election of another leader, ms; n1 leads before. */
 function failoverMs(fault: Fault, options: Setup["options"], network: Setup["link"] = link): number {
   const cluster = runOf({
-    options: { electionTimeout: "1s..2s", heartbeat: "100ms", initialLeader: "n1", ...options },
+    options: { electionTimeout: "1s..2s", heartbeatInterval: "100ms", initialLeader: "n1", ...options },
     faults: [[550 * MS, fault]],
     link: network,
     untilUs: 5 * SECOND,

@@ -7,7 +7,12 @@ import { isThorough } from "../../thorough.ts";
  * transfer up and leads on; then n2 is elected although voters hear n1, and n1 learns of it 110 ms late.
  */
 const setup: Setup = {
-  options: { initialLeader: "n1", reads: "lease", electionTimeout: "150ms..300ms", heartbeat: "50ms" },
+  options: {
+    initialLeader: "n1",
+    reads: "lease",
+    electionTimeout: "150ms..300ms",
+    heartbeatInterval: "50ms",
+  },
   latency: "2ms",
   untilUs: 2_200 * MS,
   workload: {
@@ -23,11 +28,18 @@ const setup: Setup = {
     },
   },
   faults: [
-    [1 * SECOND, { do: "slow", from: ["n1"], to: ["n2"], factor: 1, addUs: 600 * MS, forUs: 30 * MS }],
-    [1 * SECOND, { do: "ask", nodes: ["n1"], request: "transfer-leadership", about: ["n2"] }],
+    [1 * SECOND, { do: "slow-link", from: ["n1"], to: ["n2"], factor: 1, addUs: 600 * MS, forUs: 30 * MS }],
+    [1 * SECOND, { do: "admin", nodes: ["n1"], request: "transfer-leadership", target: ["n2"] }],
     [
       1_560 * MS,
-      { do: "slow", from: ["n2", "n3", "n4", "n5"], to: ["n1"], factor: 1, addUs: 110 * MS, forUs: SECOND },
+      {
+        do: "slow-link",
+        from: ["n2", "n3", "n4", "n5"],
+        to: ["n1"],
+        factor: 1,
+        addUs: 110 * MS,
+        forUs: SECOND,
+      },
     ],
   ],
 };

@@ -25,9 +25,9 @@ const oneWay = fc
   .map(([from, to, more]): Fault => ({ do: "cut", from, to, ...more }));
 const slow = fc
   .tuple(nodes, span)
-  .map(([from, more]): Fault => ({ do: "slow", from, to: all, factor: 8, addUs: 20 * MS, ...more }));
+  .map(([from, more]): Fault => ({ do: "slow-link", from, to: all, factor: 8, addUs: 20 * MS, ...more }));
 const chance = fc
-  .tuple(fc.constantFrom("lossy" as const, "duplicate" as const, "reorder" as const), probability, span)
+  .tuple(fc.constantFrom("packet-loss" as const, "duplicate" as const, "reorder" as const), probability, span)
   .map(([kind, p, more]): Fault => ({ do: kind, from: all, to: all, probability: p, ...more }));
 const stall = fc
   .tuple(nodes, span)
@@ -35,11 +35,11 @@ const stall = fc
 const gray = fc
   .tuple(nodes, span)
   .map(([who, more]): Fault => ({ do: "slow-node", nodes: who, costUs: 3 * MS, factor: 1, ...more }));
-const transfer = nodes.map((about): Fault => ({
-  do: "ask",
+const transfer = nodes.map((target): Fault => ({
+  do: "admin",
   nodes: ["leader"],
   request: "transfer-leadership",
-  about,
+  target,
 }));
 const drift = fc
   .tuple(nodes, fc.integer({ min: -300_000, max: 300_000 }))

@@ -5,10 +5,10 @@ import { checkHistory, MS, runOf, SECOND, type Setup } from "./raft-cluster.ts";
 /** n1 leads; its clock is slow, and at 1 s it is cut off. c1 goes on reading from it while c2 writes elsewhere. */
 function slowLeader(reads: "lease" | "read-index", ppm: number): Setup {
   return {
-    options: { initialLeader: "n1", reads, heartbeat: "10ms" },
+    options: { initialLeader: "n1", reads, heartbeatInterval: "10ms" },
     workload: {
       clients: 2,
-      think: "2ms",
+      thinkTime: "2ms",
       timeout: "50ms",
       overrides: { c1: { target: "n1" }, c2: { target: "random" } },
     },
@@ -41,7 +41,7 @@ describe("reads", () => {
     for (let seed = 1; seed <= 5; seed++) {
       const setup: Setup = {
         options: { reads: "local" },
-        workload: { clients: 3, think: "5ms", target: "random" },
+        workload: { clients: 3, thinkTime: "5ms", target: "random" },
         untilUs: 2 * SECOND,
       };
       const cluster = runOf(setup, seed);

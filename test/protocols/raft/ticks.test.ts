@@ -4,7 +4,12 @@ import { appendEntries, LoneNode, read, requestVote } from "./lone-node.ts";
 
 const MS = 1_000;
 const none = [0, 0] as const;
-const etcd = { electionTimeout: "1s..2s", heartbeat: "100ms", tick: "100ms", checkQuorum: true } as const;
+const etcd = {
+  electionTimeout: "1s..2s",
+  heartbeatInterval: "100ms",
+  tick: "100ms",
+  checkQuorum: true,
+} as const;
 
 /** Its ticks are at 50 ms, 150 ms, 250 ms … */
 function node(options: ConstructorParameters<typeof LoneNode>[0] = {}): LoneNode {
@@ -39,7 +44,10 @@ describe("with the option tick, as etcd's Raft counts", () => {
     const leader = node();
     leader.localUs = 1_420 * MS;
     leader.lead();
-    expect(Object.fromEntries(leader.timers)).toEqual({ heartbeat: 30 * MS, "check-quorum": 930 * MS });
+    expect(Object.fromEntries(leader.timers)).toEqual({
+      heartbeatInterval: 30 * MS,
+      "check-quorum": 930 * MS,
+    });
     leader.localUs = 1_450 * MS;
     leader.fire("heartbeat").ask("transfer-leadership", 1);
     expect(leader.timers.get("heartbeat")).toBe(100 * MS);
@@ -81,7 +89,7 @@ describe("a tick", () => {
   it("divides the heartbeat and both timeouts", () => {
     expect(problems({})).toEqual([]);
     expect(problems({ tick: "50ms" })).toEqual([]);
-    expect(problems({ heartbeat: "150ms" })).toEqual([
+    expect(problems({ heartbeatInterval: "150ms" })).toEqual([
       {
         option: "tick",
         problem: "the heartbeat of 150ms is not a whole number of ticks",

@@ -12,7 +12,7 @@ lightcone: 1
 title: Sentinel
 services:
   store: { program: redis, ${store} }
-  sentinel: { program: sentinel, options: { watches: store, downAfter: 1s${sentinel} } }
+  sentinel: { program: sentinel, options: { monitor: store, downAfter: 1s${sentinel} } }
 clients: { people: { calls: store, rate: 20/s, ${clients} } }
 network: { latency: "uniform(0.1ms, 0.3ms)", connections: {} }
 faults: ${faults}
@@ -71,7 +71,7 @@ describe("Sentinels", () => {
   });
 
   it("name the new primary to clients that ask them; until then these go on asking the old one", () => {
-    const run = runOf("[{ at: 5s, pause: store1, for: 4s }]", { clients: "directory: sentinel" });
+    const run = runOf("[{ at: 5s, pause: store1, for: 4s }]", { clients: "discovery: sentinel" });
     const { cluster } = run;
     const asked = (fromUs: number, toUs: number): ReadonlySet<string> =>
       new Set(

@@ -26,8 +26,8 @@ const view = (options = ""): string => `view: { nodes: 1, program: single-node, 
 
 describe("a store that hands its changes on", () => {
   it("tells another system of each, in order, at once or at intervals", () => {
-    expect(carriedOut(runOf(`${db("publishes: view")}\n${view()}`, writes(5)), "view")).toBe("12345");
-    const later = `${db("publishes: { to: view, every: 2s }")}\n${view()}`;
+    expect(carriedOut(runOf(`${db("cdc: view")}\n${view()}`, writes(5)), "view")).toBe("12345");
+    const later = `${db("cdc: { to: view, pollInterval: 2s }")}\n${view()}`;
     expect(carriedOut(runOf(later, writes(5), "", "1900ms"), "view")).toBe("");
     expect(carriedOut(runOf(later, writes(5)), "view")).toBe("12345");
   });
@@ -35,7 +35,7 @@ describe("a store that hands its changes on", () => {
   it("loses none when either of the two dies, and may repeat one", () => {
     for (const node of ["db", "view"]) {
       const run = runOf(
-        `${db("publishes: view")}\n${view()}`,
+        `${db("cdc: view")}\n${view()}`,
         writes(5),
         `faults: [{ at: 1025ms, crash: ${node}, for: 1s }]`,
       );
@@ -48,7 +48,7 @@ describe("a store that hands its changes on", () => {
 describe("idempotency keys", () => {
   const client =
     "people: { calls: api, nodes: [c], timeout: 4s, deadline: 50s, script: [{ at: 1s, client: c, write: [k, 1] }] }";
-  const services = (options: string): string => `api: { work: 1ms, calls: db }\n${db(options)}`;
+  const services = (options: string): string => `api: { serviceTime: 1ms, calls: db }\n${db(options)}`;
   // The client sends its write at 1 s, 5 s and 9 s.
   const cut = "{ at: 500ms, cut: [api, c], for: 8s }";
 
@@ -76,14 +76,14 @@ it("a restart takes as long as the log is to carry out, from the newest snapshot
     return answersOf(db(options), `${writes(50)}\n${read}`, crash).at(-1)![1];
   };
   expect(answeredAt("")).toBeLessThan(10_100);
-  expect(answeredAt("replay: 100ms")).toBeGreaterThanOrEqual(15_000);
-  expect(answeredAt("replay: 100ms, snapshots: 45")).toBeLessThan(10_900);
-  const paused = answeredAt("replay: 100ms", ", { at: 11s, pause: db, for: 2s }");
-  expect(paused).toBe(answeredAt("replay: 100ms") + 2_000);
+  expect(answeredAt("replayTime: 100ms")).toBeGreaterThanOrEqual(15_000);
+  expect(answeredAt("replayTime: 100ms, snapshotEvery: 45")).toBeLessThan(10_900);
+  const paused = answeredAt("replayTime: 100ms", ", { at: 11s, pause: db, for: 2s }");
+  expect(paused).toBe(answeredAt("replayTime: 100ms") + 2_000);
 });
 
 it("snapshots that no restart needs are refused", () => {
-  expect(problemsOf("s: { program: single-node, nodes: 1, options: { snapshots: 9 } }")[0]).toContain(
+  expect(problemsOf("s: { program: single-node, nodes: 1, options: { snapshotEvery: 9 } }")[0]).toContain(
     "no effect without `replay`",
   );
 });

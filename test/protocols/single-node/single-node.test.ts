@@ -55,7 +55,7 @@ describe("single node", () => {
   });
 
   it("is linearizable under any faults, and answers again when they are over", () => {
-    const workload = { clients: 3, think: "exponential(30ms)", keys: 2, until: "3.5s", timeout: "200ms" };
+    const workload = { clients: 3, thinkTime: "exponential(30ms)", keys: 2, until: "3.5s", timeout: "200ms" };
     fc.assert(
       fc.property(plansWithTrueClocks, fc.nat(1_000_000), (faults, seed) => {
         const cluster = runStore("single-node", { nodes: 3, workload, faults, untilUs: 5 * SECOND }, seed);

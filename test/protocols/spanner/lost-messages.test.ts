@@ -51,11 +51,16 @@ describe("two-phase commit over a bad network", () => {
     const script = scriptOf([[100, "c1", ["append", "x", 1], ["append", "y", 1]]]);
     for (let crashMs = 120; crashMs < 220; crashMs += 4) {
       const run = runOf({
-        options: { inquiry: "3ms" },
+        options: { retransmitInterval: "3ms" },
         workload: { script },
         faults: [{ at: `${crashMs}ms`, crash: "n2", for: "100ms" }],
         more: {
-          cluster: { nodes: 3, program: "spanner", options: { inquiry: "3ms" }, disk: { sync: "20ms" } },
+          cluster: {
+            nodes: 3,
+            program: "spanner",
+            options: { retransmitInterval: "3ms" },
+            disk: { sync: "20ms" },
+          },
           run: { until: "2s" },
         },
       });

@@ -73,7 +73,7 @@ describe("under any faults", () => {
 });
 
 describe("strict serializability, and with it the order of a client's own transactions, is broken", () => {
-  const clients = { clients: 6, think: "exponential(3ms)", keys: 3, length: [1, 3], target: "random" };
+  const clients = { clients: 6, thinkTime: "exponential(3ms)", keys: 3, length: [1, 3], target: "random" };
   const far = { n1: { offset: "10ms" }, n2: { offset: "-10ms" } };
 
   it.each([

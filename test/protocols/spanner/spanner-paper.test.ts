@@ -14,12 +14,12 @@ function writeTook(setup: Setup): number {
 
 describe("§4.1.2 commit wait", () => {
   it("lasts at least twice the uncertainty from the commit's request to its answer", () => {
-    expect(writeTook({ options: { uncertainty: "20ms" } })).toBeGreaterThanOrEqual(40);
-    expect(writeTook({ options: { uncertainty: "1ms" } })).toBeLessThan(10);
+    expect(writeTook({ options: { clockUncertainty: "20ms" } })).toBeGreaterThanOrEqual(40);
+    expect(writeTook({ options: { clockUncertainty: "1ms" } })).toBeLessThan(10);
   });
 
   it("is what the answer waits for: without it only messages and disks take time", () => {
-    expect(writeTook({ options: { uncertainty: "20ms", commitWait: false } })).toBeLessThan(10);
+    expect(writeTook({ options: { clockUncertainty: "20ms", commitWait: false } })).toBeLessThan(10);
   });
 
   // n1's clock is ahead and n2's behind by all that the uncertainty allows; c2 reads once c1 was answered.
@@ -70,7 +70,7 @@ describe("§4.1.3 reads at a timestamp", () => {
         [100, "c1", ["append", "x", 1]],
         [100, "c2", ["r", "x"]],
       ],
-      { options: { uncertainty: "50ms" } },
+      { options: { clockUncertainty: "50ms" } },
     );
     expect([first, second]).toEqual([[], [null]]);
   });
@@ -146,7 +146,7 @@ describe("two-phase commit over crashes", () => {
         ],
         {
           clocks: { n1: { offset: "50ms" }, n2: { offset: "-50ms" } },
-          options: { uncertainty: "50ms" },
+          options: { clockUncertainty: "50ms" },
           faults: [{ at: `${at}ms`, crash: "n1", for: "5ms" }],
           workload: { timeout: "20ms", deadline: "120ms" },
         },

@@ -37,7 +37,7 @@ describe("a crash", () => {
     ];
     const workload = { script: scriptOf(transactions), timeout: "1s" };
     const duplicate = { at: 0, duplicate: { from: "c2", to: "n1" }, probability: 1 };
-    const late = { network: { latency: "1ms", reorderBy: "300ms", reorder: 0.5 } };
+    const late = { network: { latency: "1ms", reorderDelay: "300ms", reorder: 0.5 } };
     let aborted = 0;
     for (let seed = 1; seed <= 20; seed++) {
       const run = runOf({ workload, more: { ...late, faults: [...crash.faults, duplicate] } }, String(seed));

@@ -72,7 +72,13 @@ describe("a stronger level than the chosen one", () => {
     ["snapshot-isolation", "serializable"],
     ["snapshot-isolation", "repeatable-read"],
   ])("is broken somewhere: %s does not give %s", (isolation, stronger) => {
-    const clients = { style: "list-append", clients: 5, think: "exponential(3ms)", keys: 3, length: [2, 4] };
+    const clients = {
+      style: "list-append",
+      clients: 5,
+      thinkTime: "exponential(3ms)",
+      keys: 3,
+      length: [2, 4],
+    };
     const options = { isolation, step: "exponential(2ms)" };
     const run = runOf({ options, workload: clients, more: { checks: [stronger] } });
     expect(verdictOf(run, stronger)).toBe("invalid");

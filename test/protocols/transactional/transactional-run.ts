@@ -17,7 +17,7 @@ export function runOf({ options = {}, workload = {}, more = {} }: Setup, seed = 
     cluster: {
       nodes: 2,
       program: "transactional",
-      options: { step: "10ms", ...options },
+      options: { operationTime: "10ms", ...options },
       disk: { sync: "1ms" },
     },
     network: { latency: "1ms" },

@@ -29,9 +29,9 @@ it("does not postpone the decision when a restarted resource manager repeats its
   const { claims } = resultOf(
     open(`lightcone: 1
 title: T
-cluster: { program: two-phase, nodes: 3, options: { decide: 500ms } }
+cluster: { program: two-phase-commit, nodes: 3, options: { decisionTime: 500ms } }
 faults: [{ at: 300ms, crash: n2, for: 50ms }]
-claims: [{ say: It decides, expect: count(decision) == 1 }]
+claims: [{ description: It decides, expect: count(decision) == 1 }]
 run: { until: 600ms }`),
   );
   expect(claims[0]!.verdict).toBe("valid");

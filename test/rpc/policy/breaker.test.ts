@@ -25,22 +25,22 @@ function ofCockatiel(breaker: () => cockatiel.IBreaker): Library["create"] {
 const { ConsecutiveBreaker, CountBreaker, SamplingBreaker } = cockatiel;
 const libraries: Readonly<Record<string, Library>> = {
   opossum: {
-    policy: { like: "opossum@9" },
+    policy: { preset: "opossum@9" },
     create() {
       const breaker = new Opossum((work) => work(), { timeout: false });
       return { call: (work) => breaker.fire(work), end: () => breaker.shutdown() };
     },
   },
   "cockatiel's ConsecutiveBreaker": {
-    policy: { like: "cockatiel-consecutive@3" },
+    policy: { preset: "cockatiel-consecutive@3" },
     create: ofCockatiel(() => new ConsecutiveBreaker(5)),
   },
   "cockatiel's CountBreaker": {
-    policy: { like: "cockatiel-count@3", breaker: { of: 10, atLeast: 10 } },
+    policy: { preset: "cockatiel-count@3", circuitBreaker: { window: 10, minCalls: 10 } },
     create: ofCockatiel(() => new CountBreaker({ threshold: 0.5, size: 10 })),
   },
   "cockatiel's SamplingBreaker": {
-    policy: { like: "cockatiel-sampling@3", breaker: { atLeast: 10 } },
+    policy: { preset: "cockatiel-sampling@3", circuitBreaker: { minCalls: 10 } },
     create: ofCockatiel(() => new SamplingBreaker({ threshold: 0.5, duration: 10_000, minimumRps: 1 })),
   },
 };
@@ -56,7 +56,7 @@ interface Running {
 /** Runs one scenario at both, call by call; gives the number of the first call that only one of them let through. */
 async function firstDifference({ policy, create }: Library, seed: string, overlap: boolean): Promise<number> {
   const drawn = new Drawn(seed);
-  const { breaker: knobs } = callPolicy.parse(policy);
+  const { circuitBreaker: knobs } = callPolicy.parse(policy);
   const model = createBreaker(knobs!, nowUs());
   const library = create();
   const running: Running[] = [];

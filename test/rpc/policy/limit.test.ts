@@ -24,19 +24,19 @@ function ofFlexible(blockDuration: number): Library["create"] {
 
 const libraries: Readonly<Record<string, Library>> = {
   "rate-limiter-flexible": {
-    policy: { like: "rate-limiter-flexible@11", limit: { rate: "10/s" } },
+    policy: { preset: "rate-limiter-flexible@11", rateLimit: { rate: "10/s" } },
     create: ofFlexible(0),
   },
   "rate-limiter-flexible that blocks": {
-    policy: { like: "rate-limiter-flexible", limit: { rate: "10/s", block: "3s" } },
+    policy: { preset: "rate-limiter-flexible", rateLimit: { rate: "10/s", blockDuration: "3s" } },
     create: ofFlexible(3),
   },
   "rate-limiter-flexible that blocks for less than its window": {
-    policy: { like: "rate-limiter-flexible", limit: { rate: "10/s", block: "250ms" } },
+    policy: { preset: "rate-limiter-flexible", rateLimit: { rate: "10/s", blockDuration: "250ms" } },
     create: ofFlexible(0.25),
   },
   "limiter's TokenBucket": {
-    policy: { limit: "8/s" },
+    policy: { rateLimit: "8/s" },
     // Its tokens are fractions: of 1024 ms they are exact, and of a second a token may come a moment late.
     perUs: 1_024_000,
     create: () => {
@@ -51,8 +51,8 @@ describe("a limit lets the same requests through as", () => {
   useLibraryClock();
 
   it.each(Object.entries(libraries))("%s", async (name, { policy, perUs, create }) => {
-    const { limit } = callPolicy.parse(policy);
-    const knobs = { ...limit!, perUs: perUs ?? limit!.perUs };
+    const { rateLimit } = callPolicy.parse(policy);
+    const knobs = { ...rateLimit!, perUs: perUs ?? rateLimit!.perUs };
     const differences: [run: number, request: number][] = [];
     for (let run = 0; run < 4; run++) {
       const drawn = new Drawn(`${name} ${run}`);
@@ -77,8 +77,8 @@ describe("a limit lets the same requests through as", () => {
 });
 
 describe.each(LIMIT_RULES)("under overload, by: %s", (by) => {
-  const admitted = (limit: { rate: string; block?: string }): number => {
-    const policy = callPolicy.parse({ limit: { ...limit, by } }).limit!;
+  const admitted = (limit: { rate: string; blockDuration?: string }): number => {
+    const policy = callPolicy.parse({ rateLimit: { ...limit, algorithm: by } }).rateLimit!;
     const model = createLimit(policy, 0);
     const timesUs = Array.from({ length: 20_000 }, (_, index) => index * 10_000);
     return timesUs.filter((us) => passLimit(model, policy, us) && us >= 100e6).length;
@@ -92,9 +92,9 @@ describe.each(LIMIT_RULES)("under overload, by: %s", (by) => {
     ["1/500ms", 200],
   ])("%s admits %i requests in 100 s", (rate, expected) => expect(admitted({ rate })).toBe(expected));
 
-  if (by === "window") return;
+  if (by === "fixed-window") return;
   it("a short block does not raise the rate", () => {
-    expect(admitted({ rate: "10/10s", block: "10ms" })).toBe(100);
+    expect(admitted({ rate: "10/10s", blockDuration: "10ms" })).toBe(100);
   });
 });
 
@@ -104,7 +104,7 @@ it.each(["Infinity/s", "1/0s", "1/1.5us", "1/e3s", "1/"])("%s is not a rate", (l
 
 describe("a log", () => {
   it("lets no span of its length have more", () => {
-    const { limit: knobs } = callPolicy.parse({ limit: { rate: "3/s", by: "log" } });
+    const { rateLimit: knobs } = callPolicy.parse({ rateLimit: { rate: "3/s", algorithm: "sliding-log" } });
     const model = createLimit(knobs!, 0);
     const passed = [0, 0.5, 0.9, 0.95, 1, 1.4, 1.5, 1.9].filter((s) => passLimit(model, knobs!, s * 1e6));
     expect(passed).toEqual([0, 0.5, 0.9, 1, 1.5, 1.9]);
@@ -113,7 +113,7 @@ describe("a log", () => {
 
 describe("a bucket", () => {
   it("lets pass at most its size and what is filled up, in any span", () => {
-    const { limit: knobs } = callPolicy.parse({ limit: { rate: "10/s", burst: 4 } });
+    const { rateLimit: knobs } = callPolicy.parse({ rateLimit: { rate: "10/s", burst: 4 } });
     const drawn = new Drawn("bucket");
     const model = createLimit(knobs!, 0);
     const passed: number[] = [];
@@ -128,7 +128,9 @@ describe("a bucket", () => {
 
 describe("a sliding window", () => {
   it("counts the last window for as much of it as still lies within one length", () => {
-    const { limit: knobs } = callPolicy.parse({ limit: { rate: "10/s", by: "sliding" } });
+    const { rateLimit: knobs } = callPolicy.parse({
+      rateLimit: { rate: "10/s", algorithm: "sliding-window" },
+    });
     const drawn = new Drawn("sliding");
     const model = createLimit(knobs!, 0);
     const passed: number[] = [];
@@ -146,14 +148,14 @@ describe("a sliding window", () => {
 describe("the time after which to ask again", () => {
   const knobs = LIMIT_RULES.flatMap((by) =>
     ["1/s", "7/s", "100/min"].flatMap((rate) =>
-      ["0", "50ms"].map((block) => callPolicy.parse({ limit: { rate, by, block } }).limit!),
+      ["0", "50ms"].map((block) => callPolicy.parse({ rateLimit: { rate, by, block } }).rateLimit!),
     ),
   );
 
-  it.each([...knobs, callPolicy.parse({ limit: { rate: "3/s", block: "5s" } }).limit!])(
+  it.each([...knobs, callPolicy.parse({ rateLimit: { rate: "3/s", blockDuration: "5s" } }).rateLimit!])(
     "is exact: $by, $calls in $perUs µs, blocks for $blockUs µs",
     (policy) => {
-      const drawn = new Drawn(`${policy.by} ${policy.calls}`);
+      const drawn = new Drawn(`${policy.algorithm} ${policy.calls}`);
       for (let run = 0, timeUs = 0; run < 60; run++) {
         const limit = createLimit(policy, timeUs);
         for (let asked = 0; asked < 40; asked++) {

@@ -7,10 +7,10 @@ describe("presets", () => {
   it.each(Object.entries(PRESETS))(
     "%s is a policy, by its name and by each version",
     (name, { versions }) => {
-      const own = name === "rate-limiter-flexible" ? { limit: "1/s" } : {};
+      const own = name === "rate-limiter-flexible" ? { rateLimit: "1/s" } : {};
       const plain = callPolicy.parse({ like: name, ...own });
       for (const version of versions)
-        expect(callPolicy.parse({ like: `${name}@${version}`, ...own })).toEqual(plain);
+        expect(callPolicy.parse({ preset: `${name}@${version}`, ...own })).toEqual(plain);
     },
   );
 
@@ -24,13 +24,13 @@ describe("presets", () => {
   });
 
   it("are joined, and overridden knob by knob", () => {
-    const { retry, breaker, timeoutUs } = callPolicy.parse({
-      like: ["aws-sdk", "opossum"],
-      retry: { attempts: 5 },
+    const { retry, circuitBreaker, timeoutUs } = callPolicy.parse({
+      preset: ["aws-sdk", "opossum"],
+      retry: { maxAttempts: 5 },
       timeout: "1s",
     });
     expect(retry).toMatchObject({ attempts: 5, waitUs: 50_000, throttledWaitUs: 1_000_000 });
-    expect(breaker).toMatchObject({ opens: 0.5, countsRefused: true });
+    expect(circuitBreaker).toMatchObject({ opens: 0.5, countsRefused: true });
     expect(timeoutUs).toBe(1_000_000);
   });
 });

@@ -44,31 +44,31 @@ function ofCockatiel(generator: typeof fullJitterGenerator): Library["run"] {
 }
 
 const libraries: Readonly<Record<string, Library>> = {
-  "the AWS SDK": { policy: { like: "aws-sdk" }, run: ofSmithy("TRANSIENT") },
+  "the AWS SDK": { policy: { preset: "aws-sdk" }, run: ofSmithy("TRANSIENT") },
   "the AWS SDK when it is throttled": {
-    policy: { like: "aws-sdk" },
+    policy: { preset: "aws-sdk" },
     wasThrottled: true,
     run: ofSmithy("THROTTLING"),
   },
-  "the DynamoDB client": { policy: { like: "dynamodb" }, run: ofSmithy("TRANSIENT", 25) },
+  "the DynamoDB client": { policy: { preset: "dynamodb" }, run: ofSmithy("TRANSIENT", 25) },
   "exponential-backoff": {
-    policy: { like: "exponential-backoff" },
+    policy: { preset: "exponential-backoff" },
     run: (asked) => backOff(() => (asked(), fail())),
   },
   "exponential-backoff with full jitter": {
-    policy: { like: "exponential-backoff", retry: { jitter: "0%..100%" } },
+    policy: { preset: "exponential-backoff", retry: { jitter: "0%..100%" } },
     run: (asked) => backOff(() => (asked(), fail()), { jitter: "full" }),
   },
   "cockatiel without jitter": {
-    policy: { like: "cockatiel-retry", retry: { jitter: "100%" } },
+    policy: { preset: "cockatiel-retry", retry: { jitter: "100%" } },
     run: ofCockatiel(noJitterGenerator),
   },
   "cockatiel with full jitter": {
-    policy: { like: "cockatiel-retry" },
+    policy: { preset: "cockatiel-retry" },
     run: ofCockatiel(fullJitterGenerator),
   },
   "cockatiel with half jitter": {
-    policy: { like: "cockatiel-retry", retry: { jitter: "50%..100%" } },
+    policy: { preset: "cockatiel-retry", retry: { jitter: "50%..100%" } },
     run: ofCockatiel(halfJitterGenerator),
   },
 };
@@ -101,12 +101,12 @@ describe("retries", () => {
   );
 
   it("are paid for as in the AWS SDK", async () => {
-    const { budget: knobs } = callPolicy.parse({ like: "aws-sdk" });
+    const { retryBudget: knobs } = callPolicy.parse({ preset: "aws-sdk" });
     let refused = 0;
     for (let seed = 0; seed < 5; seed++) {
       const drawn = new Drawn(`budget ${seed}`);
       const strategy = new StandardRetryStrategy(3);
-      const budget = { tokens: knobs!.tokens };
+      const budget = { tokens: knobs!.maxTokens };
       let failing = 0.5;
       for (let call = 0; call < 200; call++) {
         if (drawn.next() < 0.05) failing = drawn.next();

@@ -36,7 +36,7 @@ describe("writes that a service need not forward", () => {
 services: { s: { calls: ${calls} }, db: { program: ${program}, nodes: 1 }${calls.includes("copy") ? ", copy: { program: single-node, nodes: 1 }" : ""} }
 clients: { p: { calls: s, rate: 50/s, until: 400ms, keys: 20, mix: { read: 1, write: 1 } }, ${clients} }`;
 
-  it.each(["{ to: db, only: reads }", "{ to: db, share: 30% }"])("are not judged with %s", (calls) => {
+  it.each(["{ to: db, only: reads }", "{ to: db, probability: 30% }"])("are not judged with %s", (calls) => {
     const { metrics, checks } = run(behind(calls), LOSSES, "at-least-once");
     expect(metrics).toEqual(all(null));
     expect(checks.map(({ verdict }) => verdict)).toEqual(["unknown"]);
@@ -53,7 +53,7 @@ clients: { p: { calls: s, rate: 50/s, until: 400ms, keys: 20, mix: { read: 1, wr
 
   it("do not hide or inflate the losses of other clients", () => {
     const direct = "q: { calls: db, script: [{ at: 500ms, client: q1, write: [x, 1] }] }";
-    const scenario = behind("{ to: db, share: 30% }", direct, "redis");
+    const scenario = behind("{ to: db, probability: 30% }", direct, "redis");
     const lost = (faults: string) =>
       run(`${scenario}\nfaults: ${faults}`, ["updates-undelivered"]).metrics["updates-undelivered"];
     expect(lost("[]")).toBe(0);

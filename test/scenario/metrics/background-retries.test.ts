@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { open, resultOf } from "../open.ts";
 
-const OUTBOX = "{ program: single-node, nodes: 1, options: { publishes: s } }";
-const WRITE_BEHIND = "{ program: cache, calls: s, writes: behind, delay: 1s }";
+const OUTBOX = "{ program: single-node, nodes: 1, options: { cdc: s } }";
+const WRITE_BEHIND = "{ program: cache, calls: s, writePolicy: write-behind, flushInterval: 1s }";
 
 it.each([
   ["an outbox", OUTBOX, 1],
@@ -14,8 +14,8 @@ it.each([
   const { metrics } = resultOf(
     open(`lightcone: 1
 title: T
-services: { d: ${system}, s: { work: 10ms, slots: 100 } }
-clients: { c: { calls: d, rate: 0.1/s, arrivals: constant, operations: ${writes}, keys: 1, mix: { write: 1 } } }
+services: { d: ${system}, s: { serviceTime: 10ms, concurrency: 100 } }
+clients: { c: { calls: d, rate: 0.1/s, arrivals: constant, maxOperations: ${writes}, keys: 1, mix: { write: 1 } } }
 faults: [{ at: 0s, pause: s1, for: 30s }]
 run: { until: 40s }
 metrics: [requests of s, requests-retried of s]`),

@@ -15,7 +15,7 @@ title: T
 cluster: { nodes: 3, program: primary-backup, options: { mode: async, fencing: false } }
 network: { latency: 5ms }
 workload: { clients: 2, rate: 100/s, mix: { write: 1 }, keys: 1000000 }
-nemesis: { kinds: [crash-leader, partition, isolate-leader], every: 1s, for: 700ms, quiet: 2s }
+nemesis: { kinds: [crash-leader, partition, isolate-leader], every: 1s, for: 700ms, quietPeriod: 2s }
 run: { until: 8s }
 metrics: [discarded-writes, lost-updates]
 `;
@@ -41,7 +41,7 @@ describe("updates that a later leader discards", () => {
 title: T
 cluster: { nodes: [a, b], program: primary-backup, options: { mode: async, failover: manual, fencing: false } }
 workload: { clients: 1, rate: 20/s, mix: { write: 1 } }
-faults: [{ at: 1s, cut: [b, a], for: 4s }, { at: 1s, ask: b, to: promote }]
+faults: [{ at: 1s, cut: [b, a], for: 4s }, { at: 1s, admin: b, command: promote }]
 run: { until: 7s }
 metrics: [discarded-writes, discarded-writes to 1s, lost-updates]
 `),
@@ -57,7 +57,7 @@ metrics: [discarded-writes, discarded-writes to 1s, lost-updates]
   it("are none where a majority acknowledges, and all where no disk kept them", () => {
     const raft = (bug: string): string => `lightcone: 1
 title: T
-cluster: { nodes: 3, program: raft, disk: { sync: 10s }, options: { initialLeader: n1, voteSync: 1ms, candidateSync: 1ms, bug: ${bug} } }
+cluster: { nodes: 3, program: raft, disk: { fsyncLatency: 10s }, options: { initialLeader: n1, voteSync: 1ms, candidateSync: 1ms, bug: ${bug} } }
 workload: { clients: 1, rate: 20/s, mix: { write: 1 }, until: 1s }
 faults: [{ at: 2s, crash: all, for: 100ms }]
 run: { until: 5s }
@@ -77,10 +77,10 @@ metrics: [discarded-writes, writes-ok]
 const QUEUE = `lightcone: 1
 title: T
 services:
-  orders: { program: queue, calls: worker, durable: false }
-  worker: { work: 5ms, calls: store }
+  orders: { program: queue, consumer: worker, durable: false }
+  worker: { serviceTime: 5ms, calls: store }
   store: { program: single-node, nodes: 1 }
-clients: { people: { calls: orders, nodes: 1, rate: 20/s, until: 2s, keys: 10, mix: { write: 1 } } }
+clients: { people: { calls: orders, count: 1, rate: 20/s, until: 2s, keys: 10, mix: { write: 1 } } }
 run: { until: 3s }
 checks: [at-least-once]
 `;
@@ -104,7 +104,7 @@ describe("a run that nobody asked for them", () => {
 title: T
 cluster: { nodes: [a, b], program: primary-backup, options: { mode: async, failover: manual, fencing: false } }
 workload: { clients: 1, rate: 20/s, mix: { write: 1 } }
-faults: [{ at: 1s, cut: [b, a], for: 2s }, { at: 1s, ask: b, to: promote }]
+faults: [{ at: 1s, cut: [b, a], for: 2s }, { at: 1s, admin: b, command: promote }]
 run: { until: 4s }
 `;
     const resultOf = (text: string): RunResult => {
@@ -124,7 +124,7 @@ const CLOCKS = `lightcone: 1
 title: T
 cluster: { nodes: 3, program: PROGRAM, clocks: { n2: { offset: 150ms }, n3: { offset: -200ms } } }
 network: { NETWORK }
-workload: { clients: 1, think: 30ms, mix: { write: 1 }, keys: 3, target: random }
+workload: { clients: 1, thinkTime: 30ms, mix: { write: 1 }, keys: 3, target: random }
 run: { until: 5s }
 metrics: [discarded-writes]
 `;
@@ -212,7 +212,7 @@ it.each([
   const run = createRun(
     open(`lightcone: 1
 title: T
-services: { s: { work: 1ms, calls: [{ to: db, ${condition} }] }, db: { program: single-node, nodes: 1 } }
+services: { s: { serviceTime: 1ms, calls: [{ to: db, ${condition} }] }, db: { program: single-node, nodes: 1 } }
 clients:
   p: { calls: s, rate: 50/s, keys: 1000, mix: { write: 1 } }
   direct: { calls: db, rate: 10/s, mix: { write: 1 } }

@@ -26,7 +26,7 @@ it("finds no split vote where each epoch has one owner", () => {
 
 it("does not count the time before a planned handover as a wait for a leader", () => {
   const names = "leaders, time-to-leader, time-to-leader from 2s";
-  const promoted = metricsOf(PRIMARY_BACKUP, "{ at: 4s, ask: b, to: promote }", names);
+  const promoted = metricsOf(PRIMARY_BACKUP, "{ at: 4s, admin: b, command: promote }", names);
   // The old primary steps down when it promises, one message before the new one leads.
   expect(promoted).toEqual([2, 1, 1]);
 });
@@ -36,13 +36,13 @@ describe.each(["raft", "multi-paxos"])("time-to-leader of %s", (program) => {
 
   it.each([
     "{ at: 1s, partition: [[n1], [n2], [n3]] }",
-    "{ at: 1s, lossy: all, probability: 100% }",
+    "{ at: 1s, packet-loss: all, probability: 100% }",
     "{ at: 1s, crash: follower }, { at: 2s, isolate: leader }",
   ])("has no value if no majority is left after %s", (faults) => {
     expect(timeOf(faults)).toBeNull();
   });
 
-  it.each(["partition: [[n1], [n2], [n3]]", "lossy: all, probability: 100%"])(
+  it.each(["partition: [[n1], [n2], [n3]]", "packet-loss: all, probability: 100%"])(
     "includes the whole of %s",
     (fault) => {
       const ms = timeOf(`{ at: 1s, ${fault}, for: 3s }`);
@@ -60,7 +60,7 @@ describe.each(["raft", "multi-paxos"])("time-to-leader of %s", (program) => {
 
 it("does not count a handover from an earlier pause that caused no election", () => {
   const faults =
-    "{ at: 1s, pause: leader, for: 20ms }, { at: 5s, ask: leader, to: transfer-leadership, about: follower }";
+    "{ at: 1s, pause: leader, for: 20ms }, { at: 5s, admin: leader, command: transfer-leadership, target: follower }";
   // The old leader steps down when it votes, one message before the new one wins.
   expect(metricsOf("program: raft, nodes: 3", faults, "time-to-leader")).toEqual([1]);
 });
@@ -68,8 +68,8 @@ it("does not count a handover from an earlier pause that caused no election", ()
 describe.each(["raft", "multi-paxos"])("an impaired leader of %s", (program) => {
   it.each([
     "slow-node: leader, add: 500ms",
-    "lossy: [leader, followers], probability: 99%",
-    "slow: [leader, followers], add: 3s",
+    "packet-loss: [leader, followers], probability: 99%",
+    "slow-link: [leader, followers], add: 3s",
   ])("is replaced within an election timeout of %s, which only bounds the wait", (fault) => {
     const { metrics, metricBounds } = resultOf(
       open(`lightcone: 1
@@ -95,7 +95,7 @@ it.each([
       open(`lightcone: 1
 title: T
 cluster: { ${PRIMARY_BACKUP}, options: { failover: manual } }
-faults: [{ at: 1s, isolate: b${end} }, { at: 1500ms, ask: b, to: promote }]
+faults: [{ at: 1s, isolate: b${end} }, { at: 1500ms, admin: b, command: promote }]
 metrics: [leaders]
 run: { until: 6s }`),
     );
@@ -116,8 +116,8 @@ it.each([
 title: T
 cluster: { program: raft, nodes: [a, b, c], options: { preVote: true } }
 faults:
-  - { at: 1s, ask: leader, to: transfer-leadership, about: a }
-  - { at: 3s, ask: leader, to: transfer-leadership, about: c }
+  - { at: 1s, admin: leader, command: transfer-leadership, target: a }
+  - { at: 3s, admin: leader, command: transfer-leadership, target: c }
 ${fault === "" ? "" : `  - ${fault}`}
 run: { until: 6s }`),
   );
@@ -134,7 +134,7 @@ it.each([
 title: T
 cluster: { ${cluster} }
 faults: [{ at: 1s, ${fault} }]
-claims: [{ say: S, expect: "metric(time-to-leader) > 4s" }]
+claims: [{ description: S, expect: "metric(time-to-leader) > 4s" }]
 run: { until: 6s }`),
   );
   expect(claims[0]!.verdict).toBe("valid");
@@ -142,12 +142,12 @@ run: { until: 6s }`),
 
 it("counts from the fault that impairs the leader, unless the leader crashes later", () => {
   const timeOf = (faults: string) => metricsOf("program: raft, nodes: 5", faults, "time-to-leader")[0];
-  const slow = "{ at: 2s, slow: [leader, followers], add: 3s }";
+  const slow = "{ at: 2s, slow-link: [leader, followers], add: 3s }";
   expect(timeOf(slow)).toBeGreaterThan(100);
   expect(timeOf(`${slow}, { at: 2010ms, clock-step: n5, by: 1ms }`)).toBe(timeOf(slow));
-  expect(timeOf("{ at: 1s, slow: [leader, followers], add: 1ms }, { at: 4s, crash: leader }")).toBeLessThan(
-    400,
-  );
+  expect(
+    timeOf("{ at: 1s, slow-link: [leader, followers], add: 1ms }, { at: 4s, crash: leader }"),
+  ).toBeLessThan(400);
 });
 
 describe.each([
@@ -163,7 +163,7 @@ services:
   db: { program: ${program}, nodes: 3 }
   other: { program: primary-backup, nodes: 3, options: { failover: manual } }
 clients: { c: { calls: db, rate: 20/s }, d: { calls: other, rate: 20/s } }
-faults: [{ at: 2s, slow: { from: ${senders}, to: [db1, db2, db3] }, add: 2s, for: 3s }, ${faults}]
+faults: [{ at: 2s, slow-link: { from: ${senders}, to: [db1, db2, db3] }, add: 2s, for: 3s }, ${faults}]
 checks: []
 metrics: [time-to-leader of db]
 run: { until: 8s }`),
@@ -172,10 +172,10 @@ run: { until: 8s }`),
   };
 
   it.each([
-    "{ at: 2100ms, ask: other2, to: promote }",
+    "{ at: 2100ms, admin: other2, command: promote }",
     "{ at: 2100ms, isolate: other1 }",
     "{ at: 2100ms, isolate: other1, for: 10ms }",
-    "{ at: 2100ms, slow: all, add: 1us }",
+    "{ at: 2100ms, slow-link: all, add: 1us }",
     "{ at: 2050ms, pause: db, for: 1ms }",
     "{ at: 2050ms, isolate: db1, for: 1us }",
   ])("is counted from its slowdown despite %s", (fault) => {
@@ -185,10 +185,10 @@ run: { until: 8s }`),
   });
 });
 
-it.each(["crash: leader", "pause: leader", "ask: leader, to: transfer-leadership, about: follower"])(
+it.each(["crash: leader", "pause: leader", "admin: leader, command: transfer-leadership, target: follower"])(
   "does not count from a harmless slowdown that precedes %s",
   (fault) => {
-    const faults = `{ at: 1s, slow: all, add: 1ms }, { at: 4s, ${fault} }`;
+    const faults = `{ at: 1s, slow-link: all, add: 1ms }, { at: 4s, ${fault} }`;
     expect(metricsOf("program: raft, nodes: 5", faults, "time-to-leader")[0]).toBeLessThan(400);
   },
 );
@@ -207,7 +207,7 @@ it("reports the failed promotion of a former primary", () => {
     open(`lightcone: 1
 title: T
 cluster: { ${PRIMARY_BACKUP}, options: { failover: manual } }
-faults: [{ at: 1s, ask: b, to: promote }, { at: 2s, ask: c, to: promote }, { at: 3s, isolate: b }, { at: 4s, ask: b, to: promote }]
+faults: [{ at: 1s, admin: b, command: promote }, { at: 2s, admin: c, command: promote }, { at: 3s, isolate: b }, { at: 4s, admin: b, command: promote }]
 run: { until: 6s }`),
   );
   expect(summary.detail).toMatch(/^b had not taken over/);
@@ -215,7 +215,9 @@ run: { until: 6s }`),
 
 it("does not fail over by itself after a completed manual promotion", () => {
   const cluster = `${PRIMARY_BACKUP}, options: { failover: manual }`;
-  expect(metricsOf(cluster, "{ at: 1s, ask: b, to: promote }, { at: 3s, crash: b }", "leaders")).toEqual([2]);
+  expect(
+    metricsOf(cluster, "{ at: 1s, admin: b, command: promote }, { at: 3s, crash: b }", "leaders"),
+  ).toEqual([2]);
 });
 
 it("counts an election after the end of a fault, however that end is written", () => {
@@ -263,7 +265,7 @@ it.each([
   const { metrics, metricNotes } = resultOf(
     open(`lightcone: 1
 title: T
-services: { db: { program: raft, nodes: 3, cpu: 10ms } }
+services: { db: { program: raft, nodes: 3, cpuPerEvent: 10ms } }
 clients: { ${clients} }
 faults: [${faults}]
 checks: []
@@ -281,7 +283,7 @@ it("counts from a disk stall that may have caused an election", () => {
 title: T
 cluster: { program: raft, nodes: 3, options: { initialLeader: n1 } }
 workload: { clients: 1, rate: 50/s, mix: { write: 1 } }
-faults: [{ at: 1s, disk-stall: n1, for: 4s }, { at: 2s, slow: [n1, followers], add: 3s }]
+faults: [{ at: 1s, disk-stall: n1, for: 4s }, { at: 2s, slow-link: [n1, followers], add: 3s }]
 checks: []
 metrics: [time-to-leader]
 run: { until: 4s }`),
@@ -306,7 +308,7 @@ it("ignores a load change of another system", () => {
     resultOf(
       open(`lightcone: 1
 title: T
-services: { db: { program: raft, nodes: 3 }, s: { work: 1ms } }
+services: { db: { program: raft, nodes: 3 }, s: { serviceTime: 1ms } }
 clients: { c: { calls: db, rate: 1/s }, d: { calls: s, rate: 1/s } }
 network: { loss: 40% }
 faults: [${faults}]
@@ -327,7 +329,8 @@ cluster: { program: raft, nodes: [a, b, c], options: { initialLeader: a } }
 faults: [${faults}]
 run: { until: 6s }`),
     ).summary.title === "Leader change did not complete";
-  const transfer = (at: string, to: string) => `{ at: ${at}, ask: a, to: transfer-leadership, about: ${to} }`;
+  const transfer = (at: string, to: string) =>
+    `{ at: ${at}, admin: a, command: transfer-leadership, target: ${to} }`;
 
   it("is not reported if its target already leads", () => {
     // One of the two followers replaces the isolated leader.
@@ -348,7 +351,7 @@ it("reports a failed promotion despite a later one in another system", () => {
 title: T
 services: { a: ${store}, b: ${store} }
 clients: { c: { calls: a, rate: 1/s }, d: { calls: b, rate: 1/s } }
-faults: [{ at: 1s, isolate: a2 }, { at: 2s, ask: a2, to: promote }, { at: 3s, ask: b2, to: promote }]
+faults: [{ at: 1s, isolate: a2 }, { at: 2s, admin: a2, command: promote }, { at: 3s, admin: b2, command: promote }]
 run: { until: 6s }`),
   );
   expect(summary.detail).toMatch(/^a2 had not taken over/);

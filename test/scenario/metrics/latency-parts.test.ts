@@ -32,41 +32,47 @@ ${more}`),
 }
 
 const SELDOM = "rate: 2/s, arrivals: constant";
-const BUSY = "nodes: 3, rate: 60/s";
+const BUSY = "count: 3, rate: 60/s";
 
 describe("the parts of the mean latency are exact where every time is given:", () => {
   it("calls one after the other all count", () => {
-    const services = "front: { work: 10ms, calls: [a, b] }, a: { work: 20ms }, b: { work: 30ms }";
+    const services =
+      "front: { serviceTime: 10ms, calls: [a, b] }, a: { serviceTime: 20ms }, b: { serviceTime: 30ms }";
     expect(partsOf(services, SELDOM)).toEqual({ service: 60, network: 30 });
   });
 
   it.each([
     ["a miss", "read", "ttl: 1ms", { service: 30, network: 20 }],
-    ["a write", "write", "writes: update", { service: 30, network: 20 }],
-    ["a write-behind", "write", "writes: behind", { service: 20, network: 10 }],
+    ["a write", "write", "writePolicy: write-through", { service: 30, network: 20 }],
+    ["a write-behind", "write", "writePolicy: write-behind", { service: 20, network: 10 }],
   ])("a cache's own work counts as work on %s", (_, f, options, parts) => {
-    const services = `front: { program: cache, work: 20ms, ${options}, calls: a }, a: { work: 10ms }`;
+    const services = `front: { program: cache, serviceTime: 20ms, ${options}, calls: a }, a: { serviceTime: 10ms }`;
     expect(partsOf(services, SELDOM, "", f)).toEqual(parts);
   });
 
   it("a miss that joins a refresh waits for the rest of it", () => {
     // Reads come every 500 ms and a fetch takes 760 ms; a refresh is still running when the entry expires.
-    const cache = "program: cache, ttl: 600ms, refresh: 10%, singleFlight: true, calls: a, policy: {}";
-    const { network } = partsOf(`front: { ${cache} }, a: { work: 750ms }`, SELDOM);
+    const cache = "program: cache, ttl: 600ms, refreshAhead: 10%, singleFlight: true, calls: a, policy: {}";
+    const { network } = partsOf(`front: { ${cache} }, a: { serviceTime: 750ms }`, SELDOM);
     // Only the first read makes a call of its own; 19 reads complete.
     expect(network).toBeCloseTo(10 + 10 / 19, 6);
   });
 
   it("of calls side by side the last one counts", () => {
-    const services = "front: { work: 10ms, calls: [[a, b]] }, a: { work: 20ms }, b: { work: 30ms }";
+    const services =
+      "front: { serviceTime: 10ms, calls: [[a, b]] }, a: { serviceTime: 20ms }, b: { serviceTime: 30ms }";
     expect(partsOf(services, SELDOM)).toEqual({ service: 40, network: 20 });
   });
 
   it("a time-out and the pause after it come before the attempt that is answered", () => {
-    const policy = "policy: { timeout: 100ms, retry: { wait: 50ms, jitter: 100% } }";
+    const policy = "policy: { timeout: 100ms, retry: { initialBackoff: 50ms, jitter: 100% } }";
     const crash = "faults: [{ at: 900ms, crash: front, for: 150ms }]";
     expect(
-      partsOf("front: { work: 10ms }", `rate: 1/s, arrivals: constant, operations: 1, ${policy}`, crash),
+      partsOf(
+        "front: { serviceTime: 10ms }",
+        `rate: 1/s, arrivals: constant, maxOperations: 1, ${policy}`,
+        crash,
+      ),
     ).toEqual({
       service: 10,
       network: 10,
@@ -77,16 +83,20 @@ describe("the parts of the mean latency are exact where every time is given:", (
 
   it("an answer to an attempt that was repeated has the times of that attempt", () => {
     const clients = `${SELDOM}, timeout: 100ms`;
-    expect(partsOf("front: { work: 250ms, slots: 9 }", clients)).toEqual({ service: 250, network: 10 });
+    expect(partsOf("front: { serviceTime: 250ms, concurrency: 9 }", clients)).toEqual({
+      service: 250,
+      network: 10,
+    });
   });
 
   it("a hedge that overtakes comes after the wait for it", () => {
-    const services = "front: { replicas: 2, slots: 9, work: 10ms, nodeOptions: { front1: { work: 300ms } } }";
+    const services =
+      "front: { replicas: 2, concurrency: 9, serviceTime: 10ms, nodeOptions: { front1: { serviceTime: 300ms } } }";
     const {
       network,
       service,
       retry: earlier,
-    } = partsOf(services, `${SELDOM}, target: random, policy: { hedge: { after: 40ms } }`);
+    } = partsOf(services, `${SELDOM}, target: random, policy: { hedging: { delay: 40ms } }`);
     expect([network, service]).toEqual([10, 10]);
     expect(earlier).toBeGreaterThan(0);
     expect(earlier).toBeLessThan(40);
@@ -95,16 +105,16 @@ describe("the parts of the mean latency are exact where every time is given:", (
 
 describe("the parts of the mean latency add up", () => {
   it("where requests wait in queues and for room at their callers", () => {
-    const services = `front: { slots: 4, work: exponential(15ms), policy: { room: { calls: 1, queue: 99 } }, calls: back },
-      back: { work: exponential(10ms) }`;
+    const services = `front: { concurrency: 4, serviceTime: exponential(15ms), policy: { bulkhead: { maxConcurrent: 1, queueSize: 99 } }, calls: back },
+      requeue: { serviceTime: exponential(10ms) }`;
     const found = partsOf(services, BUSY);
     expect(Object.keys(found)).toEqual(["queue", "service", "network", "pool-wait"]);
     expect(found["network"]).toBeCloseTo(20, 6);
   });
 
   it("where a balancer waits for connections and asks a second node", () => {
-    const services = `front: { program: balancer, calls: back, connections: { most: 1 }, timeout: 60ms, retries: 2 },
-      back: { replicas: 3, work: exponential(20ms) }`;
+    const services = `front: { program: load-balancer, calls: back, connections: { max: 1 }, timeout: 60ms, retries: 2 },
+      requeue: { replicas: 3, serviceTime: exponential(20ms) }`;
     expect(Object.keys(partsOf(services, BUSY))).toEqual([
       "queue",
       "service",
@@ -115,7 +125,8 @@ describe("the parts of the mean latency add up", () => {
   });
 
   it("where a store loses its leader, and callers ask again", () => {
-    const services = "front: { slots: 50, work: 5ms, calls: store }, store: { program: raft, nodes: 3 }";
+    const services =
+      "front: { concurrency: 50, serviceTime: 5ms, calls: store }, store: { program: raft, nodes: 3 }";
     const found = partsOf(services, BUSY, "faults: [{ at: 5s, crash: store.leader, for: 1s }]");
     expect(Object.keys(found)).toEqual(["service", "network", "backoff", "store", "retry"]);
     expect(found["network"]).toBeCloseTo(10, 6);

@@ -18,10 +18,10 @@ function resultOf(scenario: Scenario) {
 
 describe("a pause between two samples", () => {
   const paused = (at: string) => `
-services: { s: { slots: 1, work: 100us } }
+services: { s: { concurrency: 1, serviceTime: 100us } }
 clients: { p: { calls: s, rate: 1000/s, arrivals: constant, policy: { timeout: 10s } } }
 faults: [{ at: ${at}, pause: s1, for: 70ms }]
-claims: [{ say: The queue is short., expect: "metric(queue-length max) < 20" }]`;
+claims: [{ description: The queue is short., expect: "metric(queue-length max) < 20" }]`;
 
   it.each([200, 205, 229, 260])("queues one request per millisecond from %i ms", (atMs) => {
     const crossing = "time-until queue-length >= 20";
@@ -109,15 +109,15 @@ const SPANS = {
   " from 700ms to 900ms": [700_000, 900_000],
 } as const;
 
-const WORKER = "w: { slots: 1, work: exponential(2ms) }";
+const WORKER = "w: { concurrency: 1, serviceTime: exponential(2ms) }";
 const SYSTEMS = {
-  service: "s: { replicas: 2, slots: 3, work: exponential(12ms) }",
-  "service with a CPU": "s: { slots: 2, work: exponential(3ms), cpu: 600us }",
-  balancer: `s: { program: balancer, calls: w, cpu: 500us }, ${WORKER}`,
-  cache: `s: { program: cache, calls: w, cpu: 500us }, ${WORKER}`,
-  queue: `s: { program: queue, calls: w }, ${WORKER}`,
-  "queue with a TTL": `s: { program: queue, calls: w, ttl: 45ms, lease: 10ms, deliveries: 1 }, ${WORKER}`,
-  stream: `s: { program: stream, partitions: 2, groups: { g: { calls: w } } }, ${WORKER}`,
+  service: "s: { replicas: 2, concurrency: 3, serviceTime: exponential(12ms) }",
+  "service with a CPU": "s: { concurrency: 2, serviceTime: exponential(3ms), cpuPerEvent: 600us }",
+  balancer: `s: { program: load-balancer, calls: w, cpuPerEvent: 500us }, ${WORKER}`,
+  cache: `s: { program: cache, calls: w, cpuPerEvent: 500us }, ${WORKER}`,
+  queue: `s: { program: queue, consumer: w }, ${WORKER}`,
+  "queue with a TTL": `s: { program: queue, consumer: w, ttl: 45ms, visibilityTimeout: 10ms, maxDeliveries: 1 }, ${WORKER}`,
+  stream: `s: { program: stream, partitions: 2, consumerGroups: { g: { consumer: w } } }, ${WORKER}`,
 };
 
 describe.each(Object.entries(SYSTEMS))("the levels of a %s", (_, services) => {
@@ -169,8 +169,8 @@ faults:
 it("follows the messages of a stream that expire between events", () => {
   const body = `
 network: { latency: 1ms }
-services: { s: { program: stream, retention: { for: 130ms }, groups: { g: { calls: w } } }, w: { work: 10s } }
-clients: { p: { calls: s, nodes: [c], operations: 0, script: [{ at: 90ms, client: c, write: [x, 1] }] } }`;
+services: { s: { program: stream, retention: { duration: 130ms }, consumerGroups: { g: { consumer: w } } }, w: { serviceTime: 10s } }
+clients: { p: { calls: s, count: [c], maxOperations: 0, script: [{ at: 90ms, client: c, write: [x, 1] }] } }`;
   const names = ["message-age max", "time-until consumer-lag", "time-until consumer-lag <= 0 from 100ms"];
   const { metrics } = resultOf(scenarioOf(body, names));
   // The message is stored at 91 ms, and is retained through 221 ms.

@@ -7,20 +7,26 @@ const MONTH_S = 30 * 86_400;
 
 it.each([
   ["", 0.001],
-  [", objective: 90%", 0.01],
+  [", slo: 90%", 0.01],
 ])("reports the worst group, including the default: 99%% and {%s }", (other, allowed) => {
-  const clients = `p: { ${FAILING}, objective: 99% }\nq: { ${FAILING}${other} }`;
-  const [budget] = metricsOf(["error-budget"], "s: { slots: 9, work: 5ms }", clients, "", "1050ms");
+  const clients = `p: { ${FAILING}, slo: 99% }\nq: { ${FAILING}${other} }`;
+  const [budget] = metricsOf(
+    ["error-budget"],
+    "s: { concurrency: 9, serviceTime: 5ms }",
+    clients,
+    "",
+    "1050ms",
+  );
   expect(budget).toBeCloseTo(1 / (MONTH_S - 0.05) / allowed, 12);
 });
 
 it.each(["0/s", "10/s"])("ignores the objective of a group without failures: %s", (rate) => {
-  const clients = `p: { ${FAILING}, objective: 99% }\nq: { calls: t, rate: ${rate}, objective: 99.999% }`;
+  const clients = `p: { ${FAILING}, slo: 99% }\nq: { calls: t, rate: ${rate}, slo: 99.999% }`;
   const metrics = ["error-budget", "time-to-detect 1h"];
   const faults = "faults: [{ at: 500ms, crash: s }]";
   const [budget, time] = metricsOf(
     metrics,
-    "s: { slots: 9, work: 5ms }\nt: { work: 5ms }",
+    "s: { concurrency: 9, serviceTime: 5ms }\nt: { serviceTime: 5ms }",
     clients,
     faults,
     "2050ms",
@@ -36,8 +42,8 @@ it.each([
   "{ at: 10500ms, crash: t }",
 ])("counts the time to detect from the outage, not from %s", (other) => {
   const clients =
-    "p: { calls: s, rate: 50/s, objective: 99.99%, policy: { timeout: 1s } }\nq: { calls: t, rate: 0/s }";
-  const services = "s: { slots: 9, work: 5ms }\nt: { work: 5ms }";
+    "p: { calls: s, rate: 50/s, slo: 99.99%, policy: { timeout: 1s } }\nq: { calls: t, rate: 0/s }";
+  const services = "s: { concurrency: 9, serviceTime: 5ms }\nt: { serviceTime: 5ms }";
   const timeWith = (faults: string) =>
     metricsOf(["time-to-detect 1h"], services, clients, `faults: [${faults}]`, "20s")[0];
   const outage = "{ at: 10s, pause: s1, for: 9s }";
@@ -55,9 +61,14 @@ it.each([
     "{ at: 1s, every: 1s, slow-node: s, factor: 1.001, for: 100ms }, { at: 10s, crash: s }",
   ],
 ])("counts the time to detect from the fault that triggers the alert, not from %s", (_, faults) => {
-  const clients =
-    "p: { calls: s, rate: 50/s, arrivals: constant, objective: 99.99%, policy: { timeout: 50ms } }";
-  const [ms] = metricsOf(["time-to-detect 1h"], "s: { work: 5ms }", clients, `faults: [${faults}]`, "20s");
+  const clients = "p: { calls: s, rate: 50/s, arrivals: constant, slo: 99.99%, policy: { timeout: 50ms } }";
+  const [ms] = metricsOf(
+    ["time-to-detect 1h"],
+    "s: { serviceTime: 5ms }",
+    clients,
+    `faults: [${faults}]`,
+    "20s",
+  );
   // 14.4 × 0.01% of an hour is 5.2 s of failures.
   expect(Math.abs(ms! - 5184)).toBeLessThan(250);
 });
@@ -70,7 +81,7 @@ it.each([
   ["a warm-up ramp", "rate: [[0s, 0/s], [8s, 50/s]]", "", 50, 50],
   ["a warm-up from a lower rate", "rate: [[0s, 5/s], [4s, 8/s], [8s, 50/s]]", "", 50, 50],
   ["a warm-up from zero in two ramps", "rate: [[0s, 0/s], [4s, 8/s], [8s, 50/s]]", "", 50, 50],
-  ["a warm-up by a load fault", "rate: 1/s", ", { at: 0s, load: p, to: 50/s, over: 5s }", 50, 50],
+  ["a warm-up by a load fault", "rate: 1/s", ", { at: 0s, load: p, to: 50/s, ramp: 5s }", 50, 50],
   ["an initial rate that a load fault replaces", "rate: 1/s", ", { at: 0s, load: p, to: 50/s }", 50, 50],
   [
     "a warm-up by two load faults",
@@ -101,18 +112,24 @@ it.each([
   ],
   [
     "a fault at the start of a closed loop",
-    "nodes: 1, think: 15ms",
+    "count: 1, thinkTime: 15ms",
     ", { at: 1ms, slow-node: s, factor: 1.001 }",
     50,
     1000 / 65,
   ],
-  ["a stall of a closed loop", "nodes: 1, think: 15ms", "", 50, 1000 / 65],
+  ["a stall of a closed loop", "count: 1, thinkTime: 15ms", "", 50, 1000 / 65],
 ])("assumes the normal traffic before the run, despite %s", (_, load, more, prior, failures) => {
   const arrivals = load.startsWith("rate") ? ", arrivals: constant" : "";
-  const clients = `p: { calls: s, ${load}${arrivals}, mix: { read: 100 }, objective: 99.99%, policy: { timeout: 50ms } }`;
+  const clients = `p: { calls: s, ${load}${arrivals}, mix: { read: 100 }, slo: 99.99%, policy: { timeout: 50ms } }`;
   const names = ["time-to-detect 1h", "error-budget", "operations-fail", "operations-ok"];
   const faults = `faults: [{ at: 10s, pause: s }${more}]`;
-  const [ms, budget, failed, ok] = metricsOf(names, "s: { slots: 9, work: 5ms }", clients, faults, "30s");
+  const [ms, budget, failed, ok] = metricsOf(
+    names,
+    "s: { concurrency: 9, serviceTime: 5ms }",
+    clients,
+    faults,
+    "30s",
+  );
   const expectedMs = (1000 * 0.00144 * 3600 * prior) / failures;
   // A timeout, a sampling interval, and 1% for the requests that a warm-up lacks.
   expect(Math.abs(ms! - expectedMs)).toBeLessThan(150 + 0.01 * expectedMs);
@@ -126,7 +143,12 @@ it.each([
   ["an overload by the ramp and a later fault", "{ at: 5s, slow-node: s, factor: 1.001 }", "100ms", 5],
 ])("states the rate that it assumes before a ramp from 5/s to 50/s, given %s", (_, faults, work, rate) => {
   const clients = "p: { calls: s, rate: [[0s, 5/s], [2s, 50/s]], policy: { timeout: 200ms } }";
-  const run = runOf(`s: { work: ${work} }`, clients, `faults: [${faults}]\nmetrics: [error-budget]`, "6s");
+  const run = runOf(
+    `s: { serviceTime: ${work} }`,
+    clients,
+    `faults: [${faults}]\nmetrics: [error-budget]`,
+    "6s",
+  );
   expect(run.result().metricNotes).toEqual({ "error-budget": `assumes ${rate}/s from "p" before the run` });
 });
 
@@ -134,14 +156,14 @@ it.each([
   "rate: [[0s, 0/s], [3s, 0/s], [7s, 50/s]]",
   "rate: [[0s, 1/s], [5s, 50/s]]",
   "rate: 50/s, from: 3s, until: 25s",
-  "nodes: 5, think: exponential(100ms)",
-  "nodes: 5, think: exponential(100ms), until: 25s",
+  "count: 5, thinkTime: exponential(100ms)",
+  "count: 5, thinkTime: exponential(100ms), until: 25s",
 ])("gives the same alert and error budget with an unrelated fault: %s", (load) => {
-  const clients = `p: { calls: s, ${load}, objective: 99.99%, policy: { timeout: 50ms } }\nq: { calls: t, rate: 1/s }`;
+  const clients = `p: { calls: s, ${load}, slo: 99.99%, policy: { timeout: 50ms } }\nq: { calls: t, rate: 1/s }`;
   const [without, ...others] = ["", "100ms", "1s", "9s", "28s"].map((at) =>
     metricsOf(
       ["time-to-detect 1h", "error-budget"],
-      "s: { slots: 9, work: 5ms }\nt: { work: 5ms }",
+      "s: { concurrency: 9, serviceTime: 5ms }\nt: { serviceTime: 5ms }",
       clients,
       `faults: [{ at: 12s, crash: s }${at && `, { at: ${at}, slow-node: t, factor: 1.001, for: 1s }`}]`,
       "30s",
@@ -152,18 +174,18 @@ it.each([
 });
 
 it("states the measured rate that the alert used, if the outage leaves no time to measure it", () => {
-  const clients = "p: { calls: s, nodes: 1, think: 15ms, objective: 99.99%, policy: { timeout: 85ms } }";
+  const clients = "p: { calls: s, count: 1, thinkTime: 15ms, slo: 99.99%, policy: { timeout: 85ms } }";
   const rest = "faults: [{ at: 1ms, pause: s, for: 10s }]\nmetrics: [time-to-detect 1h]";
-  const { metricNotes } = runOf("s: { work: 5ms }", clients, rest, "60s").result();
+  const { metricNotes } = runOf("s: { serviceTime: 5ms }", clients, rest, "60s").result();
   // One request fails every 100 ms until the alert fires. Later, 50 succeed per second.
   expect(metricNotes?.["time-to-detect 1h"]).toMatch(/^assumes (9\.[89]\d?|10)\/s/);
 });
 
 it("has no time to detect if the alert is already firing at the fault", () => {
   const rest = `faults: [{ at: 8s, crash: s }]
-claims: [{ say: S, expect: "metric(time-to-detect 1h) > 1s" }]`;
+claims: [{ description: S, expect: "metric(time-to-detect 1h) > 1s" }]`;
   // 14.4 × 0.01% of an hour is 5.2 s of failures.
-  const run = runOf("s: { work: 5ms }", `p: { ${FAILING}, objective: 99.99% }`, rest, "12s");
+  const run = runOf("s: { serviceTime: 5ms }", `p: { ${FAILING}, slo: 99.99% }`, rest, "12s");
   expect(run.result().claims[0]!.verdict).toBe("unknown");
 });
 
@@ -172,7 +194,7 @@ it.each([
   ["100ms", null],
 ])("has a time to finish only if every operation had a response: timeout %s", (timeout, expected) => {
   const clients = script(["read: x"], `policy: { timeout: ${timeout} }`);
-  expect(metricsOf(["completion-time"], "s: { work: 500ms }", clients)).toEqual([expected]);
+  expect(metricsOf(["completion-time"], "s: { serviceTime: 500ms }", clients)).toEqual([expected]);
 });
 
 it.each([101, 6101, 60_101])(
@@ -181,7 +203,7 @@ it.each([101, 6101, 60_101])(
     const { metrics } = resultOf(
       open(`lightcone: 1
 title: T
-services: { s: { slots: 4, work: 10ms } }
+services: { s: { concurrency: 4, serviceTime: 10ms } }
 clients: { c: { calls: s, rate: 1/s, arrivals: constant, from: ${Math.max(0, atS - 4101)}s, policy: { timeout: 100ms } } }
 faults: [{ at: ${atS}s, crash: s1, for: 120s }]
 checks: []
@@ -202,7 +224,7 @@ it.each([
   const { metrics } = resultOf(
     open(`lightcone: 1
 title: T
-services: { s: { work: 10ms }, t: { work: 10ms } }
+services: { s: { serviceTime: 10ms }, t: { serviceTime: 10ms } }
 clients: { c: { calls: s, ${client} }, d: { calls: t, ${client} } }
 faults: [{ at: 60060s, crash: s1, for: 120s }${other}]
 checks: []
@@ -214,12 +236,12 @@ run: { until: ${untilS}s }`),
 
 const alertScenario = (clients: string, faults: string, until: string): string => `lightcone: 1
 title: T
-services: { s: { slots: 1, room: 5, work: 100ms } }
+services: { s: { concurrency: 1, maxInFlight: 5, serviceTime: 100ms } }
 clients: { ${clients} }
 faults: [${faults}]
 checks: []
 metrics: [time-to-detect 1h]
-claims: [{ say: No alert fires., expect: "metric(time-to-detect 1h) == none" }]
+claims: [{ description: No alert fires., expect: "metric(time-to-detect 1h) == none" }]
 run: { until: ${until} }`;
 
 it("detects a surge at the same time, however it is written", () => {
@@ -247,7 +269,7 @@ const STEADY = "c: { calls: s, rate: 5/s, arrivals: constant, policy: { timeout:
 
 it("does not count from a small client group that starts during the outage and alerts first", () => {
   const late =
-    "d: { calls: s, rate: 1/s, arrivals: constant, from: 60s, until: 65s, objective: 99.999%, policy: { timeout: 200ms } }";
+    "d: { calls: s, rate: 1/s, arrivals: constant, from: 60s, until: 65s, slo: 99.999%, policy: { timeout: 200ms } }";
   const { metrics } = resultOf(open(alertScenario(`${STEADY}, ${late}`, "{ at: 20s, crash: s1 }", "120s")));
   expect(metrics["time-to-detect 1h"]).toBeCloseTo(40_700, -3.1);
 });
@@ -265,9 +287,9 @@ it("names the crash of a flapping service that the time counts from", () => {
 it.each(["slow-node: s, factor: 20, for: 15s", "pause: s, for: 15s"])(
   "measures a closed loop only up to %s",
   (fault) => {
-    const clients = "p: { calls: s, nodes: 1, think: 15ms, policy: { timeout: 20s } }";
+    const clients = "p: { calls: s, count: 1, thinkTime: 15ms, policy: { timeout: 20s } }";
     const { metricNotes } = runOf(
-      "s: { work: 5ms }",
+      "s: { serviceTime: 5ms }",
       clients,
       `faults: [{ at: 5s, ${fault} }]\nmetrics: [error-budget]`,
       "30s",
@@ -279,9 +301,9 @@ it.each(["slow-node: s, factor: 20, for: 15s", "pause: s, for: 15s"])(
 it("does not take failures during a cold start for the first outage", () => {
   const clients = "p: { calls: s, rate: [[0s, 20/s], [3s, 50/s]], policy: { timeout: 50ms } }";
   const rest = "faults: [{ at: 0s, pause: s, for: 1s }]\nmetrics: [error-budget]";
-  expect(runOf("s: { work: 1ms }", clients, rest, "10s").result().metricNotes?.["error-budget"]).toMatch(
-    /^assumes 50\/s/,
-  );
+  expect(
+    runOf("s: { serviceTime: 1ms }", clients, rest, "10s").result().metricNotes?.["error-budget"],
+  ).toMatch(/^assumes 50\/s/);
 });
 
 it("detects a surge that is a client group of its own", () => {
@@ -304,7 +326,7 @@ it.each([
   (span, until, rate) => {
     const clients = `p: { calls: s, rate: 100/s, ${span} }\nq: { calls: s, rate: 2/s }\nr: { calls: s, rate: 5/s, until: 2s }`;
     const rest = "faults: [{ at: 20s, crash: s, for: 5s }]\nmetrics: [error-budget]";
-    const { metricNotes } = runOf("s: { work: 1ms }", clients, rest, until).result();
+    const { metricNotes } = runOf("s: { serviceTime: 1ms }", clients, rest, until).result();
     expect(metricNotes?.["error-budget"]).toContain(`${rate}/s from "p"`);
   },
 );
@@ -312,26 +334,32 @@ it.each([
 it("assumes the rate of a late group that was healthy for over 10 s", () => {
   const clients = "p: { calls: s, rate: 100/s, from: 20s }\nq: { calls: s, rate: 2/s }";
   const rest = "faults: [{ at: 31s, crash: s, for: 5s }]\nmetrics: [error-budget]";
-  const { metricNotes } = runOf("s: { work: 1ms }", clients, rest, "40s").result();
+  const { metricNotes } = runOf("s: { serviceTime: 1ms }", clients, rest, "40s").result();
   expect(metricNotes?.["error-budget"]).toContain('100/s from "p"');
 });
 
 it("assumes the rate of a late group that was healthy for longer than it had waited", () => {
   const clients = "p: { calls: s, rate: 100/s, from: 3s }\nq: { calls: s, rate: 2/s }";
   const rest = "faults: [{ at: 8s, crash: s, for: 5s }]\nmetrics: [error-budget]";
-  const { metricNotes } = runOf("s: { work: 1ms }", clients, rest, "20s").result();
+  const { metricNotes } = runOf("s: { serviceTime: 1ms }", clients, rest, "20s").result();
   expect(metricNotes?.["error-budget"]).toContain('100/s from "p"');
 });
 
 it.each([
   ["an open loop", "rate: 10/s, arrivals: constant"],
-  ["three clients", "nodes: 3, rate: 10/s, arrivals: constant"],
+  ["three clients", "count: 3, rate: 10/s, arrivals: constant"],
   ["a ramp", "rate: [[0s, 1/s], [5s, 100/s]]"],
-  ["a closed loop", "nodes: 2, think: 50ms"],
+  ["a closed loop", "count: 2, thinkTime: 50ms"],
 ])("computes the error budget of %s from the `priorRate` of the whole group", (_, load) => {
   const clients = `p: { calls: s, ${load}, priorRate: 400/s, policy: { timeout: 1ms } }`;
   const metrics = ["error-budget", "operations"];
-  const [budget, requests] = metricsOf(metrics, "s: { slots: 9, work: 5ms }", clients, "", "5050ms");
+  const [budget, requests] = metricsOf(
+    metrics,
+    "s: { concurrency: 9, serviceTime: 5ms }",
+    clients,
+    "",
+    "5050ms",
+  );
   // Every request fails.
   expect((budget! * 0.001 * 400 * MONTH_S) / requests!).toBeCloseTo(1, 4);
 });
@@ -339,7 +367,7 @@ it.each([
 it.each([5, 20])("computes the time to detect from a `priorRate` of %i/s", (rate) => {
   const clients = `p: { calls: s, rate: 100/s, arrivals: constant, priorRate: ${rate}/s, policy: { timeout: 10ms } }`;
   const faults = "faults: [{ at: 1s, crash: s }]";
-  const [ms] = metricsOf(["time-to-detect 1h"], "s: { work: 1ms }", clients, faults, "15s");
+  const [ms] = metricsOf(["time-to-detect 1h"], "s: { serviceTime: 1ms }", clients, faults, "15s");
   // After t seconds, 100 t requests have failed, of 100 (1 + t) in the run and rate × (3,599 − t) before it.
   const seconds = (0.0144 * (100 + 3599 * rate)) / (100 - 0.0144 * (100 - rate));
   expect(ms).toBeGreaterThanOrEqual(1000 * seconds);
@@ -355,7 +383,7 @@ it.each([
   const clients = "p: { calls: s, rate: 50/s, priorRate: 0.5/s, policy: { timeout: 25ms } }";
   const rest = `faults: [${faults}]\nmetrics: [time-to-detect 1h]`;
   const { metrics, whyUnknown } = runOf(
-    "s: { slots: 9, work: exponential(10ms) }",
+    "s: { concurrency: 9, serviceTime: exponential(10ms) }",
     clients,
     rest,
     "20s",

@@ -15,7 +15,7 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
   it("counts a request toward goodput when it completes", () => {
     const spans = "goodput from 6s to 10s, goodput from 10s to 11s";
     const { metrics } = run(
-      "slots: 100, work: 5ms",
+      "concurrency: 100, serviceTime: 5ms",
       `${STEADY}, policy: {}`,
       spans,
       "faults: [{ at: 5050ms, pause: s, for: 5s }]",
@@ -27,7 +27,7 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
   it.each([
     [STEADY, "5050ms"],
     [STEADY, "19050ms"],
-    ["nodes: 2, think: 10ms", "5050ms"],
+    ["count: 2, thinkTime: 10ms", "5050ms"],
   ])("leaves an outage without timeouts undecided: %s, from %s", (load, at) => {
     const claims = [
       "metric(error-budget) < 0.000001",
@@ -35,16 +35,19 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
       "metric(availability, to=4s) > 0.99",
     ];
     const rest = `faults: [{ at: ${at}, pause: s }]\nclaims: ${JSON.stringify(claims.map((claim) => ({ say: "S", expect: claim })))}`;
-    const result = run("work: 5ms", `${load}, policy: {}`, "error-budget", rest);
+    const result = run("serviceTime: 5ms", `${load}, policy: {}`, "error-budget", rest);
     expect(result.metrics["error-budget"]).toBeNull();
     expect(result.claims.map(({ verdict }) => verdict)).toEqual(["unknown", "unknown", "valid"]);
   });
 
   it("gives the error budget if the requests in flight are ordinary ones", () => {
     const budget = (faults: string): number | null | undefined =>
-      run("slots: 100, work: 700ms", `${STEADY}, policy: { timeout: 1s }`, "error-budget", faults).metrics[
-        "error-budget"
-      ];
+      run(
+        "concurrency: 100, serviceTime: 700ms",
+        `${STEADY}, policy: { timeout: 1s }`,
+        "error-budget",
+        faults,
+      ).metrics["error-budget"];
     expect(budget("")).toBe(0);
     // About 147 of 190 completed requests fail in 20 s, and the budget is 0.1% of 30 days.
     expect(budget("faults: [{ at: 5050ms, pause: s }]")! / (((147 / 190) * 20) / 2592)).toBeCloseTo(1, 1);
@@ -52,7 +55,11 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
 
   it("censors requests in flight at the end", () => {
     const names = "availability, operations-info, operations-in-flight, latency p99";
-    const { metrics, coverage } = run("slots: 100, work: 3s", `${STEADY}, policy: { timeout: 10s }`, names);
+    const { metrics, coverage } = run(
+      "concurrency: 100, serviceTime: 3s",
+      `${STEADY}, policy: { timeout: 10s }`,
+      names,
+    );
     expect(metrics).toMatchObject({ availability: 1, "operations-info": 30, "operations-in-flight": 30 });
     const covered = { requests: 200, covered: 170, inFlight: 30 };
     expect(coverage).toEqual({ availability: covered, "latency p99": covered });
@@ -65,9 +72,9 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
   });
 
   it("shows that a latency leaves out failed requests, also in a claim", () => {
-    const claim = 'claims: [{ say: S, expect: "metric(latency max) < 1s" }]';
+    const claim = 'claims: [{ description: S, expect: "metric(latency max) < 1s" }]';
     const { metrics, coverage, claims } = run(
-      "work: 150ms, room: 1",
+      "serviceTime: 150ms, maxInFlight: 1",
       `${STEADY}, until: 10050ms, policy: {}`,
       "availability, read-latency p50",
       claim,
@@ -78,8 +85,8 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
   });
 
   it("counts an update as one request, from its read to its compare-and-set", () => {
-    const clients = "nodes: 1, rate: 10/s, arrivals: constant, until: 10050ms, mix: { update: 1 }";
-    const store = "program: single-node, nodes: 1, disk: { sync: 0 }";
+    const clients = "count: 1, rate: 10/s, arrivals: constant, until: 10050ms, mix: { update: 1 }";
+    const store = "program: single-node, nodes: 1, disk: { fsyncLatency: 0 }";
     const { metrics } = run(
       store,
       clients,
@@ -89,18 +96,18 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
   });
 
   it("counts an update that gives up after a conflict as failed", () => {
-    const clients = "nodes: 5, rate: 500/s, until: 2s, keys: 1, mix: { update: 1 }, policy: {}";
+    const clients = "count: 5, rate: 500/s, until: 2s, keys: 1, mix: { update: 1 }, policy: {}";
     const { metrics } = run("program: single-node, nodes: 1", clients, "availability, cas-ok, cas");
     expect(metrics["cas-ok"]).toBeLessThan(0.9 * metrics["cas"]!);
     expect(metrics["availability"]).toBe(metrics["cas-ok"]! / metrics["cas"]!);
   });
 
   it("alerts on a store exactly as on a service", () => {
-    const [store, service] = ["program: single-node, nodes: 1", "work: 0"].map(
+    const [store, service] = ["program: single-node, nodes: 1", "serviceTime: 0"].map(
       (system) =>
         run(
           system,
-          `${STEADY}, objective: 99.99%, policy: { timeout: 1s }`,
+          `${STEADY}, slo: 99.99%, policy: { timeout: 1s }`,
           "time-to-detect 1h, error-budget, attempts",
           "faults: [{ at: 5050ms, crash: s }]",
         ).metrics,

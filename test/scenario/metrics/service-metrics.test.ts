@@ -17,36 +17,36 @@ function metricsOf(
 }
 
 it("slots are used by the share of the time that they are there", () => {
-  const usual = metricsOf("slots: 1, work: 50ms", "rate: 10/s", "utilization");
+  const usual = metricsOf("concurrency: 1, serviceTime: 50ms", "rate: 10/s", "utilization");
   expect(usual["utilization"]).toBeCloseTo(0.5, 1);
-  const more = "faults: [{ at: 30s, change: s, to: { slots: 10 } }]";
-  expect(metricsOf("slots: 1, work: 50ms", "rate: 10/s", "utilization", more)["utilization"]).toBeLessThan(
-    0.12,
-  );
+  const more = "faults: [{ at: 30s, reconfigure: s, to: { concurrency: 10 } }]";
+  expect(
+    metricsOf("concurrency: 1, serviceTime: 50ms", "rate: 10/s", "utilization", more)["utilization"],
+  ).toBeLessThan(0.12);
 });
 
 it("constant gaps are those of all clients together", () => {
   const { "latency max": most } = metricsOf(
-    "work: 9ms",
-    "nodes: 10, rate: 100/s, arrivals: constant",
+    "serviceTime: 9ms",
+    "count: 10, rate: 100/s, arrivals: constant",
     "latency max",
   );
   expect(most).toBe(9);
 });
 
 it("a storm that a burst of load began is judged as one after a fault", () => {
-  const policy = "policy: { timeout: 500ms, retry: { attempts: 3 } }";
+  const policy = "policy: { timeout: 500ms, retry: { maxAttempts: 3 } }";
   const burst = (to: string): string =>
     `rate: [[0s, 50/s], [5s, 50/s], [5s, ${to}], [9s, ${to}], [9s, 50/s]], ${policy}`;
-  expect(metricsOf("work: 10ms", burst("400/s"), "recovered")["recovered"]).toBe(0);
-  expect(metricsOf("work: 10ms", burst("80/s"), "recovered")["recovered"]).toBe(1);
+  expect(metricsOf("serviceTime: 10ms", burst("400/s"), "recovered")["recovered"]).toBe(0);
+  expect(metricsOf("serviceTime: 10ms", burst("80/s"), "recovered")["recovered"]).toBe(1);
 });
 
 it("recovery is counted from the fault, not from its remedy", () => {
-  const policy = "rate: 50/s, policy: { timeout: 500ms, retry: { attempts: 3 } }";
-  for (const remedy of ["load: p, to: 2/s, for: 12s", "change: p, to: { policy: { timeout: 500ms } }"]) {
+  const policy = "rate: 50/s, policy: { timeout: 500ms, retry: { maxAttempts: 3 } }";
+  for (const remedy of ["load: p, to: 2/s, for: 12s", "reconfigure: p, to: { policy: { timeout: 500ms } }"]) {
     const faults = `faults: [{ at: 5s, pause: s, for: 3s }, { at: 14s, ${remedy} }]`;
-    const found = metricsOf("work: 10ms", policy, "recovery-time", faults)["recovery-time"];
+    const found = metricsOf("serviceTime: 10ms", policy, "recovery-time", faults)["recovery-time"];
     expect(found, remedy).toBeGreaterThan(5000);
     expect(found, remedy).toBeLessThan(30_000);
   }
@@ -56,28 +56,28 @@ it("a level is reached at the event that changes it", () => {
   const script =
     "policy: {}, script: [{ at: 0s, client: p1, read: x }, { at: 1s, client: p1, read: x }, { at: 1s, client: p1, read: x }]";
   const asked = ["active", "queue-length", "queue-length >= 2", "queue-length >= 3", "active <= 0 from 1s"];
-  const times = metricsOf("work: 2s", script, asked.map((one) => `time-until ${one}`).join(", "));
+  const times = metricsOf("serviceTime: 2s", script, asked.map((one) => `time-until ${one}`).join(", "));
   expect(Object.values(times)).toEqual([0, 1000, 1000, null, 5000]);
 });
 
 /** Metrics of 10 operations, one a second, that a client sends to `front`. */
 function countsOf(services: readonly string[], client: string, names: string, more = ""): (number | null)[] {
-  const clients = `p: { calls: front, rate: 1/s, arrivals: constant, operations: 10, ${client} }`;
+  const clients = `p: { calls: front, rate: 1/s, arrivals: constant, maxOperations: 10, ${client} }`;
   return Object.values(
     runOf(services.join("\n"), clients, `metrics: [${names}]\n${more}`, "20s").result().metrics,
   );
 }
 
 const READS = "mix: { read: 100 }, policy: { timeout: 900ms }";
-const SLOW = "back: { slots: 10, work: 50ms }";
-const THREE_ATTEMPTS = "policy: { timeout: 20ms, retry: { attempts: 3, wait: 1ms } }";
+const SLOW = "requeue: { concurrency: 10, serviceTime: 50ms }";
+const THREE_ATTEMPTS = "policy: { timeout: 20ms, retry: { maxAttempts: 3, initialBackoff: 1ms } }";
 
 it.each(["", "faults: [{ at: 0s, pause: back, for: 15s }]"])(
   "counts a balancer's retries as repeated requests %s",
   (faults) => {
     const front =
-      "front: { program: balancer, calls: back, timeout: 20ms, retries: { most: 2, to: another, on: [timeout] } }";
-    const back = "back: { replicas: 3, work: 50ms }";
+      "front: { program: load-balancer, calls: back, timeout: 20ms, retries: { most: 2, to: another, on: [timeout] } }";
+    const back = "requeue: { replicas: 3, serviceTime: 50ms }";
     const names =
       "requests of back, requests-retried of back, requests-retried of front, late-responses, wasted-work";
     expect(countsOf([front, back], READS, names, faults)).toEqual([30, 20, 0, 30, 1]);
@@ -85,9 +85,9 @@ it.each(["", "faults: [{ at: 0s, pause: back, for: 15s }]"])(
 );
 
 it.each([
-  "program: balancer, calls: back",
+  "program: load-balancer, calls: back",
   "program: queue, calls: back",
-  "program: stream, groups: { g: { calls: back } }",
+  "program: stream, consumerGroups: { g: { consumer: back } }",
 ])("counts retries at { %s }", (front) => {
   // The response to every attempt is lost.
   const faults = "faults: [{ at: 0s, cut: [front1, p1] }]";
@@ -98,15 +98,18 @@ it.each([
 
 it("does not count the heartbeats that a balancer forwards", () => {
   const services = [
-    "front: { program: queue, calls: b, prefetch: 10 }",
-    "b: { program: balancer, calls: back }",
-    "back: { slots: 10, work: 5s }",
+    "front: { program: queue, consumer: b, prefetch: 10 }",
+    "b: { program: load-balancer, calls: back }",
+    "requeue: { concurrency: 10, serviceTime: 5s }",
   ];
   expect(countsOf(services, "mix: { write: 100 }", "requests of b, requests of back")).toEqual([10, 10]);
 });
 
 it("does not count a stream's retransmissions to a paused consumer", () => {
-  const services = ["front: { program: stream, partitions: 1, groups: { g: { calls: back } } }", SLOW];
+  const services = [
+    "front: { program: stream, partitions: 1, consumerGroups: { g: { consumer: back } } }",
+    SLOW,
+  ];
   const faults = "faults: [{ at: 500ms, pause: back, for: 9s }]";
   const names = "requests of back, requests-queued of back, queue-length max of back";
   expect(countsOf(services, "mix: { write: 100 }", names, faults)).toEqual([10, 1, 1]);
@@ -120,22 +123,22 @@ it("counts the reads that a cache sends, not those that it wants to send", () =>
       "cache-misses, cache-fetches, requests of back",
     );
   expect(fetches(THREE_ATTEMPTS)).toEqual([10, 30, 30]);
-  expect(fetches("policy: { limit: 1/min }")).toEqual([10, 1, 1]);
+  expect(fetches("policy: { rateLimit: 1/min }")).toEqual([10, 1, 1]);
 });
 
-it.each(["work: 1ms", "program: cache"])("counts responses that are too late for { %s }", (front) => {
+it.each(["serviceTime: 1ms", "program: cache"])("counts responses that are too late for { %s }", (front) => {
   const services = [`front: { ${front}, calls: back, ${THREE_ATTEMPTS} }`, SLOW];
   expect(countsOf(services, READS, "late-responses, wasted-work")).toEqual([30, 1]);
 });
 
 it("does not dilute wasted work with the hops that wait long enough", () => {
-  const services = ["front: { program: balancer, calls: back }", SLOW];
+  const services = ["front: { program: load-balancer, calls: back }", SLOW];
   for (const client of ["policy: { timeout: 20ms }", "timeout: 20ms, retry: false"])
     expect(countsOf(services, client, "late-responses, wasted-work")).toEqual([10, 1]);
 });
 
 it("does not mistake the age of a cache's unwritten keys for consumer lag", () => {
-  const services = ["front: { program: cache, calls: back, writes: behind }", SLOW];
+  const services = ["front: { program: cache, calls: back, writePolicy: write-behind }", SLOW];
   const faults = "faults: [{ at: 0s, pause: back }]";
   expect(
     countsOf(services, "mix: { write: 100 }", "consumer-lag max, time-until consumer-lag", faults),
@@ -144,7 +147,7 @@ it("does not mistake the age of a cache's unwritten keys for consumer lag", () =
 
 it("gives the longest queue of a run that ends before the first sample", () => {
   const run = runOf(
-    "s: { slots: 1, work: 1s }",
+    "s: { concurrency: 1, serviceTime: 1s }",
     "p: { calls: s, rate: 1000/s }",
     "metrics: [queue-length max, requests]",
     "90ms",
@@ -157,17 +160,21 @@ it("gives the longest queue of a run that ends before the first sample", () => {
 
 it.each([
   [
-    "checks: { every: 100ms, timeout: 50ms }",
+    "healthCheck: { every: 100ms, timeout: 50ms }",
     "{ at: 2s, crash: back1, for: 2s }, { at: 6s, crash: back, for: 2s }",
     [3, 2],
   ],
-  ["checks: { every: 100ms }", "{ at: 2s, ask: front1, to: drain, about: back1 }", [0, 0]],
+  ["healthCheck: { every: 100ms }", "{ at: 2s, admin: front1, command: drain, target: back1 }", [0, 0]],
   // The ejection ends before 6 s, and the next request for that backend causes another one.
-  ["timeout: 50ms, ejects: { failures: 1, for: 4s }", "{ at: 0s, crash: back1, for: 8s }", [2, 1]],
+  [
+    "timeout: 50ms, passiveHealthCheck: { maxFailures: 1, ejectionDuration: 4s }",
+    "{ at: 0s, crash: back1, for: 8s }",
+    [2, 1],
+  ],
 ])("counts ejections with { %s } after %s", (options, faults, expected) => {
   const services = [
-    `front: { program: balancer, calls: back, ${options} }`,
-    "back: { replicas: 2, work: 1ms }",
+    `front: { program: load-balancer, calls: back, ${options} }`,
+    "requeue: { replicas: 2, serviceTime: 1ms }",
   ];
   expect(countsOf(services, READS, "ejections, ejections from 5s", `faults: [${faults}]`)).toEqual(expected);
 });

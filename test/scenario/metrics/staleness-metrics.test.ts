@@ -20,8 +20,8 @@ faults: [{ at: 500ms, partition: [[n1, c1], [n2, n3, c2]] }]
 run: { until: 3s }
 metrics: [staleness p50, staleness max, staleness-versions max, stale-reads, availability]
 claims:
-  - { say: Fresh at first, expect: "metric(staleness max, to=1s) == 0ms" }
-  - { say: Stale later, expect: "metric(staleness p50, from=1s) > 400ms" }
+  - { description: Fresh at first, expect: "metric(staleness max, to=1s) == 0ms" }
+  - { description: Stale later, expect: "metric(staleness p50, from=1s) > 400ms" }
 `);
 
 it("tells how old reads were, over the whole run or a part of it, and how much was answered", () => {

@@ -36,7 +36,7 @@ title: T
 services: { d: { program: raft, nodes: 3 } }
 clients: { c: { calls: d, rate: 5/s } }
 faults: [{ at: 7s, crash: d1 }, { at: 7s, crash: [d2, d3] }]
-run: { until: 10s, budget: { events: ${events} } }
+run: { until: 10s, limits: { events: ${events} } }
 metrics: ${JSON.stringify(names)}
 claims: ${JSON.stringify(claims.map((claim) => ({ say: claim, expect: claim })))}`;
   return createRun(open(text), options);
@@ -105,7 +105,7 @@ it("gives no recovery metrics before the end of the run, except for a simulated 
   const run = createRun(
     open(`lightcone: 1
 title: T
-services: { s: { work: 5ms, slots: 4 } }
+services: { s: { serviceTime: 5ms, concurrency: 4 } }
 clients: { u: { calls: s, rate: 100/s, policy: { timeout: 200ms } } }
 faults: [{ at: 3s, pause: s, for: 200ms }, { at: 30s, crash: s }]
 run: { until: 60s }

@@ -28,22 +28,22 @@ metrics: [${names.join(", ")}]`),
   return run.result().metrics;
 }
 
-const BACK = "back: { work: exponential(20ms) }";
+const BACK = "requeue: { serviceTime: exponential(20ms) }";
 const tenths = fc.integer({ min: 1, max: 39 }).map((count) => count * 100);
 const setups: fc.Arbitrary<Setup> = fc.record({
   services: fc.constantFrom(
-    "front: { work: exponential(40ms), room: 8 }",
-    `front: { slots: 2, work: 100ms, calls: back, policy: { timeout: 500ms } }, ${BACK}`,
-    `front: { program: balancer, calls: back }, ${BACK}`,
+    "front: { serviceTime: exponential(40ms), maxInFlight: 8 }",
+    `front: { concurrency: 2, serviceTime: 100ms, calls: back, policy: { timeout: 500ms } }, ${BACK}`,
+    `front: { program: load-balancer, calls: back }, ${BACK}`,
     `front: { program: cache, ttl: 300ms, calls: back }, ${BACK}`,
-    `front: { program: queue, calls: back }, ${BACK}`,
-    `front: { program: stream, groups: { g: { calls: back } } }, ${BACK}`,
+    `front: { program: queue, consumer: back }, ${BACK}`,
+    `front: { program: stream, consumerGroups: { g: { consumer: back } } }, ${BACK}`,
     "front: { program: single-node }",
   ),
   clients: fc
     .tuple(
       fc.constantFrom("rate: 20/s", "rate: 10/s, arrivals: constant"),
-      fc.constantFrom("policy: {}", "policy: { timeout: 600ms, retry: { wait: 100ms } }"),
+      fc.constantFrom("policy: {}", "policy: { timeout: 600ms, retry: { initialBackoff: 100ms } }"),
     )
     .map((options) => `mix: { write: 1 }, ${options.join(", ")}`),
   faults: fc.array(
@@ -102,7 +102,7 @@ describe("in any time span", () => {
 // Requests are sent at 0.1 s, 0.2 s and so on, and arrive 0.1 s later.
 describe.each(["full", "metrics"])("during a pause from 1 s to 3 s, with record: %s", (record) => {
   const paused: Setup = {
-    services: "front: { work: 10ms, slots: 100 }",
+    services: "front: { serviceTime: 10ms, concurrency: 100 }",
     clients: "mix: { write: 1 }, rate: 10/s, arrivals: constant, policy: {}",
     faults: ["{ at: 1s, pause: front, for: 2s }"],
     record,
@@ -117,9 +117,9 @@ describe.each(["full", "metrics"])("during a pause from 1 s to 3 s, with record:
 
   it.each([
     ["service", paused.services],
-    ["balancer", `front: { program: balancer, calls: back }, ${BACK}`],
-    ["queue", `front: { program: queue, calls: back }, ${BACK}`],
-    ["stream", `front: { program: stream, groups: { g: { calls: back } } }, ${BACK}`],
+    ["balancer", `front: { program: load-balancer, calls: back }, ${BACK}`],
+    ["queue", `front: { program: queue, consumer: back }, ${BACK}`],
+    ["stream", `front: { program: stream, consumerGroups: { g: { consumer: back } } }, ${BACK}`],
   ])("a %s counts each request once, when it arrives", (_, services) => {
     expectMetrics(
       { services },
@@ -141,7 +141,7 @@ describe.each(["full", "metrics"])("during a pause from 1 s to 3 s, with record:
   it("a request that waits for the pause and then for a slot counts once", () => {
     // Of those that arrive from 3 s on, only the first one waits: behind the 20 that arrived from 1 s to 2.9 s, for 1 ms each.
     expectMetrics(
-      { services: "front: { work: 1ms }" },
+      { services: "front: { serviceTime: 1ms }" },
       {
         "requests-queued from 1100ms to 3s": 19,
         "requests-queued from 3s": 1,
@@ -152,7 +152,7 @@ describe.each(["full", "metrics"])("during a pause from 1 s to 3 s, with record:
 
   it("a retry counts when it arrives", () => {
     const clients =
-      "mix: { write: 1 }, rate: 1/s, arrivals: constant, operations: 1, policy: { timeout: 1s, retry: { attempts: 2, wait: 100ms, jitter: 100% } }";
+      "mix: { write: 1 }, rate: 1/s, arrivals: constant, maxOperations: 1, policy: { timeout: 1s, retry: { maxAttempts: 2, initialBackoff: 100ms, jitter: 100% } }";
     expectMetrics({ clients }, { "requests-retried to 3s": 1, "requests-retried from 3s": 0 });
   });
 

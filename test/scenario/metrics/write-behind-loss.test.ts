@@ -10,7 +10,7 @@ it.each([
   const { metrics } = resultOf(
     open(`lightcone: 1
 title: T
-services: { k: { program: cache, calls: d, writes: behind, delay: 5s }, d: { program: single-node, nodes: 1 } }
+services: { k: { program: cache, calls: d, writePolicy: write-behind, flushInterval: 5s }, d: { program: single-node, nodes: 1 } }
 clients: { c: { calls: k, script: [${script.join(", ")}] } }
 faults: [${fault}]
 run: { until: ${seconds}s }
@@ -24,7 +24,7 @@ it.each([1, 2, 3, 4, 5, 6])("loses nothing without a fault if a run ends during 
     open(`lightcone: 1
 title: T
 seed: ${seed}
-services: { k: { program: cache, calls: d, writes: behind }, d: { program: single-node, nodes: 1 } }
+services: { k: { program: cache, calls: d, writePolicy: write-behind }, d: { program: single-node, nodes: 1 } }
 clients: { c: { calls: k, rate: 500/s, mix: { write: 100 } } }
 run: { until: 950ms }
 metrics: [lost-updates]`),

@@ -10,8 +10,8 @@ const scenario = (services: string, clients: string, rest: string) =>
 it("does not count requests in flight as failures of the control run", () => {
   // Without a timeout or a limit on the queue, no request can fail.
   const verdict = verdictOf(
-    "s: { slots: 1, work: 10ms }",
-    "p: { calls: s, nodes: 2, think: 100ms, policy: {} }, z: { calls: s, nodes: 200, think: 100ms, from: 10s, policy: {} }",
+    "s: { concurrency: 1, serviceTime: 10ms }",
+    "p: { calls: s, count: 2, thinkTime: 100ms, policy: {} }, z: { calls: s, count: 200, thinkTime: 100ms, from: 10s, policy: {} }",
     "{ at: 10s, pause: s1, for: 1s }",
     40,
   );
@@ -22,7 +22,7 @@ it("does not count requests in flight as failures of the control run", () => {
 it("advises a later end for a time span that ends too early", () => {
   const { whyUnknown, metrics } = resultOf(
     scenario(
-      "s: { slots: 1, work: 10ms }",
+      "s: { concurrency: 1, serviceTime: 10ms }",
       `p: { ${READS}, policy: { timeout: 1s } }`,
       "faults: [{ at: 10s, pause: s1, for: 5s }]\nrun: { until: 30s }\nmetrics: [recovered to 9s, recovered to 12s, recovered to 17s, recovered to 28s]",
     ),
@@ -36,7 +36,7 @@ it("advises a later end for a time span that ends too early", () => {
 it("does not advise a longer run if the time before a harmless fault is too short", () => {
   const { whyUnknown, metrics } = resultOf(
     scenario(
-      "s: { slots: 4, work: 10ms }",
+      "s: { concurrency: 4, serviceTime: 10ms }",
       `p: { ${READS} }`,
       "faults: [{ at: 10s, pause: s1, for: 1ms }]\nrun: { until: 20s }\nmetrics: [recovered from 9s, recovered from 10s]",
     ),
@@ -47,7 +47,7 @@ it("does not advise a longer run if the time before a harmless fault is too shor
 
 it("states the failures, and advises no longer run, if a fraction of the calls go to a down system", () => {
   const verdict = verdictOf(
-    "s: { slots: 10, work: 5ms, calls: { to: d, share: 1% }, policy: { timeout: 100ms } }, d: { work: 5ms }",
+    "s: { concurrency: 10, serviceTime: 5ms, calls: { to: d, probability: 1% }, policy: { timeout: 100ms } }, d: { serviceTime: 5ms }",
     `p: { ${READS} }`,
     "{ at: 10s, crash: d1 }",
     40,
@@ -68,9 +68,14 @@ it.each([
     /^Recovered immediately: the 25[01] requests in flight at 15 s took until 40\.992 s to succeed or fail$/,
   ],
 ])("reports requests that are in a backoff after the recovery, in a run of %i s", (seconds, verdict) => {
-  const clients = `p: { ${READS}, policy: { timeout: 1s, retry: { attempts: 2, wait: 25s, upTo: 60s, jitter: 100% } } }`;
+  const clients = `p: { ${READS}, policy: { timeout: 1s, retry: { maxAttempts: 2, initialBackoff: 25s, maxBackoff: 60s, jitter: 100% } } }`;
   expect(
-    verdictOf("s: { slots: 10, work: 10ms }", clients, "{ at: 10s, crash: s1, for: 5s }", seconds),
+    verdictOf(
+      "s: { concurrency: 10, serviceTime: 10ms }",
+      clients,
+      "{ at: 10s, crash: s1, for: 5s }",
+      seconds,
+    ),
   ).toMatch(verdict);
 });
 
@@ -78,7 +83,7 @@ it.each([
   ["s1", /^No fault had an effect/],
   ["d1", /^Recovery inconclusive: s1 still serves data/],
 ])("waits for a TTL only if the cache can hide the slowdown of %s", (node, verdict) => {
-  const services = "s: { program: cache, calls: d, ttl: 1h }, d: { work: 10ms }";
+  const services = "s: { program: cache, calls: d, ttl: 1h }, d: { serviceTime: 10ms }";
   expect(
     verdictOf(services, `p: { ${READS}, keys: 5 }`, `{ at: 10s, slow-node: ${node}, factor: 10 }`, 20),
   ).toMatch(verdict);
@@ -87,7 +92,7 @@ it.each([
 it("names no unrelated timer next to a growing backlog", () => {
   const { summary } = resultOf(
     scenario(
-      "q: { program: queue, calls: s, prefetch: 10000 }, s: { slots: 1, work: 10ms }",
+      "q: { program: queue, consumer: s, prefetch: 10000 }, s: { concurrency: 1, serviceTime: 10ms }",
       "p: { calls: q, rate: 200/s, mix: { write: 1 } }",
       "run: { until: 10s }",
     ),
@@ -99,12 +104,12 @@ it("names no unrelated timer next to a growing backlog", () => {
 it.each([
   ["{ at: 5s, pause: s, for: 2s }, { at: 25s, crash: s }", 20],
   ["{ at: 5s, crash: s }, { at: 25s, restart: s }", 20],
-  ["{ at: 5s, change: s, to: { work: 11ms } }, { at: 25s, pause: s }", 20],
+  ["{ at: 5s, reconfigure: s, to: { serviceTime: 11ms } }, { at: 25s, pause: s }", 20],
   ["{ at: 5s, crash: s }", 12],
 ])("gives a metric with `to` the value of a run that stops there: %s", (faults, seconds) => {
   const valuesOf = (suffix: string, until: number): unknown[] => {
     const opened = open(
-      `lightcone: 1\ntitle: T\nservices: { s: { work: 10ms } }\nclients: { p: { calls: s, rate: 20/s, policy: { timeout: 1s } } }
+      `lightcone: 1\ntitle: T\nservices: { s: { serviceTime: 10ms } }\nclients: { p: { calls: s, rate: 20/s, policy: { timeout: 1s } } }
 faults: [${faults}]\nchecks: []\nmetrics: [recovered${suffix}, recovery-time${suffix}]\nrun: { until: 30s }`,
     );
     const run = createRun(opened, { untilUs: until * 1e6 });

@@ -6,10 +6,10 @@ it("does not suggest a latency claim for an undecided outbox backlog", () => {
     open(`lightcone: 1
 title: T
 services:
-  db: { program: single-node, nodes: 1, options: { publishes: { to: w, every: 10s } } }
-  w: { slots: 1, work: 5ms }
+  db: { program: single-node, nodes: 1, options: { cdc: { to: w, pollInterval: 10s } } }
+  w: { concurrency: 1, serviceTime: 5ms }
 clients: { c: { calls: db, rate: 20/s, keys: 100, mix: { write: 100 } } }
-faults: [{ at: 35s, change: w, to: { work: 50ms } }]
+faults: [{ at: 35s, reconfigure: w, to: { serviceTime: 50ms } }]
 checks: []
 run: { until: 70s }`),
   );

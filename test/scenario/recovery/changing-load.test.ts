@@ -7,7 +7,7 @@ import { verdictOf } from "./verdict.ts";
 describe("a client group that stops beside a healthy one", () => {
   const verdict = (group: string, faults: string): string =>
     verdictOf(
-      "s: { work: 10ms, slots: 4 }",
+      "s: { serviceTime: 10ms, concurrency: 4 }",
       `p: { calls: s, rate: 10/s, ${group} }, b: { calls: s, rate: 10/s }`,
       faults,
       40,
@@ -27,7 +27,12 @@ describe("a client group that stops beside a healthy one", () => {
 
   it.each([
     ["during a cut that heals", "until: 12s", "{ at: 10s, cut: [p1, s1], for: 5s }", /^Recovered/],
-    ["under a harmless change", "until: 20s", "{ at: 10s, change: s, to: { work: 11ms } }", /^Keeping up/],
+    [
+      "under a harmless change",
+      "until: 20s",
+      "{ at: 10s, reconfigure: s, to: { serviceTime: 11ms } }",
+      /^Keeping up/,
+    ],
   ])("recovers if it stops %s", (_, group, faults, title) => {
     expect(verdict(group, faults)).toMatch(title);
   });
@@ -41,17 +46,17 @@ describe("a rate curve that changes after the run", () => {
   // The change leaves a capacity of 40 requests per second.
   const direct = (finalRate: number): string =>
     verdictOf(
-      "s: { work: 10ms }",
+      "s: { serviceTime: 10ms }",
       `p: { calls: s, rate: [[0s, 5/s], [30s, 5/s], [40s, ${finalRate}/s]], policy: {} }`,
-      "{ at: 10s, change: s, to: { work: 25ms } }",
+      "{ at: 10s, reconfigure: s, to: { serviceTime: 25ms } }",
       25,
     );
   // The change leaves a capacity of 6.7 messages per second.
   const queued = (points: string): string =>
     verdictOf(
-      "q: { program: queue, calls: w }, w: { work: 10ms }",
+      "q: { program: queue, consumer: w }, w: { serviceTime: 10ms }",
       `p: { calls: q, rate: [[0s, 10/s], ${points}], mix: { write: 100 }, keys: 200 }`,
-      "{ at: 10s, change: w, to: { work: 150ms } }",
+      "{ at: 10s, reconfigure: w, to: { serviceTime: 150ms } }",
       25,
     );
 
@@ -75,7 +80,7 @@ describe("the reason of an inconclusive verdict", () => {
   it("does not contrast failures with a continuation that confirms them", () => {
     const run = createRun(
       open(
-        "lightcone: 1\ntitle: T\nservices: { s: { work: 10ms } }\nclients: { p: { calls: s, rate: 2/min } }\nfaults: [{ at: 100s, crash: s }]\nrun: { until: 200s }",
+        "lightcone: 1\ntitle: T\nservices: { s: { serviceTime: 10ms } }\nclients: { p: { calls: s, rate: 2/min } }\nfaults: [{ at: 100s, crash: s }]\nrun: { until: 200s }",
       ),
     );
     run.advance();
@@ -85,7 +90,7 @@ describe("the reason of an inconclusive verdict", () => {
   });
 
   it("calls requests without a timeout overdue", () => {
-    const services = "l: { program: balancer, calls: s }, s: { replicas: 30, work: 10ms }";
+    const services = "l: { program: load-balancer, calls: s }, s: { replicas: 30, serviceTime: 10ms }";
     expect(
       verdictOf(services, "p: { calls: l, rate: 20/s, policy: {} }", "{ at: 10s, crash: s1 }", 30),
     ).toMatch(/are overdue, against a limit/);
@@ -95,9 +100,9 @@ describe("the reason of an inconclusive verdict", () => {
 describe("clients that give way to a lasting rise of the load", () => {
   const verdict = (rate: number, think = "0ms"): string =>
     verdictOf(
-      "s: { slots: 1, work: 10ms, queue: priority }",
+      "s: { concurrency: 1, serviceTime: 10ms, queueDiscipline: priority }",
       `c: { calls: s, rate: 50/s, arrivals: constant, priority: 0, mix: { read: 1 }, policy: {} },
-        d: { calls: s, nodes: 1, think: ${think}, priority: 9, mix: { read: 1 }, policy: {} }`,
+        d: { calls: s, count: 1, thinkTime: ${think}, priority: 9, mix: { read: 1 }, policy: {} }`,
       `{ at: 10s, load: c, to: ${rate}/s }`,
       60,
     );

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
-const SERVICE = "s: { slots: 10, work: 10ms }";
+const SERVICE = "s: { concurrency: 10, serviceTime: 10ms }";
 
 describe("a fault on clients", () => {
-  describe.each(["think: 100ms", "think: 1ms", "rate: 100/s"])("with %s", (load) => {
+  describe.each(["thinkTime: 100ms", "thinkTime: 1ms", "rate: 100/s"])("with %s", (load) => {
     it.each([
       ["pause: [p1, p2, p3]", /^Recovery inconclusive: the client p1 has stopped/],
       ["pause: p", /^Recovery inconclusive/],
@@ -17,7 +17,7 @@ describe("a fault on clients", () => {
   });
 
   it.each(["{ timeout: 1s }", "{}"])("does not hide an outage of the service, with policy %s", (policy) => {
-    const clients = `p: { calls: s, nodes: 5, think: 100ms, policy: ${policy} }`;
+    const clients = `p: { calls: s, count: 5, thinkTime: 100ms, policy: ${policy} }`;
     expect(verdictOf(SERVICE, clients, "{ at: 3s, pause: p1 }, { at: 3s, pause: s }", 12)).toMatch(
       /^No recovery/,
     );

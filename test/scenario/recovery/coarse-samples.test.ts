@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { RunResult } from "../../../src/scenario/index.ts";
 import { open, resultOf } from "../open.ts";
 
-const WORKER = "w: { slots: 1, work: constant(250ms) }";
+const WORKER = "w: { concurrency: 1, serviceTime: constant(250ms) }";
 
 /** Runs a deterministic model whose load starts 170 s before `atS`. Each pause is an offset from `atS` and a duration, in seconds. */
 function run(front: string, phaseMs: number, atS: number, pauses: readonly (readonly number[])[]): RunResult {
@@ -22,7 +22,7 @@ run: { until: ${atS + 240}s }`),
 }
 
 const QUEUE = "program: queue, calls: w";
-const STREAM = "program: stream, partitions: 1, groups: { g: { calls: w } }";
+const STREAM = "program: stream, partitions: 1, consumerGroups: { g: { consumer: w } }";
 
 // prettier-ignore
 it.each([
@@ -52,7 +52,7 @@ it.each([0, 200, 1000])(
       resultOf(
         open(`lightcone: 1
 title: T
-services: { q: { ${QUEUE} }, w: { slots: 1, work: 200ms } }
+services: { q: { ${QUEUE} }, w: { concurrency: 1, serviceTime: 200ms } }
 clients: { c: { calls: q, rate: 0.5/s, arrivals: constant, from: ${endS - 200}s, deadline: 200s, mix: { write: 1 } } }
 network: { latency: 1ms }
 faults: [{ at: ${(endS - 40) * 1000 - gapMs}ms, crash: q, for: 40s }]

@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
 // Both complete 50 requests per second. The store reports no backlog, so only the latency and the work ahead of its CPU show it.
-const SERVICE = "s: { work: 20ms }";
-const STORE = "s: { program: single-node, nodes: 1, cpu: 20ms }";
+const SERVICE = "s: { serviceTime: 20ms }";
+const STORE = "s: { program: single-node, nodes: 1, cpuPerEvent: 20ms }";
 const PAUSE = "{ at: 10s, pause: s1, for: 10s }";
 
 function group(name: string, load: string, callee = "s"): string {
@@ -18,11 +18,19 @@ function expectSeconds(verdict: string, expected: number): void {
 
 // By 10 s, 1,250 requests have arrived and 500 are done.
 const BURST = `${group("c", "rate: 25/s")}, ${group("burst", "rate: 500/s, until: 2s")}`;
-const SCALE_UP = "{ at: 10s, change: s, to: { slots: 2 } }";
+const SCALE_UP = "{ at: 10s, reconfigure: s, to: { concurrency: 2 } }";
 
 it.each([
-  ["more slots outlast the drain", `${SCALE_UP}, { at: 30s, change: s, to: { slots: 1 } }`, 750 / 75],
-  ["more slots end during the drain", `${SCALE_UP}, { at: 15s, change: s, to: { slots: 1 } }`, 5 + 375 / 25],
+  [
+    "more slots outlast the drain",
+    `${SCALE_UP}, { at: 30s, reconfigure: s, to: { concurrency: 1 } }`,
+    750 / 75,
+  ],
+  [
+    "more slots end during the drain",
+    `${SCALE_UP}, { at: 15s, reconfigure: s, to: { concurrency: 1 } }`,
+    5 + 375 / 25,
+  ],
   ["a lower load outlasts the drain", "{ at: 10s, load: c, to: 5/s, for: 25s }", 750 / 45],
   ["a lower load ends during the drain", "{ at: 10s, load: c, to: 5/s, for: 10s }", 10 + 300 / 25],
 ])("counts from the start of a temporary mitigation: %s", (_, faults, seconds) => {
@@ -68,7 +76,7 @@ it("does not excuse a higher latency if the load falls and then partly rises", (
   // Each request that finds the service idle for long enough waits for a cold start.
   expect(
     verdictOf(
-      "s: { slots: 10, work: 10ms, start: 3s }",
+      "s: { concurrency: 10, serviceTime: 10ms, start: 3s }",
       group("c", "rate: 200/s"),
       "{ at: 40s, load: c, to: 0.5/s }, { at: 42s, load: c, to: 1/s }",
       100,
@@ -82,14 +90,14 @@ it("does not attribute the queueing under a later client group to a short pause"
     "",
   );
   // The 10 requests of the pause drain at 90 per second.
-  expect(verdictOf("s: { work: 10ms }", groups, "{ at: 10s, pause: s1, for: 1s }", 50)).toMatch(
+  expect(verdictOf("s: { serviceTime: 10ms }", groups, "{ at: 10s, pause: s1, for: 1s }", 50)).toMatch(
     /^Recovered after [12]00 ms: .*the load change persists/,
   );
 });
 
 it("waits for a lease although an earlier backlog has inflated the lag", () => {
   const groups = `${group("c", "rate: 15/s", "q")}, ${group("burst", "rate: 200/s, until: 2s", "q")}`;
-  const services = `q: { program: queue, calls: s, prefetch: 5, lease: 15s }, ${SERVICE}`;
+  const services = `q: { program: queue, consumer: s, prefetch: 5, visibilityTimeout: 15s }, ${SERVICE}`;
   expectSeconds(verdictOf(services, groups, "{ at: 11s, crash: s1, for: 100ms }", 60), 15);
 });
 
@@ -151,7 +159,7 @@ it.each([
 ])(
   "reports whether closed-loop clients still saturate %s with a think time of %s",
   (service, think, fault, expected) => {
-    const clients = `c: { calls: s, mix: { write: 1 }, nodes: 100, think: ${think}, policy: { timeout: 1h } }`;
+    const clients = `c: { calls: s, mix: { write: 1 }, count: 100, thinkTime: ${think}, policy: { timeout: 1h } }`;
     expect(verdictOf(service, clients, fault, 30)).toMatch(expected);
   },
 );
@@ -166,7 +174,7 @@ it.each([
   [
     "a ramp and a change",
     RAMP,
-    "{ at: 10s, change: s, to: { work: 100ms } }, { at: 15s, change: s, to: { work: 20ms } }",
+    "{ at: 10s, reconfigure: s, to: { serviceTime: 100ms } }, { at: 15s, reconfigure: s, to: { serviceTime: 20ms } }",
   ],
 ])("does not count from a drop to the rate before the warm-up: %s", (_, load, faults) => {
   for (const rate of [9, 10, 11]) {
@@ -196,7 +204,9 @@ it.each([19, 20, 21])(
       200 / (50 - value),
     );
     expectSeconds(
-      after(`{ at: 10s, change: s, to: { work: 100ms } }, { at: 20s, change: s, to: { work: ${value}ms } }`),
+      after(
+        `{ at: 10s, reconfigure: s, to: { serviceTime: 100ms } }, { at: 20s, reconfigure: s, to: { serviceTime: ${value}ms } }`,
+      ),
       100 / (1000 / value - 20),
     );
   },

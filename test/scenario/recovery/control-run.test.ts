@@ -5,7 +5,7 @@ import { verdictOf } from "./verdict.ts";
 const steady = (rate: number): string => `calls: s, rate: ${rate}/s, arrivals: constant, mix: { read: 1 }`;
 
 it("does not blame an overload on a fault that has nothing to do with it", () => {
-  const services = "s: { work: 10ms, slots: 1 }, t: { work: 10ms }";
+  const services = "s: { serviceTime: 10ms, concurrency: 1 }, t: { serviceTime: 10ms }";
   const clients = `p: { ${steady(20)} }, q: { ${steady(150)}, from: 6s }, z: { calls: t, rate: 5/s }`;
   expect(verdictOf(services, clients, "{ at: 5s, pause: t1, for: 1s }", 20)).toMatch(
     /^Recovery inconclusive.*the backlog of "s" .* also grows without the fault/,
@@ -15,9 +15,9 @@ it("does not blame an overload on a fault that has nothing to do with it", () =>
 it("finds a lasting slowdown that a baseline of few requests hides", () => {
   const verdict = (work: string): string =>
     verdictOf(
-      "s: { work: 100ms, slots: 4 }",
+      "s: { serviceTime: 100ms, concurrency: 4 }",
       `p: { ${steady(1)}, policy: {} }`,
-      `{ at: 3500ms, change: s, to: { work: ${work} } }`,
+      `{ at: 3500ms, reconfigure: s, to: { serviceTime: ${work} } }`,
       40,
     );
   expect(verdict("600ms")).toMatch(
@@ -28,9 +28,14 @@ it("finds a lasting slowdown that a baseline of few requests hides", () => {
 
 it("finds closed-loop clients that are slower than without the fault", () => {
   // A request and its think time take 1 s before the change, and 2.5 s after it.
-  const clients = "p: { calls: s, nodes: 1, think: 100ms, mix: { read: 1 }, policy: {} }";
+  const clients = "p: { calls: s, count: 1, thinkTime: 100ms, mix: { read: 1 }, policy: {} }";
   expect(
-    verdictOf("s: { work: 900ms }", clients, "{ at: 3500ms, change: s, to: { work: 2400ms } }", 70),
+    verdictOf(
+      "s: { serviceTime: 900ms }",
+      clients,
+      "{ at: 3500ms, reconfigure: s, to: { serviceTime: 2400ms } }",
+      70,
+    ),
   ).toMatch(/^Recovery inconclusive.*succeed, against \d+ without the faults/);
 });
 
@@ -38,7 +43,7 @@ it("does not blame a fault that only lengthens the queue of an overloaded servic
   // From 9 s on, 120 requests per second arrive at a capacity of 100, so all of them time out from about 14 s on.
   const policy = "policy: { timeout: 1s }";
   const clients = `p: { ${steady(10)}, ${policy} }, q: { ${steady(110)}, from: 9s, ${policy} }`;
-  expect(verdictOf("s: { work: 10ms }", clients, "{ at: 10s, pause: s, for: 5s }", 30)).toMatch(
+  expect(verdictOf("s: { serviceTime: 10ms }", clients, "{ at: 10s, pause: s, for: 5s }", 30)).toMatch(
     /^Recovery inconclusive.*without the fault; 100% .* failed without it, and 100% with it/,
   );
 });
@@ -46,26 +51,26 @@ it("does not blame a fault that only lengthens the queue of an overloaded servic
 it("blames a total outage on its fault, although most requests fail without it", () => {
   // The capacity is 30 of the 100 requests per second.
   const clients = `p: { ${steady(100)}, policy: { timeout: 1s } }`;
-  expect(verdictOf("s: { work: 33ms, room: 2 }", clients, "{ at: 4s, crash: s }", 12)).toMatch(
+  expect(verdictOf("s: { serviceTime: 33ms, maxInFlight: 2 }", clients, "{ at: 4s, crash: s }", 12)).toMatch(
     /^No recovery/,
   );
 });
 
 it.each([
-  ["q: { program: queue, calls: s }", "q"],
+  ["q: { program: queue, consumer: s }", "q"],
   ["", "s"],
 ])("bounds the recovery time of a system that never keeps up (%s)", (queue, target) => {
   // The capacity is about 10 of the 30 requests per second, and the observation lasts 18 s.
   const { recovery, claims } = resultOf(
     open(`lightcone: 1
 title: T
-services: { s: { work: 100ms }, ${queue} }
+services: { s: { serviceTime: 100ms }, ${queue} }
 clients: { p: { calls: ${target}, rate: 30/s, arrivals: constant, mix: { write: 1 }, policy: {} } }
 faults: [{ at: 10s, pause: s, for: 2s }]
 checks: []
 claims:
-  - { say: Within the observation, expect: metric(recovery-time) < 15s }
-  - { say: Beyond it, expect: metric(recovery-time) < 25s }
+  - { description: Within the observation, expect: metric(recovery-time) < 15s }
+  - { description: Beyond it, expect: metric(recovery-time) < 25s }
 run: { until: 30s }`),
   );
   expect(recovery).toMatchObject({
@@ -79,7 +84,7 @@ run: { until: 30s }`),
 it("advises a later fault if cache entries begin to expire after the baseline", () => {
   const verdict = (seconds: number): string =>
     verdictOf(
-      "c: { program: cache, calls: s, ttl: 15s, jitter: 20% }, s: { slots: 50, work: 50ms }",
+      "c: { program: cache, calls: s, ttl: 15s, ttlJitter: 20% }, s: { concurrency: 50, serviceTime: 50ms }",
       "p: { calls: c, rate: 200/s, keys: 200, mix: { read: 1 }, policy: {} }",
       `{ at: ${seconds}s, pause: c, for: 100ms }`,
       seconds + 60,
@@ -99,9 +104,9 @@ it.each([
   (seconds, start) => {
     // The utilization is 50%.
     const verdict = verdictOf(
-      "s: { work: 20ms, pauses: { every: 30s, for: 3s } }",
-      `p: { ${steady(25)}, policy: { timeout: 300ms, retry: { attempts: 4, wait: 10ms } } }`,
-      "{ at: 2s, change: s, to: { work: 21ms } }",
+      "s: { serviceTime: 20ms, pauses: { interval: 30s, duration: 3s } }",
+      `p: { ${steady(25)}, policy: { timeout: 300ms, retry: { maxAttempts: 4, initialBackoff: 10ms } } }`,
+      "{ at: 2s, reconfigure: s, to: { serviceTime: 21ms } }",
       seconds,
     );
     expect(verdict).toMatch(start);

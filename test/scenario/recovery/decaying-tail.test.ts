@@ -19,9 +19,9 @@ function recoverySeconds(...scenario: Parameters<typeof recoveryOf>): number {
 /** After the purge, a request misses with probability exp(-t / decay), so the p99 is a miss until decay × ln 100. */
 function afterPurge(rate: number, decay: number, observedDecays: number, seed: number): number {
   return recoverySeconds(
-    "s: { program: cache, calls: d }, d: { slots: 100, work: 50ms }",
+    "s: { program: cache, calls: d }, d: { concurrency: 100, serviceTime: 50ms }",
     `rate: ${rate}/s, keys: ${rate * decay}`,
-    `{ at: ${12 * decay}s, ask: s, to: purge }`,
+    `{ at: ${12 * decay}s, admin: s, command: purge }`,
     (12 + observedDecays) * decay,
     seed,
   );
@@ -46,7 +46,13 @@ it("does not join the busy periods of a queue at 90% utilization into a slow tai
   // With this seed, the baseline is calm, and most of the 33 s after the pause have a busy period.
   const load = "rate: 45/s, keys: 50, policy: { timeout: 1h }";
   expect(
-    recoverySeconds("s: { work: exponential(20ms) }", load, "{ at: 10s, pause: s, for: 100ms }", 50, 7),
+    recoverySeconds(
+      "s: { serviceTime: exponential(20ms) }",
+      load,
+      "{ at: 10s, pause: s, for: 100ms }",
+      50,
+      7,
+    ),
   ).toBe(0);
 });
 
@@ -60,7 +66,7 @@ it.each([
   (factor, seed) => {
     // The system is stationary after the fault, and its p99 is 4 to 7 times the baseline.
     const recovery = recoveryOf(
-      "s: { program: balancer, calls: d }, d: { replicas: 3, slots: 100, cores: 2, work: 10ms }",
+      "s: { program: load-balancer, calls: d }, d: { replicas: 3, concurrency: 100, cores: 2, serviceTime: 10ms }",
       "rate: 200/s, policy: { timeout: 2s }",
       `{ at: 20s, slow-node: d, factor: ${factor} }`,
       100,

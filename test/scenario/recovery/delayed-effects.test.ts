@@ -5,10 +5,15 @@ const clients = (target: string, rate: number, policy = "", mix = "write", keys 
   `p: { calls: ${target}, rate: ${rate}/s, mix: { ${mix}: 100 }, keys: ${keys}, policy: { timeout: 1s, ${policy} } }`;
 const BURST = "{ at: 5s, load: p, to: 150/s, for: 3s }";
 const CRASH = "{ at: 5s, crash: w, for: 3s }";
-const SLOWER = "{ at: 5s, change: w, to: { work: 1s } }";
+const SLOWER = "{ at: 5s, reconfigure: w, to: { serviceTime: 1s } }";
 
 const limited = (by: string, faults: string, seconds: number): string =>
-  verdictOf(`w: { work: 1ms, limit: { rate: 600/min, by: ${by} } }`, clients("w", 5), faults, seconds);
+  verdictOf(
+    `w: { serviceTime: 1ms, rateLimit: { rate: 600/min, algorithm: ${by} } }`,
+    clients("w", 5),
+    faults,
+    seconds,
+  );
 
 // The burst takes 450 of the 600 requests, so 5 per second use up the rest by 33 s.
 it.each(["window", "log", "sliding"])(
@@ -27,7 +32,7 @@ it("recovers if a bucket refills, or if the rest of the quota covers the rest of
 it.each([SLOWER, BURST, "{ at: 5s, cut: [q, w] }", "{ at: 5s, load: p, to: 200/s }"])(
   "is inconclusive before delayed messages have met %s",
   (fault) => {
-    const services = "q: { program: queue, calls: w, delay: 5min }, w: { work: 10ms }";
+    const services = "q: { program: queue, consumer: w, deliveryDelay: 5min }, w: { serviceTime: 10ms }";
     expect(verdictOf(services, clients("q", 20), fault, 15)).toMatch(
       /^Recovery inconclusive: the delivery delay of q1 lasts 300s/,
     );
@@ -36,7 +41,7 @@ it.each([SLOWER, BURST, "{ at: 5s, cut: [q, w] }", "{ at: 5s, load: p, to: 200/s
 
 it("decides once the observation is twice as long as the delays in series", () => {
   const services =
-    "q: { program: queue, calls: r, delay: 4s }, r: { program: queue, calls: w, delay: 4s }, w: { work: 1ms }";
+    "q: { program: queue, consumer: r, deliveryDelay: 4s }, r: { program: queue, consumer: w, deliveryDelay: 4s }, w: { serviceTime: 1ms }";
   expect(verdictOf(services, clients("q", 20), BURST, 18)).toMatch(
     /^Recovery inconclusive: the delivery delay/,
   );
@@ -46,8 +51,8 @@ it("decides once the observation is twice as long as the delays in series", () =
 it("does not let a lookahead confirm a recovery before a wave of retries has arrived", () => {
   const verdict = (wait: string): string =>
     verdictOf(
-      "w: { work: 1ms }",
-      clients("w", 10, `retry: { attempts: 2, wait: ${wait}, upTo: 1h, jitter: 100% }`),
+      "w: { serviceTime: 1ms }",
+      clients("w", 10, `retry: { maxAttempts: 2, initialBackoff: ${wait}, maxBackoff: 1h, jitter: 100% }`),
       CRASH,
       15,
     );
@@ -59,20 +64,20 @@ it("does not let a lookahead confirm a recovery before a wave of retries has arr
 
 // About 60 of the first 500 calls fail, so the breaker opens at 25 s.
 it.each(["1h", "500"])("is inconclusive while a breaker of %s only lacks its minimum of calls", (of) => {
-  const policy = `breaker: { opens: 5%, of: ${of}, atLeast: 500, atSuccess: true, openFor: 1h }`;
+  const policy = `circuitBreaker: { failureRateThreshold: 5%, window: ${of}, minCalls: 500, atSuccess: true, openDuration: 1h }`;
   const verdict = (seconds: number): string =>
-    verdictOf("w: { work: 1ms }", clients("w", 20, policy), CRASH, seconds);
+    verdictOf("w: { serviceTime: 1ms }", clients("w", 20, policy), CRASH, seconds);
   expect(verdict(15)).toMatch(/^Recovery inconclusive: the circuit breaker window of p1/);
   expect(verdict(60)).toMatch(/open circuit breaker/);
 });
 
 it("is inconclusive while a cache hides a load change", () => {
   const cached = (options: string): string =>
-    `k: { program: cache, calls: w, ${options} }, w: { work: 20ms }`;
+    `k: { program: cache, calls: w, ${options} }, w: { serviceTime: 20ms }`;
   expect(
     verdictOf(cached("ttl: 5min"), clients("k", 40, "", "read"), "{ at: 6s, load: p, to: 100/s }", 20),
   ).toMatch(/^Recovery inconclusive: k1 still serves data/);
-  expect(verdictOf(cached("writes: behind, delay: 5min"), clients("k", 5), BURST, 20)).toMatch(
+  expect(verdictOf(cached("writePolicy: write-behind, delay: 5min"), clients("k", 5), BURST, 20)).toMatch(
     /^Recovery inconclusive: the write-behind timer of k1/,
   );
 });
@@ -80,7 +85,7 @@ it("is inconclusive while a cache hides a load change", () => {
 it("counts a delivery delay toward the recovery from a surge", () => {
   // From 35 s on, 400 messages are due, and 10 more per second after 36 s. At 100 per second, they take until 39.3 s.
   const verdict = verdictOf(
-    "q: { program: queue, calls: w, prefetch: 2, delay: 10s }, w: { work: 10ms }",
+    "q: { program: queue, consumer: w, prefetch: 2, deliveryDelay: 10s }, w: { serviceTime: 10ms }",
     clients("q", 10),
     "{ at: 25s, load: p, to: 400/s, for: 1s }",
     70,
@@ -91,7 +96,7 @@ it("counts a delivery delay toward the recovery from a surge", () => {
 // The first message for the partitions of w20 arrives 3.6 s after its crash, and waits until its 45 s session expires.
 it("counts a stall that begins in the first seconds of a lasting fault toward the recovery time", () => {
   const services =
-    "st: { program: stream, partitions: 40, groups: { g: { calls: w } } }, w: { work: 5ms, slots: 8, replicas: 20 }";
+    "st: { program: stream, partitions: 40, consumerGroups: { g: { consumer: w } } }, w: { serviceTime: 5ms, concurrency: 8, replicas: 20 }";
   const writers = "c: { calls: st, rate: 20/s, keys: 1000, mix: { write: 100 } }";
   expect(verdictOf(services, writers, "{ at: 10s, crash: w20 }", 100)).toMatch(/^Caught up after 45\.2 s/);
 });
@@ -99,7 +104,7 @@ it("counts a stall that begins in the first seconds of a lasting fault toward th
 it("advises a longer run if the load resumes after the end of the run", () => {
   const stop = `${CRASH}, { at: 7s, load: p, to: 0/s }`;
   const verdict = (group: string): string =>
-    verdictOf("w: { work: 1ms }", `${clients("w", 20)}${group}`, stop, 20);
+    verdictOf("w: { serviceTime: 1ms }", `${clients("w", 20)}${group}`, stop, 20);
   expect(verdict(", q: { calls: w, rate: 20/s, from: 30s }")).toMatch(
     /no request started .* Increase run.until$/,
   );
@@ -115,9 +120,9 @@ it.each([
   (rate, work, prefetch, over, under, seconds) => {
     const verdict = (slower: string): string =>
       verdictOf(
-        `q: { program: queue, calls: w, prefetch: ${prefetch} }, w: { slots: 1, work: ${work} }`,
+        `q: { program: queue, consumer: w, prefetch: ${prefetch} }, w: { concurrency: 1, serviceTime: ${work} }`,
         `c: { calls: q, rate: ${rate}, arrivals: constant, mix: { write: 100 } }`,
-        `{ at: ${seconds / 5}s, change: w, to: { work: ${slower} } }`,
+        `{ at: ${seconds / 5}s, reconfigure: w, to: { serviceTime: ${slower} } }`,
         seconds,
       );
     expect(verdict(over)).toMatch(/^Recovery inconclusive: .* rose steadily/);

@@ -89,7 +89,7 @@ function generateServices(
     services[next] = {
       program: "single-node",
       nodes: 1,
-      cpu: `${Math.ceil((1e6 * utilization * 0.4) / rate)}us`,
+      cpuPerEvent: `${Math.ceil((1e6 * utilization * 0.4) / rate)}us`,
     };
     latencyMs += (1000 * utilization) / rate;
   }
@@ -105,7 +105,7 @@ function generateServices(
       replicas,
       slots: slots + blocked,
       work: serviceTime(dice, workMs),
-      ...dice.maybe(0.1, { warmUp: { for: dice.pick("5s", "60s") } }),
+      ...dice.maybe(0.1, { warmUp: { duration: dice.pick("5s", "60s") } }),
       ...dice.maybe(0.3, { room: slots + blocked + dice.pick(20, 100, 500) }),
       ...dice.pick<Settings>({}, {}, {}, {}, { queue: "lifo" }, { patience: `${Math.ceil(30 * workMs)}ms` }),
       ...(next === undefined ? {} : { calls: next, holds, policy: policy(dice, latencyMs, isHealthy) }),
@@ -117,24 +117,24 @@ function generateServices(
       undefined,
       undefined,
       {
-        program: "balancer",
+        program: "load-balancer",
         calls: name,
-        rule: dice.pick("round-robin", "least-connections", "random"),
+        algorithm: dice.pick("round-robin", "least-connections", "random"),
         ...(isHealthy
           ? {}
           : dice.pick<Settings>(
               {},
-              { checks: { every: "1s" } },
-              { ejects: { for: dice.pick("3s", "45s") } },
+              { checks: { interval: "1s" } },
+              { ejects: { ejectionDuration: dice.pick("3s", "45s") } },
             )),
       },
       isHealthy ? undefined : { program: "cache", calls: name, ttl: dice.pick("2s", "20s") },
       dice.pick<Settings>(
-        { program: "queue", calls: name, prefetch: 4 * (slots + blocked) },
+        { program: "queue", consumer: name, prefetch: 4 * (slots + blocked) },
         {
           program: "stream",
           partitions: Math.min(256, 4 * (slots + blocked) * replicas),
-          groups: { g: { calls: name } },
+          consumerGroups: { g: { calls: name } },
         },
       ),
     );
@@ -157,8 +157,10 @@ function policy(dice: Dice, latencyMs: number, isHealthy: boolean): Settings {
   if (isHealthy) return { timeout };
   return {
     timeout,
-    ...dice.maybe(0.55, { retry: { attempts: dice.pick(2, 3, 5), wait: dice.pick("1ms", "100ms", "1s") } }),
-    ...dice.maybe(0.15, { breaker: { opens: 5, openFor: dice.pick("1s", "5s", "60s") } }),
+    ...dice.maybe(0.55, {
+      retry: { maxAttempts: dice.pick(2, 3, 5), initialBackoff: dice.pick("1ms", "100ms", "1s") },
+    }),
+    ...dice.maybe(0.15, { breaker: { consecutiveFailures: 5, openDuration: dice.pick("1s", "5s", "60s") } }),
     ...dice.maybe(0.1, { propagates: true }),
   };
 }
@@ -248,8 +250,8 @@ export function generateAdversarialGraph(seed: string): AdversarialGraph {
         ...dice.maybe(
           0.1,
           dice.pick<Settings>(
-            { retry: { attempts: 3 }, budget: { tokens: 100 } },
-            { hedge: { after: `${Math.ceil(3 * latencyMs)}ms` } },
+            { retry: { maxAttempts: 3 }, budget: { maxTokens: 100 } },
+            { hedge: { delay: `${Math.ceil(3 * latencyMs)}ms` } },
           ),
         ),
         ...dice.maybe(0.12, { room: dice.pick(3, 10, 50) }),

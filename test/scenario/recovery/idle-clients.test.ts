@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
-const SERVICE = "s: { work: 5ms, slots: 10 }";
+const SERVICE = "s: { serviceTime: 5ms, concurrency: 10 }";
 const CRASH = "{ at: 10s, crash: s, for: 5s }";
 const group = (name: string, load: string): string =>
   `${name}: { calls: s, ${load}, policy: { timeout: 50ms } }`;
@@ -26,7 +26,10 @@ describe("lowering the load of a stateless service does not lengthen its recover
       `${group("p", "rate: 50/s, until: 14s")}, ${group("q", "rate: 50/s, from: 30s")}`,
     ],
     ["a rare group that remains", `${group("p", "rate: 50/s, until: 14s")}, ${group("q", "rate: 0.1/s")}`],
-    ["a long think time", `${group("p", "rate: 50/s, until: 14s")}, ${group("q", "nodes: 2, think: 20s")}`],
+    [
+      "a long think time",
+      `${group("p", "rate: 50/s, until: 14s")}, ${group("q", "count: 2, thinkTime: 20s")}`,
+    ],
   ])("with %s", (_, clients) => {
     expect(verdictOf(SERVICE, clients, CRASH, 200)).toMatch(/^Recovered immediately/);
   });
@@ -48,7 +51,7 @@ describe("a time without requests", () => {
 
   it("counts if requests still fail after it", () => {
     // The speed rises linearly from 15 s. 50 ms of work meets the timeout of 100 ms only from half speed on, at 45 s.
-    const service = "s: { work: 50ms, slots: 100, warmUp: { for: 60s, from: 1% } }";
+    const service = "s: { serviceTime: 50ms, concurrency: 100, warmUp: { duration: 60s, initialSpeed: 1% } }";
     const users = "p: { calls: s, rate: 10/s, policy: { timeout: 100ms } }";
     const verdict = verdictOf(service, users, `${CRASH}, ${idle}`, 120);
     expect(verdict).toMatch(/^Recovered after 3[01](\.\d)? s: counted from 15 s/);
@@ -72,7 +75,7 @@ describe("a fault that repeats until the end of the run", () => {
 
 it("does not call a slow tail normal because the load has changed", () => {
   const verdict = verdictOf(
-    "lb: { program: balancer, calls: s }, s: { replicas: 25, work: 5ms, slots: 10 }",
+    "lb: { program: load-balancer, calls: s }, s: { replicas: 25, serviceTime: 5ms, concurrency: 10 }",
     "p: { calls: lb, rate: 100/s, mix: { read: 100 } }",
     "{ at: 5s, slow-node: s1, factor: 40 }, { at: 5s, load: p, to: 101/s }",
     12,
@@ -85,8 +88,8 @@ it.each([1, 20, 200].flatMap((clients) => [300, 1000, 3000].map((timeoutMs) => [
   (clients, timeoutMs) => {
     // Every client loses a request within 25 ms before 5 s, and another after each timeout. The last one times out just before 8 s.
     const verdict = verdictOf(
-      "s: { slots: 200, work: constant(20ms) }",
-      `c: { calls: s, nodes: ${clients}, think: 0ms, mix: { read: 1 }, policy: { timeout: ${timeoutMs}ms } }`,
+      "s: { concurrency: 200, serviceTime: constant(20ms) }",
+      `c: { calls: s, count: ${clients}, thinkTime: 0ms, mix: { read: 1 }, policy: { timeout: ${timeoutMs}ms } }`,
       "{ at: 5s, crash: s1, for: 2720ms }",
       11,
     );

@@ -3,7 +3,7 @@ import { open, resultOf } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 // A pause of d seconds leaves a backlog of 30d requests, which drains at 20 per second, in 1.5d seconds.
-const SERVICE = "s: { work: 20ms }";
+const SERVICE = "s: { serviceTime: 20ms }";
 const CLIENTS = "p: { calls: s, rate: 30/s, arrivals: constant, policy: {} }";
 const PAUSE = "{ at: 5s, pause: s, for: 3s }";
 const SLOW = "slow-node: s, factor: 1.001";
@@ -29,7 +29,7 @@ it.each([
   ["overlaps its end", `{ at: 7s, ${SLOW}, for: 3s }`],
   ["starts just after it", `{ at: 8500ms, ${SLOW}, for: 2s }`],
   ["repeats around it", `{ at: 3s, every: 700ms, until: 20s, ${SLOW}, for: 100ms }`],
-  ["is a change just before it", "{ at: 4500ms, change: s, to: { room: 9000 } }"],
+  ["is a change just before it", "{ at: 4500ms, reconfigure: s, to: { maxInFlight: 9000 } }"],
   ["is a burst", "{ at: 10s, load: p, to: 31/s, for: 1s }"],
   ["repeats", `{ at: 10s, every: 500ms, until: 20s, ${SLOW}, for: 100ms }`],
 ])("counts from the harmful fault if a harmless one %s", (_, harmless) => {
@@ -57,7 +57,7 @@ it.each([
 ])("ends an incident that is over shortly before %s", (_, faults, expectedMs) => {
   // At half the capacity, a backlog takes as long to drain as it took to build up.
   const clients = "p: { calls: s, rate: 100/s, arrivals: constant, policy: { timeout: 60s } }";
-  const { metrics } = resultWith(faults, 50, "", "s: { slots: 1, work: 5ms }", clients);
+  const { metrics } = resultWith(faults, 50, "", "s: { concurrency: 1, serviceTime: 5ms }", clients);
   expect(metrics["recovery-time"]).toBe(expectedMs);
 });
 
@@ -87,7 +87,9 @@ it.each([15, 40])(
   (seconds) => {
     const faults = `{ at: 10s, crash: s, for: 1s }, { at: ${seconds}s, crash: s, for: 10s }`;
     const clients = "p: { calls: s, rate: 20/s, policy: { timeout: 5s } }";
-    expect(verdictOf("s: { work: 1s, slots: 100 }", clients, faults, 80)).toMatch(/^Recovered immediately/);
+    expect(verdictOf("s: { serviceTime: 1s, concurrency: 100 }", clients, faults, 80)).toMatch(
+      /^Recovered immediately/,
+    );
   },
 );
 
@@ -102,7 +104,7 @@ it("gives no recovery time for too many faults", () => {
   const { metrics, claims, summary } = resultWith(
     `${PAUSE}, { at: 15s, every: 100ms, until: 30s, pause: s, for: 30ms }`,
     40,
-    'claims: [{ say: C, expect: "metric(recovery-time) < 1s" }]',
+    'claims: [{ description: C, expect: "metric(recovery-time) < 1s" }]',
   );
   expect(metrics).toEqual({ "recovery-time": null, recovered: 1 });
   expect(claims[0]!.verdict).toBe("unknown");
@@ -113,8 +115,8 @@ it("does not decide a claim within the sampling interval of a late recovery", ()
   const { claims } = resultWith(
     "{ at: 701s, pause: w, for: 500ms }",
     730,
-    'claims: [{ say: A, expect: "metric(recovery-time) > 300ms" }, { say: B, expect: "metric(recovery-time) < 2s" }]',
-    "s: { program: queue, calls: w }, w: { work: 1ms }",
+    'claims: [{ description: A, expect: "metric(recovery-time) > 300ms" }, { description: B, expect: "metric(recovery-time) < 2s" }]',
+    "s: { program: queue, consumer: w }, w: { serviceTime: 1ms }",
     "p: { calls: s, rate: 5/s, from: 680s, arrivals: constant, mix: { write: 1 } }",
   );
   expect(claims.map(({ verdict }) => verdict)).toEqual(["unknown", "valid"]);
@@ -125,7 +127,7 @@ it("gives the last recovery of all independent systems", () => {
     `${PAUSE}, { at: 20s, pause: t, for: 1s }`,
     40,
     "",
-    `${SERVICE}, t: { work: 20ms }`,
+    `${SERVICE}, t: { serviceTime: 20ms }`,
     `${CLIENTS}, q: { calls: t, rate: 30/s, arrivals: constant, policy: {} }`,
   );
   expect(recovery).toMatchObject({ faultEndUs: 8e6, lastRecoveryUs: expect.closeTo(22.5e6, -5.6) as number });
@@ -135,7 +137,7 @@ it("names the independent system that an inconclusive reason is about", () => {
   const { whyUnknown } = resultOf(
     open(`lightcone: 1
 title: T
-services: { ${SERVICE}, t: { work: 20ms } }
+services: { ${SERVICE}, t: { serviceTime: 20ms } }
 clients: { ${CLIENTS}, q: { calls: t, rate: 30/s, arrivals: constant, policy: {} } }
 faults: [${PAUSE}, { at: 20s, pause: t, for: 1s }]
 metrics: [recovery-time from 8s]
@@ -146,19 +148,19 @@ run: { until: 40s }`),
   );
 });
 
-const SLOWDOWN = "{ at: 10s, change: s, to: { work: 50ms } }";
-const ROLLBACK = "change: s, to: { work: 20ms }";
-const HARMLESS_CHANGE = "{ at: 5s, change: s, to: { slots: 2 } }";
+const SLOWDOWN = "{ at: 10s, reconfigure: s, to: { serviceTime: 50ms } }";
+const ROLLBACK = "reconfigure: s, to: { serviceTime: 20ms }";
+const HARMLESS_CHANGE = "{ at: 5s, reconfigure: s, to: { concurrency: 2 } }";
 
 it.each([
   ["a rollback", "pause: s", SLOWDOWN, ROLLBACK],
   ["a rollback", "crash: s", SLOWDOWN, ROLLBACK],
-  ["a second harmless change", "crash: s", HARMLESS_CHANGE, "change: s, to: { slots: 3 }"],
+  ["a second harmless change", "crash: s", HARMLESS_CHANGE, "reconfigure: s, to: { concurrency: 3 }"],
   [
     "a change after an earlier fault",
     "crash: s",
     "{ at: 5s, pause: s, for: 10ms }",
-    "change: s, to: { slots: 3 }",
+    "reconfigure: s, to: { concurrency: 3 }",
   ],
   ["a load change", "pause: p", HARMLESS_CHANGE, "load: p, to: 25/s"],
 ])("gives the same recovery for %s during and just after { %s }", (_, outage, earlier, change) => {
@@ -193,7 +195,7 @@ it("counts from the end of an overload, not from a pause of the clients that out
 
 it("counts from the rollback of a harmful change that is made during an outage", () => {
   // The backlog of 90 requests grows by 10 per second until 15 s, and then drains at 20 per second.
-  const faults = `${PAUSE}, { at: 6s, change: s, to: { work: 50ms } }, { at: 15s, ${ROLLBACK} }`;
+  const faults = `${PAUSE}, { at: 6s, reconfigure: s, to: { serviceTime: 50ms } }, { at: 15s, ${ROLLBACK} }`;
   expect(verdictOf(SERVICE, CLIENTS, faults, 40)).toMatch(
     /^Recovered after (7\.[89]|8) s: counted from 15 s \(the end of "change s1"\)/,
   );
@@ -218,20 +220,20 @@ it.each([`{ at: 19s, ${SLOW}, for: 3s }`, `{ at: 10s, every: 700ms, until: 30s, 
     // Without the harmless fault, the recovery takes 1.8 s.
     const clients = "p: { calls: s, rate: 1/s, arrivals: constant, policy: {} }";
     expect(
-      verdictOf("s: { work: 600ms }", clients, `{ at: 15s, pause: s, for: 3s }, ${harmless}`, 50),
+      verdictOf("s: { serviceTime: 600ms }", clients, `{ at: 15s, pause: s, for: 3s }, ${harmless}`, 50),
     ).toMatch(/^Recovered after [12](\.\d)? s: counted from 18 s /);
   },
 );
 
 it("does not count a disturbance of another cause from a change without an effect", () => {
   const clients = `${CLIENTS}, batch: { calls: s, rate: 60/s, from: 10s, until: 11s, arrivals: constant, policy: {} }`;
-  expect(verdictOf(SERVICE, clients, "{ at: 10s, change: s, to: { room: 9000 } }", 30)).toMatch(
+  expect(verdictOf(SERVICE, clients, "{ at: 10s, reconfigure: s, to: { maxInFlight: 9000 } }", 30)).toMatch(
     /^Recovered after (1.9|2) s: counted from 11 s \(the end of the load change of batch1\)/,
   );
 });
 
 function timesOf(faults: string, workMs: number) {
-  const text = `lightcone: 1\ntitle: T\nservices: { s: { work: ${workMs}ms } }\nclients: { ${CLIENTS} }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 8s]\nrun: { until: 40s }`;
+  const text = `lightcone: 1\ntitle: T\nservices: { s: { serviceTime: ${workMs}ms } }\nclients: { ${CLIENTS} }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 8s]\nrun: { until: 40s }`;
   const { metrics, recovery } = resultOf(open(text));
   expect(recovery).toMatchObject({ kind: "recovered", faultEndUs: 8e6 });
   // A time span with a second incident has no value.
@@ -267,7 +269,7 @@ it.each([
   "gives the same time as `from` for %i ms of work and pauses of %i ms during the drain",
   (workMs, forMs) => {
     const train = `{ at: 12500ms, every: 900ms, until: 24s, pause: s, for: ${forMs}ms }`;
-    const text = `lightcone: 1\ntitle: T\nservices: { s: { work: ${workMs}ms } }\nclients: { ${CLIENTS.replace("30/s", "80/s")} }\nfaults: [{ at: 10s, pause: s, for: 2s }, ${train}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: 60s }`;
+    const text = `lightcone: 1\ntitle: T\nservices: { s: { serviceTime: ${workMs}ms } }\nclients: { ${CLIENTS.replace("30/s", "80/s")} }\nfaults: [{ at: 10s, pause: s, for: 2s }, ${train}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: 60s }`;
     const { metrics } = resultOf(open(text));
     // The 160 requests of the first pause drain at the spare capacity at best.
     expect(metrics["recovery-time"]).toBeGreaterThan(160_000 / (1000 / workMs - 80));
@@ -278,7 +280,7 @@ it.each([
 it("counts short pauses that keep the tail slow after a drain as separate incidents", () => {
   // The 160 requests drain in about 5 s. Until 24 s, each pause then delays 5% of the requests by several times their 8 ms.
   const train = "{ at: 12500ms, every: 900ms, until: 24s, pause: s, for: 50ms }";
-  const text = `lightcone: 1\ntitle: T\nservices: { s: { work: 8ms } }\nclients: { ${CLIENTS.replace("30/s", "80/s")} }\nfaults: [{ at: 10s, pause: s, for: 2s }, ${train}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: 60s }`;
+  const text = `lightcone: 1\ntitle: T\nservices: { s: { serviceTime: 8ms } }\nclients: { ${CLIENTS.replace("30/s", "80/s")} }\nfaults: [{ at: 10s, pause: s, for: 2s }, ${train}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: 60s }`;
   expect(resultOf(open(text)).metrics).toEqual({ "recovery-time": 5100, "recovery-time from 12s": null });
 });
 
@@ -302,7 +304,7 @@ it.each([
 it("gives no recovery time for an incident that is the same without its faults", () => {
   // The script leaves a backlog of 80 requests, with or without the faults.
   const script = Array.from({ length: 80 }, (_, index) => `{ at: 10s, client: batch${index + 1}, read: k }`);
-  const clients = `${CLIENTS}, batch: { calls: s, nodes: 80, rate: 0/s, script: [${script.join(", ")}], policy: {} }`;
+  const clients = `${CLIENTS}, batch: { calls: s, count: 80, rate: 0/s, script: [${script.join(", ")}], policy: {} }`;
   const faults = `{ at: 9s, ${SLOW}, for: 100ms }, { at: 9500ms, ${SLOW}, for: 2s }`;
   expect(verdictOf(SERVICE, clients, faults, 30)).toMatch(/^Recovered immediately/);
   // Failures are reported even if they also occur without the faults.
@@ -313,13 +315,18 @@ it("gives no recovery time for an incident that is the same without its faults",
 
 it.each([
   // Clients of a queue do not notice a slow consumer.
-  ['the backlog of "s"', "s: { program: queue, calls: w }, w: { work: 20ms }", "pause: w, for: 3s", "{}"],
+  [
+    'the backlog of "s"',
+    "s: { program: queue, consumer: w }, w: { serviceTime: 20ms }",
+    "pause: w, for: 3s",
+    "{}",
+  ],
   // The service has no backlog while the breaker stays open.
   [
     'the goodput of the requests of "p"',
     SERVICE,
     "crash: s, for: 1s",
-    "{ timeout: 100ms, breaker: { opens: 3, openFor: 5s } }",
+    "{ timeout: 100ms, circuitBreaker: { consecutiveFailures: 3, openDuration: 5s } }",
   ],
 ])("names %s as the signal that returns to normal last", (signal, services, fault, policy) => {
   const clients = `p: { calls: s, rate: 30/s, arrivals: constant, mix: { write: 1 }, policy: ${policy} }`;
@@ -330,7 +337,7 @@ it.each([
 
 // A crash loses the message in progress, which stays pending until its lease expires 30 s after its delivery.
 function queueResult(faults: string, seconds: number) {
-  const text = `lightcone: 1\ntitle: T\nservices: { q: { program: queue, calls: m }, m: { work: 30ms } }\nclients: { u: { calls: q, rate: 20/s, keys: 50, mix: { write: 100 } } }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: ${seconds}s }`;
+  const text = `lightcone: 1\ntitle: T\nservices: { q: { program: queue, consumer: m }, m: { serviceTime: 30ms } }\nclients: { u: { calls: q, rate: 20/s, keys: 50, mix: { write: 100 } } }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: ${seconds}s }`;
   return resultOf(open(text));
 }
 
@@ -357,13 +364,13 @@ it.each([
 ])("counts from the rollback if a harmful setting is replaced by %s", (_, timeoutsMs, rollback) => {
   // Every timeout is shorter than the service time, and leaves no backlog.
   const change = (at: string, timeout: string): string =>
-    `{ at: ${at}, change: p, to: { policy: { timeout: ${timeout} } } }`;
+    `{ at: ${at}, reconfigure: p, to: { policy: { timeout: ${timeout} } } }`;
   const faults = timeoutsMs.map((ms, index) => change(`${10 + 5 * index}s`, `${ms}ms`));
   const { metrics } = resultWith(
     [...faults, change(rollback, "1s")].join(", "),
     70,
     "",
-    "s: { slots: 4, work: 10ms }",
+    "s: { concurrency: 4, serviceTime: 10ms }",
     "p: { calls: s, rate: 100/s, policy: { timeout: 1s } }",
   );
   expect(metrics["recovery-time"]).toBe(0);

@@ -4,9 +4,9 @@ import { tries } from "../../thorough.ts";
 import { checkHealthyNeighbor, checkStoppedClients, checkTwoSystems } from "./metamorphic.ts";
 import { verdictOf } from "./verdict.ts";
 
-const SERVICE = "s: { slots: 1, work: 20ms }";
-const OTHER = "t: { slots: 1, work: 5ms }";
-const STORM = "p: { calls: s, rate: 25/s, until: 22s, policy: { timeout: 1s, retry: { attempts: 5 } } }";
+const SERVICE = "s: { concurrency: 1, serviceTime: 20ms }";
+const OTHER = "t: { concurrency: 1, serviceTime: 5ms }";
+const STORM = "p: { calls: s, rate: 25/s, until: 22s, policy: { timeout: 1s, retry: { maxAttempts: 5 } } }";
 const PAUSE = "{ at: 10s, pause: s1, for: 3s }";
 
 it.each([
@@ -56,7 +56,7 @@ it("counts the recovery time of each system from its own fault", () => {
 it("ignores the cached data of another system", () => {
   const services = `${SERVICE}, ${OTHER}, c: { program: cache, calls: t, ttl: 1h }`;
   const clients = "p: { calls: s, rate: 5/s }, z: { calls: c, rate: 5/s, keys: 3, mix: { read: 1 } }";
-  expect(verdictOf(services, clients, "{ at: 10s, change: s, to: { work: 21ms } }", 20)).toMatch(
+  expect(verdictOf(services, clients, "{ at: 10s, reconfigure: s, to: { serviceTime: 21ms } }", 20)).toMatch(
     /^Keeping up/,
   );
 });
@@ -70,30 +70,42 @@ it.each([
 });
 
 it.each([
-  ["is down", ", down: [t1]", "timeout: 1s"],
+  ["is down", ", initiallyDown: [t1]", "timeout: 1s"],
   ["is slower than the timeout", "", "timeout: 1ms"],
-  ["rejects most requests", ", limit: 1/s", "timeout: 1s"],
-  ["is behind an open circuit breaker", ", down: [t1]", "timeout: 1s, breaker: { opens: 3, openFor: 1h }"],
+  ["rejects most requests", ", rateLimit: 1/s", "timeout: 1s"],
+  [
+    "is behind an open circuit breaker",
+    ", initiallyDown: [t1]",
+    "timeout: 1s, circuitBreaker: { consecutiveFailures: 3, openDuration: 1h }",
+  ],
 ])("does not report a recovery while a system without a fault %s", (_, setting, policy) => {
   const clients = `p: { calls: s, rate: 10/s }, z: { calls: t, rate: 10/s, policy: { ${policy} } }`;
-  expect(verdictOf(`${SERVICE}, t: { work: 5ms${setting} }`, clients, PAUSE, 40)).toMatch(
+  expect(verdictOf(`${SERVICE}, t: { serviceTime: 5ms${setting} }`, clients, PAUSE, 40)).toMatch(
     /^Recovery inconclusive: considering only "t", "z"/,
   );
 });
 
 it.each([
-  ["is slightly overloaded", "t: { work: 115ms }", "rate: 10/s, policy: {}"],
-  ["is overloaded by 5%", "t: { work: 105ms }", "rate: 10/s, policy: {}"],
-  ["never answers its few requests", "t: { work: 5ms, down: [t1] }", "rate: 0.1/s, policy: {}"],
-  ["fails a fifth of its requests", "t: { work: exponential(5ms) }", "rate: 20/s, policy: { timeout: 10ms }"],
+  ["is slightly overloaded", "t: { serviceTime: 115ms }", "rate: 10/s, policy: {}"],
+  ["is overloaded by 5%", "t: { serviceTime: 105ms }", "rate: 10/s, policy: {}"],
+  [
+    "never answers its few requests",
+    "t: { serviceTime: 5ms, initiallyDown: [t1] }",
+    "rate: 0.1/s, policy: {}",
+  ],
+  [
+    "fails a fifth of its requests",
+    "t: { serviceTime: exponential(5ms) }",
+    "rate: 20/s, policy: { timeout: 10ms }",
+  ],
   [
     "has a growing backlog until its clients stop after the run",
-    "t: { program: queue, calls: w }, w: { work: 100ms }",
+    "t: { program: queue, consumer: w }, w: { serviceTime: 100ms }",
     "rate: 30/s, mix: { write: 1 }, until: 41s",
   ],
   [
     "keeps dropping messages",
-    "t: { program: queue, calls: w, room: 5, overflow: drop-newest }, w: { work: 200ms }",
+    "t: { program: queue, consumer: w, maxLength: 5, overflow: drop-newest }, w: { serviceTime: 200ms }",
     "rate: 10/s, mix: { write: 1 }",
   ],
 ])("is inconclusive if a system without a fault %s", (_, services, load) => {
@@ -107,7 +119,7 @@ it("refers to the last fault if every system recovers immediately, in any order"
   const clients = ["s", "t"].map(
     (name) => `${name}c: { calls: ${name}, rate: 20/s, policy: { timeout: 100ms } }`,
   );
-  const services = ["s", "t"].map((name) => `${name}: { slots: 4, work: 10ms }`);
+  const services = ["s", "t"].map((name) => `${name}: { concurrency: 4, serviceTime: 10ms }`);
   const faults = "faults: [{ at: 5s, crash: t1, for: 15s }, { at: 10s, pause: s1, for: 20ms }]";
   for (const order of [(lines: string[]) => lines, (lines: string[]) => lines.toReversed()])
     expect(
@@ -118,7 +130,7 @@ it("refers to the last fault if every system recovers immediately, in any order"
 it("does not count the failures of a system without a fault toward the impact", () => {
   const impactOf = (more: string): string | undefined => {
     const clients = `p: { calls: s, rate: 10/s, policy: {} }\n${more}`;
-    const services = `${SERVICE}\nt: { slots: 9, work: exponential(4ms) }`;
+    const services = `${SERVICE}\nt: { concurrency: 9, serviceTime: exponential(4ms) }`;
     const { recovery } = runOf(services, clients, `faults: [${PAUSE}]`, "40s").result();
     return recovery?.kind === "recovered" ? recovery.impact : undefined;
   };
@@ -133,7 +145,7 @@ it("does not count the failures of a system without a fault toward the impact", 
 it("gives a range if the uncertain recovery of one system may be longer than the exact one of another", () => {
   // 40 requests queue up at "s", and drain in 1.6 s. On its own, "t" recovers after 0 ms to 1.9 s.
   const { recovery, metricBounds } = runOf(
-    `${SERVICE}\nt: { slots: 1, work: exponential(20ms) }`,
+    `${SERVICE}\nt: { concurrency: 1, serviceTime: exponential(20ms) }`,
     "p: { calls: s, rate: 25/s, arrivals: constant, policy: {} }\nz: { calls: t, rate: 44/s, policy: {} }",
     "seed: 4\nmetrics: [recovery-time]\nfaults: [{ at: 10s, pause: t1, for: 500ms }, { at: 40s, pause: s1, for: 1600ms }]",
     "60s",
@@ -148,7 +160,7 @@ it.each([
 ])("bounds the recovery time by an overload only if the fault applies to it: pause %s", (node, low) => {
   const metrics = ["recovery-time", "recovery-time from 15s"];
   const { metricBounds } = runOf(
-    `${SERVICE}\nt: { work: 50ms }`,
+    `${SERVICE}\nt: { serviceTime: 50ms }`,
     "p: { calls: s, rate: 10/s }\nz: { calls: t, rate: 40/s, policy: { timeout: 1s } }",
     `metrics: [${metrics.join()}]\nfaults: [{ at: 14s, pause: ${node}, for: 1s }]`,
     "40s",
@@ -158,7 +170,7 @@ it.each([
 
 it("keeps the exact recovery time of one system as the lower bound if another is sampled coarsely", () => {
   const { metricBounds } = runOf(
-    "s: { work: 100ms }\nt: { work: 5ms }",
+    "s: { serviceTime: 100ms }\nt: { serviceTime: 5ms }",
     "p: { calls: s, rate: 5/s, arrivals: constant, policy: {} }\nz: { calls: t, rate: 5/s, policy: {} }",
     "metrics: [recovery-time]\nfaults: [{ at: 10s, pause: s1, for: 800ms }, { at: 700s, pause: t1, for: 1050ms }]",
     "740s",
@@ -174,7 +186,7 @@ it("mentions a fault that keeps repeating in the system with the shorter recover
 });
 
 it("ignores a system without a fault whose only symptom is a pause of its own at the end of the run", () => {
-  const services = `${SERVICE}, t: { work: 5ms, pauses: { every: 37s, for: 4s } }`;
+  const services = `${SERVICE}, t: { serviceTime: 5ms, pauses: { interval: 37s, duration: 4s } }`;
   const clients = "p: { calls: s, rate: 10/s }, z: { calls: t, rate: 50/s, policy: {} }";
   expect(verdictOf(services, clients, PAUSE, 40)).toMatch(/^Recovered after/);
 });
@@ -186,7 +198,7 @@ it.each([
 ])("does not charge the busy periods of another system to a fault because of %s", (_, fault) => {
   const recoveryOf = (load: string, more: string) =>
     runOf(
-      `${SERVICE}\nt: { work: exponential(10ms) }`,
+      `${SERVICE}\nt: { serviceTime: exponential(10ms) }`,
       `p: { calls: s, rate: 10/s, policy: {} }\nz: { calls: t, ${load}, policy: {} }`,
       `faults: [${PAUSE}${more}]`,
       "30s",
@@ -208,19 +220,24 @@ describe.each([
   const pauses = "{ at: 10s, pause: t1, for: 3s }, { at: 22s, pause: s1, for: 3s }";
 
   it.each([
-    ["two retry storms", { s: "rate: 25/s, policy: { timeout: 1s, retry: { attempts: 5 } }" }],
+    ["two retry storms", { s: "rate: 25/s, policy: { timeout: 1s, retry: { maxAttempts: 5 } }" }],
     ["two overloads", { s: "rate: 100/s, policy: {}" }],
     [
       "an overload and a draining backlog",
       { s: "rate: 47/s, arrivals: constant, policy: {}", t: "rate: 100/s, policy: {}" },
     ],
   ])("the recovery time after %s is at least the longest observation", (_, loads) => {
-    expect(resultOf("work: 20ms", loads, pauses).metricBounds?.["recovery-time"]?.[0]).toBe(27_000);
+    expect(resultOf("serviceTime: 20ms", loads, pauses).metricBounds?.["recovery-time"]?.[0]).toBe(27_000);
   });
 
   it("the verdict names the slowdown of each", () => {
-    const changes = "{ at: 10s, change: s, to: { work: 12ms } }, { at: 10s, change: t, to: { work: 28ms } }";
-    const { recovery } = resultOf("slots: 9, work: 10ms", { s: "rate: 20/s, policy: {}" }, changes);
+    const changes =
+      "{ at: 10s, reconfigure: s, to: { serviceTime: 12ms } }, { at: 10s, reconfigure: t, to: { serviceTime: 28ms } }";
+    const { recovery } = resultOf(
+      "concurrency: 9, serviceTime: 10ms",
+      { s: "rate: 20/s, policy: {}" },
+      changes,
+    );
     expect(recovery).toMatchObject({
       slowdown: expect.stringMatching(/"sc" .* is 12 ms.*; .*"tc" .* is 28 ms/),
     });
@@ -234,13 +251,18 @@ it.each([
     "rate: 20/s, keys: 3, mix: { read: 1 }",
     "still serves data",
   ],
-  ["the clients have stopped", "t: { work: 1ms, calls: u }", "rate: 20/s, until: 15s", "no request started"],
+  [
+    "the clients have stopped",
+    "t: { serviceTime: 1ms, calls: u }",
+    "rate: 20/s, until: 15s",
+    "no request started",
+  ],
 ])(
   "is inconclusive if a lasting fault in another system has no effect because %s",
   (_, front, load, reason) => {
     const clients = `p: { calls: s, rate: 10/s }, z: { calls: t, ${load} }`;
     const faults = `${PAUSE}, { at: 20s, cut: [t1, u1] }`;
-    expect(verdictOf(`${SERVICE}, ${front}, u: { work: 5ms }`, clients, faults, 40)).toMatch(
+    expect(verdictOf(`${SERVICE}, ${front}, u: { serviceTime: 5ms }`, clients, faults, 40)).toMatch(
       new RegExp(`^Recovery inconclusive: .*${reason}`),
     );
   },

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
-const SERVICE = "s: { slots: 1, work: 10ms }";
+const SERVICE = "s: { concurrency: 1, serviceTime: 10ms }";
 const PAUSE = "{ at: 10s, pause: s1, for: 2s }";
 
 function group(name: string, load: string): string {
@@ -34,19 +34,19 @@ it.each([20, 35])("is inconclusive while that backlog is draining at %d s", (sec
 
 it("does not take the start of a slow drain for a healthy period", () => {
   // By 12 s, 56 requests have arrived and 20 are done. The drain takes 24 s on average, with a wide spread.
-  expect(verdictOf("s: { slots: 1, work: 500ms }", withBurst("rate: 0.5/s", 25), PAUSE, 120)).toMatch(
-    /^Recovered after [1-4]\d(\.\d)? s/,
-  );
+  expect(
+    verdictOf("s: { concurrency: 1, serviceTime: 500ms }", withBurst("rate: 0.5/s", 25), PAUSE, 120),
+  ).toMatch(/^Recovered after [1-4]\d(\.\d)? s/);
 });
 
 it("waits for an earlier backlog that only the latency shows", () => {
-  const store = "s: { program: single-node, nodes: 1, cpu: 10ms }";
+  const store = "s: { program: single-node, nodes: 1, cpuPerEvent: 10ms }";
   // By 12 s, 1,360 requests have arrived and 1,000 are done.
   expectDrainTime(verdictOf(store, withBurst("rate: 30/s", 500), PAUSE, 40), 360, 70);
 });
 
 it("waits for the backlog of a cold start after the load drops", () => {
-  const service = "s: { slots: 2, work: 10ms, start: 3s }";
+  const service = "s: { concurrency: 2, serviceTime: 10ms, start: 3s }";
   // The 1,200 requests of the first 3 s are served from then on.
   expectDrainTime(
     verdictOf(service, group("c", "rate: 400/s"), "{ at: 3s, load: c, to: 1/s }", 30),
@@ -59,9 +59,9 @@ it.each([
   ["a growing backlog", "", 2, 200],
   ["a full queue", ", room: 300", 8, 300],
 ])("waits for %s to drain after a capacity increase", (_, room, at, backlog) => {
-  const change = `{ at: ${at}s, change: s, to: { slots: 3 } }`;
+  const change = `{ at: ${at}s, reconfigure: s, to: { concurrency: 3 } }`;
   expectDrainTime(
-    verdictOf(`s: { slots: 1, work: 10ms${room} }`, group("c", "rate: 200/s"), change, 20),
+    verdictOf(`s: { concurrency: 1, serviceTime: 10ms${room} }`, group("c", "rate: 200/s"), change, 20),
     backlog,
     100,
   );
@@ -70,7 +70,7 @@ it.each([
 it("does not report a recovery while cold starts keep rebuilding a large backlog", () => {
   expect(
     verdictOf(
-      "s: { slots: 1, work: 10ms, start: 10s }",
+      "s: { concurrency: 1, serviceTime: 10ms, start: 10s }",
       group("c", "rate: 80/s"),
       "{ at: 12s, pause: s1, for: 2s }",
       120,
@@ -79,7 +79,7 @@ it("does not report a recovery while cold starts keep rebuilding a large backlog
 });
 
 it("keeps the standing backlog of closed-loop clients as their baseline, even if they stop later", () => {
-  expect(verdictOf(SERVICE, group("c", "nodes: 200, think: 100ms, until: 30s"), PAUSE, 50)).toMatch(
+  expect(verdictOf(SERVICE, group("c", "count: 200, thinkTime: 100ms, until: 30s"), PAUSE, 50)).toMatch(
     /^Recovered immediately/,
   );
 });
@@ -87,8 +87,8 @@ it("keeps the standing backlog of closed-loop clients as their baseline, even if
 it("does not time background failures against a baseline that contains an outage", () => {
   // The store is unavailable for the first 10 s. Without the fault, the client's limit rejects about 3% of the later requests, too.
   const verdict = verdictOf(
-    "m: { program: balancer, rule: least-connections, ejects: {}, calls: s }, s: { replicas: 2, slots: 2, work: exponential(40ms), calls: db, policy: { timeout: 500ms, throttle: {} } }, db: { program: multi-paxos, nodes: 3 }",
-    "c: { calls: m, keys: 30, mix: { read: 70, write: 30 }, policy: { room: 4, timeout: 2s }, rate: 25/s }",
+    "m: { program: load-balancer, algorithm: least-connections, passiveHealthCheck: {}, calls: s }, s: { replicas: 2, concurrency: 2, serviceTime: exponential(40ms), calls: db, policy: { timeout: 500ms, adaptiveThrottling: {} } }, db: { program: multi-paxos, nodes: 3 }",
+    "c: { calls: m, keys: 30, mix: { read: 70, write: 30 }, policy: { bulkhead: 4, timeout: 2s }, rate: 25/s }",
     "{ at: 12s, slow-node: s1, factor: 3, for: 4s }",
     40,
   );

@@ -2,10 +2,10 @@ import { expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
 // The cache hides an outage of the database unless it is empty. Five misses of 20 ms fill it again.
-const CACHE = "k: { program: cache, calls: d, ttl: 1h }, d: { slots: 4, work: constant(20ms) }";
+const CACHE = "k: { program: cache, calls: d, ttl: 1h }, d: { concurrency: 4, serviceTime: constant(20ms) }";
 const READERS = "c: { calls: k, rate: 30/s, keys: 5, mix: { read: 1 }, policy: { timeout: 1s } }";
 const DATABASE_DOWN = "{ at: 8s, crash: d1, for: 12s }";
-const PURGE = "{ at: 9s, ask: k1, to: purge }";
+const PURGE = "{ at: 9s, admin: k1, command: purge }";
 
 it.each([
   ["a crash of the cache", `${DATABASE_DOWN}, { at: 9s, crash: k1, for: 100ms }`],
@@ -31,12 +31,12 @@ it.each([
   ["a slowdown", "{ at: 4s, slow-node: s, factor: 1.6, for: 16s }"],
   [
     "a change",
-    "{ at: 4s, change: s, to: { work: constant(32ms) } }, { at: 20s, change: s, to: { work: constant(20ms) } }",
+    "{ at: 4s, reconfigure: s, to: { serviceTime: constant(32ms) } }, { at: 20s, reconfigure: s, to: { serviceTime: constant(20ms) } }",
   ],
 ])("counts from the end of %s that keeps the backlog of a pause from draining", (_, latent) => {
   // The backlog of 90 requests falls by 1.25 per second to 75 at 20 s, and then by 20 per second.
   const clients = "c: { calls: s, rate: 30/s, arrivals: constant, policy: {} }";
   expect(
-    verdictOf("s: { work: constant(20ms) }", clients, `${latent}, { at: 5s, pause: s, for: 3s }`, 45),
+    verdictOf("s: { serviceTime: constant(20ms) }", clients, `${latent}, { at: 5s, pause: s, for: 3s }`, 45),
   ).toMatch(/^Recovered after 3\.[5-8] s: counted from 20 s /);
 });

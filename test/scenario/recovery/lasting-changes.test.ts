@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
 describe("a fault that would keep repeating after the run", () => {
-  const SERVICE = "s: { slots: 100, work: 10ms }";
+  const SERVICE = "s: { concurrency: 100, serviceTime: 10ms }";
   const USERS = "c: { calls: s, rate: 20/s }";
 
   it("is not tolerated while its repetitions add up", () => {
@@ -36,9 +36,9 @@ describe("a fault that would keep repeating after the run", () => {
   it("qualifies a statement about the continuation", () => {
     const verdict = (every: string): string =>
       verdictOf(
-        "s: { work: 10ms }",
+        "s: { serviceTime: 10ms }",
         "c: { calls: s, rate: [[0s, 5/s], [30s, 5/s], [40s, 50/s]], policy: {} }",
-        `{ at: 8s, pause: s1, for: 1s${every} }, { at: 10s, change: s, to: { work: 25ms } }`,
+        `{ at: 8s, pause: s1, for: 1s${every} }, { at: 10s, reconfigure: s, to: { serviceTime: 25ms } }`,
         25,
       );
     expect(verdict(", every: 30s")).toMatch(/continues to \d+s with no further fault repetitions, /);
@@ -50,7 +50,7 @@ describe("a lasting load change", () => {
   it("does not excuse a higher latency if the load is lower", () => {
     const verdict = (service: string): string =>
       verdictOf(
-        `s: { slots: 10, work: 10ms${service} }`,
+        `s: { concurrency: 10, serviceTime: 10ms${service} }`,
         "c: { calls: s, rate: 200/s, arrivals: constant, mix: { read: 100 }, policy: { timeout: 30s } }",
         "{ at: 60s, load: c, to: 1/s }",
         120,
@@ -62,7 +62,7 @@ describe("a lasting load change", () => {
   it("states the latency of a higher load", () => {
     // M/D/1 at a utilization of 0.6: 10 ms of service, 7.5 ms of waiting and 2 ms in the network.
     const verdict = verdictOf(
-      "s: { slots: 1, work: 10ms }",
+      "s: { concurrency: 1, serviceTime: 10ms }",
       "c: { calls: s, rate: 10/s, mix: { read: 100 } }",
       "{ at: 20s, load: c, to: 60/s }",
       60,
@@ -78,7 +78,7 @@ describe("a lasting load change", () => {
 it("names a growing queue next to a falling number of unacknowledged messages", () => {
   expect(
     verdictOf(
-      "q: { program: queue, calls: s, prefetch: 10000, acknowledges: before }, s: { slots: 1, work: 10ms }",
+      "q: { program: queue, consumer: s, prefetch: 10000, delivery: at-most-once }, s: { concurrency: 1, serviceTime: 10ms }",
       "c: { calls: q, rate: 50/s, keys: 100, mix: { write: 100 } }",
       "{ at: 10s, cut: [q1, s1] }",
       60,

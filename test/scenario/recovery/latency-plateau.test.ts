@@ -30,13 +30,13 @@ it("tolerates a new leader that less than triples the latency", () => {
 });
 
 it("is inconclusive if the leader moves back after the end of the run", () => {
-  const back = "{ at: 50s, ask: leader, to: transfer-leadership, about: db1 }";
+  const back = "{ at: 50s, admin: leader, command: transfer-leadership, target: db1 }";
   expect(afterElection(15, back)).toMatch(/^Recovery inconclusive/);
 });
 
 it("does not take updates on their way to a replica for a busy queue", () => {
   const verdict = verdictOfText(`services:
-  app: { slots: 20, work: 5ms, calls: db }
+  app: { concurrency: 20, serviceTime: 5ms, calls: db }
   db: { program: primary-backup, nodes: 3, options: { mode: async, failover: automatic } }
 network: { latency: 1ms, links: [{ between: [app1, [db2, db3]], latency: 35ms }] }
 clients: { u: { calls: app, rate: 30/s, keys: 50, mix: { read: 50, write: 50 } } }
@@ -49,9 +49,9 @@ run: { until: 60s }`);
 it("is inconclusive while a cache refills slowly", () => {
   // A hit takes 2 ms and a miss 14 ms. After the purge, the miss ratio decays with a time constant of 100 s.
   const verdict = verdictOf(
-    "s: { program: cache, calls: d }, d: { slots: 100, work: 10ms }",
+    "s: { program: cache, calls: d }, d: { concurrency: 100, serviceTime: 10ms }",
     "c: { calls: s, rate: 10/s, keys: 1000, mix: { read: 1 } }",
-    "{ at: 500s, ask: s, to: purge }",
+    "{ at: 500s, admin: s, command: purge }",
     510,
   );
   expect(verdict).toMatch(/^Recovery inconclusive/);
@@ -59,7 +59,7 @@ it("is inconclusive while a cache refills slowly", () => {
 
 it("does not say that a lasting slowdown of rare requests ends if the lookahead samples fewer of them", () => {
   const verdict = verdictOf(
-    "s: { slots: 8, work: 10ms, calls: [{ to: t, share: 3% }] }, t: { work: 10ms, slots: 8 }",
+    "s: { concurrency: 8, serviceTime: 10ms, calls: [{ to: t, probability: 3% }] }, t: { serviceTime: 10ms, concurrency: 8 }",
     "c: { calls: s, rate: 20/s, policy: { timeout: 1h } }",
     "{ at: 10s, slow-node: t1, factor: 40 }",
     30,

@@ -7,7 +7,7 @@ import { open } from "../open.ts";
 function recoveryOf(work: string, load: string, fault: string, seconds: number, seed = 1): Recovery {
   const text = `lightcone: 1
 title: T
-services: { s: { work: "${work}", slots: 20000 } }
+services: { s: { serviceTime: "${work}", concurrency: 20000 } }
 clients: { c: { calls: s, ${load}, policy: {} } }
 faults: [{ ${fault} }]
 checks: []
@@ -18,7 +18,7 @@ run: { until: ${seconds}s }`;
 }
 
 const READS = "mix: { read: 1 }";
-const CLOSED_LOOP = "nodes: 50, think: exponential(1s)";
+const CLOSED_LOOP = "count: 50, thinkTime: exponential(1s)";
 
 describe("requests that are long compared with the baseline", () => {
   it.each([
@@ -35,7 +35,7 @@ describe("requests that are long compared with the baseline", () => {
   });
 
   it("show no slowdown under a fault that adds 1%", () => {
-    const load = `nodes: 10, think: exponential(1s), ${READS}`;
+    const load = `count: 10, thinkTime: exponential(1s), ${READS}`;
     const recovery = recoveryOf("uniform(2s, 38s)", load, "at: 3s, slow-node: s1, factor: 1.01", 303, 274);
     expect(recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: 0 });
     expect(recovery).not.toHaveProperty("slowdown");
@@ -76,8 +76,8 @@ it("does not count a slow message that meets a pause of 1 ms toward the recovery
 title: T
 seed: s356
 services:
-  a: { replicas: 2, slots: 67, work: exponential(8670100us) }
-  a-front: { program: stream, partitions: 500, groups: { g: { calls: a } } }
+  a: { replicas: 2, concurrency: 67, serviceTime: exponential(8670100us) }
+  a-front: { program: stream, partitions: 500, consumerGroups: { g: { consumer: a } } }
 clients: { users: { calls: a-front, rate: 0.258/s, keys: 50, mix: { write: 1 }, policy: {} } }
 faults: [{ at: 30s, pause: a, for: 1ms }]
 run: { until: 230s }`;

@@ -7,14 +7,14 @@ import { verdictOf } from "./verdict.ts";
 /** The consumer takes one message per `work` plus a round trip of 2 ms, and the queue drops the rest of the 100 per second. */
 function verdictWith(work: string, fault: string): string {
   return verdictOf(
-    `q: { program: queue, calls: w, prefetch: 1, room: 5, overflow: drop-newest }, w: { work: ${work} }`,
+    `q: { program: queue, consumer: w, prefetch: 1, maxLength: 5, overflow: drop-newest }, w: { serviceTime: ${work} }`,
     "p: { calls: q, rate: 100/s, arrivals: constant, mix: { write: 1 }, keys: 100 }",
     fault,
     24,
   );
 }
 
-const changeTo = (work: string): string => `{ at: 10s, change: w, to: { work: ${work} } }`;
+const changeTo = (work: string): string => `{ at: 10s, reconfigure: w, to: { serviceTime: ${work} } }`;
 
 it("does not recover if the loss rises by more than 5 points, although it does not double", () => {
   // 1 - 10 / 10.9 is 8.3%, and 1 - 10 / 11.9 is 16%.
@@ -38,9 +38,11 @@ it("recovers from a pause if the loss returns to its baseline", () => {
 it("reports a lasting rise of the loss within the tolerance", () => {
   // 1 - 10 / 10.1 is 1%, and 1 - 10 / 10.35 is 3.4%.
   const services =
-    "q: { program: queue, calls: w, prefetch: 1, room: 5, overflow: drop-newest }, w: { work: 8100us }";
+    "q: { program: queue, consumer: w, prefetch: 1, maxLength: 5, overflow: drop-newest }, w: { serviceTime: 8100us }";
   const clients = "p: { calls: q, rate: 100/s, arrivals: constant, mix: { write: 1 }, keys: 100 }";
-  expect(verdictOf(services, clients, "{ at: 30s, change: w, to: { work: 8350us } }", 60)).toMatch(
+  expect(
+    verdictOf(services, clients, "{ at: 30s, reconfigure: w, to: { serviceTime: 8350us } }", 60),
+  ).toMatch(
     /persists, and 3\.[345]% of the messages that left "q" from 45 s to 60 s were dropped, against a loss of (0\.9|1|1\.1)% /,
   );
 });
@@ -48,7 +50,7 @@ it("reports a lasting rise of the loss within the tolerance", () => {
 it("counts a message that is processed twice as one success", () => {
   // Each message outlasts its lease and holds both credits for 27 ms, so 37 of the 100 per second get through.
   const verdict = verdictOf(
-    "q: { program: queue, calls: w, prefetch: 2, lease: 15ms, room: 5, overflow: drop-newest }, w: { slots: 10, work: 19ms }",
+    "q: { program: queue, consumer: w, prefetch: 2, visibilityTimeout: 15ms, maxLength: 5, overflow: drop-newest }, w: { concurrency: 10, serviceTime: 19ms }",
     "p: { calls: q, rate: 100/s, arrivals: constant, mix: { write: 1 }, keys: 100 }",
     changeTo("25ms"),
     24,
@@ -59,15 +61,15 @@ it("counts a message that is processed twice as one success", () => {
 it.each([
   ["inFlight: 1", "crash: w1, for: 1s"],
   ["inFlight: 8", "crash: w1, for: 1s"],
-  ["commit: before", "ask: q, to: replay"],
+  ["commit: before", "admin: q, command: replay"],
 ])("counts each message of a stream once with %s and %s", (option, fault) => {
   const run = createRun(
     open(`lightcone: 1
 title: T
 services:
-  q: { program: stream, partitions: 2, groups: { g: { calls: w, ${option} } } }
-  w: { slots: 8, work: exponential(10ms) }
-clients: { p: { calls: q, rate: 50/s, operations: 200, mix: { write: 1 }, keys: 100 } }
+  q: { program: stream, partitions: 2, consumerGroups: { g: { consumer: w, ${option} } } }
+  w: { concurrency: 8, serviceTime: exponential(10ms) }
+clients: { p: { calls: q, rate: 50/s, maxOperations: 200, mix: { write: 1 }, keys: 100 } }
 faults: [{ at: 3s, ${fault} }]
 checks: []
 metrics: [messages-processed]
@@ -85,9 +87,9 @@ function streamTotals(retention: number, group: string, faults: string, seconds:
     open(`lightcone: 1
 title: T
 services:
-  q: { program: stream, partitions: 1, retention: { messages: ${retention} }, groups: { g: { calls: w, inFlight: 20, ${group} } } }
-  w: { slots: 20, work: exponential(300ms) }
-clients: { p: { calls: q, rate: 50/s, operations: 200, mix: { write: 1 }, keys: 100 } }
+  q: { program: stream, partitions: 1, retention: { messages: ${retention} }, consumerGroups: { g: { consumer: w, maxPollRecords: 20, ${group} } } }
+  w: { concurrency: 20, serviceTime: exponential(300ms) }
+clients: { p: { calls: q, rate: 50/s, maxOperations: 200, mix: { write: 1 }, keys: 100 } }
 faults: [${faults}]
 checks: []
 metrics: [messages-processed]
@@ -108,8 +110,8 @@ it.each([
   [20, "commit: after", "crash: w1, for: 1s"],
   [200, "commit: after", "crash: w1, for: 1s"],
   [200, "commit: after", "crash: q, for: 1s"],
-  [20, "commit: after", "ask: q, to: replay"],
-  [200, "commit: before", "ask: q, to: replay"],
+  [20, "commit: after", "admin: q, command: replay"],
+  [200, "commit: before", "admin: q, command: replay"],
 ])(
   "counts each message as either finished or lost with a retention of %i, %s and %s",
   (retention, group, fault) => {
@@ -121,9 +123,9 @@ it.each([
 it("does not mistake random bursts of loss for an increase", () => {
   // Only the pauses cause loss, and the change does not affect them.
   const verdict = verdictOf(
-    "q: { program: queue, calls: w, prefetch: 1, room: 5, overflow: drop-newest }, w: { work: 1ms, pauses: { every: exponential(3s), for: 130ms } }",
+    "q: { program: queue, consumer: w, prefetch: 1, maxLength: 5, overflow: drop-newest }, w: { serviceTime: 1ms, pauses: { interval: exponential(3s), duration: 130ms } }",
     "p: { calls: q, rate: 100/s, arrivals: constant, mix: { write: 1 }, keys: 100 }",
-    "{ at: 10s, change: w, to: { room: 100 } }",
+    "{ at: 10s, reconfigure: w, to: { maxInFlight: 100 } }",
     24,
   );
   expect(verdict).toMatch(/^Keeping up/);
@@ -136,9 +138,9 @@ it.each([
 ])("does not keep up while at-most-once deliveries keep getting no response: %s", (end, verdict) => {
   expect(
     verdictOf(
-      "q: { program: queue, calls: w, acknowledges: before, lease: 100ms, prefetch: 500 }, w: { replicas: 2, work: 1ms }",
+      "q: { program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 100ms, prefetch: 500 }, w: { replicas: 2, serviceTime: 1ms }",
       "p: { calls: q, rate: 10/s, mix: { write: 1 }, keys: 100 }",
-      `{ at: 10s, lossy: [q1, w], probability: 20%${end} }`,
+      `{ at: 10s, packet-loss: [q1, w], probability: 20%${end} }`,
       60,
     ),
   ).toMatch(verdict);
@@ -148,7 +150,7 @@ it("recovers if deliveries become unconfirmed no faster than in the baseline", (
   const run = createRun(
     open(`lightcone: 1
 title: T
-services: { q: { program: queue, calls: w, acknowledges: before, lease: 100ms, prefetch: 500 }, w: { work: 1ms } }
+services: { q: { program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 100ms, prefetch: 500 }, w: { serviceTime: 1ms } }
 clients: { p: { calls: q, rate: 50/s, mix: { write: 1 }, keys: 100 } }
 network: { links: [{ from: q1, to: w1, loss: 5% }] }
 faults: [{ at: 20s, pause: w1, for: 50ms }]
@@ -164,7 +166,7 @@ it.each([
 ])("waits for the leases of a past fault to expire, in a run of %i s", (seconds, verdict) => {
   expect(
     verdictOf(
-      "q: { program: queue, calls: w, acknowledges: before, prefetch: 500 }, w: { replicas: 2, work: 1ms }",
+      "q: { program: queue, consumer: w, delivery: at-most-once, prefetch: 500 }, w: { replicas: 2, serviceTime: 1ms }",
       "p: { calls: q, rate: 10/s, mix: { write: 1 }, keys: 100 }",
       "{ at: 20s, cut: [q1, w1], for: 2s }",
       seconds,
@@ -175,9 +177,9 @@ it.each([
 it.each([21, 22])("does not take late responses for a loss in a run of %i s", (seconds) => {
   // 4% of the responses arrive after the lease has expired, and none is lost.
   const verdict = verdictOf(
-    "q: { program: queue, calls: w, acknowledges: before, lease: 200ms, prefetch: 500 }, w: { slots: 500, work: 30ms }",
+    "q: { program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 200ms, prefetch: 500 }, w: { concurrency: 500, serviceTime: 30ms }",
     "p: { calls: q, rate: 200/s, arrivals: constant, mix: { write: 1 }, keys: 100 }",
-    "{ at: 10s, change: w, to: { work: exponential(60ms) } }",
+    "{ at: 10s, reconfigure: w, to: { serviceTime: exponential(60ms) } }",
     seconds,
   );
   expect(verdict).toMatch(/^Keeping up/);

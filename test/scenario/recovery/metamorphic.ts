@@ -101,7 +101,7 @@ export function checkTwoSystems(index: number): string | undefined {
   const second: Graph = {
     ...graph,
     services: { other: { slots: 1, work: "20ms" } },
-    clients: { z: { calls: "other", rate: "25/s", policy: { timeout: "1s", retry: { attempts: 3 } } } },
+    clients: { z: { calls: "other", rate: "25/s", policy: { timeout: "1s", retry: { maxAttempts: 3 } } } },
     faults: [
       {
         ...timing,

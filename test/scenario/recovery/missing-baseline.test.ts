@@ -6,7 +6,7 @@ const CRASH = "{ at: 60s, crash: s1, for: 2s }";
 const RISE = "{ at: 61s, load: p, to: 5.01/s }";
 const HIDDEN_HARM =
   /^Recovery inconclusive: the mean latency .* against 22 ms without the faults, but the baseline has a different load/;
-const service = (warmUp = ""): string => `s: { work: 20ms, slots: 20, ${warmUp} }`;
+const service = (warmUp = ""): string => `s: { serviceTime: 20ms, concurrency: 20, ${warmUp} }`;
 
 describe.each([
   ["a load change", CLIENT, `${CRASH}, ${RISE}`],
@@ -17,7 +17,9 @@ describe.each([
   ],
 ])("a small lasting rise of the load through %s", (_, clients, faults) => {
   it("does not hide a warm-up that is still in progress", () => {
-    expect(verdictOf(service("warmUp: { for: 600s, from: 5% }"), clients, faults, 90)).toMatch(HIDDEN_HARM);
+    expect(verdictOf(service("warmUp: { duration: 600s, initialSpeed: 5% }"), clients, faults, 90)).toMatch(
+      HIDDEN_HARM,
+    );
   });
 
   it("does not withhold a recovery without a warm-up", () => {
@@ -26,7 +28,12 @@ describe.each([
 });
 
 it("does not let a small rise of the load hide a warm-up that has ended", () => {
-  const verdict = verdictOf(service("warmUp: { for: 120s, from: 5% }"), CLIENT, `${CRASH}, ${RISE}`, 240);
+  const verdict = verdictOf(
+    service("warmUp: { duration: 120s, initialSpeed: 5% }"),
+    CLIENT,
+    `${CRASH}, ${RISE}`,
+    240,
+  );
   expect(verdict).toMatch(HIDDEN_HARM);
 });
 
@@ -45,7 +52,7 @@ describe.each([
     );
 
   it("does not hide a warm-up", () => {
-    expect(verdict("warmUp: { for: 400s, from: 10% }")).toMatch(
+    expect(verdict("warmUp: { duration: 400s, initialSpeed: 10% }")).toMatch(
       /^Recovery inconclusive: the mean latency of (read )?requests of "p" .* against 22 ms without the faults, but the baseline is too small or too slow/,
     );
   });
@@ -58,7 +65,12 @@ describe.each([
 it("does not call a slow period normal if there is no baseline", () => {
   const client = "p: { calls: s, rate: 50/s, policy: { timeout: 2s } }";
   expect(
-    verdictOf(service("warmUp: { for: 400s, from: 5% }"), client, "{ at: 0s, crash: s1, for: 1s }", 40),
+    verdictOf(
+      service("warmUp: { duration: 400s, initialSpeed: 5% }"),
+      client,
+      "{ at: 0s, crash: s1, for: 1s }",
+      40,
+    ),
   ).toBe(
     "Recovery inconclusive: the system was degraded until 6.3 s, and the baseline has too few requests to show since when. Start the first fault later",
   );
@@ -67,11 +79,11 @@ it("does not call a slow period normal if there is no baseline", () => {
 it.each([
   ["another crash", "{ at: 10s, crash: s1, for: 1s }"],
   ["a pause", "{ at: 30s, pause: s, for: 1s }"],
-  ["a lasting change", "{ at: 10s, change: s, to: { slots: 21 } }"],
+  ["a lasting change", "{ at: 10s, reconfigure: s, to: { concurrency: 21 } }"],
 ])("does not take the warm-up after an early crash for the baseline of %s", (_, later) => {
   const client = "p: { calls: s, rate: 50/s, policy: { timeout: 5s } }";
   const faults = `{ at: 0s, crash: s1, for: 100ms }, ${later}`;
-  expect(verdictOf(service("warmUp: { for: 400s, from: 10% }"), client, faults, 60)).toMatch(
+  expect(verdictOf(service("warmUp: { duration: 400s, initialSpeed: 10% }"), client, faults, 60)).toMatch(
     /^Recovery inconclusive: the mean latency .* against 22 ms without the faults, but the baseline is too small or too slow/,
   );
 });

@@ -2,9 +2,9 @@ import { expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
 // A load of 20/s against a capacity of 10/s leaves a backlog of 100 requests at 10 s. Three slots drain it at 10 per second.
-const SERVICE = "s: { work: constant(100ms) }";
-const QUEUE = `q: { program: queue, calls: s, prefetch: 5 }, ${SERVICE}`;
-const SCALE_UP = "{ at: 10s, change: s, to: { slots: 3 } }";
+const SERVICE = "s: { serviceTime: constant(100ms) }";
+const QUEUE = `q: { program: queue, consumer: s, prefetch: 5 }, ${SERVICE}`;
+const SCALE_UP = "{ at: 10s, reconfigure: s, to: { concurrency: 3 } }";
 const TINY = "slow-node: s, factor: 1.0001, for: 1s";
 
 function clients(name: string, settings: string, callee = "s"): string {
@@ -15,7 +15,13 @@ const OVERLOAD = clients("c", "rate: 20/s, policy: {}");
 
 it.each([
   ["more slots", SERVICE, OVERLOAD, SCALE_UP, 100],
-  ["less work", SERVICE, OVERLOAD, "{ at: 10s, change: s, to: { work: constant(33333us) } }", 100],
+  [
+    "less work",
+    SERVICE,
+    OVERLOAD,
+    "{ at: 10s, reconfigure: s, to: { serviceTime: constant(33333us) } }",
+    100,
+  ],
   ["more consumers of a queue", QUEUE, clients("c", "rate: 20/s", "q"), SCALE_UP, 100],
   ["a harmless fault before it", SERVICE, OVERLOAD, `{ at: 7s, ${TINY} }, ${SCALE_UP}`, 100],
   ["a harmless fault during the drain", SERVICE, OVERLOAD, `${SCALE_UP}, { at: 12s, ${TINY} }`, 100],

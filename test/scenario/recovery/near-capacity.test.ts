@@ -14,10 +14,10 @@ const FAULT_END_US = 40_000_000;
 
 /** Each system has a capacity of 20 requests per second. */
 const SYSTEMS = {
-  service: "s: { work: exponential(50ms) }",
-  queue: "s: { program: queue, calls: w }, w: { work: exponential(50ms) }",
+  service: "s: { serviceTime: exponential(50ms) }",
+  queue: "s: { program: queue, consumer: w }, w: { serviceTime: exponential(50ms) }",
   stream:
-    "s: { program: stream, partitions: 2, groups: { g: { calls: w } } }, w: { replicas: 2, work: exponential(100ms) }",
+    "s: { program: stream, partitions: 2, consumerGroups: { g: { consumer: w } } }, w: { replicas: 2, serviceTime: exponential(100ms) }",
 };
 
 function simulate(system: keyof typeof SYSTEMS, rate: number, seed: number, seconds: number, muted = false) {
@@ -26,7 +26,7 @@ title: T
 seed: ${seed}
 services: { ${SYSTEMS[system]} }
 clients: { p: { calls: s, rate: ${rate}/s, keys: 10000, policy: {}, mix: { write: 100 } } }
-faults: [{ at: 30s, slow-node: ${system === "service" ? "s" : "w"}, factor: 10, for: 10s, muted: ${muted} }]
+faults: [{ at: 30s, slow-node: ${system === "service" ? "s" : "w"}, factor: 10, for: 10s, disabled: ${muted} }]
 checks: []
 run: { until: ${seconds}s }`;
   const run = createRun(open(text), { record: "least", analyzesRecovery: true });
@@ -69,9 +69,9 @@ describe("a system near its capacity", () => {
     const text = `lightcone: 1
 title: T
 services:
-  kafka: { program: stream, partitions: 8, groups: { relay: { calls: workers } } }
-  workers: { replicas: 3, work: 10ms, calls: db }
-  db: { slots: 4, work: 10ms }
+  kafka: { program: stream, partitions: 8, consumerGroups: { relay: { consumer: workers } } }
+  workers: { replicas: 3, serviceTime: 10ms, calls: db }
+  db: { concurrency: 4, serviceTime: 10ms }
 clients: { web: { calls: kafka, rate: 126/s, keys: 10000, mix: { write: 100 } } }
 faults: [{ at: 30s, slow-node: db, factor: 10, for: 30s }]
 run: { until: 200s }`;
@@ -92,9 +92,9 @@ describe("a pause near the capacity", () => {
     const text = `lightcone: 1
 title: T
 seed: ${seed}
-services: { s: { work: ${work} } }
+services: { s: { serviceTime: ${work} } }
 clients: { p: { calls: s, rate: ${rate}/s, policy: {} } }
-faults: [{ at: 30s, pause: s, for: 3s, muted: ${muted} }]
+faults: [{ at: 30s, pause: s, for: 3s, disabled: ${muted} }]
 checks: []
 run: { until: ${seconds}s }`;
     const run = createRun(open(text), { record: "least", analyzesRecovery: true });
@@ -160,7 +160,7 @@ run: { until: 240s }`;
   }
 
   it.each([33, 49])("times the drain if the baseline of seed %i is a busy period", (seed) => {
-    const services = "s: { program: queue, calls: w }, w: { work: exponential(48ms) }";
+    const services = "s: { program: queue, consumer: w }, w: { serviceTime: exponential(48ms) }";
     const { recovery, limitUs, emptyUs } = changeLoad(services, 18, 30, seed);
     expect(recovery.recoveryTimeUs).toBeGreaterThanOrEqual(limitUs);
     expect(recovery.recoveryTimeUs).toBeLessThanOrEqual(emptyUs);
@@ -187,10 +187,10 @@ it("does not report a failure to recover at 99% load if the backlog of the fault
     const text = `lightcone: 1
 title: T
 seed: 1
-services: { api: { slots: 4, work: constant(20ms) } }
-clients: { users: { calls: api, nodes: 5, rate: 198/s, policy: { timeout: 30s } } }
+services: { api: { concurrency: 4, serviceTime: constant(20ms) } }
+clients: { users: { calls: api, count: 5, rate: 198/s, policy: { timeout: 30s } } }
 network: { latency: 1ms }
-faults: [{ at: 5s, pause: api1, for: 3s, muted: ${muted} }]
+faults: [{ at: 5s, pause: api1, for: 3s, disabled: ${muted} }]
 checks: []
 run: { until: ${seconds}s }`;
     const run = createRun(open(text), { record: "least", analyzesRecovery: true });

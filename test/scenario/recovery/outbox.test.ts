@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
 const SERVICES =
-  "d: { program: single-node, nodes: 1, options: { publishes: { to: e, every: 10s } } }, e: { work: constant(10ms) }";
+  "d: { program: single-node, nodes: 1, options: { cdc: { to: e, pollInterval: 10s } } }, e: { serviceTime: constant(10ms) }";
 const CLIENTS = "c: { calls: d, rate: 10/s, arrivals: constant, mix: { write: 1 } }";
 
 it.each([50, 55, 59])("does not count changes that wait for their round at %i s as a backlog", (seconds) => {

@@ -6,24 +6,27 @@ import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 const SERVICES =
-  "m: { program: queue, calls: s, prefetch: 2, lease: 1s }, s: { replicas: 2, slots: 2, work: exponential(40ms), calls: db, policy: { like: aws-sdk, timeout: 400ms } }, db: { program: single-node, nodes: 1 }";
+  "m: { program: queue, consumer: s, prefetch: 2, visibilityTimeout: 1s }, s: { replicas: 2, concurrency: 2, serviceTime: exponential(40ms), calls: db, policy: { preset: aws-sdk, timeout: 400ms } }, db: { program: single-node, nodes: 1 }";
 const CLIENTS = "c: { calls: m, keys: 30, mix: { write: 100 }, policy: {}, rate: 5/s }";
 
-it.each(["cut: [db1, s1]", "isolate: s1", "crash: s1", "pause: s1", "lossy: [db1, s1], probability: 1"])(
-  "judges overlapping faults like a single one: %s",
-  (fault) => {
-    const verdict = (...spans: string[]): string =>
-      verdictOf(SERVICES, CLIENTS, spans.map((span) => `{ ${fault}, ${span} }`).join(", "), 30);
-    expect(verdict("at: 12s, for: 4s", "at: 13s")).toBe(verdict("at: 12s"));
-    expect(verdict("at: 12s, for: 2s", "at: 13s, for: 3s")).toBe(verdict("at: 12s, for: 4s"));
-  },
-);
+it.each([
+  "cut: [db1, s1]",
+  "isolate: s1",
+  "crash: s1",
+  "pause: s1",
+  "packet-loss: [db1, s1], probability: 1",
+])("judges overlapping faults like a single one: %s", (fault) => {
+  const verdict = (...spans: string[]): string =>
+    verdictOf(SERVICES, CLIENTS, spans.map((span) => `{ ${fault}, ${span} }`).join(", "), 30);
+  expect(verdict("at: 12s, for: 4s", "at: 13s")).toBe(verdict("at: 12s"));
+  expect(verdict("at: 12s, for: 2s", "at: 13s, for: 3s")).toBe(verdict("at: 12s, for: 4s"));
+});
 
 it.each([
   ["pause: s", "crash: s"],
   ["cut: [s, db1]", "crash: s"],
   ["slow-node: s, factor: 20", "pause: s"],
-  ["lossy: [s, db1], probability: 0.7", "cut: [s, db1]"],
+  ["packet-loss: [s, db1], probability: 0.7", "cut: [s, db1]"],
 ])("does not count from the end of %s during %s", (hidden, hiding) => {
   const verdict = (span: string): string =>
     verdictOf(SERVICES, CLIENTS, `{ ${hidden}, ${span} }, { at: 12s, ${hiding} }`, 30);
@@ -34,8 +37,8 @@ it.each([
 it("does not let a hidden fault stand in for the one that hides it", () => {
   const verdict = (seconds: number): string =>
     verdictOf(
-      "s: { work: 10ms }",
-      "c: { calls: s, rate: 20/s, policy: { timeout: 500ms, retry: { attempts: 3, wait: 1s } } }",
+      "s: { serviceTime: 10ms }",
+      "c: { calls: s, rate: 20/s, policy: { timeout: 500ms, retry: { maxAttempts: 3, initialBackoff: 1s } } }",
       `{ at: 8s, pause: s, for: ${seconds}s }, { at: 10s, crash: s, for: 4s }`,
       30,
     );
@@ -43,21 +46,24 @@ it("does not let a hidden fault stand in for the one that hides it", () => {
 });
 
 const ONE_SLOT = [
-  "s: { slots: 1, work: 10ms }",
+  "s: { concurrency: 1, serviceTime: 10ms }",
   "c: { calls: s, rate: 50/s, policy: { timeout: 1s } }",
 ] as const;
 
 it("does not confirm a recovery while delayed requests are still in the network", () => {
   const verdict = (seconds: number): string =>
-    verdictOf(...ONE_SLOT, `{ at: 10s, for: 10s, slow: [c1, s1], add: ${seconds}s }`, 60);
+    verdictOf(...ONE_SLOT, `{ at: 10s, for: 10s, slow-link: [c1, s1], add: ${seconds}s }`, 60);
   expect(verdict(5)).toMatch(/^Recovered/);
   expect(verdict(100)).toMatch(/^Recovery inconclusive: a message to s1 does not arrive until 110s/);
 });
 
 it.each([
-  ["{ at: 1s, for: 3s, slow: [db1, s1], add: 2s }, { at: 1s, for: 4s, crash: s1 }", "1-4 1-5"],
-  ["{ at: 1s, for: 3s, slow: [db1, s1], add: 2s }, { at: 2s, crash: s1 }", "1-2 2-2"],
-  ["{ at: 1s, for: 3s, lossy: [db1, s1], probability: 0.5 }, { at: 2s, for: 3s, crash: s1 }", "1-2 2-5"],
+  ["{ at: 1s, for: 3s, slow-link: [db1, s1], add: 2s }, { at: 1s, for: 4s, crash: s1 }", "1-4 1-5"],
+  ["{ at: 1s, for: 3s, slow-link: [db1, s1], add: 2s }, { at: 2s, crash: s1 }", "1-2 2-2"],
+  [
+    "{ at: 1s, for: 3s, packet-loss: [db1, s1], probability: 0.5 }, { at: 2s, for: 3s, crash: s1 }",
+    "1-2 2-5",
+  ],
   ["{ at: 1s, for: 3s, pause: s1 }, { at: 2s, for: 3s, crash: s1 }", "1-2 2-5"],
   ["{ at: 1s, pause: s1 }, { at: 2s, for: 3s, crash: s1 }", "1-2 2-5"],
   ["{ at: 1s, for: 3s, slow-node: s, factor: 2 }, { at: 2s, for: 3s, crash: s1 }", "1-4 2-5"],
@@ -70,8 +76,8 @@ it.each([
     "1-2 2-3 3-5",
   ],
   ["{ at: 1s, for: 3s, slow-node: s1, factor: 2 }, { at: 2s, for: 1s, crash: s1 }", "1-4 2-3"],
-  ["{ at: 1s, for: 3s, slow: [db1, s1], factor: 2 }, { at: 2s, for: 2s, isolate: s1 }", "1-2 2-4"],
-  ["{ at: 1s, for: 3s, slow: [db1, s], factor: 2 }, { at: 2s, for: 3s, isolate: s1 }", "1-4 2-5"],
+  ["{ at: 1s, for: 3s, slow-link: [db1, s1], factor: 2 }, { at: 2s, for: 2s, isolate: s1 }", "1-2 2-4"],
+  ["{ at: 1s, for: 3s, slow-link: [db1, s], factor: 2 }, { at: 2s, for: 3s, isolate: s1 }", "1-4 2-5"],
   ["{ at: 1s, for: 3s, cut: [db1, s1] }, { at: 2s, for: 3s, crash: s1 }", "1-2 2-5"],
   ["{ at: 1s, for: 3s, cut: [db1, s] }, { at: 2s, for: 3s, crash: s1 }", "1-4 2-5"],
   ["{ at: 1s, for: 2s, cut: [db1, s1] }, { at: 2s, for: 3s, isolate: s1 }", "1-5 2-5"],
@@ -85,7 +91,7 @@ it.each([
   ["{ at: 1s, for: 2s, crash: s1 }, { at: 3s, for: 2s, crash: s1 }", "1-5"],
   ["{ at: 1s, crash: s1 }, { at: 3s, restart: s1 }, { at: 3s, for: 2s, crash: s1 }", "1-3 3-5"],
   [
-    "{ at: 1s, for: 2s, lossy: all, probability: 0.1 }, { at: 2s, for: 3s, lossy: all, probability: 0.1 }",
+    "{ at: 1s, for: 2s, packet-loss: all, probability: 0.1 }, { at: 2s, for: 3s, packet-loss: all, probability: 0.1 }",
     "1-3 2-5",
   ],
 ])("ends a fault when one of its targets is released: %s", (faults, expected) => {
@@ -107,10 +113,11 @@ it.each([
 it.each([
   ["cut: [b1, a1]", "cut b1 to a1"],
   ["cut: [a1, b1]", "cut a1 to b1"],
-  ["lossy: all, probability: 0.5", "lossy all to all"],
+  ["packet-loss: all, probability: 0.5", "lossy all to all"],
   ["partition: [[a1], [b1]]", "partition a1 | b1"],
 ])("names the links of %s", (fault, label) => {
-  const services = "a: { slots: 8, work: 1ms, calls: b }, b: { slots: 8, work: 1ms }";
+  const services =
+    "a: { concurrency: 8, serviceTime: 1ms, calls: b }, b: { concurrency: 8, serviceTime: 1ms }";
   expect(verdictOf(services, "c: { calls: a, rate: 20/s }", `{ at: 10s, ${fault}, for: 3s }`, 30)).toContain(
     `(the end of "${label}")`,
   );

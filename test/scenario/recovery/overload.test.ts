@@ -12,7 +12,7 @@ function runOf(rate: number, fault: string, service = ""): ReturnType<typeof cre
     open(`lightcone: 1
 title: T
 network: { latency: 1ms }
-services: { api: { slots: 1, work: 10ms, ${service} } }
+services: { api: { concurrency: 1, serviceTime: 10ms, ${service} } }
 clients: { people: { calls: api, rate: ${rate}/s, policy: {} } }
 faults: [${fault}]
 run: { until: 40s }`),

@@ -3,8 +3,8 @@ import { open, resultOf } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 const CLIENT = "c: { calls: lb, rate: 10/s, mix: { read: 1 }, policy: { timeout: 1s } }";
-const balanced = (checks: string, service = "slots: 4, work: exponential(10ms)"): string =>
-  `lb: { program: balancer, calls: s, rule: round-robin${checks} }, s: { replicas: 2, ${service} }`;
+const balanced = (checks: string, service = "concurrency: 4, serviceTime: exponential(10ms)"): string =>
+  `lb: { program: load-balancer, calls: s, algorithm: round-robin${checks} }, s: { replicas: 2, ${service} }`;
 
 describe("health checks and recovery", () => {
   it.each(["{}", "{ every: 1s, timeout: 200ms }"])(
@@ -24,7 +24,10 @@ describe("health checks and recovery", () => {
 
   it("reports the requests that pile up at the remaining replica", () => {
     // One replica serves at most 8 of the 10 requests per second.
-    const services = balanced(", checks: {}", "slots: 1, work: 125ms, queue: lifo");
+    const services = balanced(
+      ", healthCheck: {}",
+      "concurrency: 1, serviceTime: 125ms, queueDiscipline: lifo",
+    );
     expect(verdictOf(services, CLIENT, "{ at: 8s, pause: s1 }", 30)).toMatch(/^No recovery/);
   });
 
@@ -34,7 +37,7 @@ describe("health checks and recovery", () => {
       const { metrics } = resultOf(
         open(`lightcone: 1
 title: T
-services: { ${balanced(", checks: {}", "slots: 1, work: 10ms")} }
+services: { ${balanced(", healthCheck: {}", "concurrency: 1, serviceTime: 10ms")} }
 clients: { ${CLIENT} }
 faults: [{ at: 8s, ${fault} }]
 run: { until: 30s }
@@ -51,7 +54,7 @@ metrics: [requests of lb, requests of s, queue-length max of s1 from 18s to 20s,
     const result = resultOf(
       open(`lightcone: 1
 title: T
-services: { ${balanced(", checks: { every: 5s }")} }
+services: { ${balanced(", healthCheck: { interval: 5s }")} }
 clients: { ${CLIENT.replace("10/s", "20/s")} }
 faults: [{ at: 8s, pause: s1 }]
 run: { until: 40s }

@@ -42,7 +42,7 @@ it("counts the requests that wait for the CPU in a quoted backlog", () => {
     lightcone: 1,
     title: "T",
     services: { db: { slots: 100, work: "0ms", cpu: "10ms" } },
-    clients: { p: { calls: "db", rate: "40/s", policy: { timeout: "300ms", retry: { attempts: 4 } } } },
+    clients: { p: { calls: "db", rate: "40/s", policy: { timeout: "300ms", retry: { maxAttempts: 4 } } } },
     faults: [{ at: "15s", pause: "db", for: "2s" }],
   };
   const run = runOf(graph, 60);
@@ -60,7 +60,7 @@ it("counts the requests that wait for the CPU in a quoted backlog", () => {
 
 function afterLosingOneOfThree(app: string, rate: number, timeout: string): string {
   return verdictOf(
-    `lb: { program: balancer, calls: app, checks: {} }, app: { replicas: 3, ${app} }`,
+    `lb: { program: load-balancer, calls: app, healthCheck: {} }, app: { replicas: 3, ${app} }`,
     `p: { calls: lb, rate: ${rate}/s, mix: { read: 100 }, policy: { timeout: ${timeout} } }`,
     "{ at: 20s, crash: app3 }",
     60,
@@ -69,9 +69,9 @@ function afterLosingOneOfThree(app: string, rate: number, timeout: string): stri
 
 it("does not take a lull at the end of a permanent overload for the current failure rate", () => {
   // The capacity is 200 of the 220 requests per second, so at least 9.1% fail.
-  expect(afterLosingOneOfThree("slots: 4, work: exponential(40ms), room: 20", 220, "1s")).toMatch(
-    /^No recovery.*: 1[01][.\d]*% of the requests of "p" from 40 s to 60 s failed$/,
-  );
+  expect(
+    afterLosingOneOfThree("concurrency: 4, serviceTime: exponential(40ms), maxInFlight: 20", 220, "1s"),
+  ).toMatch(/^No recovery.*: 1[01][.\d]*% of the requests of "p" from 40 s to 60 s failed$/);
 });
 
 it("finds no recovery if a permanent overload fails requests in bursts", () => {
@@ -81,7 +81,7 @@ it("finds no recovery if a permanent overload fails requests in bursts", () => {
     title: "T",
     seed: 6,
     services: {
-      lb: { program: "balancer", calls: "app", checks: {} },
+      lb: { program: "load-balancer", calls: "app", healthCheck: {} },
       app: { replicas: 3, slots: 2, work: "exponential(80ms)", room: 10 },
     },
     clients: { p: { calls: "lb", rate: "51/s", mix: { read: 100 }, policy: { timeout: "2s" } } },
@@ -96,7 +96,7 @@ it("does not predict the end of a lag that falls while one partition grows", () 
   // One of the remaining consumers gets 55 messages per second and can process 50.
   expect(
     verdictOf(
-      "k: { program: stream, partitions: 4, groups: { g: { calls: w, session: 10s } } }, w: { replicas: 4, work: 20ms }",
+      "k: { program: stream, partitions: 4, consumerGroups: { g: { consumer: w, sessionTimeout: 10s } } }, w: { replicas: 4, serviceTime: 20ms }",
       "p: { calls: k, rate: 110/s, keys: 10000, mix: { write: 100 } }",
       "{ at: 10s, crash: w4 }",
       40,
@@ -108,7 +108,7 @@ it("leaves the latest requests out of a failure rate if failures are slower than
   // Every third request goes to the dead server, and fails after three retries that are 1 s apart.
   expect(
     verdictOf(
-      "lb: { program: balancer, calls: app, timeout: 50ms, retries: { most: 3, to: same, wait: 1s } }, app: { replicas: 3, work: 0 }",
+      "lb: { program: load-balancer, calls: app, timeout: 50ms, retries: { most: 3, to: same, wait: 1s } }, app: { replicas: 3, serviceTime: 0 }",
       "p: { calls: lb, rate: 50/s, mix: { read: 100 }, policy: { timeout: 10s } }",
       "{ at: 5s, crash: app3 }",
       30,
@@ -119,7 +119,7 @@ it("leaves the latest requests out of a failure rate if failures are slower than
 it("describes the start of nodes that are down from the start without naming a crash", () => {
   expect(
     verdictOf(
-      "s: { replicas: 2, down: [s2], work: 20ms }, lb: { program: balancer, calls: s, checks: {} }",
+      "s: { replicas: 2, initiallyDown: [s2], serviceTime: 20ms }, lb: { program: load-balancer, calls: s, healthCheck: {} }",
       "p: { calls: lb, rate: 60/s, mix: { read: 100 }, policy: { timeout: 1s } }",
       "{ at: 30s, restart: s2 }",
       70,

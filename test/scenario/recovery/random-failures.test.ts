@@ -4,8 +4,8 @@ import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
-const REJECTING = "services: { s: { work: exponential(10ms), slots: 2, room: 3 } }";
-const LOSSY = "services: { s: { work: 5ms, slots: 20 } }\nnetwork: { loss: 2% }";
+const REJECTING = "services: { s: { serviceTime: exponential(10ms), concurrency: 2, maxInFlight: 3 } }";
+const LOSSY = "services: { s: { serviceTime: 5ms, concurrency: 20 } }\nnetwork: { loss: 2% }";
 
 function titleOf(system: string, faults: string, seed: number, seconds: number): string {
   const text = `lightcone: 1
@@ -32,7 +32,7 @@ it.each([
 });
 
 it("keeps the exact time of an outage in a system with random failures", () => {
-  const system = "services: { s: { work: 10ms, slots: 1 } }\nnetwork: { loss: 0.2% }";
+  const system = "services: { s: { serviceTime: 10ms, concurrency: 1 } }\nnetwork: { loss: 0.2% }";
   // The backlog of 500 requests drains at 50 per second.
   expect(titleOf(system, "{ at: 20s, pause: s1, for: 10s }", 1, 70)).toMatch(
     /^Recovered after (9|10|11)(\.\d)? s$/,
@@ -41,7 +41,7 @@ it("keeps the exact time of an outage in a system with random failures", () => {
 
 it("keeps the exact time of an outage that only failures show", () => {
   const system =
-    "services: { s: { work: 5ms, slots: 20, calls: [{ to: t, policy: { timeout: 50ms, breaker: { opens: 10, openFor: 5s } } }] }, t: { work: 1ms } }\nnetwork: { loss: 0.2% }";
+    "services: { s: { serviceTime: 5ms, concurrency: 20, calls: [{ to: t, policy: { timeout: 50ms, circuitBreaker: { consecutiveFailures: 10, openDuration: 5s } } }] }, t: { serviceTime: 1ms } }\nnetwork: { loss: 0.2% }";
   // The breaker opens after about 250 ms, and stays open for 5 s.
   expect(titleOf(system, "{ at: 20s, pause: t1, for: 3s }", 1, 70)).toMatch(
     /^Recovered after [23](\.\d)? s$/,
@@ -50,9 +50,9 @@ it("keeps the exact time of an outage that only failures show", () => {
 
 it("does not attribute a single rejection after a lasting change to that change", () => {
   const verdict = verdictOf(
-    "s: { slots: 4, work: 10ms }",
+    "s: { concurrency: 4, serviceTime: 10ms }",
     "c: { calls: s, rate: 100/s, policy: { timeout: 1s } }",
-    "{ at: 10s, change: s, to: { room: 1 } }, { at: 11s, load: c, to: 2/s }",
+    "{ at: 10s, reconfigure: s, to: { maxInFlight: 1 } }, { at: 11s, load: c, to: 2/s }",
     60,
   );
   expect(verdict).toMatch(/^Recovered after 1 s to 8 s:/);

@@ -3,7 +3,7 @@ import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
-const SERVICE = "s: { work: 10ms }";
+const SERVICE = "s: { serviceTime: 10ms }";
 const steady = (rate: number): string => `calls: s, rate: ${rate}/s, arrivals: constant, mix: { read: 1 }`;
 const CLIENTS = `p: { ${steady(10)} }, z: { ${steady(0.1)} }`;
 const CUT = "{ at: 31s, cut: [z1, s1] }";
@@ -28,7 +28,7 @@ it("reports all hanging requests", () => {
 
 it("does not call all requests in flight hanging because of a few slow ones", () => {
   const verdict = verdictOf(
-    "s: { slots: 10000, work: exponential(5s) }",
+    "s: { concurrency: 10000, serviceTime: exponential(5s) }",
     "web: { calls: s, rate: 1000/s, timeout: 200s, deadline: 200s }",
     "{ at: 40s, pause: s1, for: 10s }",
     120,
@@ -42,7 +42,7 @@ it("does not call all requests in flight hanging because of a few slow ones", ()
 it("does not blame a collapse on a fault without an effect", () => {
   const clients = `p: { ${steady(10)} }, q: { ${steady(300)}, from: 11s }`;
   const verdict = verdictOf(
-    "s: { work: 10ms, slots: 1 }",
+    "s: { serviceTime: 10ms, concurrency: 1 }",
     clients,
     "{ at: 10s, clock-step: s1, by: -1h }",
     25,
@@ -52,7 +52,7 @@ it("does not blame a collapse on a fault without an effect", () => {
 
 it("does not call the sample of one operation too small if another one decides", () => {
   const verdict = verdictOf(
-    "s: { work: 10ms }",
+    "s: { serviceTime: 10ms }",
     "p: { calls: s, rate: 1/s, policy: { timeout: 1s } }, cron: { calls: s, rate: 1/min, arrivals: constant, policy: { timeout: 1s } }",
     "{ at: 130s, cut: [cron1, s1] }",
     800,
@@ -70,9 +70,9 @@ describe("a baseline of a few requests", () => {
     return run.result().recovery!;
   }
 
-  const cut = (seconds: number): string => `services: { s: { slots: 4, work: constant(10ms) } }
+  const cut = (seconds: number): string => `services: { s: { concurrency: 4, serviceTime: constant(10ms) } }
 network: { latency: 1ms, connections: {} }
-clients: { p: { calls: s, nodes: 5, rate: 1/s, mix: { read: 70, write: 30 }, policy: { timeout: 10s } } }
+clients: { p: { calls: s, count: 5, rate: 1/s, mix: { read: 70, write: 30 }, policy: { timeout: 10s } } }
 faults: [{ at: 10s, cut: [p, s], for: ${seconds}s }]`;
 
   it.each([35, 350])("counts a request that waits for a retransmission, in a run of %i s", (seconds) => {
@@ -89,9 +89,9 @@ faults: [{ at: 10s, cut: [p, s], for: ${seconds}s }]`;
   });
 
   it("gives a range if a longer run finds another slow request abnormal", () => {
-    const body = `services: { s: { work: exponential(500ms), slots: 20 } }
+    const body = `services: { s: { serviceTime: exponential(500ms), concurrency: 20 } }
 network: { latency: 1ms, connections: {} }
-clients: { p: { calls: s, nodes: 5, rate: 1/s, mix: { read: 70, write: 30 }, policy: { timeout: 10s, retry: {} } } }
+clients: { p: { calls: s, count: 5, rate: 1/s, mix: { read: 70, write: 30 }, policy: { timeout: 10s, retry: {} } } }
 faults: [{ at: 10s, crash: s, for: 3s }]`;
     expect(recoveryOf(body, 51, 350)).toMatchObject({ recoveryTimeUs: 800_000 });
     expect(recoveryOf(body, 51, 35)).toMatchObject({
@@ -102,11 +102,11 @@ faults: [{ at: 10s, crash: s, for: 3s }]`;
 
   it.each([1, 3, 4])("does not hope for a small backlog to end a total outage, with seed %i", (seed) => {
     const body = `services:
-  a: { replicas: 2, slots: 2, work: exponential(20ms), calls: b, policy: { timeout: 1s } }
-  b: { slots: 1, work: 10ms }
+  a: { replicas: 2, concurrency: 2, serviceTime: exponential(20ms), calls: b, policy: { timeout: 1s } }
+  b: { concurrency: 1, serviceTime: 10ms }
 network: { latency: 1ms }
 clients:
-  p: { calls: a, nodes: 5, keys: 3, rate: 1/s, mix: { read: 70, write: 30 }, policy: { timeout: 300ms, retry: { attempts: 3 } } }
+  p: { calls: a, count: 5, keys: 3, rate: 1/s, mix: { read: 70, write: 30 }, policy: { timeout: 300ms, retry: { maxAttempts: 3 } } }
 faults: [{ at: 10s, cut: [a, b] }]`;
     expect(recoveryOf(body, seed, 35).kind).toBe("not-recovered");
   });
@@ -114,7 +114,7 @@ faults: [{ at: 10s, cut: [a, b] }]`;
 
 describe("a warm-up that follows a small baseline", () => {
   const service = (work: string, warmUp: string): string =>
-    `s: { work: ${work}, warmUp: { ${warmUp} }, slots: 20 }`;
+    `s: { serviceTime: ${work}, warmUp: { ${warmUp} }, concurrency: 20 }`;
   const clients = (rate: number): string => `c: { calls: s, rate: ${rate}/s, policy: { timeout: 60s } }`;
   const CRASH = "{ at: 20s, crash: s1, for: 1s }";
 
@@ -125,9 +125,9 @@ describe("a warm-up that follows a small baseline", () => {
   });
 
   it.each([
-    ["nodes: 1, think: 2s", "for: 1h, from: 2%", 20],
-    ["nodes: 1, think: 2s", "for: 1000s, from: 2%", 20],
-    ["nodes: 1, think: 2s", "for: 120s, from: 2%", 20],
+    ["count: 1, thinkTime: 2s", "for: 1h, from: 2%", 20],
+    ["count: 1, thinkTime: 2s", "for: 1000s, from: 2%", 20],
+    ["count: 1, thinkTime: 2s", "for: 120s, from: 2%", 20],
     ["rate: 0.3/s", "for: 600s, from: 10%", 20],
   ])("is no recovery if only a few requests show it: %s, %s", (load, warmUp, seconds) => {
     const crash = "{ at: 9s, crash: s1, for: 100ms }";
@@ -153,10 +153,10 @@ describe("the only client of a closed loop", () => {
   it.each([
     ["{ timeout: 60s }", "{ at: 19500ms, crash: s1, for: 1s }", "58.5"],
     ["{ timeout: 60s }", "{ at: 19500ms, crash: s1, for: 1ms }", "59.5"],
-    ["{ timeout: 1500ms, retry: { attempts: 1000 } }", "{ at: 20500ms, pause: s1, for: 5s }", "5"],
+    ["{ timeout: 1500ms, retry: { maxAttempts: 1000 } }", "{ at: 20500ms, pause: s1, for: 5s }", "5"],
   ])("recovers when its blocked request completes: %s, %s", (policy, fault, seconds) => {
-    const client = `c: { calls: s, nodes: 1, think: 3s, policy: ${policy} }`;
-    expect(verdictOf("s: { work: 1s, slots: 1 }", client, fault, 200)).toContain(
+    const client = `c: { calls: s, count: 1, thinkTime: 3s, policy: ${policy} }`;
+    expect(verdictOf("s: { serviceTime: 1s, concurrency: 1 }", client, fault, 200)).toContain(
       `Recovered after ${seconds} s`,
     );
   });

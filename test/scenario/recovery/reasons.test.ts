@@ -7,9 +7,9 @@ import { verdictOf } from "./verdict.ts";
 it("states the measured backlog if it has no established trend", () => {
   expect(
     verdictOf(
-      "q: { program: stream, partitions: 1, groups: { g: { calls: s, maxPoll: 100ms } } }, s: { work: 5ms, slots: 4 }",
+      "q: { program: stream, partitions: 1, consumerGroups: { g: { consumer: s, maxPollInterval: 100ms } } }, s: { serviceTime: 5ms, concurrency: 4 }",
       "p: { calls: q, rate: 0.5/s, keys: 100, mix: { write: 1 } }",
-      "{ at: 30s, change: s, to: { work: 200ms } }",
+      "{ at: 30s, reconfigure: s, to: { serviceTime: 200ms } }",
       45,
     ),
   ).toMatch(/"q" is \d+ at 45 s, with a mean of \d+ from 37.5 s to 45 s against 0 from 15 s to 29.9 s$/);
@@ -21,9 +21,9 @@ it.each([
 ])("reports a cache with writes: %s under a lasting change", (writes, verdict) => {
   expect(
     verdictOf(
-      `q: { program: cache, calls: s, writes: ${writes} }, s: { work: 5ms, slots: 4 }`,
+      `q: { program: cache, calls: s, writePolicy: ${writes} }, s: { serviceTime: 5ms, concurrency: 4 }`,
       "p: { calls: q, rate: 20/s, keys: 1, mix: { write: 1 } }",
-      "{ at: 5s, change: s, to: { work: 6ms } }",
+      "{ at: 5s, reconfigure: s, to: { serviceTime: 6ms } }",
       15,
     ),
   ).toMatch(verdict);
@@ -32,7 +32,7 @@ it.each([
 it("says only once that a paused client has stopped", () => {
   expect(
     verdictOf(
-      "s: { slots: 4, work: 10ms }",
+      "s: { concurrency: 4, serviceTime: 10ms }",
       "p: { calls: s, rate: 50/s, policy: { timeout: 1s } }",
       "{ at: 10s, pause: p1 }",
       30,
@@ -42,16 +42,21 @@ it("says only once that a paused client has stopped", () => {
 
 it("does not advise a longer run if some clients stay paused", () => {
   expect(
-    verdictOf("s: { work: 10ms }", "p: { calls: s, nodes: 2, rate: 50/s }", "{ at: 10s, pause: p1 }", 20),
+    verdictOf(
+      "s: { serviceTime: 10ms }",
+      "p: { calls: s, count: 2, rate: 50/s }",
+      "{ at: 10s, pause: p1 }",
+      20,
+    ),
   ).toMatch(/p1 has stopped.*Keep the clients sending/);
 });
 
 it("states a symptom of several operations once", () => {
   expect(
     verdictOf(
-      "s: { slots: 4, work: 5ms }",
+      "s: { concurrency: 4, serviceTime: 5ms }",
       "p: { calls: s, rate: 50/s }",
-      "{ at: 5s, change: s, to: { work: 30ms } }",
+      "{ at: 5s, reconfigure: s, to: { serviceTime: 30ms } }",
       15,
     ),
   ).toMatch(/: the mean latency of requests of "p" from 10 s to 15 s is [^,]+, up from [^,]+$/);
@@ -62,7 +67,7 @@ it("calls a recovery time uncertain if the lookahead has a different one", () =>
     open(`lightcone: 1
 title: T
 network: { latency: 1ms }
-services: { s: { work: exponential(10ms) } }
+services: { s: { serviceTime: exponential(10ms) } }
 clients: { p: { calls: s, rate: 50/s, mix: { read: 100 }, policy: {} } }
 faults: [{ at: 10s, load: p, to: 90/s }]
 run: { until: 30s }`),
@@ -78,9 +83,9 @@ run: { until: 30s }`),
 
 it("counts the failures since the fault if none is recent, and quotes no verdict of the lookahead", () => {
   const verdict = verdictOf(
-    "a: { slots: 8, work: 1ms, calls: b, policy: { timeout: 2s, room: 5 } }, b: { room: gradient, replicas: 2, slots: 1, work: exponential(30ms), calls: db }, db: { program: single-node, nodes: 1 }",
-    "p: { calls: a, rate: 10/s, keys: 30, mix: { read: 90, write: 10 }, policy: { like: aws-sdk, timeout: 300ms } }",
-    "{ at: 10s, lossy: [a1, b1], probability: 20% }",
+    "a: { concurrency: 8, serviceTime: 1ms, calls: b, policy: { timeout: 2s, bulkhead: 5 } }, b: { maxInFlight: gradient, replicas: 2, concurrency: 1, serviceTime: exponential(30ms), calls: db }, db: { program: single-node, nodes: 1 }",
+    "p: { calls: a, rate: 10/s, keys: 30, mix: { read: 90, write: 10 }, policy: { preset: aws-sdk, timeout: 300ms } }",
+    "{ at: 10s, packet-loss: [a1, b1], probability: 20% }",
     25,
   );
   expect(verdict).toMatch(
@@ -92,7 +97,7 @@ it("counts the failures since the fault if none is recent, and quotes no verdict
 it("ignores a crashed callee with a share of 0%", () => {
   expect(
     verdictOf(
-      "a: { work: 1ms, calls: [{ to: b, share: 0% }] }, b: { work: 10ms }",
+      "a: { serviceTime: 1ms, calls: [{ to: b, probability: 0% }] }, b: { serviceTime: 10ms }",
       "p: { calls: a, rate: 20/s, policy: { timeout: 1s } }",
       "{ at: 3s, crash: b1 }",
       10,
@@ -104,9 +109,9 @@ it("gives the failure rate of an unhealthy baseline", () => {
   // The capacity is 50 of the 100 requests per second before the change, and 20 after it.
   expect(
     verdictOf(
-      "s: { work: 20ms, room: 2 }",
+      "s: { serviceTime: 20ms, maxInFlight: 2 }",
       "p: { calls: s, rate: 100/s, arrivals: constant, mix: { read: 1 }, policy: {} }",
-      "{ at: 4s, change: s, to: { work: 50ms } }",
+      "{ at: 4s, reconfigure: s, to: { serviceTime: 50ms } }",
       12,
     ),
   ).toMatch(
@@ -118,9 +123,9 @@ it("names a backlog that also grows without the fault", () => {
   // 20 messages per second arrive at a capacity of 16 without the change, and of 5 with it.
   expect(
     verdictOf(
-      "q: { program: queue, calls: s, prefetch: 1 }, s: { work: 62ms }",
+      "q: { program: queue, consumer: s, prefetch: 1 }, s: { serviceTime: 62ms }",
       "p: { calls: q, rate: 20/s, arrivals: constant, mix: { write: 1 } }",
-      "{ at: 4s, change: s, to: { work: 200ms } }",
+      "{ at: 4s, reconfigure: s, to: { serviceTime: 200ms } }",
       20,
     ),
   ).toMatch(
@@ -131,15 +136,15 @@ it("names a backlog that also grows without the fault", () => {
 it.each([
   ["rate: 20/s", "{ at: 10s, crash: s }, { at: 11s, load: p, to: 0/s }"],
   ["rate: [[0s, 20/s], [10s, 20/s], [11s, 0/s]]", "{ at: 10s, cut: [p, s] }"],
-  ["rate: 5/s, until: 12s", "{ at: 10s, change: s, to: { work: 11ms } }"],
+  ["rate: 5/s, until: 12s", "{ at: 10s, reconfigure: s, to: { serviceTime: 11ms } }"],
 ])("asks for load instead of time if none is left: %s, %s", (load, faults) => {
-  const verdict = verdictOf("s: { work: 10ms }", `p: { calls: s, ${load} }`, faults, 30);
+  const verdict = verdictOf("s: { serviceTime: 10ms }", `p: { calls: s, ${load} }`, faults, 30);
   expect(verdict).toMatch(/^Recovery inconclusive: .*Keep the clients sending/);
   expect(verdict).not.toContain("run.until");
 });
 
 it.each([
-  ["every call times out", "30s", "change: s, to: { work: 500ms }", /^No recovery within 15 s/],
+  ["every call times out", "30s", "reconfigure: s, to: { serviceTime: 500ms }", /^No recovery within 15 s/],
   ["the fault is over", "30s", "pause: s, for: 2s", /lasts 30s\. Increase run\.until$/],
   [
     "it outlasts the lookahead",
@@ -148,10 +153,10 @@ it.each([
     /to 200s, but .* lasts 3600s\. Increase run\.until$/,
   ],
 ])("looks past an open circuit breaker if %s", (_, openFor, fault, verdict) => {
-  const policy = `{ timeout: 100ms, breaker: { opens: 5, openFor: ${openFor} } }`;
+  const policy = `{ timeout: 100ms, circuitBreaker: { consecutiveFailures: 5, openDuration: ${openFor} } }`;
   expect(
     verdictOf(
-      "s: { work: 10ms }",
+      "s: { serviceTime: 10ms }",
       `p: { calls: s, rate: 20/s, policy: ${policy} }`,
       `{ at: 5s, ${fault} }`,
       20,
@@ -163,8 +168,8 @@ it("gives two measurements instead of a trend for a backlog that grows slowly wi
   // Three attempts at 69/s exceed the capacity of 200/s by only 7/s.
   expect(
     verdictOf(
-      "portal: { work: 20ms, slots: 4 }",
-      "students: { calls: portal, rate: 69/s, policy: { timeout: 500ms, retry: { attempts: 3 } } }",
+      "portal: { serviceTime: 20ms, concurrency: 4 }",
+      "students: { calls: portal, rate: 69/s, policy: { timeout: 500ms, retry: { maxAttempts: 3 } } }",
       "{ at: 10s, pause: portal1, for: 3s }",
       40,
     ),
@@ -174,7 +179,7 @@ it("gives two measurements instead of a trend for a backlog that grows slowly wi
 it("asks for time in an experiment if consumers are down and the load has ended", () => {
   expect(
     verdictOf(
-      "s: { program: single-node, nodes: 1, options: { publishes: w } }, w: { work: 1ms }",
+      "s: { program: single-node, nodes: 1, options: { cdc: w } }, w: { serviceTime: 1ms }",
       "p: { calls: s, rate: 20/s, until: 38s, mix: { write: 1 }, keys: 500 }",
       "{ at: 10s, crash: w1 }",
       60,
@@ -183,7 +188,7 @@ it("asks for time in an experiment if consumers are down and the load has ended"
 });
 
 it.each([
-  "services: { s: { work: 1ms } }\nclients: { p: { calls: s, rate: 0/s } }",
+  "services: { s: { serviceTime: 1ms } }\nclients: { p: { calls: s, rate: 0/s } }",
   "cluster: { program: raft, nodes: 3 }\nworkload: { clients: 2, rate: 10/s, from: 5s }",
   "cluster: { program: raft, nodes: 3 }\nchecks: [convergence]",
 ])("does not pass a run without requests: %j", (body) => {
@@ -197,7 +202,7 @@ it("describes slow work on shared cores without naming a timer", () => {
   // With 100 requests in progress, each takes 10 ms × 100 × (1 + 100²), or about 10,000 s.
   expect(
     verdictOf(
-      "s: { slots: 100, work: 10ms, cores: 1, contention: { at: 1, power: 2 } }",
+      "s: { concurrency: 100, serviceTime: 10ms, cores: 1, contention: { halfSpeedAt: 1, exponent: 2 } }",
       "p: { calls: s, rate: 2/s, policy: {} }",
       "{ at: 5s, load: p, to: 1000/s, for: 1s }",
       20,
@@ -209,9 +214,9 @@ it("describes slow work on shared cores without naming a timer", () => {
 
 it("says why a cooldown that is shorter than the lookahead still counts", () => {
   const verdict = verdictOf(
-    "s: { work: 10ms, slots: 100 }",
-    "p: { calls: s, rate: 10/s, policy: { timeout: 100ms, throttle: {} } }",
-    "{ at: 10s, change: s, to: { room: 1, slots: 1, work: 1s } }",
+    "s: { serviceTime: 10ms, concurrency: 100 }",
+    "p: { calls: s, rate: 10/s, policy: { timeout: 100ms, adaptiveThrottling: {} } }",
+    "{ at: 10s, reconfigure: s, to: { maxInFlight: 1, concurrency: 1, serviceTime: 1s } }",
     30,
   );
   expect(verdict).toContain("lasts 120s, more than a quarter of the 290s observed");
@@ -219,10 +224,11 @@ it("says why a cooldown that is shorter than the lookahead still counts", () => 
 });
 
 it("names no starting point if the system recovers immediately from every change", () => {
-  const faults = "{ at: 5s, change: s, to: { slots: 8 } }, { at: 7s, change: s, to: { queue: lifo } }";
-  expect(verdictOf("s: { work: 10ms, slots: 4 }", "p: { calls: s, rate: 20/s }", faults, 15)).toBe(
-    "Keeping up: a fault or change persists",
-  );
+  const faults =
+    "{ at: 5s, reconfigure: s, to: { concurrency: 8 } }, { at: 7s, reconfigure: s, to: { queueDiscipline: lifo } }";
+  expect(
+    verdictOf("s: { serviceTime: 10ms, concurrency: 4 }", "p: { calls: s, rate: 20/s }", faults, 15),
+  ).toBe("Keeping up: a fault or change persists");
 });
 
 it.each([
@@ -230,18 +236,18 @@ it.each([
   ["25ms", /^Keeping up: the fault or change persists, and the mean latency .* is 27 ms, up from 12 ms for /],
   ["5ms", /^Keeping up: the fault or change persists$/],
 ])("states the latency under a lasting change to %s only if it is higher", (work, verdict) => {
-  const change = `{ at: 5s, change: s, to: { work: ${work} } }`;
-  expect(verdictOf("s: { slots: 50, work: 10ms }", "p: { calls: s, rate: 50/s }", change, 15)).toMatch(
-    verdict,
-  );
+  const change = `{ at: 5s, reconfigure: s, to: { serviceTime: ${work} } }`;
+  expect(
+    verdictOf("s: { concurrency: 50, serviceTime: 10ms }", "p: { calls: s, rate: 50/s }", change, 15),
+  ).toMatch(verdict);
 });
 
 it("does not expect the requests in flight at a service without a queue to drain", () => {
   // The queue of the database holds 5 s of work, so no fetch completes in time. The event budget leaves out the lookahead.
   const verdict = verdictOf(
-    "web: { replicas: 4, slots: 200, work: 2ms, calls: mc }, mc: { program: cache, calls: db, entries: 5000 }, db: { slots: 8, work: 20ms, room: 2000 }",
-    "users: { calls: web, rate: 200/s, keys: 2000, mix: { read: 100 }, policy: { timeout: 1s, retry: { attempts: 3 } } }",
-    "{ at: 15s, load: users, to: 1000/s, over: 5s }, { at: 40s, ask: mc, to: purge }",
+    "web: { replicas: 4, concurrency: 200, serviceTime: 2ms, calls: mc }, mc: { program: cache, calls: db, capacity: 5000 }, db: { concurrency: 8, serviceTime: 20ms, maxInFlight: 2000 }",
+    "users: { calls: web, rate: 200/s, keys: 2000, mix: { read: 100 }, policy: { timeout: 1s, retry: { maxAttempts: 3 } } }",
+    "{ at: 15s, load: users, to: 1000/s, ramp: 5s }, { at: 40s, admin: mc, command: purge }",
     80,
     1_000_000,
   );
@@ -252,7 +258,7 @@ it("does not expect the requests in flight at a service without a queue to drain
 it("names a down dependency that only a few requests need", () => {
   expect(
     verdictOf(
-      "api: { slots: 100, work: 1ms, calls: [{ to: pay, share: 3% }], policy: { timeout: 50ms } }, pay: { work: 1ms }",
+      "api: { concurrency: 100, serviceTime: 1ms, calls: [{ to: pay, probability: 3% }], policy: { timeout: 50ms } }, pay: { serviceTime: 1ms }",
       "p: { calls: api, rate: 100/s, mix: { read: 1 } }",
       "{ at: 5s, crash: pay }",
       25,
@@ -273,7 +279,7 @@ it.each([
     open(`lightcone: 1
 title: T
 network: { latency: 1ms }
-services: { s: { slots: 4, work: 10ms } }
+services: { s: { concurrency: 4, serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 50/s, arrivals: constant, mix: { read: 1 }, policy: { timeout: 5s } } }
 faults: [{ at: 5s, ${kind}: s, for: 3s }]
 run: { until: 25s }`),
@@ -297,7 +303,7 @@ it.each([
     open(`lightcone: 1
 title: T
 network: { latency: 1ms, ${network} }
-services: { s: { slots: 100, work: 2s } }
+services: { s: { concurrency: 100, serviceTime: 2s } }
 clients: { p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: { timeout: 2400ms } } }
 faults: [{ at: 12s, crash: s, for: 10ms }]
 run: { until: 60s }`),
@@ -315,7 +321,7 @@ it("includes the requests that are only just slow in the impact", () => {
   const run = createRun(
     open(`lightcone: 1
 title: T
-services: { s: { work: 1ms } }
+services: { s: { serviceTime: 1ms } }
 clients: { c: { calls: s, rate: 50/s, arrivals: constant, mix: { read: 1 } } }
 faults: [{ at: 10s, crash: s1, for: 1s }]
 run: { until: 20s }`),
@@ -333,7 +339,7 @@ it.each([
   const run = createRun(
     open(`lightcone: 1
 title: T
-services: { s: { slots: 10, work: 1s } }
+services: { s: { concurrency: 10, serviceTime: 1s } }
 clients:
   c: { calls: s, rate: 0.05/s, from: 5s, arrivals: constant, mix: { read: 1 }, policy: {} }
 faults: [{ at: 70s, operation: c1, do: { write: [k, 1] } }, { at: 70500ms, pause: s1, for: ${duration} }]
@@ -348,7 +354,7 @@ it("compares each client group with its own baseline in the impact", () => {
   const run = createRun(
     open(`lightcone: 1
 title: T
-services: { fast: { slots: 4, work: 1ms }, slow: { slots: 100, work: 2s } }
+services: { fast: { concurrency: 4, serviceTime: 1ms }, slow-link: { concurrency: 100, serviceTime: 2s } }
 clients:
   a: { calls: fast, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: {} }
   b: { calls: slow, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: {} }
@@ -364,14 +370,14 @@ it("gives no recovery time if a longer run contradicts it", () => {
     const run = createRun(
       open(`lightcone: 1
 title: A lease that ends late in the run
-services: { q: { program: queue, calls: w, lease: 30s }, w: { replicas: 2, work: 10ms } }
-clients: { c: { nodes: 3, calls: q, rate: 10/s, mix: { write: 100 } } }
+services: { q: { program: queue, consumer: w, visibilityTimeout: 30s }, w: { replicas: 2, serviceTime: 10ms } }
+clients: { c: { count: 3, calls: q, rate: 10/s, mix: { write: 100 } } }
 faults: [{ at: 42s, crash: w1 }]
 run: { until: ${until} }
 metrics: [recovery-time]
 claims:
-  - { say: Within a minute., expect: "metric(recovery-time) < 60s" }
-  - { say: Within 10 s., expect: "metric(recovery-time) < 10s" }`),
+  - { description: Within a minute., expect: "metric(recovery-time) < 60s" }
+  - { description: Within 10 s., expect: "metric(recovery-time) < 10s" }`),
     );
     run.advance();
     return run.result();

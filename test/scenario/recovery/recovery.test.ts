@@ -3,7 +3,7 @@ import { formatRecovery } from "../../../src/metrics/index.ts";
 import { createRun, type Recovery, type RunResult } from "../../../src/scenario/index.ts";
 import { open, resultOf } from "../open.ts";
 
-const RETRIES = "policy: { timeout: 500ms, retry: { attempts: 3 } }";
+const RETRIES = "policy: { timeout: 500ms, retry: { maxAttempts: 3 } }";
 
 function scenarioOf(services: string, clients: string, faults: string, rest = "run: { until: 40s }"): string {
   return `lightcone: 1\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nfaults: [${faults}]\nchecks: []\n${rest}`;
@@ -30,7 +30,7 @@ const PAUSE = "{ at: 5s, pause: s, for: 2s }";
 describe("recovered", () => {
   it.each([20, 50, 80])("takes the time of the fluid model to drain a backlog at %d% load", (rate) => {
     const recovery = recoveryOf(
-      "s: { work: 10ms }",
+      "s: { serviceTime: 10ms }",
       reads(`rate: ${rate}/s, arrivals: constant, policy: {}`),
       PAUSE,
     );
@@ -39,10 +39,10 @@ describe("recovered", () => {
   });
 
   it.each([
-    ["queue", "q: { program: queue, calls: s }"],
-    ["stream", "q: { program: stream, partitions: 4, groups: { g: { calls: s } } }"],
+    ["queue", "q: { program: queue, consumer: s }"],
+    ["stream", "q: { program: stream, partitions: 4, consumerGroups: { g: { consumer: s } } }"],
   ])("waits for the backlog of a %s, which its clients do not see", (_, front) => {
-    const result = run(`${front}, s: { work: 10ms }`, writes("rate: 50/s, arrivals: constant"), PAUSE);
+    const result = run(`${front}, s: { serviceTime: 10ms }`, writes("rate: 50/s, arrivals: constant"), PAUSE);
     expect(result.operations.ok).toBeGreaterThan(1990);
     // 100 messages drain at 50 per second, or somewhat slower if the consumer waits for the network.
     expect(timeOf(result.recovery!)).toBeGreaterThan(1.5);
@@ -51,7 +51,7 @@ describe("recovered", () => {
 
   it.each(["1", "2", "3", "4", "5"])("ignores requests in flight at the end, with seed %s", (seed) => {
     const text = scenarioOf(
-      's: { slots: 1000, work: "lognormal(300ms, 1)" }',
+      's: { concurrency: 1000, serviceTime: "lognormal(300ms, 1)" }',
       reads("rate: 50/s, policy: { timeout: 30s }"),
       "{ at: 2s, pause: s, for: 100ms }",
       "run: { until: 20s }",
@@ -64,7 +64,7 @@ describe("recovered", () => {
     (seed) => {
       const clients = "p: { calls: s, rate: 10/s, mix: { read: 90, write: 8, cas: 2 }, policy: {} }";
       const text = scenarioOf(
-        "s: { work: 10ms }",
+        "s: { serviceTime: 10ms }",
         clients,
         "{ at: 100s, pause: s, for: 20s }",
         "run: { until: 150s }",
@@ -74,10 +74,10 @@ describe("recovered", () => {
     },
   );
 
-  it.each(["load: p, to: 51/s", "change: s, to: { room: 9000 }"])(
+  it.each(["load: p, to: 51/s", "reconfigure: s, to: { maxInFlight: 9000 }"])(
     "keeps the recovery time after a harmless %s",
     (later) => {
-      const parts = ["s: { work: 10ms }", reads("rate: 50/s, policy: {}")] as const;
+      const parts = ["s: { serviceTime: 10ms }", reads("rate: 50/s, policy: {}")] as const;
       const alone = timeOf(recoveryOf(...parts, PAUSE));
       expect(alone).toBeGreaterThan(1);
       expect(timeOf(recoveryOf(...parts, `${PAUSE}, { at: 25s, ${later} }`))).toBe(alone);
@@ -85,42 +85,52 @@ describe("recovered", () => {
   );
 
   it("counts from a surge, not from the scaling that ends it", () => {
-    const faults = "{ at: 5s, load: p, to: 150/s }, { at: 15s, change: s, to: { slots: 4 } }";
+    const faults = "{ at: 5s, load: p, to: 150/s }, { at: 15s, reconfigure: s, to: { concurrency: 4 } }";
     // 500 requests pile up in 10 s, and drain at 250 per second.
     expect(
-      timeOf(recoveryOf("s: { work: 10ms }", reads("rate: 50/s, arrivals: constant, policy: {}"), faults)),
+      timeOf(
+        recoveryOf("s: { serviceTime: 10ms }", reads("rate: 50/s, arrivals: constant, policy: {}"), faults),
+      ),
     ).toBeCloseTo(12, 0);
   });
 
   it("ignores a client group that has finished", () => {
     const clients = `${reads("rate: 50/s, policy: { timeout: 500ms }")}, batch: { calls: s, rate: 200/s, from: 5s, until: 9s, policy: { timeout: 500ms } }`;
-    expect(recoveryOf("s: { work: 10ms }", clients, PAUSE, "run: { until: 60s }").kind).toBe("recovered");
+    expect(recoveryOf("s: { serviceTime: 10ms }", clients, PAUSE, "run: { until: 60s }").kind).toBe(
+      "recovered",
+    );
   });
 
   it("needs only a few requests after a fault that is over", () => {
     expect(
-      timeOf(recoveryOf("s: { work: 10ms }", reads("rate: 0.3/s, policy: { timeout: 1s }"), PAUSE)),
+      timeOf(recoveryOf("s: { serviceTime: 10ms }", reads("rate: 0.3/s, policy: { timeout: 1s }"), PAUSE)),
     ).toBe(0);
   });
 
   it("does not wait for open-loop requests that a crash has lost", () => {
     expect(
       timeOf(
-        recoveryOf("s: { work: 10ms }", reads("rate: 50/s, policy: {}"), "{ at: 5s, crash: s, for: 2s }"),
+        recoveryOf(
+          "s: { serviceTime: 10ms }",
+          reads("rate: 50/s, policy: {}"),
+          "{ at: 5s, crash: s, for: 2s }",
+        ),
       ),
     ).toBe(0);
   });
 
   it("waits for closed-loop clients until their lost requests time out", () => {
-    const clients = reads("nodes: 10, think: 100ms, policy: { timeout: 15s }");
+    const clients = reads("count: 10, thinkTime: 100ms, policy: { timeout: 15s }");
     expect(
-      timeOf(recoveryOf("s: { slots: 10, work: 10ms }", clients, "{ at: 5s, crash: s, for: 2s }")),
+      timeOf(
+        recoveryOf("s: { concurrency: 10, serviceTime: 10ms }", clients, "{ at: 5s, crash: s, for: 2s }"),
+      ),
     ).toBeCloseTo(13.1, 0);
   });
 
   it("accepts the higher latency of a higher load that the service can carry", () => {
     const recovery = recoveryOf(
-      "s: { work: exponential(10ms) }",
+      "s: { serviceTime: exponential(10ms) }",
       reads("rate: 10/s, policy: {}"),
       "{ at: 5s, load: p, to: 80/s }",
     );
@@ -130,7 +140,7 @@ describe("recovered", () => {
   it("accepts a failure rate that the system had before the fault", () => {
     const rest = "network: { loss: 3% }\nrun: { until: 60s }";
     const recovery = recoveryOf(
-      "s: { work: 1ms }",
+      "s: { serviceTime: 1ms }",
       reads("rate: 200/s, policy: { timeout: 100ms }"),
       PAUSE,
       rest,
@@ -143,126 +153,126 @@ describe("not recovered", () => {
   it.each([
     [
       "twice the capacity without a timeout",
-      "s: { work: 10ms }",
+      "s: { serviceTime: 10ms }",
       reads("rate: 50/s, policy: {}"),
       "{ at: 5s, load: p, to: 200/s }",
       /the backlog of "s" grew by (9\d|10\d)\b.* per second after [\d.]+ s, to \d+ at [\d.]+ s/,
     ],
     [
       "overload of shared cores",
-      "s: { work: 10ms, slots: 10000, cores: 1 }",
+      "s: { serviceTime: 10ms, concurrency: 10000, cores: 1 }",
       reads("rate: 50/s, policy: {}"),
       "{ at: 5s, load: p, to: 150/s }",
       /the backlog of "s" grew/,
     ],
     [
       "an outbox that cannot publish",
-      "s: { program: single-node, nodes: 1, options: { publishes: t } }, t: { program: single-node, nodes: 1 }",
+      "s: { program: single-node, nodes: 1, options: { cdc: t } }, t: { program: single-node, nodes: 1 }",
       "p: { calls: s, rate: 50/s, mix: { write: 1 } }",
       "{ at: 5s, cut: [s, t] }",
       /the backlog of "s" grew/,
     ],
     [
       "a write-behind cache with few keys and no store",
-      "q: { program: cache, calls: s, writes: behind }, s: { program: single-node, nodes: 1 }",
+      "q: { program: cache, calls: s, writePolicy: write-behind }, s: { program: single-node, nodes: 1 }",
       "p: { calls: q, rate: 50/s, keys: 2, mix: { write: 1 } }",
       "{ at: 5s, crash: s }",
       /a flush of "q" is [\d.]+ s overdue/,
     ],
     [
       "a slow server although the load has changed too",
-      "s: { work: 10ms, slots: 100 }",
+      "s: { serviceTime: 10ms, concurrency: 100 }",
       reads("rate: 50/s"),
       "{ at: 5s, slow-node: s, factor: 30 }, { at: 6s, load: p, to: 49/s }",
       /mean latency/,
     ],
     [
       "a slow server after a warm-up of the load",
-      "s: { work: 10ms, slots: 100 }",
+      "s: { serviceTime: 10ms, concurrency: 100 }",
       reads("rate: [[0s, 1/s], [6s, 50/s]]"),
       "{ at: 10s, slow-node: s, factor: 5 }",
       /mean latency/,
     ],
     [
       "a slow server after a fault without effect",
-      "s: { work: 10ms, slots: 100 }",
+      "s: { serviceTime: 10ms, concurrency: 100 }",
       reads("rate: 50/s"),
       "{ at: 1ms, clock-step: s, by: 1s }, { at: 5s, slow-node: s, factor: 30 }",
       /mean latency/,
     ],
     [
       "a slow server with a baseline of four requests",
-      "s: { work: 10ms, slots: 100 }",
+      "s: { serviceTime: 10ms, concurrency: 100 }",
       reads("rate: 1/s, arrivals: constant, policy: {}"),
       "{ at: 4500ms, slow-node: s, factor: 30 }",
       /mean latency/,
     ],
     [
       "closed-loop clients at a third of their goodput",
-      "s: { work: 10ms, slots: 4 }",
-      reads("nodes: 10, think: 0ms"),
+      "s: { serviceTime: 10ms, concurrency: 4 }",
+      reads("count: 10, thinkTime: 0ms"),
       "{ at: 5s, slow-node: s, factor: 2.8 }",
       /goodput of "p" is 14\d per second from .*, against 39\d/,
     ],
     [
       "an at-most-once queue whose consumer fails",
-      "q: { program: queue, calls: s, acknowledges: before }, s: { work: 1ms, calls: t, policy: { timeout: 10ms } }, t: { work: 1ms }",
+      "q: { program: queue, consumer: s, delivery: at-most-once }, s: { serviceTime: 1ms, calls: t, policy: { timeout: 10ms } }, t: { serviceTime: 1ms }",
       writes("rate: 20/s"),
       "{ at: 5s, crash: t }",
       /messages of "q" keep being lost$/,
     ],
     [
       "a retry storm",
-      "s: { work: 10ms }",
+      "s: { serviceTime: 10ms }",
       reads(`rate: 60/s, ${RETRIES}`),
       PAUSE,
       /100% of the requests of "p" from \S+ s to \S+ s failed/,
     ],
     [
       "a bad release",
-      "s: { work: 10ms, room: 50 }",
+      "s: { serviceTime: 10ms, maxInFlight: 50 }",
       reads("rate: 20/s, policy: { timeout: 1s }"),
-      "{ at: 5s, change: s, to: { work: 2s } }",
+      "{ at: 5s, reconfigure: s, to: { serviceTime: 2s } }",
       /100% .* failed/,
     ],
     [
       "a release that only raises latency",
-      "s: { work: 10ms, slots: 100 }",
+      "s: { serviceTime: 10ms, concurrency: 100 }",
       reads("rate: 20/s, policy: {}"),
-      "{ at: 5s, change: s, to: { work: 200ms } }",
+      "{ at: 5s, reconfigure: s, to: { serviceTime: 200ms } }",
       /mean latency .* is 202 ms, up from 12 ms/,
     ],
     [
       "a dead consumer",
-      "q: { program: queue, calls: s }, s: { work: 10ms }",
+      "q: { program: queue, consumer: s }, s: { serviceTime: 10ms }",
       writes("rate: 50/s"),
       "{ at: 5s, crash: s }",
       /"s" is down or paused; the backlog of "q" grew/,
     ],
     [
       "a queue that drops what it cannot hold",
-      "q: { program: queue, calls: s, room: 10, overflow: drop-oldest }, s: { work: 10ms }",
+      "q: { program: queue, consumer: s, maxLength: 10, overflow: drop-oldest }, s: { serviceTime: 10ms }",
       writes("rate: 50/s"),
-      "{ at: 5s, change: s, to: { work: 100ms } }",
+      "{ at: 5s, reconfigure: s, to: { serviceTime: 100ms } }",
       /messages of "q" keep being dropped$/,
     ],
     [
       "closed-loop clients that wait forever",
-      "s: { slots: 10, work: 10ms }",
-      reads("nodes: 20, think: 100ms, policy: {}"),
+      "s: { concurrency: 10, serviceTime: 10ms }",
+      reads("count: 20, thinkTime: 100ms, policy: {}"),
       "{ at: 5s, crash: s, for: 2s }",
       /20 of 20 clients of "p" are blocked/,
     ],
     [
       "a small client group",
-      "s: { work: 1ms }, t: { work: 1ms }",
+      "s: { serviceTime: 1ms }, t: { serviceTime: 1ms }",
       `${reads("rate: 200/s, policy: {}")}, few: { calls: t, rate: 2/s, mix: { read: 1 }, policy: { timeout: 1s } }`,
       "{ at: 5s, crash: t }",
       /requests of "few" from .* failed/,
     ],
     [
       "a rare operation",
-      "s: { work: 1ms, slots: 50, calls: [{ to: t, only: writes }], policy: { timeout: 100ms } }, t: { work: 1ms }",
+      "s: { serviceTime: 1ms, concurrency: 50, calls: [{ to: t, only: writes }], policy: { timeout: 100ms } }, t: { serviceTime: 1ms }",
       "p: { calls: s, rate: 200/s, mix: { read: 99, write: 1 }, policy: { timeout: 1s } }",
       "{ at: 5s, crash: t }",
       /write requests of "p" from .* failed/,
@@ -276,9 +286,9 @@ describe("not recovered", () => {
 
   it("counts an update that keeps conflicting as one request", () => {
     const clients =
-      "p: { calls: s, nodes: 5, rate: 20/s, keys: 1, mix: { update: 1 }, policy: { timeout: 30s, retry: { attempts: 1000, wait: 0s } } }";
+      "p: { calls: s, count: 5, rate: 20/s, keys: 1, mix: { update: 1 }, policy: { timeout: 30s, retry: { maxAttempts: 1000, initialBackoff: 0s } } }";
     const recovery = recoveryOf(
-      "s: { program: single-node, nodes: 1, cpu: 2ms }",
+      "s: { program: single-node, nodes: 1, cpuPerEvent: 2ms }",
       clients,
       "{ at: 5s, pause: s, for: 3s }",
       "run: { until: 30s }",
@@ -291,70 +301,72 @@ describe("inconclusive until the run is longer", () => {
   it.each([
     [
       "a backlog that is draining",
-      "s: { work: 10ms }",
+      "s: { serviceTime: 10ms }",
       reads("rate: 90/s, arrivals: constant, policy: { timeout: 500ms }"),
       "{ at: 5s, pause: s, for: 6s }",
       /fell by (9\.9\d*|10(\.0\d*)?) per second after \S+ s, to \d+ at \S+ s\. Increase/,
     ],
     [
       "a CPU queue that is draining",
-      "s: { program: single-node, nodes: 1, cpu: 10ms }",
+      "s: { program: single-node, nodes: 1, cpuPerEvent: 10ms }",
       reads("rate: 90/s, arrivals: constant, policy: { timeout: 500ms }"),
       "{ at: 5s, pause: s, for: 6s }",
       /fell by .* per second/,
     ],
     [
       "an open circuit breaker",
-      "s: { work: 1ms }",
-      reads("nodes: 1, rate: 50/s, policy: { timeout: 100ms, breaker: { opens: 5, openFor: 60s } }"),
+      "s: { serviceTime: 1ms }",
+      reads(
+        "count: 1, rate: 50/s, policy: { timeout: 100ms, circuitBreaker: { consecutiveFailures: 5, openDuration: 60s } }",
+      ),
       PAUSE,
       /open circuit breaker of p1 lasts 60s/,
     ],
     [
       "an ejected server",
-      "s: { program: balancer, calls: t, timeout: 100ms, ejects: { for: 60s } }, t: { replicas: 2, work: 1ms }",
+      "s: { program: load-balancer, calls: t, timeout: 100ms, passiveHealthCheck: { ejectionDuration: 60s } }, t: { replicas: 2, serviceTime: 1ms }",
       reads("rate: 50/s, policy: { timeout: 1s }"),
       "{ at: 5s, pause: t, for: 2s }",
       /return timer of s1/,
     ],
     [
       "a fault that ends after the run",
-      "s: { work: 1ms }",
+      "s: { serviceTime: 1ms }",
       reads("rate: 50/s, policy: { timeout: 1s }"),
       "{ at: 5s, crash: s, for: 50s }",
       /not over until 55 s/,
     ],
     [
       "a backlog that drained just before the end",
-      "s: { work: 10ms }",
+      "s: { serviceTime: 10ms }",
       reads("rate: 85/s, arrivals: constant, policy: {}"),
       "{ at: 5s, pause: s, for: 5s }",
       /back to normal for only 1\.\d s/,
     ],
     [
       "responses that a fault has delayed",
-      "s: { work: 1ms }",
-      reads("nodes: 5, think: 100ms, policy: {}"),
-      "{ at: 5s, slow: [s, p], add: 50s, for: 1s }",
+      "s: { serviceTime: 1ms }",
+      reads("count: 5, thinkTime: 100ms, policy: {}"),
+      "{ at: 5s, slow-link: [s, p], add: 50s, for: 1s }",
       /a message to p\d does not arrive until 55s/,
     ],
     [
       "a batch that is not finished",
-      "s: { work: 10ms }",
-      `${reads("rate: 20/s, policy: {}")}, batch: { calls: s, rate: 120/s, operations: 4500, from: 8s, policy: {} }`,
+      "s: { serviceTime: 10ms }",
+      `${reads("rate: 20/s, policy: {}")}, batch: { calls: s, rate: 120/s, maxOperations: 4500, from: 8s, policy: {} }`,
       PAUSE,
       /the load of batch\d ends after the run/,
     ],
     [
       "a backlog from before a reconfiguration",
-      "s: { work: 10ms }",
+      "s: { serviceTime: 10ms }",
       reads("rate: 180/s, arrivals: constant, policy: {}"),
-      "{ at: 12s, change: s, to: { slots: 2 } }",
+      "{ at: 12s, reconfigure: s, to: { concurrency: 2 } }",
       /fell by .* per second/,
     ],
     [
       "a fault just before the end",
-      "s: { work: 1ms }",
+      "s: { serviceTime: 1ms }",
       reads("rate: 50/s, policy: { timeout: 1s }"),
       "{ at: 38s, pause: s, for: 1s }",
       /the observation after the last fault or load change lasts only 1 s/,
@@ -376,7 +388,7 @@ describe("inconclusive until the run is longer", () => {
     const clients = reads(`rate: ${rate}/s, arrivals: constant, policy: {}`);
     const runUntil = (seconds: number): Recovery =>
       recoveryOf(
-        "s: { work: 10ms }",
+        "s: { serviceTime: 10ms }",
         clients,
         `{ at: 5s, pause: s, for: ${pause}s }`,
         `run: { until: ${seconds}s }`,
@@ -390,8 +402,8 @@ describe("inconclusive until the run is longer", () => {
 
   it("makes a claim about recovery unknown instead of false", () => {
     const rest =
-      'run: { until: 8s }\nmetrics: [recovered]\nclaims: [{ say: S, expect: "metric(recovered) == 1" }]';
-    const { metrics, verdict } = run("s: { work: 1ms }", reads("rate: 50/s"), PAUSE, rest);
+      'run: { until: 8s }\nmetrics: [recovered]\nclaims: [{ description: S, expect: "metric(recovered) == 1" }]';
+    const { metrics, verdict } = run("s: { serviceTime: 1ms }", reads("rate: 50/s"), PAUSE, rest);
     expect([metrics["recovered"], verdict]).toEqual([null, "unknown"]);
   });
 });
@@ -399,7 +411,7 @@ describe("inconclusive until the run is longer", () => {
 it.each(["bucket, burst: 2000", "window", "sliding", "log"])(
   "does not trust the allowance of a rate limit by %s",
   (rule) => {
-    const service = `s: { work: 1ms, limit: { rate: 3600/h, by: ${rule} } }`;
+    const service = `s: { serviceTime: 1ms, rateLimit: { rate: 3600/h, algorithm: ${rule} } }`;
     const parts = [service, reads("rate: 0.5/s, policy: {}"), "{ at: 5s, load: p, to: 30/s }"] as const;
     expect(recoveryOf(...parts)).toMatchObject({
       kind: "inconclusive",
@@ -417,33 +429,33 @@ it.each([200, 300])(
   "does not take the start of a rate limit window for a recovery in a run of %i s",
   (seconds) => {
     // 1,500 requests per minute exceed the quota of 1,000, so the last third of every window fails.
-    const service = "s: { work: 1ms, limit: { rate: 1000/min, by: window } }";
+    const service = "s: { serviceTime: 1ms, rateLimit: { rate: 1000/min, algorithm: fixed-window } }";
     const parts = [service, reads("rate: 12/s, policy: {}"), "{ at: 10s, load: p, to: 25/s }"] as const;
     expect(recoveryOf(...parts, `run: { until: ${seconds}s }`).kind).toBe("not-recovered");
   },
 );
 
 it("does not count the messages of a delay queue that are not due", () => {
-  const services = "q: { program: queue, calls: s, delay: 10s }, s: { work: 1ms }";
+  const services = "q: { program: queue, consumer: s, deliveryDelay: 10s }, s: { serviceTime: 1ms }";
   expect(timeOf(recoveryOf(services, writes("rate: 50/s"), PAUSE))).toBe(0);
 });
 
 it.each([
   [
     "a retry budget",
-    "s: { work: 12ms, slots: 10 }",
+    "s: { serviceTime: 12ms, concurrency: 10 }",
     reads(
-      "nodes: 1, rate: 50/s, policy: { timeout: 20ms, retry: { attempts: 9, wait: 1ms }, budget: { tokens: 300000, retry: 1000 } }",
+      "count: 1, rate: 50/s, policy: { timeout: 20ms, retry: { maxAttempts: 9, initialBackoff: 1ms }, retryBudget: { maxTokens: 300000, retryCost: 1000 } }",
     ),
     // Retries hide the losses, and few requests need so many that their latency triples.
-    "{ at: 5s, lossy: [p, s], probability: 12% }",
+    "{ at: 5s, packet-loss: [p, s], probability: 12% }",
     /has used part of its retry budget/,
   ],
   [
     "closed-loop clients that hang one by one",
-    "s: { work: 1ms }",
-    reads("nodes: 100, think: 1s, policy: {}"),
-    "{ at: 5s, lossy: [p, s], probability: 0.1% }",
+    "s: { serviceTime: 1ms }",
+    reads("count: 100, thinkTime: 1s, policy: {}"),
+    "{ at: 5s, packet-loss: [p, s], probability: 0.1% }",
     /hang without a response/,
   ],
 ])("does not call a lasting fault tolerated because of %s", (_, services, clients, fault, reason) => {
@@ -456,7 +468,7 @@ it.each([
 
 it("waits for a queue to reclaim the deliveries that a partition has lost", () => {
   const parts = [
-    "q: { program: queue, calls: s, prefetch: 4 }, s: { work: 10ms }",
+    "q: { program: queue, consumer: s, prefetch: 4 }, s: { serviceTime: 10ms }",
     writes("rate: 50/s"),
     "{ at: 5s, partition: [[q1], [s1]], for: 700ms }",
   ] as const;
@@ -468,7 +480,7 @@ it("waits for a queue to reclaim the deliveries that a partition has lost", () =
 
 it("does not call a system recovered while a rarely needed dependency is down", () => {
   const services =
-    "s: { work: 1ms, slots: 20, calls: [{ to: t, share: 0.5% }], policy: {} }, t: { work: 1ms }";
+    "s: { serviceTime: 1ms, concurrency: 20, calls: [{ to: t, probability: 0.5% }], policy: {} }, t: { serviceTime: 1ms }";
   const parts = [services, reads("rate: 20/s, policy: { timeout: 1s }"), "{ at: 5s, crash: t }"] as const;
   expect(recoveryOf(...parts)).toMatchObject({ kind: "inconclusive", needsLongerRun: true });
   expect(recoveryOf(...parts, "run: { until: 600s }").kind).toBe("not-recovered");
@@ -476,7 +488,7 @@ it("does not call a system recovered while a rarely needed dependency is down", 
 
 it("does not trust a cache that still hides a dead store", () => {
   const parts = [
-    "s: { program: cache, calls: t, ttl: 60s }, t: { work: 1ms }",
+    "s: { program: cache, calls: t, ttl: 60s }, t: { serviceTime: 1ms }",
     reads("rate: 50/s, keys: 5"),
     "{ at: 5s, crash: t }",
   ] as const;
@@ -487,28 +499,28 @@ it("does not trust a cache that still hides a dead store", () => {
 it.each([
   [
     "a write-behind cache that was still filling",
-    "q: { program: cache, calls: s, writes: behind, delay: 200ms }, s: { work: 400ms, slots: 1000 }",
+    "q: { program: cache, calls: s, writePolicy: write-behind, flushInterval: 200ms }, s: { serviceTime: 400ms, concurrency: 1000 }",
     writes("rate: 50/s"),
     "{ at: 300ms, pause: q, for: 10ms }",
     /Start the first fault later/,
   ],
   [
     "a queue that dropped half of its messages all along",
-    "q: { program: queue, calls: s, room: 10, overflow: drop-newest }, s: { work: 10ms }",
+    "q: { program: queue, consumer: s, maxLength: 10, overflow: drop-newest }, s: { serviceTime: 10ms }",
     writes("rate: 200/s"),
     PAUSE,
     /5[89]\S*% of the messages .* were dropped, against a loss of 5[89]\S*% .* healthy baseline/,
   ],
   [
     "a failure rate just below the limit",
-    "s: { work: 1ms, replicas: 25 }",
+    "s: { serviceTime: 1ms, replicas: 25 }",
     reads("rate: 200/s, target: random, policy: { timeout: 50ms }"),
     "{ at: 5s, crash: s1 }",
     /against a limit of 5%/,
   ],
   [
     "a fault from the start",
-    "s: { work: 1ms }",
+    "s: { serviceTime: 1ms }",
     reads("rate: 50/s"),
     "{ at: 0s, slow-node: s, factor: 5 }",
     /no baseline/,
@@ -524,30 +536,33 @@ it.each([
 it("reports the growing backlog of a replica that stays paused", () => {
   // One of 25 replicas receives 8 of the 200 requests per second.
   const clients = reads("rate: 200/s, target: random, policy: { timeout: 50ms }");
-  expect(recoveryOf("s: { work: 1ms, replicas: 25 }", clients, "{ at: 5s, pause: s1 }")).toMatchObject({
-    kind: "not-recovered",
-    reason: expect.stringMatching(/backlog of "s" grew by [78]/),
-  });
+  expect(recoveryOf("s: { serviceTime: 1ms, replicas: 25 }", clients, "{ at: 5s, pause: s1 }")).toMatchObject(
+    {
+      kind: "not-recovered",
+      reason: expect.stringMatching(/backlog of "s" grew by [78]/),
+    },
+  );
 });
 
 it("states the origin if a load change follows the fault", () => {
   const clients = reads(`rate: 20/s, ${RETRIES}`);
   const faults = "{ at: 5s, crash: s }, { at: 10s, load: p, to: 0/s, for: 5s }";
-  expect(formatRecovery(recoveryOf("s: { work: 1ms }", clients, faults))).toEqual({
+  expect(formatRecovery(recoveryOf("s: { serviceTime: 1ms }", clients, faults))).toEqual({
     title: "No recovery within 25 s",
     reason: expect.stringMatching(/; observed from 15 s in a run with several faults or changes$/),
   });
 });
 
 it("asks for load instead of time if the clients stop before the fault", () => {
-  expect(recoveryOf("s: { work: 1ms }", reads("rate: 50/s, until: 4s"), PAUSE)).toMatchObject({
+  expect(recoveryOf("s: { serviceTime: 1ms }", reads("rate: 50/s, until: 4s"), PAUSE)).toMatchObject({
     kind: "inconclusive",
     needsLongerRun: false,
   });
 });
 
 it("leads with the messages that a queue discarded before it recovered", () => {
-  const services = "q: { program: queue, calls: s, room: 10, overflow: drop-newest }, s: { work: 1ms }";
+  const services =
+    "q: { program: queue, consumer: s, maxLength: 10, overflow: drop-newest }, s: { serviceTime: 1ms }";
   const { summary, metrics } = run(
     services,
     writes("rate: 50/s"),
@@ -562,13 +577,13 @@ it("leads with the messages that a queue discarded before it recovered", () => {
 });
 
 it("gives no verdict without a fault", () => {
-  expect(run("s: { work: 1ms }", reads("rate: 50/s"), "").recovery).toBeUndefined();
+  expect(run("s: { serviceTime: 1ms }", reads("rate: 50/s"), "").recovery).toBeUndefined();
 });
 
 it.each(["", " to 20s", " from 8s"])("gives the same recovery-time%s at every level of recording", (span) => {
   const rest = `run: { until: 40s }\nmetrics: [recovery-time${span}]`;
   const scenario = open(
-    scenarioOf("s: { work: 10ms }", reads("rate: 60/s, policy: { timeout: 1s }"), PAUSE, rest),
+    scenarioOf("s: { serviceTime: 10ms }", reads("rate: 60/s, policy: { timeout: 1s }"), PAUSE, rest),
   );
   const [full, least] = (["full", "least"] as const).map((record) => {
     const one = createRun(scenario, { record });
@@ -586,7 +601,7 @@ describe("a relapse without a new fault", () => {
     ["8s", "360s"],
   ])("is not blamed on an earlier fault: pauses of %s in a run of %s", (duration, until) => {
     const recovery = recoveryOf(
-      `s: { work: 10ms, pauses: { every: 30s, for: ${duration} } }`,
+      `s: { serviceTime: 10ms, pauses: { interval: 30s, duration: ${duration} } }`,
       reads("rate: 10/s, policy: { timeout: 1s }"),
       "{ at: 10s, pause: s, for: 100ms }",
       `run: { until: ${until} }`,
@@ -604,22 +619,27 @@ describe("state that outlasts the run", () => {
   it.each([
     [
       "log replay",
-      "s: { program: single-node, nodes: 1, options: { replay: 100ms } }",
+      "s: { program: single-node, nodes: 1, options: { replayTime: 100ms } }",
       "p: { calls: s, rate: 30/s, mix: { write: 1 } }",
       "{ at: 10s, crash: s, for: 1s }",
     ],
-    ["rate limit window", "s: { slots: 4, limit: { rate: 1500/min, by: log } }", reads("rate: 10/s"), BURST],
     [
       "rate limit window",
-      "s: { slots: 4 }",
-      reads("rate: 10/s, policy: { limit: { rate: 1500/min, by: window } }"),
+      "s: { concurrency: 4, rateLimit: { rate: 1500/min, algorithm: sliding-log } }",
+      reads("rate: 10/s"),
+      BURST,
+    ],
+    [
+      "rate limit window",
+      "s: { concurrency: 4 }",
+      reads("rate: 10/s, policy: { rateLimit: { rate: 1500/min, algorithm: fixed-window } }"),
       BURST,
     ],
     [
       "adaptive throttling window",
-      "s: { slots: 4 }",
-      reads("rate: 30/s, policy: { timeout: 1s, throttle: {} }"),
-      "{ at: 2s, change: s, to: { work: 1s, room: 1 } }, { at: 24s, change: s, to: { work: 10ms, room: 99 } }",
+      "s: { concurrency: 4 }",
+      reads("rate: 30/s, policy: { timeout: 1s, adaptiveThrottling: {} }"),
+      "{ at: 2s, reconfigure: s, to: { serviceTime: 1s, maxInFlight: 1 } }, { at: 24s, reconfigure: s, to: { serviceTime: 10ms, maxInFlight: 99 } }",
     ],
   ])("is inconclusive during a %s, and recovers in a longer run", (name, services, clients, faults) => {
     const short = recoveryOf(services, clients, faults, "run: { until: 30s }");
@@ -628,15 +648,15 @@ describe("state that outlasts the run", () => {
   });
 
   it.each([
-    "slots: 10, work: 10ms, policy: {}",
-    "slots: 10, work: 10ms, policy: { timeout: 1h }",
-    "program: balancer, connections: 10, timeout: 1h",
-    "program: queue, prefetch: 10, lease: 1h",
+    "concurrency: 10, serviceTime: 10ms, policy: {}",
+    "concurrency: 10, serviceTime: 10ms, policy: { timeout: 1h }",
+    "program: load-balancer, connections: 10, timeout: 1h",
+    "program: queue, prefetch: 10, visibilityTimeout: 1h",
   ])("does not call a system recovered while lost calls use up its capacity: %s", (settings) => {
     const parts = [
-      `s: { calls: d, ${settings} }, d: { work: 1ms }`,
+      `s: { calls: d, ${settings} }, d: { serviceTime: 1ms }`,
       "p: { calls: s, rate: 20/s, keys: 100, mix: { write: 1 } }",
-      "{ at: 10s, lossy: [s1, d1], probability: 1% }",
+      "{ at: 10s, packet-loss: [s1, d1], probability: 1% }",
     ] as const;
     expect(recoveryOf(...parts, "run: { until: 30s }").kind).toBe("inconclusive");
     expect(run(...parts, "run: { until: 120s }\nmetrics: [requests of d from 100s]").metrics).toEqual({
@@ -647,12 +667,12 @@ describe("state that outlasts the run", () => {
 
 describe("a fault late in a long run", () => {
   const parts = [
-    "q: { program: queue, calls: s }, s: { work: 10ms }",
+    "q: { program: queue, consumer: s }, s: { serviceTime: 10ms }",
     writes("rate: 20/s, from: 6000s"),
   ] as const;
 
   it("is inconclusive until the backlog has been sampled often enough", () => {
-    const fault = "{ at: 6101s, change: s, to: { work: 1s } }";
+    const fault = "{ at: 6101s, reconfigure: s, to: { serviceTime: 1s } }";
     expect(recoveryOf(...parts, fault, "run: { until: 6109s }").kind).toBe("inconclusive");
     expect(recoveryOf(...parts, fault, "run: { until: 6300s }").kind).toBe("not-recovered");
   });
@@ -670,13 +690,13 @@ describe("the baseline", () => {
   it("leaves out an earlier burst of another client group", () => {
     const batch = "b: { calls: s, rate: 150/s, from: 5s, until: 10s, mix: { write: 1 }, policy: {} }";
     const clients = `${reads("rate: 10/s, policy: {}")}, ${batch}`;
-    expect(recoveryOf("s: { slots: 4, work: 40ms }", clients, SLOW).kind).toBe("not-recovered");
+    expect(recoveryOf("s: { concurrency: 4, serviceTime: 40ms }", clients, SLOW).kind).toBe("not-recovered");
   });
 
   it("is missing for a client group that starts after a lasting fault", () => {
     const clients = `${reads("rate: 10/s")}, b: { calls: t, rate: 10/s, from: 21s, mix: { read: 1 } }`;
     expect(
-      recoveryOf("s: {}, t: { work: 1ms }", clients, "{ at: 20s, slow-node: t, factor: 8 }"),
+      recoveryOf("s: {}, t: { serviceTime: 1ms }", clients, "{ at: 20s, slow-node: t, factor: 8 }"),
     ).toMatchObject({
       kind: "inconclusive",
       reason: expect.stringContaining('the requests of "b" have no baseline') as string,
@@ -702,16 +722,16 @@ describe.each(["full", "metrics"])("the lookahead, recording %s", (record) => {
     [
       "a wave of retries",
       "not-recovered",
-      "s: { work: 10ms }",
+      "s: { serviceTime: 10ms }",
       reads(
-        "rate: 60/s, policy: { timeout: 500ms, retry: { attempts: 3, wait: 15s, factor: 1, jitter: 100% } }",
+        "rate: 60/s, policy: { timeout: 500ms, retry: { maxAttempts: 3, initialBackoff: 15s, multiplier: 1, jitter: 100% } }",
       ),
       "{ at: 15s, crash: s, for: 8s }",
     ],
     [
       "work that shares a core",
       "recovered",
-      "s: { work: 50ms, slots: 1000, cores: 1 }",
+      "s: { serviceTime: 50ms, concurrency: 1000, cores: 1 }",
       reads("rate: 16/s, policy: {}"),
       "{ at: 10s, pause: s, for: 10s }",
     ],
@@ -729,7 +749,7 @@ describe.each(["full", "metrics"])("the lookahead, recording %s", (record) => {
 it("does not overlook a wave of retries long after the fault", () => {
   const clients = reads("rate: 60/s, timeout: 15s, deadline: 60s");
   const time = timeOf(
-    recoveryOf("s: { work: 10ms }", clients, "{ at: 10s, crash: s, for: 8s }", "run: { until: 100s }"),
+    recoveryOf("s: { serviceTime: 10ms }", clients, "{ at: 10s, crash: s, for: 8s }", "run: { until: 100s }"),
   );
   // The lost requests return from 25 s to 33 s. They leave a backlog of about 160, which drains in 4 s.
   expect(Math.abs(18 + time - 37)).toBeLessThan(2);
@@ -739,7 +759,12 @@ it("reports a slow decline of a very large backlog", () => {
   // 1,500 requests drain at 5 per second, from 310 s on.
   const clients = reads("rate: 5/s, arrivals: constant, policy: {}");
   expect(
-    recoveryOf("s: { work: 100ms }", clients, "{ at: 10s, pause: s, for: 300s }", "run: { until: 320s }"),
+    recoveryOf(
+      "s: { serviceTime: 100ms }",
+      clients,
+      "{ at: 10s, pause: s, for: 300s }",
+      "run: { until: 320s }",
+    ),
   ).toMatchObject({
     kind: "inconclusive",
     reason: expect.stringMatching(
@@ -750,7 +775,7 @@ it("reports a slow decline of a very large backlog", () => {
 
 it("never reports the ordinary backlog of a heavy-tailed service as a failure to recover", () => {
   const text = scenarioOf(
-    's: { work: "lognormal(30ms, 1.5)" }',
+    's: { serviceTime: "lognormal(30ms, 1.5)" }',
     reads("rate: 5/s, policy: {}"),
     PAUSE,
     "run: { until: 25s }",
@@ -761,7 +786,7 @@ it("never reports the ordinary backlog of a heavy-tailed service as a failure to
 
 it("waits for the messages that a crash strands in their leases", () => {
   const parts = [
-    "q: { program: queue, calls: s, prefetch: 100, lease: 30s }, s: { work: 10ms }",
+    "q: { program: queue, consumer: s, prefetch: 100, visibilityTimeout: 30s }, s: { serviceTime: 10ms }",
     writes("rate: 50/s"),
     "{ at: 10s, crash: s, for: 1s }",
   ] as const;
@@ -770,10 +795,10 @@ it("waits for the messages that a crash strands in their leases", () => {
 });
 
 it("does not excuse a high latency with a load that was reduced", () => {
-  const faults = "{ at: 10s, change: s, to: { work: 100ms } }, { at: 11s, load: p, to: 20/s }";
-  expect(recoveryOf("s: { work: 20ms, slots: 100 }", reads("rate: 50/s, policy: {}"), faults).kind).toBe(
-    "not-recovered",
-  );
+  const faults = "{ at: 10s, reconfigure: s, to: { serviceTime: 100ms } }, { at: 11s, load: p, to: 20/s }";
+  expect(
+    recoveryOf("s: { serviceTime: 20ms, concurrency: 100 }", reads("rate: 50/s, policy: {}"), faults).kind,
+  ).toBe("not-recovered");
 });
 
 it.each([
@@ -782,18 +807,18 @@ it.each([
   ["cut: [p, s]", "heal: all"],
 ])("counts from the early end of a fault: %s", (fault, repair) => {
   const faults = `{ at: 10s, ${fault}, for: 20s }, { at: 13s, ${repair} }`;
-  expect(recoveryOf("s: { work: 10ms }", reads("rate: 50/s"), faults).faultEndUs).toBe(13e6);
+  expect(recoveryOf("s: { serviceTime: 10ms }", reads("rate: 50/s"), faults).faultEndUs).toBe(13e6);
 });
 
 it("does not call a system recovered because its clients have stopped", () => {
   const clients = `${reads("rate: 5/s")}, b: { calls: s, rate: 50/s, mix: { read: 1 } }`;
-  expect(recoveryOf("s: { work: 1ms }", clients, "{ at: 10s, pause: b }").kind).toBe("inconclusive");
+  expect(recoveryOf("s: { serviceTime: 1ms }", clients, "{ at: 10s, pause: b }").kind).toBe("inconclusive");
 });
 
 it("reports the growth rate of a backlog without a one-time jump", () => {
   // 150 requests per second arrive and 100 are served. The pause at 30 s adds 300 once.
   const recovery = recoveryOf(
-    "s: { work: 10ms, pauses: { every: 30s, for: 3s } }",
+    "s: { serviceTime: 10ms, pauses: { interval: 30s, duration: 3s } }",
     reads("rate: 50/s, arrivals: constant, policy: {}"),
     "{ at: 5s, load: p, to: 150/s }",
   );
@@ -803,7 +828,7 @@ it("reports the growth rate of a backlog without a one-time jump", () => {
 describe("the advice of an inconclusive verdict", () => {
   it("asks for time if that decides the question without more load", () => {
     const parts = [
-      "s: { program: single-node, nodes: 1, options: { publishes: w } }, w: { work: 1ms }",
+      "s: { program: single-node, nodes: 1, options: { cdc: w } }, w: { serviceTime: 1ms }",
       "p: { calls: s, rate: 5/s, until: 65s, mix: { write: 100 }, keys: 500 }",
       "{ at: 19.9s, crash: w1 }",
     ] as const;
@@ -816,7 +841,7 @@ describe("the advice of an inconclusive verdict", () => {
 
   it.each(["40s", "100s"])("does not ask for a longer run of a plateau after %s", (until) => {
     const parts = [
-      "s: { work: exponential(10ms), room: 50 }",
+      "s: { serviceTime: exponential(10ms), maxInFlight: 50 }",
       reads("rate: 50/s, policy: {}"),
       "{ at: 5s, load: p, to: 100/s }",
     ] as const;
@@ -830,7 +855,7 @@ describe("the advice of an inconclusive verdict", () => {
 
   it("asks for less load if the system was overloaded before the fault", () => {
     const recovery = recoveryOf(
-      "s: { work: 10ms }",
+      "s: { serviceTime: 10ms }",
       reads("rate: 120/s, policy: {}"),
       "{ at: 10s, load: p, to: 100/s }",
     );
@@ -847,7 +872,7 @@ it.each(["210ms", "190ms"])(
   "requires spare capacity besides the slots of lost calls that take %s",
   (work) => {
     const text = scenarioOf(
-      `s: { slots: 5, work: 1ms, calls: b, policy: {} }, b: { slots: 10, work: ${work} }`,
+      `s: { concurrency: 5, serviceTime: 1ms, calls: b, policy: {} }, b: { concurrency: 10, serviceTime: ${work} }`,
       reads("rate: 5/s, policy: {}"),
       "{ at: 10s, crash: b, for: 600ms }",
       'run: { until: 20s }\nmetrics: ["latency max from 0s to 11s"]',
@@ -866,7 +891,7 @@ it.each(["210ms", "190ms"])(
 
 it("names no operation when a retry storm fails all of them", () => {
   const recovery = recoveryOf(
-    "s: { slots: 4, work: 20ms }",
+    "s: { concurrency: 4, serviceTime: 20ms }",
     `p: { calls: s, rate: 150/s, mix: { read: 1, write: 1 }, ${RETRIES} }`,
     PAUSE,
   );
@@ -875,7 +900,7 @@ it("names no operation when a retry storm fails all of them", () => {
 });
 
 describe("a system with a cycle of its own", () => {
-  const PAUSING = "s: { work: 10ms, pauses: { every: 60s, for: 8s } }";
+  const PAUSING = "s: { serviceTime: 10ms, pauses: { interval: 60s, duration: 8s } }";
   const LONG = "run: { until: 800s }";
 
   it("does not blame a harmless fault for its pauses", () => {
@@ -892,7 +917,7 @@ describe("a system with a cycle of its own", () => {
     const recovery = recoveryOf(
       PAUSING,
       clients,
-      "{ at: 10s, change: s, to: { work: 11ms } }",
+      "{ at: 10s, reconfigure: s, to: { serviceTime: 11ms } }",
       "run: { until: 600s }",
     );
     expect(formatRecovery(recovery).reason).toContain("the same happens without the fault");
@@ -908,13 +933,18 @@ describe("a system with a cycle of its own", () => {
   it("reports no recovery if a fault makes the backlog of each pause last much longer", () => {
     // An 8 s pause queues 160 requests. The backlog drains in 2 s with 10 ms of work, and in 32 s with 40 ms.
     const clients = reads("rate: 20/s, policy: { timeout: 1s }");
-    const recovery = recoveryOf(PAUSING, clients, "{ at: 10s, change: s, to: { work: 40ms } }", LONG);
+    const recovery = recoveryOf(
+      PAUSING,
+      clients,
+      "{ at: 10s, reconfigure: s, to: { serviceTime: 40ms } }",
+      LONG,
+    );
     expect(recovery.kind).toBe("not-recovered");
   });
 
   it("does not mistake a flush interval for an overload", () => {
     const recovery = recoveryOf(
-      "q: { program: cache, calls: d, writes: behind, delay: 30s }, d: { program: single-node, nodes: 1 }",
+      "q: { program: cache, calls: d, writePolicy: write-behind, flushInterval: 30s }, d: { program: single-node, nodes: 1 }",
       "p: { calls: q, rate: 20/s, keys: 5000, mix: { write: 1 } }",
       "{ at: 10s, pause: q1, for: 1s }",
       "run: { until: 250s }",
@@ -924,7 +954,10 @@ describe("a system with a cycle of its own", () => {
 });
 
 describe("an explicit start of the time span", () => {
-  const parts = ["s: { work: 10ms, slots: 4 }", reads("rate: 50/s, policy: { timeout: 1s }")] as const;
+  const parts = [
+    "s: { serviceTime: 10ms, concurrency: 4 }",
+    reads("rate: 50/s, policy: { timeout: 1s }"),
+  ] as const;
 
   it("counts from 0 s, and not from the end of the fault", () => {
     const rest = "run: { until: 40s }\nmetrics: [recovery-time, recovery-time from 0s]";
@@ -955,7 +988,7 @@ describe("an explicit start of the time span", () => {
   it("does not mistake queueing before the first fault for an incident", () => {
     const metricsAt = (rate: number, seed: number): unknown =>
       run(
-        "s: { work: 10ms }",
+        "s: { serviceTime: 10ms }",
         `p: { calls: s, rate: ${rate}/s, policy: {} }`,
         "{ at: 10s, pause: s1, for: 10s }",
         `seed: ${seed}\nrun: { until: 60s }\nmetrics: [recovery-time from 0s, recovery-time from 0s to 9s]`,
@@ -971,7 +1004,7 @@ describe("an explicit start of the time span", () => {
   it.each(["recovery-time from 0s", "recovered from 0s", "recovery-time from 5s", "recovery-time from 8s"])(
     "names a second incident that follows it: %s",
     (metric) => {
-      const rest = `run: { until: 40s }\nclaims: [{ say: C, expect: "metric(${metric}) > ${metric.startsWith("recovered") ? "0" : "1s"}" }]`;
+      const rest = `run: { until: 40s }\nclaims: [{ description: C, expect: "metric(${metric}) > ${metric.startsWith("recovered") ? "0" : "1s"}" }]`;
       const faults = "{ at: 3s, crash: s, for: 1s }, { at: 10s, crash: s, for: 5s }";
       const claims = JSON.stringify(run(...parts, faults, rest).claims);
       expect(claims).toMatch(/later degraded (again )?until 15 s\. A fault starts at 10 s/);

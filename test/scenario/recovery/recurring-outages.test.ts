@@ -10,12 +10,12 @@ title: Ejections
 seed: ${seed}
 network: { latency: 1ms }
 services:
-  b: { program: balancer, calls: s, ejects: { failures: 1, for: 30s }, timeout: 200ms }
-  s: { replicas: 2, work: exponential(20ms) }
+  b: { program: load-balancer, calls: s, passiveHealthCheck: { maxFailures: 1, ejectionDuration: 30s }, timeout: 200ms }
+  s: { replicas: 2, serviceTime: exponential(20ms) }
 clients: { c: { calls: b, rate: 40/s, policy: { timeout: 1s } } }
 faults: [{ at: 10s, pause: s1, for: 1s }]
 checks: []
-claims: [{ say: C, expect: "${claim}" }]
+claims: [{ description: C, expect: "${claim}" }]
 run: { until: ${seconds}s }`;
   const run = createRun(open(text), { record: "full" });
   run.advance();
@@ -49,12 +49,12 @@ it("does not take an outage for a random peak", () => {
 });
 
 it("does not blame a fault for a collapse that follows a long healthy period and also occurs without it", () => {
-  const work = 'work: "lognormal(15ms, 1)"';
+  const work = 'serviceTime: "lognormal(15ms, 1)"';
   const services = `a: { program: cache, calls: b, ttl: 5s },
-    b: { slots: 1, replicas: 2, ${work}, contention: { at: 4, power: 2 }, calls: z, policy: { timeout: 300ms } },
-    z: { slots: 2, replicas: 2, ${work} }`;
+    b: { concurrency: 1, replicas: 2, ${work}, contention: { halfSpeedAt: 4, exponent: 2 }, calls: z, policy: { timeout: 300ms } },
+    z: { concurrency: 2, replicas: 2, ${work} }`;
   const clients =
-    "c: { calls: a, keys: 3, mix: { read: 50, write: 50 }, rate: 12/s, policy: { timeout: 200ms, retry: { attempts: 4 } } }";
+    "c: { calls: a, keys: 3, mix: { read: 50, write: 50 }, rate: 12/s, policy: { timeout: 200ms, retry: { maxAttempts: 4 } } }";
   expect(verdictOf(services, clients, "{ at: 10s, crash: b1, for: 3s }", 300)).toMatch(
     /^Recovery inconclusive: .* within their limits .*, and the system also degrades without the fault/,
   );

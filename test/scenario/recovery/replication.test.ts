@@ -17,14 +17,14 @@ function verdictWith(program: string, fault: string): string {
 
 it.each([ASYNC, "redis"])("does not call %s recovered while a replica falls further behind", (program) => {
   // The replica misses all 20 writes per second, for 12 s.
-  expect(verdictWith(program, "lossy: [db1, db3], probability: 100%")).toMatch(
+  expect(verdictWith(program, "packet-loss: [db1, db3], probability: 100%")).toMatch(
     /^No recovery within 12 s: the replication backlog of "db" grew by 20 per second after 9 s, to 2(39|40|41) at 15 s/,
   );
 });
 
 it.each([ASYNC, "redis"])("reports the steady replication backlog of %s behind a slow link", (program) => {
   // By Little's law, 20 writes per second × 2 s are on their way.
-  expect(verdictWith(program, "slow: [db1, db3], add: 2s")).toMatch(
+  expect(verdictWith(program, "slow-link: [db1, db3], add: 2s")).toMatch(
     /^Keeping up: .* the replication backlog of "db" has a mean of 4[01] /,
   );
 });
@@ -36,7 +36,7 @@ it.each(["crash", "pause"])("tolerates a replica that stays out after %s, and na
 });
 
 it("gives the same verdict for all faults that keep the updates from a running replica", () => {
-  const expected = verdictWith(ASYNC, "lossy: [db1, db3], probability: 100%");
+  const expected = verdictWith(ASYNC, "packet-loss: [db1, db3], probability: 100%");
   expect(expected).toMatch(/, leaving db3 behind$/);
   for (const fault of ["cut: [db1, db3]", "isolate: db3"]) expect(verdictWith(ASYNC, fault)).toBe(expected);
 });
@@ -44,7 +44,7 @@ it("gives the same verdict for all faults that keep the updates from a running r
 it.each([
   "isolate: db3",
   "partition: [[db1, db2], [db3]]",
-  "lossy: { from: [db1, db2], to: db3 }, probability: 100%",
+  "packet-loss: { from: [db1, db2], to: db3 }, probability: 100%",
 ])("tolerates a minority of raft that stays behind after %s, and names it", (fault) => {
   expect(
     verdictOf(
@@ -96,7 +96,7 @@ it.each(["single-node", "quorum, options: { n: 1, r: 1, w: 1 }"])(
 // The clients reach both sides of the partition, so the logs of the asynchronous stores diverge after the failover.
 it.each([
   ["primary-backup, options: { mode: async }", 1, ""],
-  ["redis", 0, ", s: { program: sentinel, nodes: 3, options: { watches: db, downAfter: 500ms } }"],
+  ["redis", 0, ", s: { program: sentinel, nodes: 3, options: { monitor: db, downAfter: 500ms } }"],
   ["raft", 1, ""],
   ["multi-paxos", 0, ""],
   ["chain", 0, ""],
@@ -108,7 +108,7 @@ it.each([
     open(`lightcone: 1\ntitle: T\nservices: { db: { nodes: 3, program: ${program} }${monitors} }
 clients:
   p: { calls: db, target: db1, rate: 20/s, keys: 1000000, mix: { write: 1 }, policy: { timeout: 200ms } }
-  q: { calls: db, nodes: 3, target: db2, from: 4s, rate: 30/s, keys: 1000000, mix: { write: 1 }, policy: { timeout: 200ms } }
+  q: { calls: db, count: 3, target: db2, from: 4s, rate: 30/s, keys: 1000000, mix: { write: 1 }, policy: { timeout: 200ms } }
 faults: [{ at: 1s, partition: [${sides}${monitors === "" ? "" : ", s1, s2, s3"}]] }]\nchecks: []\nrun: { until: 6s }`),
   );
   run.advance();
@@ -129,8 +129,8 @@ it.each(["4s", "6s", "12s"])(
     const verdictFor = (end: string) =>
       verdictOf(
         "db: { nodes: 5, program: raft, options: { initialLeader: db1 } }",
-        "p: { calls: db, rate: 30/s, nodes: 3 }",
-        `{ at: 9s, crash: db2${end} }, { at: 10s, ask: db1, to: transfer-leadership, about: db2 }`,
+        "p: { calls: db, rate: 30/s, count: 3 }",
+        `{ at: 9s, crash: db2${end} }, { at: 10s, admin: db1, command: transfer-leadership, target: db2 }`,
         40,
       );
     expect(verdictFor(`, for: ${duration}`)).toMatch(/^Recovered after [1-9]00 ms: counted from 10 s/);

@@ -4,11 +4,11 @@ import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 const reads = "arrivals: constant, mix: { read: 1 }, policy: {}";
-const SLOWER = "{ at: 5s, change: s, to: { work: 10ms } }";
+const SLOWER = "{ at: 5s, reconfigure: s, to: { serviceTime: 10ms } }";
 
 it("finds a later overload beside an unrelated service with over a million events", () => {
   // From 20 s on, 120 requests per second arrive at a capacity of 100.
-  const services = "s: { slots: 1, work: 5ms }, z: { slots: 1000, work: 1ms }";
+  const services = "s: { concurrency: 1, serviceTime: 5ms }, z: { concurrency: 1000, serviceTime: 1ms }";
   const clients = `p: { calls: s, rate: 20/s, ${reads} }, o: { calls: s, rate: 100/s, from: 20s, ${reads} }, busy: { calls: z, rate: 18000/s, ${reads} }`;
   expect(verdictOf(services, clients, SLOWER, 15)).toMatch(
     /^Recovery inconclusive.*if the run continues to 30s/,
@@ -17,7 +17,7 @@ it("finds a later overload beside an unrelated service with over a million event
 
 it("is inconclusive if the lookahead exceeds the budget", () => {
   const verdict = (events: number): string =>
-    verdictOf("s: { work: 5ms }", `p: { calls: s, rate: 20/s, ${reads} }`, SLOWER, 15, events);
+    verdictOf("s: { serviceTime: 5ms }", `p: { calls: s, rate: 20/s, ${reads} }`, SLOWER, 15, events);
   expect(verdict(5_000)).toMatch(
     /^Recovery inconclusive.*lookahead exceeded the budget of 5000 events\. Raise run\.budget/,
   );
@@ -26,11 +26,11 @@ it("is inconclusive if the lookahead exceeds the budget", () => {
 
 it.each([
   ["lookahead", SLOWER],
-  ["control run", "{ at: 5s, change: s, to: { work: 100ms } }"],
+  ["control run", "{ at: 5s, reconfigure: s, to: { serviceTime: 100ms } }"],
 ])("is inconclusive if the %s is interrupted", (name, fault) => {
   const run = createRun(
     open(
-      `lightcone: 1\ntitle: T\nservices: { s: { slots: 1, work: 5ms } }\nclients: { p: { calls: s, rate: 20/s, ${reads} } }\nfaults: [${fault}]\nrun: { until: 15s }`,
+      `lightcone: 1\ntitle: T\nservices: { s: { concurrency: 1, serviceTime: 5ms } }\nclients: { p: { calls: s, rate: 20/s, ${reads} } }\nfaults: [${fault}]\nrun: { until: 15s }`,
     ),
   );
   run.advance();
@@ -48,7 +48,7 @@ it.each([
 it.each([47, 48, 49, 50, 51, 52])(
   "does not excuse a slowdown at %i/s with the load of other clients",
   (rate) => {
-    const services = "a: { slots: 100, work: 10ms }, b: { slots: 10, work: 1ms }";
+    const services = "a: { concurrency: 100, serviceTime: 10ms }, b: { concurrency: 10, serviceTime: 1ms }";
     const clients = `p: { calls: a, rate: ${rate}/s, mix: { read: 1 }, policy: {} }, o: { calls: b, rate: 10/s }`;
     const faults = "{ at: 10s, slow-node: a1, factor: 10 }, { at: 20s, load: o, to: 11/s }";
     expect(verdictOf(services, clients, faults, 40)).toMatch(/^No recovery/);
@@ -58,7 +58,7 @@ it.each([47, 48, 49, 50, 51, 52])(
 it("continues a run whose overload is caused only by the retries of an earlier burst", () => {
   // The burst's calls end after 8 × 3 s. New requests then bring at most 8 attempts per second to a capacity of 20.
   const verdict = verdictOf(
-    "u: { work: 10ms, calls: s, holds: false, policy: { timeout: 3s, retry: { attempts: 8, wait: 1ms } } }, s: { work: 50ms }",
+    "u: { serviceTime: 10ms, calls: s, blocking: false, policy: { timeout: 3s, retry: { maxAttempts: 8, initialBackoff: 1ms } } }, s: { serviceTime: 50ms }",
     "p: { calls: u, rate: 1/s, mix: { read: 1 }, policy: { timeout: 500ms } }",
     "{ at: 10s, load: p, to: 50/s, for: 4s }",
     30,
@@ -71,8 +71,8 @@ it("looks ahead if the backlog of a retry storm grows only by chance", () => {
   const run = createRun(
     open(`lightcone: 1
 title: T
-services: { u: { work: exponential(10ms) } }
-clients: { p: { calls: u, rate: 31/s, mix: { read: 1 }, policy: { timeout: 200ms, retry: { attempts: 3, wait: 1ms } } } }
+services: { u: { serviceTime: exponential(10ms) } }
+clients: { p: { calls: u, rate: 31/s, mix: { read: 1 }, policy: { timeout: 200ms, retry: { maxAttempts: 3, initialBackoff: 1ms } } } }
 faults: [{ at: 5s, pause: u, for: 5s }]
 checks: []
 run: { until: 18s }`),

@@ -21,8 +21,8 @@ it.each([
 it.each([45, 150])("counts a slow tail that has ended in a run of %i s", (seconds) => {
   // One replica in ten warms up. Its latency of 2 + 10 / (0.1 + 0.009 t) ms exceeds 3 × 12 ms until t = 21.6 s.
   const verdict = verdictOf(
-    "s: { replicas: 10, slots: 20, work: 10ms, warmUp: { for: 100s, from: 10% } }",
-    "p: { calls: s, nodes: 10, rate: 100/s, mix: { read: 1 } }",
+    "s: { replicas: 10, concurrency: 20, serviceTime: 10ms, warmUp: { duration: 100s, initialSpeed: 10% } }",
+    "p: { calls: s, count: 10, rate: 100/s, mix: { read: 1 } }",
     "{ at: 10s, crash: s1, for: 1s }",
     seconds,
   );

@@ -1,22 +1,22 @@
 import { describe, expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
-const WARM_UP = "warmUp: { for: 3000s, from: 5% }";
+const WARM_UP = "warmUp: { duration: 3000s, initialSpeed: 5% }";
 /** The speed rises linearly from 5%, and 50 ms of work take less than the 500 ms limit once it is 10%. */
 const SLOW_S = (3000 * (0.1 - 0.05)) / 0.95;
 /** Samples see a message up to 100 ms before it is done, so they show every lag above the limit only while it takes 600 ms. */
 const SURELY_SLOW_S = (3000 * (50 / 600 - 0.05)) / 0.95;
 
-const consumer = (warmUp = ""): string => `s: { work: 50ms, slots: 20, ${warmUp} }`;
+const consumer = (warmUp = ""): string => `s: { serviceTime: 50ms, concurrency: 20, ${warmUp} }`;
 /** With constant arrivals, no message waits for another one in its partition. */
 const producer = (rate: string): string =>
   `p: { calls: q, rate: ${rate}, arrivals: constant, mix: { write: 1 } }`;
 const crash = (atS: number): string => `{ at: ${atS}s, crash: s1, for: 2s }`;
 
 describe.each([
-  ["a queue", "q: { program: queue, calls: s, prefetch: 20 }"],
-  ["an at-most-once queue", "q: { program: queue, calls: s, prefetch: 20, acknowledges: before }"],
-  ["a stream", "q: { program: stream, partitions: 8, groups: { g: { calls: s } } }"],
+  ["a queue", "q: { program: queue, consumer: s, prefetch: 20 }"],
+  ["an at-most-once queue", "q: { program: queue, consumer: s, prefetch: 20, delivery: at-most-once }"],
+  ["a stream", "q: { program: stream, partitions: 8, consumerGroups: { g: { consumer: s } } }"],
 ])("a consumer that warms up behind %s", (_, broker) => {
   it.each([
     ["0.5/s", 60],
@@ -45,7 +45,7 @@ describe.each([
 });
 
 it.each([1, 2, 3])("does not take a long tail of messages for a series (%i s pause)", (seconds) => {
-  const services = `q: { program: queue, calls: s, prefetch: 50 }, s: { work: "lognormal(200ms, 1.2)", slots: 50 }`;
+  const services = `q: { program: queue, consumer: s, prefetch: 50 }, s: { serviceTime: "lognormal(200ms, 1.2)", concurrency: 50 }`;
   const verdict = verdictOf(services, producer("1/s"), `{ at: 5s, pause: q, for: ${seconds}s }`, 200);
   expect(verdict).toMatch(/^Recovered (immediately|after (\d+ ms|\d(\.\d+)? s))/);
 });

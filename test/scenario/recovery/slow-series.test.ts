@@ -9,7 +9,7 @@ const NETWORK_MS = 2;
 const FIRST_SPEED = 0.02;
 
 const service = (warmUpS: number): string =>
-  `s: { slots: 4, work: ${WORK_MS}ms, warmUp: { for: ${warmUpS}s, from: ${100 * FIRST_SPEED}% } }`;
+  `s: { concurrency: 4, serviceTime: ${WORK_MS}ms, warmUp: { duration: ${warmUpS}s, initialSpeed: ${100 * FIRST_SPEED}% } }`;
 const crash = (atS: number): string => `{ at: ${atS}s, crash: s1, for: 1s }`;
 
 /** The speed rises linearly, and latency is normal once it is at most 3 times that at full speed. */
@@ -26,9 +26,9 @@ function expectRecovery(verdict: string, warmUpS: number, gapS: number): void {
 }
 
 describe.each([
-  ["nodes: 1, think: 5s", 5],
-  ["nodes: 1, think: 3s, mix: { read: 1 }", 3],
-  ["nodes: 3, think: 10s", 10],
+  ["count: 1, thinkTime: 5s", 5],
+  ["count: 1, thinkTime: 3s, mix: { read: 1 }", 3],
+  ["count: 3, thinkTime: 10s", 10],
   ["rate: 0.2/s, arrivals: constant", 5],
   ["rate: 1/s, arrivals: constant", 1],
 ])("a warm-up with %s", (load, gapS) => {
@@ -44,7 +44,7 @@ describe.each([
   });
 
   it("counts beside a lasting change", () => {
-    const faults = `${crash(302)}, { at: 302s, change: s, to: { slots: 5 } }`;
+    const faults = `${crash(302)}, { at: 302s, reconfigure: s, to: { concurrency: 5 } }`;
     expectRecovery(verdictOf(service(300), client, faults, 700), 300, gapS);
   });
 
@@ -59,7 +59,7 @@ describe.each([
 });
 
 it("counts a warm-up that only a rare operation of a busy client group meets", () => {
-  const front = "f: { slots: 50, work: 1us, calls: [{ to: s, only: writes }] }";
+  const front = "f: { concurrency: 50, serviceTime: 1us, calls: [{ to: s, only: writes }] }";
   const client = "c: { calls: f, rate: 20/s, mix: { read: 99, write: 1 }, policy: { timeout: 2s } }";
   const verdict = verdictOf(`${service(300)}, ${front}`, client, crash(22), 300);
   expect(verdict).toContain('the latency of the write requests of "c" returned to normal last');
@@ -73,7 +73,7 @@ it.each([
   [5, 0.5],
   [8, 1],
 ])("counts the warm-up of one of %i balanced replicas at %f/s", (replicas, rate) => {
-  const services = `b: { program: balancer, calls: s }, ${service(300).replace("slots", `replicas: ${replicas}, slots`)}`;
+  const services = `b: { program: load-balancer, calls: s }, ${service(300).replace("slots", `replicas: ${replicas}, slots`)}`;
   const client = `c: { calls: b, rate: ${rate}/s, arrivals: constant, policy: { timeout: 2s } }`;
   // The balancer takes turns, and its extra hop raises the limit, which the replica therefore meets 5 s sooner.
   expectRecovery(verdictOf(services, client, crash(302), 700), 300, replicas / rate + 6);
@@ -82,7 +82,7 @@ it.each([
 it.each([300, 303, 306, 309, 312, 315])(
   "does not take a gap between slow requests for a recovery: crash at %i s",
   (atS) => {
-    const services = "s: { slots: 64, work: 1s, warmUp: { for: 120s, from: 1% } }";
+    const services = "s: { concurrency: 64, serviceTime: 1s, warmUp: { duration: 120s, initialSpeed: 1% } }";
     const client = "c: { calls: s, rate: 0.3/s, policy: { timeout: 60s } }";
     const verdict = verdictOf(services, client, crash(atS), 550);
     // The speed reaches a third after 39 s.
@@ -97,7 +97,7 @@ it.each([
   const text = `lightcone: 1
 title: T
 seed: ${seed}
-services: { s: { work: 'lognormal(50ms, 1)', slots: 1 } }
+services: { s: { serviceTime: 'lognormal(50ms, 1)', concurrency: 1 } }
 clients: { p: { calls: s, rate: 3/s, policy: { timeout: 10s } } }
 faults: [${fault}]
 run: { until: 210s }`;
@@ -110,7 +110,7 @@ it.each(["exponential(20ms)", "'lognormal(50ms, 1.2)'"])("finds no series in ord
   const client = "c: { calls: s, rate: 0.3/s, policy: { timeout: 60s } }";
   for (let atS = 10; atS < 200; atS += 10) {
     const verdict = verdictOf(
-      `s: { slots: 20, work: ${work} }`,
+      `s: { concurrency: 20, serviceTime: ${work} }`,
       client,
       `{ at: ${atS}s, pause: s, for: 1ms }`,
       400,

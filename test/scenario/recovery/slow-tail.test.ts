@@ -3,10 +3,10 @@ import type { Recovery } from "../../../src/metrics/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 
-const HEAVY_TAIL = 's: { slots: 100, work: "lognormal(50ms, 1.5)" }';
+const HEAVY_TAIL = 's: { concurrency: 100, serviceTime: "lognormal(50ms, 1.5)" }';
 const SLOW_DEPENDENCY =
-  "s: { slots: 50, work: 10ms, calls: [{ to: t, share: 1% }], policy: {} }, t: { slots: 50, work: 3s }";
-const CLOSED_LOOP = "nodes: 10, think: exponential(100ms)";
+  "s: { concurrency: 50, serviceTime: 10ms, calls: [{ to: t, probability: 1% }], policy: {} }, t: { concurrency: 50, serviceTime: 3s }";
+const CLOSED_LOOP = "count: 10, thinkTime: exponential(100ms)";
 const PAUSE = "{ at: 10s, pause: s1, for: 500ms }";
 const SHORT_PAUSE = "{ at: 10s, pause: s1, for: 200ms }";
 const READS = "mix: { read: 100 }, policy: {}";
@@ -38,7 +38,13 @@ describe("a system with a long latency tail", () => {
   it.each([
     ["closed-loop clients and heavy-tailed work", HEAVY_TAIL, CLOSED_LOOP, PAUSE, [2, 3, 4, 13]],
     ["a pause that blocks every client", HEAVY_TAIL, CLOSED_LOOP, "{ at: 10s, pause: s1, for: 5s }", [2, 10]],
-    ["overdue requests", 's: { slots: 100, work: "lognormal(50ms, 2)" }', "rate: 40/s", PAUSE, [1, 3, 4]],
+    [
+      "overdue requests",
+      's: { concurrency: 100, serviceTime: "lognormal(50ms, 2)" }',
+      "rate: 40/s",
+      PAUSE,
+      [1, 3, 4],
+    ],
     ["a slow dependency", SLOW_DEPENDENCY, "rate: 25/s", PAUSE, [1, 4, 9]],
     ["a slow dependency at a low rate", SLOW_DEPENDENCY, "rate: 5/s", PAUSE, [2, 9]],
     ["two faults", SLOW_DEPENDENCY, "rate: 25/s", `${PAUSE}, { at: 18s, pause: s1, for: 300ms }`, [4, 10]],
@@ -59,16 +65,25 @@ describe("a system with a long latency tail", () => {
   ])("recovers immediately with %s", (_, work, faults, seeds) => {
     for (const seed of seeds)
       expect(
-        recoveryTimeUs(`s: { slots: 500, work: "mix(${work})" }`, `rate: 10/s, ${READS}`, faults, seed),
+        recoveryTimeUs(
+          `s: { concurrency: 500, serviceTime: "mix(${work})" }`,
+          `rate: 10/s, ${READS}`,
+          faults,
+          seed,
+        ),
       ).toBe(0);
   });
 
   it.each([
-    ["very heavy-tailed work", 's: { slots: 100, work: "lognormal(50ms, 2)" }', `${CLOSED_LOOP}, policy: {}`],
+    [
+      "very heavy-tailed work",
+      's: { concurrency: 100, serviceTime: "lognormal(50ms, 2)" }',
+      `${CLOSED_LOOP}, policy: {}`,
+    ],
     [
       "many attempts at a full queue",
-      "s: { slots: 1, work: 10ms, room: 5 }",
-      "nodes: 20, think: exponential(10ms), policy: { retry: { attempts: 100 } }",
+      "s: { concurrency: 1, serviceTime: 10ms, maxInFlight: 5 }",
+      "count: 20, thinkTime: exponential(10ms), policy: { retry: { maxAttempts: 100 } }",
     ],
   ])("does not blame a pause for closed-loop clients that are blocked by %s", (_, services, clients) => {
     for (const seed of [1, 2, 4, 14])
@@ -76,20 +91,20 @@ describe("a system with a long latency tail", () => {
   });
 
   it("does not count a slow request from early in the baseline that blocks a client", () => {
-    const services = 's: { slots: 500, work: "mix(99% 10ms, 1% 10s)" }';
+    const services = 's: { concurrency: 500, serviceTime: "mix(99% 10ms, 1% 10s)" }';
     for (const seed of [10, 14])
       expect(
-        recoveryTimeUs(services, "nodes: 2, think: exponential(200ms), policy: {}", SHORT_PAUSE, seed),
+        recoveryTimeUs(services, "count: 2, thinkTime: exponential(200ms), policy: {}", SHORT_PAUSE, seed),
       ).toBe(0);
   });
 
   it("reports no slowdown after a change to slots that are not in use", () => {
-    const services = 's: { slots: 500, work: "mix(99% 10ms, 1% 3s)" }';
+    const services = 's: { concurrency: 500, serviceTime: "mix(99% 10ms, 1% 3s)" }';
     for (const seed of [2, 5]) {
       const recovery = recoveryOf(
         services,
         `rate: 50/s, ${READS}`,
-        "{ at: 10s, change: s, to: { slots: 600 } }",
+        "{ at: 10s, reconfigure: s, to: { concurrency: 600 } }",
         seed,
         60,
       );
@@ -99,7 +114,7 @@ describe("a system with a long latency tail", () => {
   });
 
   describe("whose slow requests block its only slot", () => {
-    const services = 's: { slots: 1, work: "mix(99.8% 2ms, 0.2% 2s)" }';
+    const services = 's: { concurrency: 1, serviceTime: "mix(99.8% 2ms, 0.2% 2s)" }';
 
     it("ignores a later stall that also occurs without the fault", () => {
       // The pause leaves about 4 requests of 2 ms each.
@@ -110,7 +125,7 @@ describe("a system with a long latency tail", () => {
 
     it("gives a range if the run without the fault stalls at other times", () => {
       expect(
-        recoveryOf(services, "nodes: 4, think: exponential(200ms), policy: {}", SHORT_PAUSE, 1),
+        recoveryOf(services, "count: 4, thinkTime: exponential(200ms), policy: {}", SHORT_PAUSE, 1),
       ).toMatchObject({
         kind: "recovered",
         busyPeriod: { fromUs: 10_200_000 },
@@ -132,15 +147,15 @@ run: { until: 40s }`;
 
   it("does not count the rest of a slow message that a consumer was processing anyway", () => {
     const services =
-      's: { program: queue, calls: w, lease: 60s, prefetch: 50 }, w: { slots: 50, work: "mix(99.5% 10ms, 0.5% 10s)" }';
+      's: { program: queue, consumer: w, visibilityTimeout: 60s, prefetch: 50 }, w: { concurrency: 50, serviceTime: "mix(99.5% 10ms, 0.5% 10s)" }';
     const fault = "{ at: 60s, pause: w1, for: 1ms }";
     for (const seed of [1, 5, 7, 8])
       expect(recoveryTimeUs(services, "rate: 50/s, mix: { write: 100 }", fault, seed, 120)).toBe(0);
   });
 
   it("quotes the median if a change slows down the requests outside the tail", () => {
-    const fault = '{ at: 20s, change: s, to: { work: "mix(99% 100ms, 1% 5s)" } }';
-    const services = 's: { slots: 500, work: "mix(99% 10ms, 1% 5s)" }';
+    const fault = '{ at: 20s, reconfigure: s, to: { serviceTime: "mix(99% 100ms, 1% 5s)" } }';
+    const services = 's: { concurrency: 500, serviceTime: "mix(99% 10ms, 1% 5s)" }';
     // Each latency includes 2 ms in the network.
     expect(recoveryTimeUs(services, `rate: 50/s, ${READS}`, fault, 1, 120)).toContain(
       "the p50 latency is about 102 ms, against about 12 ms",
@@ -149,7 +164,7 @@ run: { until: 40s }`;
 
   it("counts the time for which a crash blocks its clients", () => {
     // The requests that the crash loses time out at about 15 s, which is 4 s after the restart.
-    const clients = `${CLOSED_LOOP}, policy: { timeout: 5s, retry: { attempts: 5 } }`;
+    const clients = `${CLOSED_LOOP}, policy: { timeout: 5s, retry: { maxAttempts: 5 } }`;
     for (const seed of [1, 4, 5]) {
       const timeUs = recoveryTimeUs(HEAVY_TAIL, clients, "{ at: 10s, crash: s1, for: 1s }", seed);
       expect(timeUs).toBeGreaterThanOrEqual(4_000_000);
@@ -166,10 +181,10 @@ run: { until: 40s }`;
   });
 
   it("does not blame a pause for requests in a long backoff", () => {
-    const clients = `${CLOSED_LOOP}, policy: { retry: { attempts: 10 } }`;
+    const clients = `${CLOSED_LOOP}, policy: { retry: { maxAttempts: 10 } }`;
     for (const seed of [1, 2])
       expect(
-        recoveryTimeUs("s: { slots: 4, work: 10ms, limit: 50/s }", clients, PAUSE, seed),
+        recoveryTimeUs("s: { concurrency: 4, serviceTime: 10ms, rateLimit: 50/s }", clients, PAUSE, seed),
       ).toBeLessThanOrEqual(100_000);
   });
 });
@@ -179,7 +194,7 @@ describe("a random busy period soon after a short pause", () => {
     analyze(
       `lightcone: 1
 title: T
-services: { s: { slots: 2, work: "lognormal(20ms, 1.5)" } }
+services: { s: { concurrency: 2, serviceTime: "lognormal(20ms, 1.5)" } }
 clients: { c: { calls: s, rate: 10/s, ${policy} } }
 faults: [{ at: 5s, pause: s1, for: 500ms }]
 run: { until: 30s }`,

@@ -3,7 +3,7 @@ import { verdictOf } from "./verdict.ts";
 
 const CRASH = "{ at: 10s, crash: s, for: 1s }";
 const warmingUp = (seconds: number): string =>
-  `s: { slots: 100, work: 20ms, warmUp: { for: ${seconds}s, from: 3% } }`;
+  `s: { concurrency: 100, serviceTime: 20ms, warmUp: { duration: ${seconds}s, initialSpeed: 3% } }`;
 const groups = (count: number, calls = "s"): string =>
   Array.from(
     { length: count },
@@ -21,14 +21,14 @@ it("finds a slow warm-up when the load is split into small groups", () => {
 it.each([
   ["a dead replica", "{ at: 10s, crash: s1 }", /^No recovery.*failed$/],
   ["a slow replica", "{ at: 10s, slow-node: s1, factor: 8 }", /^No recovery/],
-  ["a harmless change", "{ at: 10s, change: s, to: { slots: 19 } }", /^Keeping up/],
+  ["a harmless change", "{ at: 10s, reconfigure: s, to: { concurrency: 19 } }", /^Keeping up/],
   ["a short outage", "{ at: 10s, crash: s, for: 1s }", /^Recovered/],
 ])("gives one group and 40 groups of one client the same verdict for %s", (_name, fault, expected) => {
   const services =
-    "lb: { program: balancer, calls: s, rule: round-robin }, s: { replicas: 5, slots: 20, work: 20ms }";
+    "lb: { program: load-balancer, calls: s, algorithm: round-robin }, s: { replicas: 5, concurrency: 20, serviceTime: 20ms }";
   const settings = "calls: lb, mix: { read: 1 }, policy: { timeout: 500ms }";
   const many = Array.from({ length: 40 }, (_, index) => `g${index}x: { ${settings}, rate: 0.5/s }`);
-  const [whole, split] = [`p: { ${settings}, nodes: 40, rate: 20/s }`, many.join(", ")].map((clients) =>
+  const [whole, split] = [`p: { ${settings}, count: 40, rate: 20/s }`, many.join(", ")].map((clients) =>
     verdictOf(services, clients, fault, 40),
   ) as [string, string];
   expect(whole).toMatch(expected);
@@ -52,7 +52,9 @@ it.each([
     (_, index) =>
       `g${index}x: { calls: s, rate: 0.5/s, mix: { read: 1 }, policy: { ${key}: ${500_000 + index * stepUs}us } }`,
   );
-  expect(verdictOf("s: { work: 1ms }", clients.join(", "), "{ at: 10s, crash: s }", 30)).toMatch(expected);
+  expect(verdictOf("s: { serviceTime: 1ms }", clients.join(", "), "{ at: 10s, crash: s }", 30)).toMatch(
+    expected,
+  );
 });
 
 it.each([
@@ -70,9 +72,9 @@ it.each([
     );
     expect(
       verdictOf(
-        "s: { slots: 100, work: 50ms }",
+        "s: { concurrency: 100, serviceTime: 50ms }",
         clients.join(", "),
-        "{ at: 10s, change: s, to: { work: 100ms } }",
+        "{ at: 10s, reconfigure: s, to: { serviceTime: 100ms } }",
         40,
       ),
     ).toMatch(/^No recovery.*100% of the (\w+ )?requests of "g7x" from/);
@@ -80,7 +82,7 @@ it.each([
 );
 
 it("does not pool a group that a fault singles out", () => {
-  expect(verdictOf("s: { work: 1ms }", groups(40), "{ at: 10s, cut: [g7x, s] }", 150)).toMatch(
+  expect(verdictOf("s: { serviceTime: 1ms }", groups(40), "{ at: 10s, cut: [g7x, s] }", 150)).toMatch(
     /^No recovery.*100% of the requests of "g7x" from/,
   );
 });
@@ -90,7 +92,7 @@ it("finds the one group of a pool whose server stays slow", () => {
   const settings = "calls: s, rate: 1/s, arrivals: constant, mix: { read: 1 }, target: sticky";
   const clients = Array.from({ length: 20 }, (_, index) => `g${index}x: { ${settings} }`).join(", ");
   expect(
-    verdictOf("s: { replicas: 20, work: 10ms }", clients, "{ at: 12s, slow-node: s8, factor: 8 }", 30),
+    verdictOf("s: { replicas: 20, serviceTime: 10ms }", clients, "{ at: 12s, slow-node: s8, factor: 8 }", 30),
   ).toMatch(/^No recovery.*mean latency of requests of "g\d+x" from .* is 82 ms/);
 });
 
@@ -102,7 +104,7 @@ it("pools the infrequent operations of one group", () => {
 });
 
 it.each(["9s", "12s"])("does not mistake a slow group that starts at %s for a slowdown", (from) => {
-  const services = "s: { work: 1ms }, slow: { slots: 100, work: 300ms, calls: s }";
+  const services = "s: { serviceTime: 1ms }, slow-link: { concurrency: 100, serviceTime: 300ms, calls: s }";
   const clients = `${groups(20)}, z: { calls: slow, rate: 10/s, from: ${from}, arrivals: constant, mix: { read: 1 } }`;
   expect(verdictOf(services, clients, CRASH, 40)).toMatch(/^Recovered immediately/);
 });

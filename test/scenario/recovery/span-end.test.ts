@@ -6,7 +6,7 @@ import { open } from "../open.ts";
 function resultWith(secondFault: string, seconds: number, metric: string) {
   const scenario = open(`lightcone: 1
 title: T
-services: { s: { work: 10ms } }
+services: { s: { serviceTime: 10ms } }
 clients: { p: { calls: s, rate: 50/s, arrivals: constant, policy: {} } }
 faults: [{ at: 5s, pause: s, for: 3s }, { at: 20s, ${secondFault} }]
 checks: []
@@ -21,7 +21,7 @@ it.each([
   "pause: s, for: 4s",
   "crash: s, for: 1s",
   "load: p, to: 300/s, for: 1s",
-  "change: s, to: { work: 50ms }",
+  "reconfigure: s, to: { serviceTime: 50ms }",
 ])("leaves out a fault that starts at the end of a time span: %s", (fault) => {
   const metric = "recovery-time from 8s to 20s";
   const recoveryMs = resultWith(fault, 30, metric).metrics[metric];

@@ -11,8 +11,8 @@ import { verdictOf } from "./verdict.ts";
 type Spelling = readonly [faults: string, rate?: string];
 
 const SYSTEMS = [
-  "s: { slots: 2, work: 40ms }",
-  "s: { program: queue, calls: w, prefetch: 2 }, w: { slots: 2, work: 40ms }",
+  "s: { concurrency: 2, serviceTime: 40ms }",
+  "s: { program: queue, consumer: w, prefetch: 2 }, w: { concurrency: 2, serviceTime: 40ms }",
 ];
 
 /** Returns equivalent spellings of each kind of fault that lasts from `from` to `to`, in seconds. */
@@ -47,7 +47,7 @@ function spellings(from: number, to: number, server: string): Record<string, Spe
 }
 
 function verdict(system: string, [faults, rate = "30/s"]: Spelling, earlier = ""): string {
-  const clients = `p: { calls: s, nodes: 3, arrivals: constant, rate: ${rate}, mix: { write: 1 }, policy: { timeout: 1s } }`;
+  const clients = `p: { calls: s, count: 3, arrivals: constant, rate: ${rate}, mix: { write: 1 }, policy: { timeout: 1s } }`;
   return verdictOf(system, clients, [earlier, faults].filter(Boolean).join(", "), 50);
 }
 
@@ -74,7 +74,8 @@ it.each(Object.keys(spellings(0, 0, "")))("gives every spelling of a %s the same
 
 it.each(SYSTEMS)("counts from the rollback of a change, as from the end of a slowdown: %s", (system) => {
   const server = system.includes("w:") ? "w" : "s";
-  const change = (at: string, work: string) => `{ at: ${at}, change: ${server}, to: { work: ${work} } }`;
+  const change = (at: string, work: string) =>
+    `{ at: ${at}, reconfigure: ${server}, to: { serviceTime: ${work} } }`;
   const seconds = (faults: string): number =>
     Number(
       /^Recovered after ([\d.]+) s: counted from [^;]+; [^;]+ returned to normal last$/.exec(
@@ -91,18 +92,18 @@ it.each(SYSTEMS)("counts from the rollback of a change, as from the end of a slo
 it("does not count the rest of a temporary mitigation toward the recovery time", () => {
   const after = (mitigation: string): string =>
     verdict(SYSTEMS[1]!, [mitigation], "{ at: 4s, pause: w, for: 4s }").split(":")[0]!;
-  const [shed, scale] = ["at: 9s, load: p, to: 3/s", "at: 9s, change: w, to: { work: 20ms }"];
+  const [shed, scale] = ["at: 9s, load: p, to: 3/s", "at: 9s, reconfigure: w, to: { serviceTime: 20ms }"];
   // The backlog of about 100 messages drains at 47/s with less load, and at 70/s with faster workers.
   expect(after(`{ ${shed}, for: 30s }`)).toMatch(/^Recovered after [23]\.\d s/);
   expect(after(`{ ${shed}, for: 30s }`)).toBe(after(`{ ${shed}, for: 10s }`));
-  expect(after(`{ ${scale} }, { at: 30s, change: w, to: { work: 40ms } }`)).toMatch(
+  expect(after(`{ ${scale} }, { at: 30s, reconfigure: w, to: { serviceTime: 40ms } }`)).toMatch(
     /^Recovered after [23]\.\d s/,
   );
 });
 
 it("keeps a change lasting until all of its settings are restored", () => {
   const faults =
-    "{ at: 5s, change: w, to: { slots: 3, work: 50ms } }, { at: 9s, change: w, to: { slots: 2 } }";
+    "{ at: 5s, reconfigure: w, to: { concurrency: 3, serviceTime: 50ms } }, { at: 9s, reconfigure: w, to: { concurrency: 2 } }";
   expect(verdict(SYSTEMS[1]!, [faults])).toMatch(/^Keeping up: the fault or change persists/);
 });
 
@@ -148,7 +149,7 @@ it("does not count a load that keeps the rate as a fault", () => {
 });
 
 it.each([
-  "change: s, to: { work: 41ms }",
+  "reconfigure: s, to: { serviceTime: 41ms }",
   "slow-node: s, factor: 1.02",
   "pause: s, for: 500ms",
   "load: p, to: 31/s, for: 1s",
@@ -161,7 +162,7 @@ it.each([
 
 it.each([
   ["slow-node: s, factor: 1.1", "heal: all"],
-  ["change: s, to: { work: 41ms }", "change: s, to: { work: 40ms }"],
+  ["reconfigure: s, to: { serviceTime: 41ms }", "reconfigure: s, to: { serviceTime: 40ms }"],
   ["load: p, to: 35/s", "load: p, to: 30/s"],
 ])("gives no verdict for a run that is cut short before the undo of %s", (fault, undo) => {
   const cutShort = (faults: string): unknown => {
@@ -186,8 +187,8 @@ title: T
 services:
   db: { program: raft, nodes: 3 }
   c: { program: cache, calls: lb }
-  lb: { program: balancer, calls: s }
-  s: { replicas: 3, work: 1ms }
+  lb: { program: load-balancer, calls: s }
+  s: { replicas: 3, serviceTime: 1ms }
 clients:
   p: { calls: lb, rate: 20/s }
   q: { calls: c, rate: 20/s }
@@ -223,8 +224,8 @@ const UNDOS = [
   ["disk-slow: X, factor: 10", "disk-slow: X, factor: 0.1", "db"],
   ["clock-drift: X, by: 10%", "clock-drift: X, by: 0%", "db"],
   ["clock-step: X, by: 5s", "clock-step: X, by: -5s", "db"],
-  ["ask: lb1, to: drain, about: X", "ask: lb1, to: ready, about: X", "s"],
-  ["change: X, to: { work: 2ms }", "change: X, to: { work: 1ms }", "s"],
+  ["admin: lb1, command: drain, target: X", "admin: lb1, command: ready, target: X", "s"],
+  ["reconfigure: X, to: { serviceTime: 2ms }", "reconfigure: X, to: { serviceTime: 1ms }", "s"],
 ];
 
 it.each(UNDOS)("tracks each target of %s until %s", (fault, undo, prefix) => {
@@ -251,13 +252,13 @@ it.each([
   "isolate: db1",
   "partition: [[db1], [db2, db3]]",
   "cut: [db1, db2]",
-  "slow: [db1, db2], factor: 2",
-  "lossy: [db1, db2], probability: 0.5",
+  "slow-link: [db1, db2], factor: 2",
+  "packet-loss: [db1, db2], probability: 0.5",
   "duplicate: [db1, db2], probability: 0.5",
   "reorder: [db1, db2], probability: 0.5",
   "clock-drift: db1, by: 10%",
   "disk-slow: db1, add: 1ms",
-  "disk-lose: db1",
+  "disk-lose-writes: db1",
   "slow-node: db1, add: 1ms",
 ])("keeps %s in force until its `for` or a `heal`", (fault) => {
   const lasting = periods(`1 ${fault}`);
@@ -269,14 +270,14 @@ it.each([
 
 it.each([
   ["a disk stall ends by itself", ["1 disk-stall: db1, for: 200ms"], ["db1 1-3"]],
-  ["a purge acts once", ["9 ask: c1, to: purge"], ["c1 9-9"]],
+  ["a purge acts once", ["9 admin: c1, command: purge"], ["c1 9-9"]],
   ["a restart in the same instant ends a crash", ["1 crash: s1", "1 restart: s1"], ["s1 1-1"]],
   [
     "a crash ends a drain",
-    ["1 ask: lb1, to: drain, about: s1", "3 crash: lb1, for: 100ms"],
+    ["1 admin: lb1, command: drain, target: s1", "3 crash: lb1, for: 100ms"],
     ["lb1 3-4", "s1 1-3"],
   ],
-  ["a heal does not end a drain", ["1 ask: lb1, to: drain, about: s1", "3 heal: all"], ["s1 1-"]],
+  ["a heal does not end a drain", ["1 admin: lb1, command: drain, target: s1", "3 heal: all"], ["s1 1-"]],
   [
     "a slowdown returns after a temporary inverse",
     ["1 slow-node: s1, factor: 4", "3 slow-node: s1, factor: 0.25, for: 200ms"],
@@ -304,7 +305,7 @@ it.each([
   ],
   [
     "one of two links is restored",
-    ["1 slow: [db1, [db2, db3]], factor: 4", "3 slow: [db1, db2], factor: 0.25"],
+    ["1 slow-link: [db1, [db2, db3]], factor: 4", "3 slow-link: [db1, db2], factor: 0.25"],
     ["db1 1-", "db1 1-3", "db2 1-3", "db3 1-"],
   ],
   [
@@ -335,9 +336,11 @@ it("counts from the restart that restores a majority", () => {
 });
 
 it("names the request and the nodes of the fault from which it counts", () => {
-  const ask = (at: number, request: string) => `{ at: ${at}s, ask: lb1, to: ${request}, about: [s1, s2] }`;
+  const ask = (at: number, request: string) =>
+    `{ at: ${at}s, admin: lb1, command: ${request}, target: [s1, s2] }`;
   const faults = `${ask(5, "drain")}, ${ask(10, "ready")}, { at: 30s, pause: s3, for: 200ms }`;
-  const services = "lb: { program: balancer, calls: s }, s: { replicas: 3, slots: 1, work: 40ms }";
+  const services =
+    "lb: { program: load-balancer, calls: s }, s: { replicas: 3, concurrency: 1, serviceTime: 40ms }";
   expect(
     verdictOf(
       services,

@@ -4,14 +4,14 @@ import { open } from "../open.ts";
 
 const READS = "arrivals: constant, mix: { read: 1 }";
 /** Blocks the link from 10 s to 70 s. */
-const DELAY = "{ at: 9950ms, slow: [c1, s1], add: 60s, for: 100ms }";
+const DELAY = "{ at: 9950ms, slow-link: [c1, s1], add: 60s, for: 100ms }";
 const DELAY_END = 'the end of "slow c1 to s1"';
 
 function resultOf(client: string, faults: string, network = "fifo: true", until = 300) {
   const run = createRun(
     open(`lightcone: 1
 title: T
-services: { s: { work: 5ms, slots: 4 } }
+services: { s: { serviceTime: 5ms, concurrency: 4 } }
 clients: { c: { calls: s, ${client}, policy: {} } }
 network: { latency: 1ms, ${network} }
 faults: [${faults}]
@@ -30,7 +30,7 @@ it.each([
   ["rare requests", 0.1, 100, 600],
   ["rare requests and a long baseline", 0.1, 500, 1200],
 ])("counts the requests that wait behind a delayed message, with %s", (_, rate, sentAt, until) => {
-  const fault = `{ at: ${sentAt * 1000 - 50}ms, slow: [c1, s1], add: 60s, for: 100ms }`;
+  const fault = `{ at: ${sentAt * 1000 - 50}ms, slow-link: [c1, s1], add: 60s, for: 100ms }`;
   const { timeMs } = resultOf(`rate: ${rate}/s, arrivals: constant`, fault, "fifo: true", until);
   // The link is blocked for 60 s from the middle of the fault.
   expect(timeMs).toBeCloseTo(59_950, -2);
@@ -58,7 +58,7 @@ describe.each([
   it("does not shorten the wait for a retransmission", () => {
     const partition = "{ at: 10s, partition: [[c1], [s1]], for: 27s }";
     const [alone, both] = [partition, `${partition}, { at: 45s, ${fault} }`].map((faults) =>
-      resultOf(`rate: 0.5/s, ${READS}`, faults, "connections: { silence: 10min }"),
+      resultOf(`rate: 0.5/s, ${READS}`, faults, "connections: { timeout: 10min }"),
     );
     // The retransmission timeout doubles from 200 ms, so the first one after the partition is 51 s after its start.
     expect(alone!.timeMs).toBeCloseTo(24_000, -3);
@@ -80,7 +80,7 @@ it.each([90, 150])("keeps a stall out of the baseline before a fault at %i s", (
 it.each(["{ at: 110s, load: c, to: 1/s }", "{ at: 130s, slow-node: s1, factor: 2.5 }"])(
   "does not end a stall after a long baseline at %s",
   (fault) => {
-    const faults = `{ at: 96s, slow: [c1, s1], add: 60s, for: 4s }, ${fault}`;
+    const faults = `{ at: 96s, slow-link: [c1, s1], add: 60s, for: 4s }, ${fault}`;
     const { timeMs, recovery } = resultOf(`rate: 0.3/s, ${READS}`, faults, "fifo: true", 400);
     expect(recovery).toMatchObject({ origin: DELAY_END });
     // The request at 96.67 s blocks the link until 156.67 s.
@@ -90,20 +90,21 @@ it.each(["{ at: 110s, load: c, to: 1/s }", "{ at: 130s, slow-node: s1, factor: 2
 
 it("does not end the stall of one client at a later fault because another client succeeds", () => {
   const faults = `${DELAY}, { at: 30s, slow-node: s1, factor: 2.5 }`;
-  const { timeMs, recovery } = resultOf(`nodes: 2, rate: 0.5/s, ${READS}`, faults);
+  const { timeMs, recovery } = resultOf(`count: 2, rate: 0.5/s, ${READS}`, faults);
   expect(recovery).toMatchObject({ origin: DELAY_END });
   // The time ends with the last slow request, and each client sends one every 4 s.
   expect(timeMs).toBeGreaterThanOrEqual(56_000);
   expect(timeMs).toBeLessThanOrEqual(60_150);
 });
 
-it.each(["cut: [s1, c1]", "lossy: [c1, s1], probability: 100%", "lossy: [c1, s1], probability: 99%"])(
-  "counts from the end of a fault that starts while all clients are blocked: %s",
-  (fault) => {
-    const faults = `{ at: 10s, cut: [c1, s1], for: 5s }, { at: 12s, ${fault}, for: 8s }`;
-    const { recovery, timeMs } = resultOf("think: 100ms", faults, "connections: {}", 60);
-    // The retransmission after 6.2 s meets the second fault, and the one after 12.6 s gets through.
-    expect(recovery).toMatchObject({ kind: "recovered", faultEndUs: 20e6 });
-    expect(timeMs).toBeCloseTo(2700, -2.5);
-  },
-);
+it.each([
+  "cut: [s1, c1]",
+  "packet-loss: [c1, s1], probability: 100%",
+  "packet-loss: [c1, s1], probability: 99%",
+])("counts from the end of a fault that starts while all clients are blocked: %s", (fault) => {
+  const faults = `{ at: 10s, cut: [c1, s1], for: 5s }, { at: 12s, ${fault}, for: 8s }`;
+  const { recovery, timeMs } = resultOf("thinkTime: 100ms", faults, "connections: {}", 60);
+  // The retransmission after 6.2 s meets the second fault, and the one after 12.6 s gets through.
+  expect(recovery).toMatchObject({ kind: "recovered", faultEndUs: 20e6 });
+  expect(timeMs).toBeCloseTo(2700, -2.5);
+});

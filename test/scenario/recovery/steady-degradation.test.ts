@@ -12,8 +12,8 @@ it.each([
   [10, 1000, 2.5],
 ])("finds no recovery for %i clients in lockstep if %i ms of work is slowed by %f", (clients, ms, factor) => {
   const verdict = verdictOf(
-    `s: { slots: 50, work: ${ms}ms }`,
-    `c: { calls: s, nodes: ${clients}, think: 0ms, policy: {} }`,
+    `s: { concurrency: 50, serviceTime: ${ms}ms }`,
+    `c: { calls: s, count: ${clients}, thinkTime: 0ms, policy: {} }`,
     `{ at: 30s, slow-node: s1, factor: ${factor} }`,
     60,
   );
@@ -28,21 +28,28 @@ it.each([
 it("does not take a run of successes under independent losses for a normal period", () => {
   const clients = "c: { calls: s, rate: 1/s, mix: { read: 1 }, policy: { timeout: 200ms } }";
   expect(
-    verdictOf("s: { work: 10ms }", clients, "{ at: 30s, lossy: [c, s], probability: 12% }", 400),
+    verdictOf("s: { serviceTime: 10ms }", clients, "{ at: 30s, packet-loss: [c, s], probability: 12% }", 400),
   ).toMatch(/^No recovery/);
 });
 
 it("names the fault that preceded the degradation, not a harmless one before or after it", () => {
   const faults =
-    "{ at: 5s, change: s, to: { work: 11ms } }, { at: 10s, change: s, to: { work: 60ms } }, { at: 20s, pause: s1, for: 10ms }";
-  expect(verdictOf("s: { slots: 50, work: 10ms }", "c: { calls: s, rate: 20/s }", faults, 30)).toMatch(
+    "{ at: 5s, reconfigure: s, to: { serviceTime: 11ms } }, { at: 10s, reconfigure: s, to: { serviceTime: 60ms } }, { at: 20s, pause: s1, for: 10ms }";
+  expect(
+    verdictOf("s: { concurrency: 50, serviceTime: 10ms }", "c: { calls: s, rate: 20/s }", faults, 30),
+  ).toMatch(
     /^No recovery.*; the system was already degraded before 20 s, after "change s1" at 10 s; observed from 20/,
   );
 });
 
 it("names no earlier fault if the last one begins the degradation", () => {
-  const faults = "{ at: 5s, pause: s1, for: 1s }, { at: 15s, change: s, to: { work: 60ms } }";
-  const verdict = verdictOf("s: { slots: 50, work: 10ms }", "c: { calls: s, rate: 20/s }", faults, 25);
+  const faults = "{ at: 5s, pause: s1, for: 1s }, { at: 15s, reconfigure: s, to: { serviceTime: 60ms } }";
+  const verdict = verdictOf(
+    "s: { concurrency: 50, serviceTime: 10ms }",
+    "c: { calls: s, rate: 20/s }",
+    faults,
+    25,
+  );
   expect(verdict).toMatch(/^No recovery/);
   expect(verdict).not.toContain("already");
 });
@@ -52,11 +59,11 @@ it("leads with duplicates if the system keeps up under a lasting change", () => 
     open(`lightcone: 1
 title: T
 services:
-  q: { program: queue, calls: w, lease: 1s, prefetch: 10 }
-  w: { slots: 100, work: 100ms, calls: db }
+  q: { program: queue, consumer: w, visibilityTimeout: 1s, prefetch: 10 }
+  w: { concurrency: 100, serviceTime: 100ms, calls: db }
   db: { program: single-node, nodes: 1 }
 clients: { c: { calls: q, rate: 2/s, keys: 100, mix: { write: 100 } } }
-faults: [{ at: 30s, change: w, to: { work: 1500ms } }]
+faults: [{ at: 30s, reconfigure: w, to: { serviceTime: 1500ms } }]
 run: { until: 120s }`),
   );
   run.advance();

@@ -3,9 +3,9 @@ import { open, resultOf } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 // The service holds 25 requests and completes 250 per second. A burst brings 400 in 100 ms.
-const TICKETS = "s: { slots: 5, work: 20ms, room: 25 }";
+const TICKETS = "s: { concurrency: 5, serviceTime: 20ms, maxInFlight: 25 }";
 const retry = (factor: number): string =>
-  `{ retry: { attempts: 20, wait: 1s, factor: ${factor}, jitter: 100% } }`;
+  `{ retry: { maxAttempts: 20, initialBackoff: 1s, multiplier: ${factor}, jitter: 100% } }`;
 
 function group(name: string, load: string, policy: string): string {
   return `${name}: { calls: s, nodes: 20, arrivals: constant, mix: { write: 1 }, ${load}, policy: ${policy} }`;
@@ -55,7 +55,7 @@ function spellings(policy: string): [clients: string, faults: string][] {
     [group("p", "rate: 5/s", policy), "{ at: 10s, load: p, to: 4005/s, for: 100ms }"],
     [second(curve(10, 0)), ""],
     [second("rate: 4000/s, from: 10s, until: 10100ms"), ""],
-    [second("rate: 4000/s, from: 10s, operations: 20"), ""],
+    [second("rate: 4000/s, from: 10s, maxOperations: 20"), ""],
   ];
 }
 
@@ -63,8 +63,14 @@ it.each([
   ["retries", TICKETS, retry(1), 6, 8.5],
   ["rejections", TICKETS, "{}", 0, 0.2],
   // The 375 requests that are left at the end of the burst drain at 245 per second.
-  ["a backlog", "s: { slots: 5, work: 20ms }", "{}", 1.4, 1.7],
-  ["a queue", "s: { program: queue, calls: w, prefetch: 20 }, w: { slots: 5, work: 20ms }", "{}", 1.4, 1.7],
+  ["a backlog", "s: { concurrency: 5, serviceTime: 20ms }", "{}", 1.4, 1.7],
+  [
+    "a queue",
+    "s: { program: queue, consumer: w, prefetch: 20 }, w: { concurrency: 5, serviceTime: 20ms }",
+    "{}",
+    1.4,
+    1.7,
+  ],
 ])("measures the recovery from every spelling of a surge with %s", (_, services, policy, min, max) => {
   for (const [clients, faults] of spellings(policy)) {
     const time = recoverySeconds(verdictOf(services, clients, faults, 30));
@@ -74,9 +80,9 @@ it.each([
 });
 
 it("finds the retry storm that a second client group triggers", () => {
-  const policy = "{ timeout: 500ms, retry: { attempts: 4 } }";
+  const policy = "{ timeout: 500ms, retry: { maxAttempts: 4 } }";
   const clients = `${group("p", "rate: 60/s", policy)}, ${group("q", "rate: 400/s, from: 10s, until: 11s", policy)}`;
-  expect(verdictOf("s: { work: 10ms }", clients, "", 30)).toMatch(/^No recovery within 19 s/);
+  expect(verdictOf("s: { serviceTime: 10ms }", clients, "", 30)).toMatch(/^No recovery within 19 s/);
 });
 
 it.each([

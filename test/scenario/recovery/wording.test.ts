@@ -20,12 +20,12 @@ it.each([
   ["at: 10500ms, pause: p, for: 9500ms }, { at: 15s, crash: s1, for: 4s", "15 s to 19 s"],
   ["at: 20100ms, pause: s1, for: 100ms", undefined],
   ["at: 20900ms, pause: s1, for: 150ms", undefined],
-  ["at: 20300ms, slow: [p1, s1], add: 1ms", undefined],
+  ["at: 20300ms, slow-link: [p1, s1], add: 1ms", undefined],
 ])("says that no request met a fault only if none was in flight: %s", (fault, span) => {
   const run = createRun(
     open(`lightcone: 1
 title: T
-services: { s: { work: 150ms } }
+services: { s: { serviceTime: 150ms } }
 clients: { p: { calls: s, rate: 1/s, arrivals: constant, policy: { timeout: 1s } } }
 faults: [{ ${fault} }]
 run: { until: 60s }`),
@@ -40,7 +40,7 @@ it("explains that there is no recovery time because the system did not recover",
   const run = createRun(
     open(`lightcone: 1
 title: T
-services: { s: { work: 1ms } }
+services: { s: { serviceTime: 1ms } }
 clients: { p: { calls: s, rate: 20/s, policy: { timeout: 100ms } } }
 faults: [{ at: 10s, crash: s1 }]
 metrics: [recovery-time]
@@ -53,9 +53,9 @@ run: { until: 30s }`),
 it("says that it counts successes by their start, while earlier requests still complete", () => {
   expect(
     verdictOf(
-      "s: { work: 40s, slots: 1000 }",
+      "s: { serviceTime: 40s, concurrency: 1000 }",
       "c: { calls: s, rate: 10/s, policy: { timeout: 45s } }",
-      "{ at: 100s, change: s, to: { work: 50s } }",
+      "{ at: 100s, reconfigure: s, to: { serviceTime: 50s } }",
       130,
     ),
   ).toContain("of the requests that started after the last fault, none succeeded before the end of the run");

@@ -2,13 +2,13 @@ import { expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
 const QUEUE = "program: queue, calls: s, prefetch: 100";
-const STREAM = "program: stream, partitions: 4, groups: { g: { calls: s, inFlight: 50 } }";
-const CACHE = "program: cache, calls: s, writes: behind, delay: 100ms";
-const SLOWER = "{ at: 5s, change: s, to: { work: 500ms } }";
+const STREAM = "program: stream, partitions: 4, consumerGroups: { g: { consumer: s, maxPollRecords: 50 } }";
+const CACHE = "program: cache, calls: s, writePolicy: write-behind, delay: 100ms";
+const SLOWER = "{ at: 5s, reconfigure: s, to: { serviceTime: 500ms } }";
 
 function verdict(holder: string, faults: string, slots = 100, seconds = 25): string {
   return verdictOf(
-    `q: { ${holder} }, s: { slots: ${slots}, work: 5ms, replicas: 2 }`,
+    `q: { ${holder} }, s: { concurrency: ${slots}, serviceTime: 5ms, replicas: 2 }`,
     "p: { calls: q, rate: 50/s, keys: 100, mix: { write: 1 } }",
     faults,
     seconds,
@@ -20,8 +20,8 @@ it.each([QUEUE, STREAM, CACHE])("keeps up with more messages in progress: %s", (
   expect(verdict(holder, SLOWER)).toMatch(/^Keeping up/);
 });
 
-it.each([QUEUE, CACHE])("keeps up over a link that stays slow: %s", (holder) => {
-  expect(verdict(holder, "{ at: 5s, slow: [q, s], add: 300ms }")).toMatch(/^Keeping up/);
+it.each([QUEUE, CACHE])("keeps up over a link that stays slow-link: %s", (holder) => {
+  expect(verdict(holder, "{ at: 5s, slow-link: [q, s], add: 300ms }")).toMatch(/^Keeping up/);
 });
 
 // The outbox publishes one change at a time, so 50/s is a utilization of about 60% at 10 ms, and 160% at 30 ms.
@@ -29,8 +29,8 @@ it.each([
   ["10ms", /^Keeping up/],
   ["30ms", /^No recovery.*backlog of "q" grew/],
 ])("judges an outbox whose consumer takes %s", (work, expected) => {
-  const outbox = "program: single-node, nodes: 1, options: { publishes: s }";
-  expect(verdict(outbox, `{ at: 5s, change: s, to: { work: ${work} } }`)).toMatch(expected);
+  const outbox = "program: single-node, nodes: 1, options: { cdc: s }";
+  expect(verdict(outbox, `{ at: 5s, reconfigure: s, to: { serviceTime: ${work} } }`)).toMatch(expected);
 });
 
 it.each([
@@ -44,7 +44,7 @@ it.each([
 it("waits for the lease of a single message", () => {
   const single = (seconds: number): string =>
     verdictOf(
-      "q: { program: queue, calls: s, prefetch: 1, lease: 10s }, s: { work: 5ms, replicas: 2 }",
+      "q: { program: queue, consumer: s, prefetch: 1, visibilityTimeout: 10s }, s: { serviceTime: 5ms, replicas: 2 }",
       "p: { calls: q, rate: 20/s, mix: { write: 1 } }",
       "{ at: 5s, crash: s1, for: 1s }",
       seconds,
@@ -56,7 +56,7 @@ it("waits for the lease of a single message", () => {
 
 it.each([
   ["stay at a paused consumer", QUEUE, `${SLOWER}, { at: 5s, pause: s1 }`, 100],
-  ["never finish", QUEUE, "{ at: 5s, change: s, to: { work: 1h } }", 100],
+  ["never finish", QUEUE, "{ at: 5s, reconfigure: s, to: { serviceTime: 1h } }", 100],
   ["pile up in the queue of a consumer", "program: queue, calls: s, prefetch: 1000", SLOWER, 10],
 ])("does not recover if messages %s", (_, holder, faults, slots) => {
   expect(verdict(holder, faults, slots)).toMatch(/^(No recovery|Recovery inconclusive)/);
@@ -66,7 +66,7 @@ it.each([
 it("finds the lag of one partition while the total backlog hides it", () => {
   expect(
     verdictOf(
-      "q: { program: stream, partitions: 20, groups: { g: { calls: s } } }, s: { replicas: 20, work: 500ms }",
+      "q: { program: stream, partitions: 20, consumerGroups: { g: { consumer: s } } }, s: { replicas: 20, serviceTime: 500ms }",
       "p: { calls: q, rate: 20/s, keys: 5000, mix: { write: 1 } }",
       "{ at: 10s, slow-node: s1, factor: 4 }",
       30,
@@ -77,7 +77,7 @@ it("finds the lag of one partition while the total backlog hides it", () => {
 it("does not recover if the consumers stay down after the load has ended", () => {
   expect(
     verdictOf(
-      "q: { program: stream, partitions: 4, groups: { g: { calls: s } } }, s: { replicas: 2, work: 10ms }",
+      "q: { program: stream, partitions: 4, consumerGroups: { g: { consumer: s } } }, s: { replicas: 2, serviceTime: 10ms }",
       "p: { calls: q, rate: 100/s, until: 20s, mix: { write: 1 }, keys: 500 }",
       "{ at: 10s, crash: s }",
       60,
@@ -87,12 +87,12 @@ it("does not recover if the consumers stay down after the load has ended", () =>
   );
 });
 
-it.each(["lease: 10s, prefetch: 1000", "lease: 20s, prefetch: 5"])(
+it.each(["visibilityTimeout: 10s, prefetch: 1000", "visibilityTimeout: 20s, prefetch: 5"])(
   "waits for the leases of a crashed consumer with either kind of acknowledgment: %s",
   (settings) => {
     const [before, after] = ["before", "after"].map((when) =>
       verdictOf(
-        `q: { program: queue, calls: w, acknowledges: ${when}, ${settings} }, w: { work: 5ms, replicas: 2 }`,
+        `q: { program: queue, consumer: w, delivery: ${when}, ${settings} }, w: { serviceTime: 5ms, replicas: 2 }`,
         "p: { calls: q, rate: 20/s, mix: { write: 1 } }",
         "{ at: 10s, crash: w1 }",
         60,

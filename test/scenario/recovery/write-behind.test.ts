@@ -3,7 +3,7 @@ import { verdictOf } from "./verdict.ts";
 
 function verdict(delay: string, keys: number, fault: string, seconds: number): string {
   return verdictOf(
-    `q: { program: cache, calls: s, writes: behind, delay: ${delay} }, s: { work: 1ms }`,
+    `q: { program: cache, calls: s, writePolicy: write-behind, flushInterval: ${delay} }, s: { serviceTime: 1ms }`,
     `p: { calls: q, rate: 20/s, keys: ${keys}, mix: { write: 1 } }`,
     fault,
     seconds,
@@ -28,12 +28,14 @@ it.each([1, 100])("recovers with the round after a failed flush of %i keys", (ke
 });
 
 it("is inconclusive until a flush has met a lasting fault", () => {
-  expect(verdict("1h", 100, "{ at: 5s, change: s, to: { work: 100s } }", 20)).toMatch(
+  expect(verdict("1h", 100, "{ at: 5s, reconfigure: s, to: { serviceTime: 100s } }", 20)).toMatch(
     /^Recovery inconclusive: the write-behind timer of q1 does not fire until 3600s/,
   );
 });
 
 // The number of keys bounds the backlog, but the store accepts only 5 of the 20 writes per second.
 it("does not keep up while the store rejects most flushes", () => {
-  expect(verdict("200ms", 20, "{ at: 5s, change: s, to: { limit: 5/s } }", 40)).toMatch(/^No recovery/);
+  expect(verdict("200ms", 20, "{ at: 5s, reconfigure: s, to: { rateLimit: 5/s } }", 40)).toMatch(
+    /^No recovery/,
+  );
 });

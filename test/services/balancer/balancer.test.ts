@@ -3,12 +3,12 @@ import { valuesOf } from "../../../src/base/index.ts";
 import { answersOf, metricsOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts";
 
 const people =
-  "people: { calls: front, nodes: 30, think: 0, timeout: 50s, deadline: 50s, mix: { read: 100 } }";
+  "people: { calls: front, count: 30, thinkTime: 0, timeout: 50s, deadline: 50s, mix: { read: 100 } }";
 
 /** Shares of requests that three nodes got, of which the third works ten times as long. */
 function shares(settings: string, clients = people, until = "60s"): number[] {
-  const services = `front: { program: balancer, calls: s${settings} }
-s: { replicas: 3, slots: 100, work: 100ms, nodeOptions: { s3: { work: 1s } } }`;
+  const services = `front: { program: load-balancer, calls: s${settings} }
+s: { replicas: 3, concurrency: 100, serviceTime: 100ms, nodeOptions: { s3: { serviceTime: 1s } } }`;
   return sharesOf(runOf(services, clients, "", until));
 }
 
@@ -23,17 +23,19 @@ function sharesOf(run: ReturnType<typeof runOf>): number[] {
 describe("the node that gets a request", () => {
   // HAProxy 2.6.12 with the same clients and servers sent 5.4% to the slow one by least connections, a third in turn.
   it("has the fewest connections: one that is ten times slower gets a twentieth", () => {
-    expect(shares(", rule: least-connections")[2]).toBeCloseTo(4.8, 0);
-    expect(shares(", rule: round-robin")).toEqual([33.3, 33.3, 33.3]);
+    expect(shares(", algorithm: least-connections")[2]).toBeCloseTo(4.8, 0);
+    expect(shares(", algorithm: round-robin")).toEqual([33.3, 33.3, 33.3]);
   });
 
   it("picks the less busy of two random servers; HAProxy samples with replacement, and sent 13% to the slow one", () => {
-    const [one, , slow] = shares(", rule: two-choices");
+    const [one, , slow] = shares(", algorithm: power-of-two-choices");
     expect(slow).toBeCloseTo(5, 0);
     expect(one).toBeGreaterThan(40);
-    const drawn = shares(", like: haproxy, rule: two-choices")[2]!;
+    const drawn = shares(", preset: haproxy, algorithm: power-of-two-choices")[2]!;
     expect(Math.abs(drawn - 13)).toBeLessThan(2);
-    expect(shares(", like: haproxy, rule: two-choices, draws: 3")[2]).toBeLessThan(drawn - 3);
+    expect(shares(", preset: haproxy, algorithm: power-of-two-choices, choiceCount: 3")[2]).toBeLessThan(
+      drawn - 3,
+    );
   });
 
   it("has its weight's share, never several times in a row without need", () => {
@@ -44,7 +46,7 @@ describe("the node that gets a request", () => {
   it("follows from the key", () => {
     const keyed = people.replace("mix:", "keys: 1, mix:");
     for (const rule of ["hash", "consistent-hash"])
-      expect(shares(`, rule: ${rule}`, keyed, "5s").filter((share) => share > 0)).toEqual([100]);
+      expect(shares(`, algorithm: ${rule}`, keyed, "5s").filter((share) => share > 0)).toEqual([100]);
   });
 });
 
@@ -53,8 +55,8 @@ describe("requests per node", () => {
   function counts(settings: string, replicas: number, options = "", faults = ""): (number | null)[] {
     return metricsOf(
       Array.from({ length: replicas }, (_, index) => `requests of s${index + 1}`),
-      `front: { program: balancer, calls: s, ${settings} }\ns: { replicas: ${replicas}, work: 1ms${options} }`,
-      "people: { calls: front, nodes: 1, think: 1ms, operations: 840, retry: false }",
+      `front: { program: load-balancer, calls: s, ${settings} }\ns: { replicas: ${replicas}, serviceTime: 1ms${options} }`,
+      "people: { calls: front, count: 1, thinkTime: 1ms, maxOperations: 840, retry: false }",
       faults,
     );
   }
@@ -65,37 +67,48 @@ describe("requests per node", () => {
     ["s1: 5", [600, 120, 120]],
     ["s1: 3, s2: 2", [420, 280, 140]],
   ])("follow the weights { %s } among idle nodes with least-connections", (weights, expected) => {
-    expect(counts(`rule: least-connections, weights: { ${weights} }`, expected.length)).toEqual(expected);
+    expect(counts(`algorithm: least-connections, weights: { ${weights} }`, expected.length)).toEqual(
+      expected,
+    );
   });
 
   // Binomial with n = 840 and p = 2/3: the standard deviation is 14. `balance random` in HAProxy 2.6.12 gave 568.
-  it.each([false, true])("follow the weights among idle nodes with two-choices, drawsSame: %s", (same) => {
-    const [heavy] = counts(`rule: two-choices, drawsSame: ${same}, weights: { s1: 2 }`, 2);
-    expect(Math.abs(heavy! - 560)).toBeLessThan(3 * 14);
-  });
+  it.each([false, true])(
+    "follow the weights among idle nodes with power-of-two-choices, withReplacement: %s",
+    (same) => {
+      const [heavy] = counts(
+        `algorithm: power-of-two-choices, withReplacement: ${same}, weights: { s1: 2 }`,
+        2,
+      );
+      expect(Math.abs(heavy! - 560)).toBeLessThan(3 * 14);
+    },
+  );
 
-  it.each(["least-connections", "two-choices"])("rise during slow start at low load with %s", (rule) => {
-    const faults =
-      "faults: [{ at: 0s, ask: front, to: drain, about: s2 }, { at: 1us, ask: front, to: ready, about: s2 }]";
-    // The weight rises from 0 to 1 over the 840 requests: 840 × ∫ w / (1 + w) dw = 258, with a standard deviation of 13.
-    const [, warming] = counts(`rule: ${rule}, slowStart: 1680ms`, 2, "", faults);
-    expect(Math.abs(warming! - 258)).toBeLessThan(3 * 13);
-  });
+  it.each(["least-connections", "power-of-two-choices"])(
+    "rise during slow start at low load with %s",
+    (rule) => {
+      const faults =
+        "faults: [{ at: 0s, admin: front, command: drain, target: s2 }, { at: 1us, admin: front, command: ready, target: s2 }]";
+      // The weight rises from 0 to 1 over the 840 requests: 840 × ∫ w / (1 + w) dw = 258, with a standard deviation of 13.
+      const [, warming] = counts(`algorithm: ${rule}, slowStart: 1680ms`, 2, "", faults);
+      expect(Math.abs(warming! - 258)).toBeLessThan(3 * 13);
+    },
+  );
 
   it.each(["round-robin", "least-connections"])("stay even when %s retries on another node", (rule) => {
-    const settings = `rule: ${rule}, retries: { most: 1, to: another, on: [throttled] }`;
-    const [first, , third] = counts(settings, 3, ", nodeOptions: { s2: { limit: 1/h } }");
+    const settings = `algorithm: ${rule}, retries: { most: 1, to: another, on: [throttled] }`;
+    const [first, , third] = counts(settings, 3, ", nodeOptions: { s2: { rateLimit: 1/h } }");
     expect([first, third]).toEqual([420, 419]);
   });
 
-  it("do not depend on which neighbor is busy with two-choices", () => {
+  it("do not depend on which neighbor is busy with power-of-two-choices", () => {
     // s1 never responds. Each other node takes a third of the requests that s1 loses: 280, with a standard deviation of 14.
     const rest = Array.from({ length: 5 }, (_, seed) =>
       metricsOf(
         ["requests of s2", "requests of s3", "requests of s4"],
-        `f${seed}: { program: balancer, calls: s, rule: two-choices }
-s: { replicas: 4, work: 0, nodeOptions: { s1: { work: 1h } } }`,
-        `people: { calls: f${seed}, nodes: 1, think: 1ms, operations: 840, retry: false, timeout: 1s, deadline: 1s }`,
+        `f${seed}: { program: load-balancer, calls: s, algorithm: power-of-two-choices }
+s: { replicas: 4, serviceTime: 0, nodeOptions: { s1: { serviceTime: 1h } } }`,
+        `people: { calls: f${seed}, count: 1, thinkTime: 1ms, maxOperations: 840, retry: false, timeout: 1s, deadline: 1s }`,
       ),
     );
     for (const node of [0, 1, 2]) {
@@ -109,7 +122,7 @@ describe("a retry that waits for a connection", () => {
   function answers(settings: string, nodes: string, atMs: readonly number[], faults: string) {
     const script = atMs.map((at, index) => `{ at: ${at}ms, client: c, read: ${"abcd"[index]} }`);
     return answersOf(
-      `front: { program: balancer, calls: s, connections: 1, ${settings} }\ns: { replicas: 2, nodeOptions: { ${nodes} } }`,
+      `front: { program: load-balancer, calls: s, connections: 1, ${settings} }\ns: { replicas: 2, nodeOptions: { ${nodes} } }`,
       `people: { calls: front, nodes: [c], timeout: 50s, deadline: 50s, retry: false, script: [${script.join(", ")}] }`,
       `faults: [${faults}]\n${WITH_CONNECTIONS}`,
     );
@@ -117,7 +130,7 @@ describe("a retry that waits for a connection", () => {
 
   it("does not block requests that can use the node that it avoids", () => {
     // b fails at s2 and waits for s1. d arrives while s2 serves c, and follows it there.
-    const nodes = "s1: { work: 10s }, s2: { work: 1s }";
+    const nodes = "s1: { serviceTime: 10s }, s2: { serviceTime: 1s }";
     const crash = "{ at: 1500ms, crash: s2, for: 100ms }";
     expect(answers("retries: { most: 1, to: another }", nodes, [1000, 1100, 2000, 2100], crash)).toEqual([
       ["c", 3000],
@@ -129,7 +142,7 @@ describe("a retry that waits for a connection", () => {
 
   it("keeps its connection if `retries.to` is `same`", () => {
     // a fails at s1 and is retried there at 2.5 s. c arrives in between, and has to wait for s2 until 4.1 s.
-    const nodes = "s1: { work: 10s }, s2: { work: 3s }";
+    const nodes = "s1: { serviceTime: 10s }, s2: { serviceTime: 3s }";
     const crash = "{ at: 1500ms, crash: s1, for: 100ms }";
     expect(answers("retries: { most: 1, to: same, wait: 1s }", nodes, [1000, 1100, 2000], crash)).toEqual([
       ["b", 4100],
@@ -144,7 +157,7 @@ const down = "faults: [{ at: 10s, crash: s2, for: 20s }]";
 
 function healthNotes(settings: string): (readonly [number, string])[] {
   const run = runOf(
-    `front: { program: balancer, calls: s${settings} }\ns: { replicas: 3, slots: 100, work: 10ms }`,
+    `front: { program: load-balancer, calls: s${settings} }\ns: { replicas: 3, concurrency: 100, serviceTime: 10ms }`,
     steady,
     down,
   );
@@ -157,14 +170,18 @@ function healthNotes(settings: string): (readonly [number, string])[] {
 describe("a node that does not answer", () => {
   it("is taken out after three failed checks, and comes back after two", () => {
     // Checks at 10, 12 and 14 s fail two seconds later each; those at 30 and 32 s pass.
-    expect(healthNotes(", checks: { every: 2s, timeout: 1s, down: 3, up: 2 }")).toEqual([
+    expect(
+      healthNotes(", healthCheck: { interval: 2s, timeout: 1s, unhealthyThreshold: 3, healthyThreshold: 2 }"),
+    ).toEqual([
       [15, "s2 is out"],
       [32.01, "s2 is back"],
     ]);
   });
 
   it("is ejected when clients' requests fail, and tried again after a while", () => {
-    const [[first, text] = [], [again] = []] = healthNotes(", timeout: 1s, retries: 2, ejects: { for: 10s }");
+    const [[first, text] = [], [again] = []] = healthNotes(
+      ", timeout: 1s, retries: 2, passiveHealthCheck: { ejectionDuration: 10s }",
+    );
     expect(text).toBe("s2 is ejected");
     expect(first).toBeCloseTo(11, 0);
     expect(again! - first!).toBeCloseTo(10, 5);
@@ -172,7 +189,7 @@ describe("a node that does not answer", () => {
 
   it("costs nobody an answer where requests go to another node", () => {
     const services =
-      "front: { program: balancer, calls: s, timeout: 1s, retries: 2, ejects: {} }\ns: { replicas: 3, slots: 9, work: 10ms }";
+      "front: { program: load-balancer, calls: s, timeout: 1s, retries: 2, passiveHealthCheck: {} }\ns: { replicas: 3, concurrency: 9, serviceTime: 10ms }";
     const { operations } = runOf(services, steady, down).result();
     expect([operations.fail, operations.info]).toEqual([0, 0]);
   });
@@ -180,9 +197,9 @@ describe("a node that does not answer", () => {
 
 it("tells the node when a caller no longer waits, so that its slot is free for the next", () => {
   const served = (cancels: boolean): number => {
-    const services = `front: { program: balancer, calls: s }
-s: { slots: 1, work: 100ms, cancels: true }`;
-    const clients = `people: { calls: front, rate: 20/s, mix: { read: 100 }, policy: { timeout: 1s, cancels: ${cancels} } }`;
+    const services = `front: { program: load-balancer, calls: s }
+s: { concurrency: 1, serviceTime: 100ms, cancels: true }`;
+    const clients = `people: { calls: front, rate: 20/s, mix: { read: 100 }, policy: { timeout: 1s, propagateCancellation: ${cancels} } }`;
     const { cluster } = runOf(services, clients);
     return valuesOf(cluster.history).filter(({ type }) => type === "ok").length;
   };
@@ -193,7 +210,7 @@ s: { slots: 1, work: 100ms, cancels: true }`;
 it("does not call certain what a node that was asked before may have done", () => {
   // The first node takes the write and never answers; the second one has no room.
   const run = runOf(
-    "front: { program: balancer, calls: s, timeout: 1s, retries: 1 }\ns: { replicas: 2, work: 5s, room: 1 }",
+    "front: { program: load-balancer, calls: s, timeout: 1s, retries: 1 }\ns: { replicas: 2, serviceTime: 5s, maxInFlight: 1 }",
     `writer: { calls: front, nodes: [w], policy: {}, script: [{ at: 2s, client: w, write: [x, 1] }] }
 reader: { calls: s, nodes: [r], policy: {}, target: s2, script: [{ at: 1s, client: r, read: x }] }`,
   );

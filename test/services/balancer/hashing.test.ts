@@ -84,7 +84,7 @@ describe("shuffle sharding", () => {
 
   it("keeps a flood away from the nodes of other tenants", () => {
     const run = runOf(
-      "b: { program: balancer, calls: s, shards: 2 }\ns: { replicas: 8, work: 10ms, room: 5 }",
+      "b: { program: load-balancer, calls: s, shuffleShardSize: 2 }\ns: { replicas: 8, serviceTime: 10ms, maxInFlight: 5 }",
       "flood: { calls: b, rate: 1000/s, retry: false }",
       "",
       "5s",
@@ -94,10 +94,10 @@ describe("shuffle sharding", () => {
   });
 
   it.each([
-    ["shards: 9", '"t" has fewer nodes than each tenant would get'],
-    ["shards: 1, connections: 5", "cannot wait for connections in one queue"],
+    ["shuffleShardSize: 9", '"t" has fewer nodes than each tenant would get'],
+    ["shuffleShardSize: 1, connections: 5", "cannot wait for connections in one queue"],
   ])("refuses %s", (own, problem) => {
-    expect(problemsOf(`s: { program: balancer, calls: t, ${own} }\nt: { replicas: 2 }`)[0]).toContain(
+    expect(problemsOf(`s: { program: load-balancer, calls: t, ${own} }\nt: { replicas: 2 }`)[0]).toContain(
       problem,
     );
   });

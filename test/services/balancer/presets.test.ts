@@ -35,7 +35,7 @@ describe("presets of balancers", () => {
 function waits(front: string, servers: string, atMs: readonly number[], faults: string): (number | string)[] {
   const script = atMs.map((at) => `{ at: ${at}ms, client: c, read: k${at} }`).join(", ");
   const answers = answersOf(
-    `front: { program: balancer, calls: s, ${front} }\ns: { ${servers}, slots: 100, work: 0 }`,
+    `front: { program: load-balancer, calls: s, ${front} }\ns: { ${servers}, concurrency: 100, serviceTime: 0 }`,
     `people: { calls: front, nodes: [c], timeout: 50s, deadline: 50s, retry: false, script: [${script}] }`,
     `faults: [${faults}]\n${WITH_CONNECTIONS}`,
   );
@@ -50,19 +50,19 @@ describe("haproxy", () => {
 
   it("asks a dead server four times in 3 s; with redispatch it asks another one at once", () => {
     const at = [5_000, 5_010];
-    expect(waits("like: haproxy", "replicas: 2", at, dead)).toEqual([0, "refused after 3000"]);
-    expect(waits("like: haproxy, retries: { to: rule }", "replicas: 2", at, dead)).toEqual([0, 0]);
+    expect(waits("preset: haproxy", "replicas: 2", at, dead)).toEqual([0, "refused after 3000"]);
+    expect(waits("preset: haproxy, retries: { to: algorithm }", "replicas: 2", at, dead)).toEqual([0, 0]);
   });
 
   it("with redispatch and a hash asks the same server for 2 s", () => {
-    const front = "like: haproxy, rule: hash, retries: { to: same-then-rule }";
+    const front = "preset: haproxy, algorithm: hash, retries: { to: same-then-algorithm }";
     expect(waits(front, "replicas: 1", [5_000], dead)).toEqual(["refused after 2000"]);
   });
 
   it("takes a server out after 4 to 6 s and has it back after 2 to 4", () => {
     for (const at of [10.1, 11, 11.9]) {
       const run = runOf(
-        "front: { program: balancer, calls: s, like: haproxy, checks: {} }\ns: { replicas: 2, work: 0 }",
+        "front: { program: load-balancer, calls: s, preset: haproxy, healthCheck: {} }\ns: { replicas: 2, serviceTime: 0 }",
         "people: { calls: front, rate: 1/s }",
         `faults: [{ at: ${at}s, crash: s1, for: 20s }]\n${WITH_CONNECTIONS}`,
       );
@@ -77,8 +77,8 @@ describe("haproxy", () => {
 
   it("gives a server that comes back 2.4% in the 1st second, 16% in the 5th, and a third after ten", () => {
     const run = runOf(
-      "front: { program: balancer, calls: s, like: haproxy, checks: {}, slowStart: 10s }\ns: { replicas: 3, slots: 100, work: 0 }",
-      "people: { calls: front, nodes: 10, rate: 400/s, retry: false }",
+      "front: { program: load-balancer, calls: s, preset: haproxy, healthCheck: {}, slowStart: 10s }\ns: { replicas: 3, concurrency: 100, serviceTime: 0 }",
+      "people: { calls: front, count: 10, rate: 400/s, retry: false }",
       `faults: [{ at: 1s, crash: s1, for: 10s }]\nmetrics: [${[14, 18, 26].map((at) => `requests of s1 from ${at}s to ${at + 1}s`).join(", ")}]\n${WITH_CONNECTIONS}`,
       "30s",
     );
@@ -90,7 +90,7 @@ describe("haproxy", () => {
   it("queues what is over maxconn, first come, first served, and refuses it after 5 s", () => {
     const script = Array.from("abcd", (key, index) => `{ at: ${1000 + index}ms, client: c, read: ${key} }`);
     const answers = answersOf(
-      "front: { program: balancer, calls: s, like: haproxy, connections: 1 }\ns: { slots: 9, work: 2s }",
+      "front: { program: load-balancer, calls: s, preset: haproxy, connections: 1 }\ns: { concurrency: 9, serviceTime: 2s }",
       `people: { calls: front, nodes: [c], timeout: 50s, deadline: 50s, script: [${script.join(", ")}] }`,
     );
     expect(answers).toEqual([
@@ -103,34 +103,34 @@ describe("haproxy", () => {
 });
 
 describe("dead servers without health checks", () => {
-  const redispatch = "retries: { to: rule }";
+  const redispatch = "retries: { to: algorithm }";
 
   // Each percentage was measured over about 1,200 requests: Poisson arrivals at 40/s, and three servers that respond in 200 ms.
   it.each<readonly [string, string, number]>([
-    ["haproxy, rule: round-robin", "s3", 66.7],
-    ["haproxy, rule: least-connections", "s3", 95],
-    ["haproxy, rule: random", "s3", 63.6],
-    ["haproxy, rule: two-choices", "s3", 85],
-    ["haproxy, rule: hash", "s3", 65.9],
-    ["haproxy, rule: least-connections, retries: 0", "s3", 20.5],
-    ["haproxy, rule: round-robin, connections: 10", "s3", 91.8],
-    ["haproxy, rule: two-choices, connections: 10", "s3", 92.4],
-    ["haproxy, rule: hash, connections: 10", "s3", 65.9],
-    ["haproxy, rule: hash, retries: { to: same-then-rule }", "s3", 65.3],
-    ["haproxy, rule: consistent-hash, retries: { to: same-then-rule }", "s3", 100],
-    [`haproxy, rule: least-connections, ${redispatch}`, "s3", 100],
-    [`haproxy, rule: random, ${redispatch}`, "s3", 100],
-    [`haproxy, rule: two-choices, ${redispatch}`, "s3", 100],
-    [`haproxy, rule: round-robin, ${redispatch}`, "s3", 100],
-    [`haproxy, rule: least-connections, connections: 4, ${redispatch}`, "s3", 79.3],
-    ["haproxy, rule: least-connections", "s2, s3", 84.3],
-    [`haproxy, rule: least-connections, ${redispatch}`, "s2, s3", 13.1],
-    [`haproxy, rule: random, ${redispatch}`, "s2, s3", 90.7],
-    [`haproxy, rule: two-choices, ${redispatch}`, "s2, s3", 59.2],
-    ...RULES.map((rule) => [`nginx, rule: ${rule}`, "s3", 100] as const),
-  ])("like: %s with %s dead serves %d percent", (front, dead, measured) => {
+    ["haproxy, algorithm: round-robin", "s3", 66.7],
+    ["haproxy, algorithm: least-connections", "s3", 95],
+    ["haproxy, algorithm: random", "s3", 63.6],
+    ["haproxy, algorithm: power-of-two-choices", "s3", 85],
+    ["haproxy, algorithm: hash", "s3", 65.9],
+    ["haproxy, algorithm: least-connections, retries: 0", "s3", 20.5],
+    ["haproxy, algorithm: round-robin, connections: 10", "s3", 91.8],
+    ["haproxy, algorithm: power-of-two-choices, connections: 10", "s3", 92.4],
+    ["haproxy, algorithm: hash, connections: 10", "s3", 65.9],
+    ["haproxy, algorithm: hash, retries: { to: same-then-algorithm }", "s3", 65.3],
+    ["haproxy, algorithm: consistent-hash, retries: { to: same-then-algorithm }", "s3", 100],
+    [`haproxy, algorithm: least-connections, ${redispatch}`, "s3", 100],
+    [`haproxy, algorithm: random, ${redispatch}`, "s3", 100],
+    [`haproxy, algorithm: power-of-two-choices, ${redispatch}`, "s3", 100],
+    [`haproxy, algorithm: round-robin, ${redispatch}`, "s3", 100],
+    [`haproxy, algorithm: least-connections, connections: 4, ${redispatch}`, "s3", 79.3],
+    ["haproxy, algorithm: least-connections", "s2, s3", 84.3],
+    [`haproxy, algorithm: least-connections, ${redispatch}`, "s2, s3", 13.1],
+    [`haproxy, algorithm: random, ${redispatch}`, "s2, s3", 90.7],
+    [`haproxy, algorithm: power-of-two-choices, ${redispatch}`, "s2, s3", 59.2],
+    ...RULES.map((rule) => [`nginx, algorithm: ${rule}`, "s3", 100] as const),
+  ])("preset: %s with %s dead serves %d percent", (front, dead, measured) => {
     const run = runOf(
-      `front: { program: balancer, calls: s, like: ${front} }\ns: { replicas: 3, slots: 100, work: 200ms }`,
+      `front: { program: load-balancer, calls: s, preset: ${front} }\ns: { replicas: 3, concurrency: 100, serviceTime: 200ms }`,
       "people: { calls: front, rate: 40/s, keys: 10000, mix: { read: 100 }, policy: { timeout: 50s } }",
       `faults: [{ at: 1s, crash: [${dead}] }]\nmetrics: [availability from 6s to 36s]\n${WITH_CONNECTIONS}`,
       "45s",
@@ -148,8 +148,8 @@ describe("dead servers without health checks", () => {
 title: Concurrent retries
 network: { latency: ${failureMs * 500}us, connections: {} }
 services:
-  front: { program: balancer, calls: s, like: haproxy, rule: round-robin, ${redispatch} }
-  s: { replicas: 3, slots: 100, work: 200ms }
+  front: { program: load-balancer, calls: s, preset: haproxy, algorithm: round-robin, ${redispatch} }
+  s: { replicas: 3, concurrency: 100, serviceTime: 200ms }
 clients:
   people: { calls: front, rate: 40/s, mix: { read: 100 }, policy: { timeout: 50s } }
 faults: [{ at: 1s, crash: [s2, s3] }]
@@ -171,9 +171,9 @@ run: { until: 45s }`),
 describe("a server whose every answer is an error", () => {
   const share = (front: string): number => {
     const run = runOf(
-      `front: { program: balancer, calls: s, work: exponential(10ms), like: haproxy, rule: least-connections${front} }
-s: { replicas: 3, slots: 100, work: 100ms, nodeOptions: { s3: { limit: { rate: 1/h, burst: 1 } } } }`,
-      "people: { calls: front, nodes: 5, think: 0, retry: false, mix: { read: 100 } }",
+      `front: { program: load-balancer, calls: s, serviceTime: exponential(10ms), preset: haproxy, algorithm: least-connections${front} }
+s: { replicas: 3, concurrency: 100, serviceTime: 100ms, nodeOptions: { s3: { rateLimit: { rate: 1/h, burst: 1 } } } }`,
+      "people: { calls: front, count: 5, thinkTime: 0, retry: false, mix: { read: 100 } }",
       "",
       "10s",
     );
@@ -190,7 +190,7 @@ s: { replicas: 3, slots: 100, work: 100ms, nodeOptions: { s3: { limit: { rate: 1
 describe("nginx", () => {
   it("answers all requests while one of two servers is dead, and tries it each 11 s", () => {
     const run = runOf(
-      "front: { program: balancer, calls: s, like: nginx }\ns: { replicas: 2, slots: 100, work: 0 }",
+      "front: { program: load-balancer, calls: s, preset: nginx }\ns: { replicas: 2, concurrency: 100, serviceTime: 0 }",
       "people: { calls: front, rate: 20/s, retry: false }",
       `faults: [{ at: 1s, crash: s1 }]\n${WITH_CONNECTIONS}`,
     );
@@ -206,7 +206,7 @@ describe("nginx", () => {
     const blip = "{ at: 5s, crash: s, for: 800ms }";
     const each100ms = Array.from({ length: 150 }, (_, index) => 5_050 + index * 100);
     const failed = (servers: string): number =>
-      waits("like: nginx", servers, each100ms, blip).filter((wait) => wait !== 0).length;
+      waits("preset: nginx", servers, each100ms, blip).filter((wait) => wait !== 0).length;
     // 0.8 s of death, and 10.2 s of health.
     expect(failed("replicas: 2")).toBe(110);
     expect(failed("replicas: 1")).toBe(8);
@@ -215,7 +215,7 @@ describe("nginx", () => {
   it("sends a write of a value again that may have arrived, and nothing else but reads", () => {
     const outcome = (operation: string): string => {
       const run = runOf(
-        "front: { program: balancer, calls: s, like: nginx }\ns: { replicas: 2, work: 1s }",
+        "front: { program: load-balancer, calls: s, preset: nginx }\ns: { replicas: 2, serviceTime: 1s }",
         `people: { calls: front, nodes: [c], timeout: 50s, retry: false, script: [{ at: 1s, client: c, ${operation} }] }`,
         `faults: [{ at: 1500ms, crash: s1 }]\n${WITH_CONNECTIONS}`,
       );
@@ -232,22 +232,22 @@ describe("nginx", () => {
 });
 
 it.each([
-  ["like: haproxi", '4:43 unknown preset "haproxi" (haproxy?)'],
-  ["like: nginx@1.23", "version 1.23 of nginx is not known here (nginx@1.22.1?)"],
+  ["preset: haproxi", '4:43 unknown preset "haproxi" (haproxy?)'],
+  ["preset: nginx@1.23", "version 1.23 of nginx is not known here (nginx@1.22.1?)"],
   ["weights: { t1: 0, t2: 0 }", "these weights sum to nothing"],
   ["weights: { t1: 1, t3: 2 }", 'unknown node "t3" (t1?)'],
   ["retries: { to: nowhere }", "nowhere"],
 ])("refuses %s", (options, problem) => {
-  expect(problemsOf(`s: { program: balancer, calls: t, ${options} }\nt: { replicas: 2 }`)[0]).toContain(
+  expect(problemsOf(`s: { program: load-balancer, calls: t, ${options} }\nt: { replicas: 2 }`)[0]).toContain(
     problem,
   );
 });
 
 it("drains a node: requests under way go on, and no others come until it is ready", () => {
   const asks =
-    "faults: [{ at: 10s, ask: front1, to: drain, about: s1 }, { at: 20s, ask: front1, to: ready, about: s1 }]";
+    "faults: [{ at: 10s, admin: front1, command: drain, target: s1 }, { at: 20s, admin: front1, command: ready, target: s1 }]";
   const run = runOf(
-    "front: { program: balancer, calls: s }\ns: { replicas: 2, slots: 100, work: 1s }",
+    "front: { program: load-balancer, calls: s }\ns: { replicas: 2, concurrency: 100, serviceTime: 1s }",
     "people: { calls: front, rate: 50/s, timeout: 50s, deadline: 50s }",
     `${asks}\nmetrics: [requests of s1 from 10s to 20s, requests-served of s1 from 10s to 20s, requests of s1 from 20s to 30s]`,
     "32s",

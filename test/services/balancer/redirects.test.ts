@@ -7,10 +7,10 @@ const behindBalancer = (program: string) =>
 lightcone: 1
 title: T
 services:
-  router: { program: balancer, calls: db, rule: hash }
+  router: { program: load-balancer, calls: db, algorithm: hash }
   db: { program: ${program}, nodes: 3 }
 clients:
-  app: { calls: router, rate: 100/s, from: 1s, operations: 50, keys: 50, mix: { write: 1 }, retry: false }
+  app: { calls: router, rate: 100/s, from: 1s, maxOperations: 50, keys: 50, mix: { write: 1 }, retry: false }
 run: { until: 3s }
 `);
 

@@ -14,13 +14,13 @@ function people(...steps: readonly (readonly [atMs: number, what: string])[]): s
 }
 
 const before = (settings: string): string =>
-  `s: { program: cache, calls: t, ${settings} }\nt: { work: 1s, slots: 9 }`;
+  `s: { program: cache, calls: t, ${settings} }\nt: { serviceTime: 1s, concurrency: 9 }`;
 
 describe("a cache before a service that takes a second", () => {
   const twice = people([1000, "read: a"], [3000, "read: a"], [9000, "read: a"]);
 
   it("answers at once what it has", () => {
-    expect(answersOf(before("entries: 5"), twice)).toEqual([
+    expect(answersOf(before("capacity: 5"), twice)).toEqual([
       ["a", 2000],
       ["a", 3000],
       ["a", 9000],
@@ -29,8 +29,8 @@ describe("a cache before a service that takes a second", () => {
 
   it("asks again when the time of an entry is over", () => {
     expect(answersOf(before("ttl: 5s"), twice).at(-1)).toEqual(["a", 10_000]);
-    expect(answersOf(before("ttl: 5s, stale: 3s"), twice).at(-1)).toEqual(["a", 9000]);
-    expect(answersOf(before("ttl: 5s, stale: 1s"), twice).at(-1)).toEqual(["a", 10_000]);
+    expect(answersOf(before("ttl: 5s, staleWhileRevalidate: 3s"), twice).at(-1)).toEqual(["a", 9000]);
+    expect(answersOf(before("ttl: 5s, staleWhileRevalidate: 1s"), twice).at(-1)).toEqual(["a", 10_000]);
   });
 
   it("keeps what is asked for again in time, if a hit begins its time anew", () => {
@@ -38,22 +38,22 @@ describe("a cache before a service that takes a second", () => {
     expect(answersOf(before("ttl: 5s"), often).map(([, at]) => at)).toEqual([
       2000, 6000, 11_000, 14_000, 21_000,
     ]);
-    expect(answersOf(before("ttl: 5s, renews: true"), often).map(([, at]) => at)).toEqual([
+    expect(answersOf(before("ttl: 5s, slidingTtl: true"), often).map(([, at]) => at)).toEqual([
       2000, 6000, 10_000, 14_000, 21_000,
     ]);
   });
 
   it("fetches ahead what is asked for late in its time", () => {
     const often = people([1000, "read: a"], [6500, "read: a"], [8000, "read: a"], [12_000, "read: a"]);
-    expect(answersOf(before("ttl: 5s, refresh: 80%"), often).map(([, at]) => at)).toEqual([
+    expect(answersOf(before("ttl: 5s, refreshAhead: 80%"), often).map(([, at]) => at)).toEqual([
       2000, 6500, 8000, 12_000,
     ]);
     expect(answersOf(before("ttl: 5s"), often).map(([, at]) => at)).toEqual([2000, 6500, 9000, 12_000]);
   });
 
   it("remembers for a time of its own that there is nothing", () => {
-    expect(answersOf(before("absent: 0s"), twice).at(-1)).toEqual(["a", 10_000]);
-    expect(answersOf(before("ttl: 1s, absent: 20s"), twice).at(-1)).toEqual(["a", 9000]);
+    expect(answersOf(before("negativeTtl: 0s"), twice).at(-1)).toEqual(["a", 10_000]);
+    expect(answersOf(before("ttl: 1s, negativeTtl: 20s"), twice).at(-1)).toEqual(["a", 9000]);
   });
 
   it("lets requests for one key share a fetch, if it is to", () => {
@@ -68,7 +68,7 @@ describe("a cache before a service that takes a second", () => {
   });
 
   it("forgets everything when it is purged, or dies", () => {
-    expect(answersOf(before(""), twice, "faults: [{ at: 5s, ask: s, to: purge }]").at(-1)).toEqual([
+    expect(answersOf(before(""), twice, "faults: [{ at: 5s, admin: s, command: purge }]").at(-1)).toEqual([
       "a",
       10_000,
     ]);
@@ -86,8 +86,8 @@ describe("a cache before a service that takes a second", () => {
       [7000, "read: c"],
       [9000, "read: b"],
     );
-    expect(answersOf(before("entries: 2"), many).at(-1)).toEqual(["b", 10_000]);
-    expect(answersOf(before("entries: 3"), many).at(-1)).toEqual(["b", 9000]);
+    expect(answersOf(before("capacity: 2"), many).at(-1)).toEqual(["b", 10_000]);
+    expect(answersOf(before("capacity: 3"), many).at(-1)).toEqual(["b", 9000]);
   });
 });
 
@@ -101,23 +101,23 @@ describe("a cache before a store", () => {
   };
 
   it("deletes, updates or keeps the entry of a key that is written", () => {
-    expect(fetches("writes: delete")).toEqual([2, 1]);
-    expect(fetches("writes: update")).toEqual([1, 2]);
-    expect(fetches("writes: around")).toEqual([1, 2]);
+    expect(fetches("writePolicy: invalidate")).toEqual([2, 1]);
+    expect(fetches("writePolicy: write-through")).toEqual([1, 2]);
+    expect(fetches("writePolicy: write-around")).toEqual([1, 2]);
   });
 
   it("keeps the store's promises, with leases or by writing behind, whatever the network does", () => {
     const seeds = fc.assert(
       fc.property(fc.nat(1_000_000), fc.constantFrom("delete", "update", "behind"), (seed, writes) => {
-        const leases = writes === "behind" ? "delay: 1ms" : "leases: true";
+        const leases = writes === "behind" ? "flushInterval: 1ms" : "leases: true";
         const scenario = open(`lightcone: 1
 title: Leases
 seed: ${seed}
 network: { latency: "lognormal(2ms, 1.2)" }
 services:
-  s: { program: cache, calls: t, entries: 3, ttl: 300ms, writes: ${writes}, ${leases} }
+  s: { program: cache, calls: t, capacity: 3, ttl: 300ms, writePolicy: ${writes}, ${leases} }
   ${store}
-clients: { people: { calls: s, nodes: 12, think: 5ms, keys: 4, mix: { read: 60, write: 40 }, timeout: 20s, deadline: 20s } }
+clients: { people: { calls: s, count: 12, thinkTime: 5ms, keys: 4, mix: { read: 60, write: 40 }, timeout: 20s, deadline: 20s } }
 run: { until: 3s }
 `);
         const run = createRun(scenario);
@@ -136,9 +136,9 @@ run: { until: 3s }
 title: Behind
 network: { latency: 1ms }
 services:
-  s: { program: cache, calls: t, writes: ${writes} }
+  s: { program: cache, calls: t, writePolicy: ${writes} }
   ${store}
-clients: { people: { calls: s, nodes: 2, rate: 40/s, until: 5s, keys: 1000, mix: { read: 0, write: 100 } } }
+clients: { people: { calls: s, count: 2, rate: 40/s, until: 5s, keys: 1000, mix: { read: 0, write: 100 } } }
 faults: [{ at: 5s, crash: s, for: 1s }]
 run: { until: 8s }
 checks: [at-least-once, at-most-once]
@@ -147,23 +147,24 @@ checks: [at-least-once, at-most-once]
       run.advance();
       return run.result().checks.map(({ verdict }) => verdict);
     };
-    expect(lostWith("behind, delay: 1s")).toEqual(["invalid", "valid"]);
+    expect(lostWith("behind, flushInterval: 1s")).toEqual(["invalid", "valid"]);
     expect(lostWith("update")).toEqual(["valid", "valid"]);
   });
 });
 
 it("settings without effect are refused, with what they need", () => {
-  expect(problemsOf("s: { program: cache, calls: t, jitter: 10% }\nt: {}")).toContain(
+  expect(problemsOf("s: { program: cache, calls: t, ttlJitter: 10% }\nt: {}")).toContain(
     "4:42 jitter has no effect without `ttl`: no value ever expires",
   );
-  expect(problemsOf("s: { program: cache, calls: t, renews: true }\nt: {}")).toContain(
+  expect(problemsOf("s: { program: cache, calls: t, slidingTtl: true }\nt: {}")).toContain(
     "4:42 renews has no effect without `ttl`: no value ever expires",
   );
   expect(problemsOf("s: { program: cache, calls: u }\nt: {}")).toContain('4:31 unknown system "u" (s?)');
 });
 
 it("counts stale responses as cache hits", () => {
-  const services = "s: { program: cache, calls: t, ttl: 500ms, stale: 1h }\nt: { work: 10ms }";
+  const services =
+    "s: { program: cache, calls: t, ttl: 500ms, staleWhileRevalidate: 1h }\nt: { serviceTime: 10ms }";
   const found = metricsOf(
     ["cache-hits", "cache-misses", "hit-ratio"],
     services,

@@ -8,7 +8,7 @@ import { open, resultOf } from "../../scenario/open.ts";
 
 const programs = { ...protocols, ...services };
 const BACKEND = "b: { program: single-node, nodes: 1 }";
-const QUEUE = "{ program: queue, calls: w }";
+const QUEUE = "{ program: queue, consumer: w }";
 
 /** Returns the system `w`, and the backend that it needs. */
 function systemOf(program: string): string {
@@ -41,10 +41,11 @@ function expectRecovery(system: string, faults: string, inFlight = 1): void {
 
 /** Returns the numbers of dead letters and of processed messages when each message has only one delivery. */
 function outage(system: string, faults: string, network = ""): number[] {
-  const source = scenarioOf(system, faults, "{ program: queue, calls: w, deliveries: 1, lease: 2s }").replace(
-    /metrics: .*/,
-    `metrics: [dead-letters of q, messages-processed of q]\n${network}`,
-  );
+  const source = scenarioOf(
+    system,
+    faults,
+    "{ program: queue, consumer: w, maxDeliveries: 1, visibilityTimeout: 2s }",
+  ).replace(/metrics: .*/, `metrics: [dead-letters of q, messages-processed of q]\n${network}`);
   return Object.values(resultOf(open(source)).metrics) as number[];
 }
 
@@ -62,7 +63,7 @@ it("covers every program that can be a consumer", () => {
     "two-phase",
   ]);
   // The restart of a stream's consumer is tested in outages.test.ts.
-  expect(consumersOf("{ program: stream, groups: { g: { calls: w } } }")).toEqual(["service"]);
+  expect(consumersOf("{ program: stream, consumerGroups: { g: { consumer: w } } }")).toEqual(["service"]);
 });
 
 describe.each(consumers)("a queue that calls %s", (program) => {
@@ -119,7 +120,7 @@ it.each(["redis", "single-node", "transactional"])(
 );
 
 describe("a queue resumes after a store has replayed its log", () => {
-  const system = "w: { program: single-node, nodes: 1, options: { replay: 40ms } }";
+  const system = "w: { program: single-node, nodes: 1, options: { replayTime: 40ms } }";
 
   it.each(["10ms", "500ms", "1s"])("with a crash of %s", (duration) => {
     expectRecovery(system, `{ at: 3050ms, crash: w, for: ${duration} }`);
@@ -127,12 +128,12 @@ describe("a queue resumes after a store has replayed its log", () => {
 });
 
 it("does not wait for a Paxos proposer as if it were the leader", () => {
-  const paxos = "w: { program: multi-paxos, nodes: 3, options: { proposers: anyone, timeout: 2s..3s } }";
+  const paxos = "w: { program: multi-paxos, nodes: 3, options: { proposers: any, electionTimeout: 2s..3s } }";
   // On this network, the heartbeat for a slow delivery arrives during phase 2.
   const source = scenarioOf(
     paxos,
     "{ at: 10s, crash: w, for: 10s }",
-    "{ program: queue, calls: w, lease: 3s }",
+    "{ program: queue, consumer: w, visibilityTimeout: 3s }",
   ).replace(/metrics: .*/, "metrics: [messages-processed of q from 25s]\nnetwork: { latency: 300ms }");
   // A message takes three round trips, or 1.8 s.
   expect(Object.values(resultOf(open(source)).metrics)[0]).toBeGreaterThanOrEqual(8);
@@ -164,12 +165,12 @@ describe("a queue moves on to a live node", () => {
   );
 
   it.each(FAULTS)("of Redis with Sentinel after a permanent %s", (fault) => {
-    const sentinel = "s: { program: sentinel, nodes: 3, options: { watches: w, downAfter: 1s } }";
+    const sentinel = "s: { program: sentinel, nodes: 3, options: { monitor: w, downAfter: 1s } }";
     expectRecovery(`${systemOf("redis")}, ${sentinel}`, `{ at: 3050ms, ${fault}: w1 }`);
   });
 
   it.each(FAULTS)("of Paxos without a leader after a permanent %s", (fault) => {
-    const paxos = "w: { program: multi-paxos, nodes: 3, options: { proposers: anyone } }";
+    const paxos = "w: { program: multi-paxos, nodes: 3, options: { proposers: any } }";
     expectRecovery(paxos, `{ at: 3050ms, ${fault}: w1 }`);
   });
 
@@ -180,13 +181,13 @@ describe("a queue moves on to a live node", () => {
 
 it.each([
   ["redis", "crash: w1"],
-  ["raft", "pause: w, for: 10s"],
-  ["single-node", "pause: w, for: 10s"],
+  ["raft", "redeliveryDelay: w, for: 10s"],
+  ["single-node", "redeliveryDelay: w, for: 10s"],
 ])("keeps to its prefetch limit while %s is unavailable after %s", (program, fault) => {
   const source = scenarioOf(
     systemOf(program),
     `{ at: 3050ms, ${fault} }`,
-    "{ program: queue, calls: w, lease: 15s }",
+    "{ program: queue, consumer: w, visibilityTimeout: 15s }",
   );
   const { metrics } = resultOf(
     open(source.replace(/metrics: .*/, "metrics: [queue-length max of q to 12s]")),
@@ -200,7 +201,7 @@ it.each(["crash", "isolate"])("gives up only one message of a chain after a %s o
   const source = scenarioOf(
     systemOf("chain"),
     `{ at: 3050ms, ${fault}: w1, for: 10s }`,
-    "{ program: queue, calls: w, deliveries: 1, lease: 15s }",
+    "{ program: queue, consumer: w, maxDeliveries: 1, visibilityTimeout: 15s }",
   );
   const { metrics } = resultOf(
     open(source.replace(/metrics: .*/, "metrics: [dead-letters of q, messages-processed of q]")),
@@ -215,7 +216,7 @@ it.each([2, 4])(
     const source = scenarioOf(
       systemOf("chain"),
       "{ at: 3350ms, crash: w1, for: 10s }",
-      `{ program: queue, calls: w, prefetch: ${prefetch}, deliveries: 1, lease: 15s }`,
+      `{ program: queue, consumer: w, prefetch: ${prefetch}, maxDeliveries: 1, visibilityTimeout: 15s }`,
     ).replace(
       /metrics: .*/,
       "metrics: [dead-letters of q, messages-processed of q]\nnetwork: { latency: 100ms }",
@@ -231,9 +232,9 @@ it("returns to a former Redis primary that restarts with its old term", () => {
   const source = `lightcone: 1
 title: Failback
 services:
-  q: { program: queue, calls: w, lease: 15s }
+  q: { program: queue, consumer: w, visibilityTimeout: 15s }
   w: { program: redis, nodes: 2 }
-  s: { program: sentinel, nodes: 3, options: { watches: w, downAfter: 1s } }
+  s: { program: sentinel, nodes: 3, options: { monitor: w, downAfter: 1s } }
 clients: { p: { calls: q, rate: 10/s, arrivals: constant, until: 24950ms, keys: 1000, mix: { write: 1 } } }
 faults:
   - { at: 1s, partition: [[w1], [w2, s1, s2, s3]], for: 4s }
@@ -253,7 +254,7 @@ it.each([
   ["suspected unavailable", "single-node", "{ at: 3050ms, crash: w }", 6_000_000],
 ])("describes a suspended consumer as %s", (text, program, fault, untilUs) => {
   const run = createRun(
-    open(scenarioOf(systemOf(program), fault, "{ program: queue, calls: w, lease: 2s }")),
+    open(scenarioOf(systemOf(program), fault, "{ program: queue, consumer: w, visibilityTimeout: 2s }")),
   );
   run.advance({ untilUs });
   const { rows } = queue.describe(run.cluster.nodes[0]!.state as QueueState, () => "consumer", untilUs);

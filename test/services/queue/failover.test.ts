@@ -10,9 +10,9 @@ it("forgets a leader hint once a heartbeat has confirmed the leader", () => {
   const run = createRun(
     open(`lightcone: 1
 title: Failover
-services: { q: { program: queue, calls: w }, w: { program: chain, nodes: 4 } }
+services: { q: { program: queue, consumer: w }, w: { program: chain, nodes: 4 } }
 clients: { p: { calls: q, rate: 10/s, arrivals: constant, mix: { write: 1 } } }
-faults: [{ at: 0s, pause: w }]
+faults: [{ at: 0s, redeliveryDelay: w }]
 run: { until: 1s }`),
   );
   run.advance();

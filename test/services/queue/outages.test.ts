@@ -11,8 +11,8 @@ function metricsOf(body: string, metrics: readonly string[]): (number | null)[] 
 const ONE_MESSAGE = "clients: { p: { calls: q, script: [{ at: 1s, client: p1, write: [x, 1] }] } }";
 const DB = "db: { program: single-node, nodes: 1 }";
 const BROKERS = {
-  queue: "{ program: queue, calls: w }",
-  stream: "{ program: stream, durable: true, groups: { g: { calls: w } } }",
+  queue: "{ program: queue, consumer: w }",
+  stream: "{ program: stream, durable: true, consumerGroups: { g: { consumer: w } } }",
 };
 
 describe.each(Object.entries(BROKERS))("counters of a %s", (_, broker) => {
@@ -25,7 +25,7 @@ describe.each(Object.entries(BROKERS))("counters of a %s", (_, broker) => {
     "{ at: 9s, crash: q, for: 1s }",
   ])("count every redelivery after %s", (faults) => {
     const [redelivered, requests] = metricsOf(
-      `services: { q: ${broker}, w: { work: 50ms, calls: db }, ${DB} }
+      `services: { q: ${broker}, w: { serviceTime: 50ms, calls: db }, ${DB} }
 ${producer}
 faults: [${faults}]
 run: { until: 20s }`,
@@ -37,7 +37,7 @@ run: { until: 20s }`,
 
   it("report the backlog while the only consumer is dead", () => {
     const [processed, served, backlog] = metricsOf(
-      `services: { q: ${broker}, w: { work: 5ms } }
+      `services: { q: ${broker}, w: { serviceTime: 5ms } }
 ${producer}
 faults: [{ at: 1015ms, crash: w }]
 run: { until: 10s }`,
@@ -51,7 +51,7 @@ run: { until: 10s }`,
     const [attempts] = metricsOf(
       `services:
   q: ${broker.replace("queue, calls: w", "queue, calls: db")}
-  ${broker.includes("stream") ? "w: { work: 0, calls: db }" : ""}
+  ${broker.includes("stream") ? "w: { serviceTime: 0, calls: db }" : ""}
   db: { program: raft, options: { electionTimeout: 6s..7s } }
 clients: { p: { calls: q, rate: 5/s, arrivals: constant, mix: { write: 1 } } }
 run: { until: 5s }`,
@@ -67,7 +67,7 @@ describe("a consumer whose responses are cut", () => {
     resultOf(
       open(`lightcone: 1
 title: Messaging
-services: { q: { program: queue, calls: w, lease: 1s, deliveries: 3 }, w: { replicas: ${replicas}, work: 5ms, calls: db }, ${DB} }
+services: { q: { program: queue, consumer: w, visibilityTimeout: 1s, maxDeliveries: 3 }, w: { replicas: ${replicas}, serviceTime: 5ms, calls: db }, ${DB} }
 ${ONE_MESSAGE}
 faults: [{ at: 500ms, cut: [w1, q1]${cut} }]
 checks: [at-most-once]
@@ -97,7 +97,7 @@ run: { until: 20s }`),
 describe("a late acknowledgment", () => {
   const deliveries = (late: string, workSeconds: number): (number | null)[] =>
     metricsOf(
-      `services: { q: { program: queue, calls: w, lease: 10s, late: ${late} }, w: { replicas: 20, work: ${workSeconds}s } }
+      `services: { q: { program: queue, consumer: w, visibilityTimeout: 10s, lateAck: ${late} }, w: { replicas: 20, serviceTime: ${workSeconds}s } }
 ${ONE_MESSAGE}
 run: { until: 120s }`,
       ["requests of w", "messages-redelivered", "messages-processed"],
@@ -108,7 +108,7 @@ run: { until: 120s }`,
     expect(deliveries("accepted", seconds)).toEqual([expected, expected - 1, expected]);
   });
 
-  it("is ignored with late: refused", () => {
+  it("is ignored with lateAck: rejected", () => {
     // One delivery per lease from 1 s on; those that start by 105 s finish.
     expect(deliveries("refused", 15)).toEqual([12, 11, 11]);
   });
@@ -121,7 +121,7 @@ describe("a stream consumer that exceeds maxPoll", () => {
     ["100s", [3, 2]],
   ])("stays out of its group until it is done (run of %s)", (until, expected) => {
     const found = metricsOf(
-      `services: { q: { program: stream, groups: { g: { calls: w, maxPoll: 5s } } }, w: { work: 60s } }
+      `services: { q: { program: stream, consumerGroups: { g: { consumer: w, maxPollInterval: 5s } } }, w: { serviceTime: 60s } }
 ${ONE_MESSAGE}
 run: { until: ${until} }`,
       ["rebalances", "requests of w"],
@@ -132,15 +132,18 @@ run: { until: ${until} }`,
 
 describe("a queue in front of", () => {
   it.each([
-    ["another queue", `b: { program: queue, calls: db }, ${DB}`],
-    ["a stream", `b: { program: stream, groups: { g: { calls: w } } }, w: { work: 1ms, calls: db }, ${DB}`],
+    ["another queue", `b: { program: queue, consumer: db }, ${DB}`],
+    [
+      "a stream",
+      `b: { program: stream, consumerGroups: { g: { consumer: w } } }, w: { serviceTime: 1ms, calls: db }, ${DB}`,
+    ],
     ["a store that elects its leader late", "b: { program: raft, options: { electionTimeout: 3s..4s } }"],
   ])("%s delivers every message once", (_, services) => {
     const { checks, metrics } = resultOf(
       open(`lightcone: 1
 title: Chained
-services: { q: { program: queue, calls: b, prefetch: 4 }, ${services} }
-clients: { p: { calls: q, rate: 25/s, operations: 50, mix: { write: 1 } } }
+services: { q: { program: queue, consumer: b, prefetch: 4 }, ${services} }
+clients: { p: { calls: q, rate: 25/s, maxOperations: 50, mix: { write: 1 } } }
 run: { until: 10s }
 checks: [at-least-once, at-most-once]
 metrics: [messages-processed of q, messages-redelivered of q]`),
@@ -155,7 +158,7 @@ metrics: [messages-processed of q, messages-redelivered of q]`),
 describe("a restarted consumer", () => {
   const restart = (broker: string, metrics: readonly string[]): (number | null)[] =>
     metricsOf(
-      `services: { q: ${broker}, w: { work: 10ms } }
+      `services: { q: ${broker}, w: { serviceTime: 10ms } }
 clients: { p: { calls: q, rate: 10/s, arrivals: constant, mix: { write: 1 } } }
 faults: [{ at: 2050ms, crash: w, for: 1s }]
 run: { until: 40s }`,
@@ -168,7 +171,7 @@ run: { until: 40s }`,
 
   it.each([1, 3])("gets the %i messages that it lost only after their lease", (prefetch) => {
     expect(
-      restart(`{ program: queue, calls: w, prefetch: ${prefetch} }`, [
+      restart(`{ program: queue, consumer: w, prefetch: ${prefetch} }`, [
         "messages-redelivered to 32s",
         "messages-redelivered",
       ]),
@@ -178,7 +181,7 @@ run: { until: 40s }`,
   it("gets no more than its prefetch limit if it was idle when it crashed", () => {
     expect(
       metricsOf(
-        `services: { q: ${BROKERS.queue}, w: { work: 10s, slots: 5 } }
+        `services: { q: ${BROKERS.queue}, w: { serviceTime: 10s, concurrency: 5 } }
 clients: { p: { calls: q, rate: 1/s, arrivals: constant, from: 3s, mix: { write: 1 } } }
 faults: [{ at: 1s, crash: w, for: 1s }]
 run: { until: 12s }`,
@@ -191,9 +194,9 @@ run: { until: 12s }`,
 it("oldest message covers unacknowledged messages, whether or not they are prefetched", () => {
   const oldestMs = (prefetch: number): number | null | undefined =>
     metricsOf(
-      `services: { q: { program: queue, calls: w, prefetch: ${prefetch} }, w: { work: 1ms } }
+      `services: { q: { program: queue, consumer: w, prefetch: ${prefetch} }, w: { serviceTime: 1ms } }
 clients: { p: { calls: q, script: [{ at: 1s, client: p1, write: [x, 1] }, { at: 2s, client: p1, write: [y, 1] }] } }
-faults: [{ at: 500ms, pause: w, for: 4500ms }]
+faults: [{ at: 500ms, redeliveryDelay: w, for: 4500ms }]
 run: { until: 10s }`,
       ["queue-age max"],
     )[0];
@@ -206,7 +209,7 @@ it("needs a bounded number of events per message, however long its delivery take
     resultOf(
       open(`lightcone: 1
 title: Slow deliveries
-services: { q: { program: queue, calls: w, prefetch: 1000, lease: 1h }, w: { work: 1000s } }
+services: { q: { program: queue, consumer: w, prefetch: 1000, visibilityTimeout: 1h }, w: { serviceTime: 1000s } }
 clients: { p: { calls: q, rate: 100/s, until: 1s, mix: { write: 1 } } }
 checks: []
 run: { until: ${until} }`),
@@ -223,7 +226,7 @@ describe.each([
 ])("removals that are not synced at %s", (faults) => {
   const run = (broker: string, metrics: readonly string[]) =>
     metricsOf(
-      `services: { q: { ${broker} }, w: { work: 50ms, calls: db }, ${DB} }
+      `services: { q: { ${broker} }, w: { serviceTime: 50ms, calls: db }, ${DB} }
 clients: { p: { calls: q, rate: 50/s, arrivals: constant, until: 2010ms, mix: { write: 1 } } }
 faults: [${faults}]
 run: { until: 60s }`,
@@ -231,15 +234,15 @@ run: { until: 60s }`,
     );
 
   it.each([
-    "program: queue, calls: w, acknowledges: before",
-    "program: stream, partitions: 1, durable: true, groups: { g: { calls: w, commit: before } }",
+    "program: queue, calls: w, delivery: at-most-once",
+    "program: stream, partitions: 1, durable: true, consumerGroups: { g: { consumer: w, commit: before } }",
   ])("do not repeat an at-most-once delivery: %s", (broker) => {
     expect(run(broker, ["updates-duplicated", "messages-redelivered"])).toEqual([0, 0]);
   });
 
   it.each(["after", "before"])("do not count a message as dropped again: acknowledges %s", (mode) => {
     const [dropped, delivered, redelivered] = run(
-      `program: queue, calls: w, ttl: 1500ms, acknowledges: ${mode}`,
+      `program: queue, calls: w, ttl: 1500ms, delivery: ${mode}`,
       ["messages-dropped", "requests of w", "messages-redelivered"],
     );
     // The delivery in flight at a crash has no outcome, so its message can also expire.
@@ -249,7 +252,7 @@ run: { until: 60s }`,
 });
 
 it("counts a message as dropped if a crash undoes its dead-lettering and it then expires", () => {
-  const body = `services: { q: { program: queue, calls: w, ttl: 1s, lease: 100ms, deliveries: 1 }, w: { work: 5s } }
+  const body = `services: { q: { program: queue, consumer: w, ttl: 1s, visibilityTimeout: 100ms, maxDeliveries: 1 }, w: { serviceTime: 5s } }
 ${ONE_MESSAGE}
 faults: [{ at: 1200ms, crash: q, for: 2s }]
 run: { until: 10s }`;
@@ -272,7 +275,7 @@ it.each([
   "does not count delivered messages as lost to the retention of a stream: %s%s, %s",
   (options, commit, faults) => {
     const [lost, updates] = metricsOf(
-      `services: { q: { program: stream, partitions: 3, ${options}, groups: { g: { calls: w, inFlight: 4${commit} } } }, w: { work: 50ms, calls: db }, ${DB} }
+      `services: { q: { program: stream, partitions: 3, ${options}, consumerGroups: { g: { consumer: w, maxPollRecords: 4${commit} } } }, w: { serviceTime: 50ms, calls: db }, ${DB} }
 clients: { p: { calls: q, rate: 200/s, keys: 5, arrivals: constant, until: 502ms, mix: { write: 1 } } }
 faults: [${faults}]
 run: { until: 90s }`,
@@ -284,7 +287,7 @@ run: { until: 90s }`,
 );
 
 it("has no count of lost messages if an interrupted delivery expires after the last event", () => {
-  const body = `services: { q: { program: stream, durable: true, retention: 5s, groups: { g: { calls: w } } }, w: { work: 1s } }
+  const body = `services: { q: { program: stream, durable: true, retention: 5s, consumerGroups: { g: { consumer: w } } }, w: { serviceTime: 1s } }
 ${ONE_MESSAGE}
 faults: [{ at: 1500ms, crash: [q, w] }]
 run: { until: 30s }`;
@@ -294,7 +297,7 @@ run: { until: 30s }`;
 describe("an at-most-once stream", () => {
   const run = (fault: string) =>
     metricsOf(
-      `services: { q: { program: stream, groups: { g: { calls: w, commit: before, inFlight: 10 } } }, w: { work: 5ms, calls: db }, ${DB} }
+      `services: { q: { program: stream, consumerGroups: { g: { consumer: w, commit: before, maxPollRecords: 10 } } }, w: { serviceTime: 5ms, calls: db }, ${DB} }
 ${ONE_MESSAGE}
 faults: [{ at: 500ms, crash: w${fault} }]
 run: { until: 10s }`,
@@ -308,7 +311,7 @@ run: { until: 10s }`,
   it.each(["2900ms", "3500ms"])(
     "does not count a message that it still retransmits as lost at %s",
     (until) => {
-      const body = `services: { q: { program: stream, groups: { g: { calls: w, commit: before, maxPoll: 2s } } }, w: { work: 5ms, calls: db }, ${DB} }
+      const body = `services: { q: { program: stream, consumerGroups: { g: { consumer: w, commit: before, maxPollInterval: 2s } } }, w: { serviceTime: 5ms, calls: db }, ${DB} }
 ${ONE_MESSAGE}
 faults: [{ at: 900ms, isolate: w1, for: 1500ms }]
 run: { until: ${until} }`;
@@ -322,13 +325,13 @@ run: { until: ${until} }`;
 });
 
 it.each([
-  "program: queue, calls: w, acknowledges: before",
-  "program: stream, groups: { g: { calls: w, commit: before } }",
+  "program: queue, calls: w, delivery: at-most-once",
+  "program: stream, consumerGroups: { g: { consumer: w, commit: before } }",
 ])("does not take a dropped response for a certain loss when its consumer restarts: %s", (broker) => {
   const { summary, metrics } = resultOf(
     open(`lightcone: 1
 title: T
-services: { q: { ${broker} }, w: { work: 10ms } }
+services: { q: { ${broker} }, w: { serviceTime: 10ms } }
 ${ONE_MESSAGE}
 faults: [{ at: 900ms, cut: [w1, q1], for: 1500ms }, { at: 2300ms, crash: w1, for: 1s }]
 metrics: [messages-lost]
@@ -344,8 +347,8 @@ describe("messages that expire while an at-most-once consumer is down", () => {
       open(`lightcone: 1
 title: T
 services:
-  q: { program: stream, retention: 1s, groups: { g: { calls: w, commit: before } } }
-  w: { work: 5ms }
+  q: { program: stream, retention: 1s, consumerGroups: { g: { consumer: w, commit: before } } }
+  w: { serviceTime: 5ms }
   db: { program: raft, nodes: 3 }
 clients: { c: { calls: q, rate: 20/s, keys: 1000, mix: { write: 1 } }, d: { calls: db, rate: 1/s } }
 faults: [{ at: 4s, crash: w, for: 5s }, ${fault}]
@@ -379,8 +382,8 @@ it.each([
   const { summary } = resultOf(
     open(`lightcone: 1
 title: T
-services: { q: { program: queue, calls: w, acknowledges: before, lease: 1min }, w: { work: ${work} } }
-clients: { p: { calls: q, nodes: [c], script: [{ at: 1s, client: c, write: [k, 1] }] } }
+services: { q: { program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 1min }, w: { serviceTime: ${work} } }
+clients: { p: { calls: q, count: [c], script: [{ at: 1s, client: c, write: [k, 1] }] } }
 faults: [${faults}]
 run: { until: 20s }`),
   );
@@ -389,11 +392,11 @@ run: { until: 20s }`),
 });
 
 it("does not take another queue's delivery for one that was dropped", () => {
-  const queue = "program: queue, calls: w, acknowledges: before, lease: 1min";
-  const scenario = `services: { q: { ${queue} }, r: { ${queue} }, w: { work: 1h } }
+  const queue = "program: queue, calls: w, delivery: at-most-once, visibilityTimeout: 1min";
+  const scenario = `services: { q: { ${queue} }, r: { ${queue} }, w: { serviceTime: 1h } }
 clients:
-  p: { calls: q, nodes: [c], script: [{ at: 1s, client: c, write: [k, 1] }] }
-  o: { calls: r, nodes: [d], script: [{ at: 1s, client: d, write: [k, 2] }] }
+  p: { calls: q, count: [c], script: [{ at: 1s, client: c, write: [k, 1] }] }
+  o: { calls: r, count: [d], script: [{ at: 1s, client: d, write: [k, 2] }] }
 faults: [{ at: 500ms, cut: [q1, w1], for: 1s }]
 run: { until: 20s }`;
   expect(metricsOf(scenario, ["messages-lost of q", "messages-lost of r"])).toEqual([null, 0]);

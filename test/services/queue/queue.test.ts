@@ -37,28 +37,28 @@ const orderWith = (
   queue: string,
   clients: string,
   more = "",
-  workers = "w: { work: 100ms, calls: bank }",
+  workers = "w: { serviceTime: 100ms, calls: bank }",
 ): string =>
-  carriedOut(runOf(`s: { program: queue, calls: w, ${queue} }\n${workers}\n${BANK}`, clients, more));
+  carriedOut(runOf(`s: { program: queue, consumer: w, ${queue} }\n${workers}\n${BANK}`, clients, more));
 
 describe("a queue before one worker", () => {
   it("answers when a message is stored, and hands one after another to the worker", () => {
     expect(orderWith("", messages(5))).toBe("12345");
-    const at = answersOf("s: { program: queue, calls: w }\nw: { work: 10s }", messages(2)).map(
+    const at = answersOf("s: { program: queue, consumer: w }\nw: { serviceTime: 10s }", messages(2)).map(
       ([, ms]) => ms,
     );
     expect(at[1]).toBeLessThan(1100);
   });
 
   it("puts a rejected message back where it is told to, until the limit", () => {
-    expect(orderWith("deliveries: 3, back: front", messages(4, 2))).toBe("1xxx34");
-    expect(orderWith("deliveries: 3, back: place", messages(4, 2))).toBe("1xxx34");
-    expect(orderWith("deliveries: 3, back: end", messages(4, 2))).toBe("1x34xx");
+    expect(orderWith("maxDeliveries: 3, requeue: head", messages(4, 2))).toBe("1xxx34");
+    expect(orderWith("maxDeliveries: 3, requeue: original", messages(4, 2))).toBe("1xxx34");
+    expect(orderWith("maxDeliveries: 3, requeue: tail", messages(4, 2))).toBe("1x34xx");
   });
 
   it("keeps dead letters until somebody has them delivered again", () => {
-    const redrive = "faults: [{ at: 5s, ask: s, to: redrive }]";
-    expect(orderWith("deliveries: 2", messages(3, 2), redrive)).toBe("1xx3xx");
+    const redrive = "faults: [{ at: 5s, admin: s, command: redrive }]";
+    expect(orderWith("maxDeliveries: 2", messages(3, 2), redrive)).toBe("1xx3xx");
   });
 
   it("takes urgent messages first, or those that are old enough", () => {
@@ -69,52 +69,60 @@ describe("a queue before one worker", () => {
   });
 
   it("drops, refuses or delays what it has no room for", () => {
-    expect(orderWith("room: 2, overflow: drop-oldest", messages(5))).toBe("145");
-    expect(orderWith("room: 2, overflow: drop-newest", messages(5))).toBe("123");
-    expect(orderWith("room: 2, overflow: refuse", messages(5))).toBe("123");
-    expect(orderWith("room: 2, overflow: wait", messages(5))).toBe("12345");
-    expect(orderWith("room: 2, overflow: drop-oldest, delay: 1s", messages(5))).toBe("45");
+    expect(orderWith("maxLength: 2, overflow: drop-oldest", messages(5))).toBe("145");
+    expect(orderWith("maxLength: 2, overflow: drop-newest", messages(5))).toBe("123");
+    expect(orderWith("maxLength: 2, overflow: reject", messages(5))).toBe("123");
+    expect(orderWith("maxLength: 2, overflow: block", messages(5))).toBe("12345");
+    expect(orderWith("maxLength: 2, overflow: drop-oldest, deliveryDelay: 1s", messages(5))).toBe("45");
   });
 
   it("forgets what has waited too long, and what came before", () => {
     expect(orderWith("ttl: 150ms", messages(4))).toBe("12");
     const faults = `faults: [${LOST_RESPONSE}]`;
-    expect(orderWith("deduplicates: 10s", RETRYING_CLIENT, faults)).toBe("1");
-    expect(orderWith("deduplicates: 1s", RETRYING_CLIENT, faults)).toBe("11");
+    expect(orderWith("deduplicationWindow: 10s", RETRYING_CLIENT, faults)).toBe("1");
+    expect(orderWith("deduplicationWindow: 1s", RETRYING_CLIENT, faults)).toBe("11");
   });
 
   it("keeps the order of each key with several workers, if it is to", () => {
-    const workers = "w: { replicas: 2, work: 100ms, calls: bank }";
-    const pause = "faults: [{ at: 1050ms, pause: w1, for: 300ms }]";
+    const workers = "w: { replicas: 2, serviceTime: 100ms, calls: bank }";
+    const pause = "faults: [{ at: 1050ms, redeliveryDelay: w1, for: 300ms }]";
     const isInOrder = (done: string): boolean => [/1.*3.*5/, /2.*4.*6/].every((order) => order.test(done));
-    expect(isInOrder(orderWith("perKey: true, lease: 5s", messages(6), pause, workers))).toBe(true);
-    expect(isInOrder(orderWith("lease: 5s", messages(6), pause, workers))).toBe(false);
+    expect(isInOrder(orderWith("orderByKey: true, visibilityTimeout: 5s", messages(6), pause, workers))).toBe(
+      true,
+    );
+    expect(isInOrder(orderWith("visibilityTimeout: 5s", messages(6), pause, workers))).toBe(false);
   });
 });
 
 describe("a consumer that dies with messages in its hands", () => {
-  const workers = "w: { replicas: 2, work: 100ms, calls: bank }";
+  const workers = "w: { replicas: 2, serviceTime: 100ms, calls: bank }";
   const crash = "faults: [{ at: 1020ms, crash: w1, for: 20s }]";
 
   it("is noticed when the lease is over, or at once where there are connections", () => {
-    expect(orderWith("lease: 3s", messages(4), crash, workers)).toBe("2341");
-    expect(orderWith("lease: 3s", messages(4), `${crash} ${WITH_CONNECTIONS}`, workers)).toBe("2134");
-    expect(orderWith("lease: 3s, acknowledges: before", messages(4), crash, workers)).toBe("234");
+    expect(orderWith("visibilityTimeout: 3s", messages(4), crash, workers)).toBe("2341");
+    expect(orderWith("visibilityTimeout: 3s", messages(4), `${crash} ${WITH_CONNECTIONS}`, workers)).toBe(
+      "2134",
+    );
+    expect(orderWith("visibilityTimeout: 3s, delivery: at-most-once", messages(4), crash, workers)).toBe(
+      "234",
+    );
   });
 
   it("gets messages again when it is back", () => {
     const back = "faults: [{ at: 1020ms, crash: w, for: 5s }]";
-    expect(orderWith("lease: 3s", messages(4), back)).toBe("1234");
+    expect(orderWith("visibilityTimeout: 3s", messages(4), back)).toBe("1234");
   });
 });
 
 it("a consumer that is slower than its lease gets no further messages, and is done in the end", () => {
-  expect(orderWith("lease: 1s", messages(3), "", "w: { work: 3s, calls: bank }")).toBe("123");
+  expect(orderWith("visibilityTimeout: 1s", messages(3), "", "w: { serviceTime: 3s, calls: bank }")).toBe(
+    "123",
+  );
 });
 
 it("a store with a leader is one consumer, which gets each message once", () => {
   const run = runOf(
-    "s: { program: queue, calls: store, deliveries: 2 }\nstore: { nodes: 3, program: raft }",
+    "s: { program: queue, consumer: store, maxDeliveries: 2 }\nstore: { nodes: 3, program: raft }",
     messages(9),
   );
   const { counts, dead } = run.cluster.nodes[0]!.state as {
@@ -125,10 +133,10 @@ it("a store with a leader is one consumer, which gets each message once", () => 
 });
 
 it("a slow consumer's answer still counts, or does not", () => {
-  const slow = "w: { replicas: 1, slots: 2, work: 2s, calls: bank }";
+  const slow = "w: { replicas: 1, concurrency: 2, serviceTime: 2s, calls: bank }";
   const acknowledged = (late: string): number => {
     const run = runOf(
-      `s: { program: queue, calls: w, lease: 1s, late: ${late}, pause: 1500ms }\n${slow}\n${BANK}`,
+      `s: { program: queue, consumer: w, visibilityTimeout: 1s, lateAck: ${late}, redeliveryDelay: 1500ms }\n${slow}\n${BANK}`,
       messages(1),
     );
     return (run.cluster.nodes[0]!.state as { counts: { acknowledged: number } }).counts.acknowledged;
@@ -139,19 +147,19 @@ it("a slow consumer's answer still counts, or does not", () => {
 
 it("what was acknowledged survives a crash of the queue, if it is durable", () => {
   const crash = "faults: [{ at: 1045ms, crash: s, for: 1s }]";
-  expect(orderWith("lease: 3s", messages(5), crash)).toMatch(/^1+2345$/);
-  expect(orderWith("lease: 3s, durable: false", messages(5), crash)).toMatch(/^1+$/);
+  expect(orderWith("visibilityTimeout: 3s", messages(5), crash)).toMatch(/^1+2345$/);
+  expect(orderWith("visibilityTimeout: 3s, durable: false", messages(5), crash)).toMatch(/^1+$/);
 });
 
 it("dead letters, the deduplication window, delays and acknowledgements survive a crash, too", () => {
   const at = (ms: number): string => `{ at: ${ms}ms, crash: s, for: 100ms }`;
-  const redrive = `faults: [${at(4000)}, { at: 5s, ask: s, to: redrive }]`;
-  expect(orderWith("deliveries: 2", messages(3, 2), redrive)).toBe("1xx3xx");
-  expect(orderWith("deduplicates: 1min", RETRYING_CLIENT, `faults: [${LOST_RESPONSE}, ${at(4000)}]`)).toBe(
-    "1",
-  );
+  const redrive = `faults: [${at(4000)}, { at: 5s, admin: s, command: redrive }]`;
+  expect(orderWith("maxDeliveries: 2", messages(3, 2), redrive)).toBe("1xx3xx");
+  expect(
+    orderWith("deduplicationWindow: 1min", RETRYING_CLIENT, `faults: [${LOST_RESPONSE}, ${at(4000)}]`),
+  ).toBe("1");
   const delayed = runOf(
-    `s: { program: queue, calls: bank, delay: 10s }\n${BANK}`,
+    `s: { program: queue, consumer: bank, deliveryDelay: 10s }\n${BANK}`,
     messages(1),
     `faults: [${at(10_500)}]`,
     "11500ms",
@@ -162,9 +170,9 @@ it("dead letters, the deduplication window, delays and acknowledgements survive 
 
 it("a sender that asks again while it waits for room has sent one message", () => {
   const impatient =
-    "people: { calls: s, nodes: 6, rate: 8/s, until: 2s, keys: 100, mix: { read: 0, write: 100 } }";
+    "people: { calls: s, count: 6, rate: 8/s, until: 2s, keys: 100, mix: { read: 0, write: 100 } }";
   const run = runOf(
-    `s: { program: queue, calls: w, room: 1, overflow: wait, deduplicates: 1min }\nw: { work: constant(1s), calls: bank }\n${BANK}`,
+    `s: { program: queue, consumer: w, maxLength: 1, overflow: block, deduplicationWindow: 1min }\nw: { serviceTime: constant(1s), calls: bank }\n${BANK}`,
     impatient,
     "checks: [at-least-once, at-most-once]",
   );
@@ -181,7 +189,7 @@ describe("presets", () => {
     }
   });
 
-  const orders = (like: string): string => orderWith(`like: ${like}, deliveries: 3`, messages(4, 2));
+  const orders = (like: string): string => orderWith(`preset: ${like}, maxDeliveries: 3`, messages(4, 2));
 
   it("put a rejected message where the server puts it", () => {
     expect(orders("rabbitmq")).toBe("1x34xx");
@@ -191,10 +199,10 @@ describe("presets", () => {
   });
 
   it("deliver a dead consumer's message before the others", () => {
-    const workers = "w: { replicas: 2, work: 10s, calls: bank }";
+    const workers = "w: { replicas: 2, serviceTime: 10s, calls: bank }";
     const crash = `faults: [{ at: 2s, crash: w1, for: 50s }] ${WITH_CONNECTIONS}`;
     for (const like of ["rabbitmq", "beanstalkd", "jetstream"])
-      expect(orderWith(`like: ${like}`, messages(4), crash, workers), like).toBe("2134");
+      expect(orderWith(`preset: ${like}`, messages(4), crash, workers), like).toBe("2134");
   });
 });
 
@@ -206,10 +214,10 @@ title: Any faults
 seed: ${seed}
 network: { latency: 1ms..5ms }
 services:
-  s: { program: queue, calls: w, lease: 500ms, prefetch: 2, acknowledges: ${acknowledges} }
-  w: { replicas: 3, slots: 2, work: 20ms, calls: bank }
+  s: { program: queue, consumer: w, visibilityTimeout: 500ms, prefetch: 2, delivery: ${acknowledges} }
+  w: { replicas: 3, concurrency: 2, serviceTime: 20ms, calls: bank }
   ${BANK}
-clients: { people: { calls: s, nodes: 3, rate: 60/s, until: 6s, keys: 10, mix: { read: 0, write: 100 } } }
+clients: { people: { calls: s, count: 3, rate: 60/s, until: 6s, keys: 10, mix: { read: 0, write: 100 } } }
 nemesis: { kinds: [crash, pause], until: 6s }
 run: { until: 20s }
 checks: [at-least-once, at-most-once]
@@ -231,15 +239,17 @@ checks: [at-least-once, at-most-once]
 
 it("settings that contradict each other are refused, with what they need", () => {
   const problems = (settings: string): string[] =>
-    problemsOf(`s: { program: queue, calls: t, ${settings} }\nt: {}`);
-  expect(problems("overflow: wait")[0]).toContain("a queue without `room` never overflows");
-  expect(problems("perKey: true, order: priority")[0]).toContain("cannot overtake each other");
-  expect(problems("ttl: 1s, delay: 2s")[0]).toContain("none can be delivered before its `delay` of 2s");
-  expect(problems("ttl: 2s, delay: 2s").join()).not.toContain("dropped");
-  const forgotten = problems("acknowledges: before, back: end, deliveries: 2").join();
+    problemsOf(`s: { program: queue, consumer: t, ${settings} }\nt: {}`);
+  expect(problems("overflow: block")[0]).toContain("a queue without `room` never overflows");
+  expect(problems("orderByKey: true, order: priority")[0]).toContain("cannot overtake each other");
+  expect(problems("ttl: 1s, deliveryDelay: 2s")[0]).toContain(
+    "none can be delivered before its `delay` of 2s",
+  );
+  expect(problems("ttl: 2s, deliveryDelay: 2s").join()).not.toContain("dropped");
+  const forgotten = problems("delivery: at-most-once, requeue: tail, maxDeliveries: 2").join();
   expect(forgotten).toMatch(/back has no effect.*deliveries has no effect/);
-  expect(problems("like: rabbitmq, acknowledges: before").join()).not.toContain("no effect");
-  expect(problems("like: rabbit")[0]).toContain('unknown preset "rabbit" (rabbitmq?)');
+  expect(problems("preset: rabbitmq, delivery: at-most-once").join()).not.toContain("no effect");
+  expect(problems("preset: rabbit")[0]).toContain('unknown preset "rabbit" (rabbitmq?)');
 });
 
 it("a lease that is over before any consumer can answer is named before the run", () => {
@@ -247,15 +257,15 @@ it("a lease that is over before any consumer can answer is named before the run"
     warningsOf(
       open(`lightcone: 1
 title: T
-services: { s: { program: queue, calls: w, ${queue} }, w: { work: 2s } }
+services: { s: { program: queue, consumer: w, ${queue} }, w: { serviceTime: 2s } }
 clients: { people: { calls: s, rate: 1/s, mix: { write: 1 } } }
 network: { latency: 0 }
 run: { until: 1s }
 `),
     );
-  expect(warnings("lease: 1s")).toEqual([
-    'A lease of 1s is over before "w" can answer (2s): every message goes back to the queue while it is being processed. `lease: 20s` leaves time for it.',
+  expect(warnings("visibilityTimeout: 1s")).toEqual([
+    'A lease of 1s is over before "w" can answer (2s): every message goes back to the queue while it is being processed. `visibilityTimeout: 20s` leaves time for it.',
   ]);
-  expect(warnings("lease: 2s")).toEqual([]);
-  expect(warnings("lease: 1s, acknowledges: before")).toEqual([]);
+  expect(warnings("visibilityTimeout: 2s")).toEqual([]);
+  expect(warnings("visibilityTimeout: 1s, delivery: at-most-once")).toEqual([]);
 });

@@ -6,9 +6,9 @@ function metricsWith(fault: string) {
   return resultOf(
     open(`lightcone: 1
 title: T
-services: { q: { program: queue, calls: w, lease: 1s, deliveries: 1, delay: 2s }, w: { work: 10ms } }
-clients: { p: { calls: q, rate: 1/s, arrivals: constant, operations: 1, mix: { write: 100 } } }
-faults: [{ at: 0s, pause: w, for: 7s }, { at: 10s, ask: q, to: redrive }, ${fault}]
+services: { q: { program: queue, consumer: w, visibilityTimeout: 1s, maxDeliveries: 1, deliveryDelay: 2s }, w: { serviceTime: 10ms } }
+clients: { p: { calls: q, rate: 1/s, arrivals: constant, maxOperations: 1, mix: { write: 100 } } }
+faults: [{ at: 0s, redeliveryDelay: w, for: 7s }, { at: 10s, admin: q, command: redrive }, ${fault}]
 metrics: [messages-redelivered, requests-retried of w, dead-letters from 15s, messages-lost]
 run: { until: 20s }`),
   ).metrics;

@@ -19,7 +19,7 @@ function writes(...all: readonly (readonly [atMs: number, key: string])[]): stri
   const steps = all.map(
     ([atMs, key], index) => `{ at: ${atMs}ms, client: p${index + 1}, write: [${key}, ${index}] }`,
   );
-  return `clients: { p: { calls: q, nodes: ${all.length}, script: [${steps.join(", ")}] } }`;
+  return `clients: { p: { calls: q, count: ${all.length}, script: [${steps.join(", ")}] } }`;
 }
 
 const DB = "db: { program: single-node, nodes: 1 }";
@@ -27,7 +27,7 @@ const DB = "db: { program: single-node, nodes: 1 }";
 describe("queue-age max", () => {
   it("includes messages that wait behind their key", () => {
     const [ageMs] = metricsOf(
-      `services: { q: { program: queue, calls: w, perKey: true, prefetch: 10 }, w: { slots: 10, work: 50ms } }
+      `services: { q: { program: queue, consumer: w, orderByKey: true, prefetch: 10 }, w: { concurrency: 10, serviceTime: 50ms } }
 network: { latency: 0ms }
 clients: { p: { calls: q, rate: 50/s, arrivals: constant, keys: 1, mix: { write: 1 } } }
 run: { until: 10s }`,
@@ -39,7 +39,7 @@ run: { until: 10s }`,
 
   it("includes a message that higher priorities starve", () => {
     const [ageMs] = metricsOf(
-      `services: { q: { program: queue, calls: w, order: priority }, w: { work: 100ms } }
+      `services: { q: { program: queue, consumer: w, order: priority }, w: { serviceTime: 100ms } }
 clients:
   high: { calls: q, priority: 0, rate: 11/s, arrivals: constant, mix: { write: 1 } }
   low: { calls: q, priority: 9, script: [{ at: 3s, client: low1, write: [x, 1] }] }
@@ -49,11 +49,11 @@ run: { until: 10s }`,
     expect(ageMs! / 1000).toBeCloseTo(7, 1);
   });
 
-  it.each(["delay: 20s", "pause: 20s, lease: 1s"])(
+  it.each(["deliveryDelay: 20s", "redeliveryDelay: 20s, visibilityTimeout: 1s"])(
     "includes a message that waits because of %s",
     (options) => {
       const [ageMs] = metricsOf(
-        `services: { q: { program: queue, calls: w, ${options} }, w: { work: 60s } }
+        `services: { q: { program: queue, consumer: w, ${options} }, w: { serviceTime: 60s } }
 ${writes([1000, "x"])}
 run: { until: 10s }`,
         ["queue-age max"],
@@ -65,20 +65,24 @@ run: { until: 10s }`,
 
 it("measures the same backlog as a scan of all messages, for any combination of options", () => {
   const options = fc.subarray([
-    "perKey: true",
-    "delay: 300ms",
+    "orderByKey: true",
+    "deliveryDelay: 300ms",
     "ttl: 700ms",
-    "pause: 200ms",
-    "back: end",
+    "redeliveryDelay: 200ms",
+    "requeue: tail",
     "prefetch: 3",
-    "deliveries: 2",
-    "room: 6, overflow: drop-oldest",
+    "maxDeliveries: 2",
+    "maxLength: 6, overflow: drop-oldest",
   ]);
-  const faults = fc.constantFrom("", "{ at: 1s, crash: q, for: 100ms }", "{ at: 1s, pause: w, for: 500ms }");
+  const faults = fc.constantFrom(
+    "",
+    "{ at: 1s, crash: q, for: 100ms }",
+    "{ at: 1s, redeliveryDelay: w, for: 500ms }",
+  );
   fc.assert(
     fc.property(options, faults, fc.integer({ min: 1200, max: 2500 }), (chosen, fault, untilMs) => {
       const { cluster } = runOf(
-        `q: { ${["program: queue, calls: w, lease: 100ms", ...chosen].join(", ")} }\nw: { replicas: 2, work: 10ms..150ms }`,
+        `q: { ${["program: queue, consumer: w, visibilityTimeout: 100ms", ...chosen].join(", ")} }\nw: { replicas: 2, serviceTime: 10ms..150ms }`,
         "p: { calls: q, rate: 40/s, keys: 3, mix: { write: 1 } }",
         `faults: [${fault}]`,
         `${untilMs}ms`,
@@ -92,7 +96,7 @@ it("measures the same backlog as a scan of all messages, for any combination of 
         Object.fromEntries(Object.keys(node.program.measures!).map((name, index) => [name, values[index]])),
       ).toMatchObject({
         "queue-length": ages.length,
-        due: ages.filter((ageUs) => ageUs >= state.options.delay).length,
+        due: ages.filter((ageUs) => ageUs >= state.options.deliveryDelay).length,
         age: Math.max(0, ...held.map(({ storedUs }) => cluster.nowUs - storedUs)),
       });
     }),
@@ -103,7 +107,7 @@ it("measures the same backlog as a scan of all messages, for any combination of 
 describe("perKey", () => {
   it("keeps the delay of a message that waited behind its key", () => {
     const processed = metricsOf(
-      `services: { q: { program: queue, calls: w, perKey: true, delay: 5s }, w: { work: 1ms } }
+      `services: { q: { program: queue, consumer: w, orderByKey: true, deliveryDelay: 5s }, w: { serviceTime: 1ms } }
 ${writes([1000, "x"], [4000, "x"])}
 run: { until: 10s }`,
       ["messages-processed to 9s", "messages-processed"],
@@ -111,28 +115,31 @@ run: { until: 10s }`,
     expect(processed).toEqual([1, 2]);
   });
 
-  it("is rejected with acknowledges: before", () => {
+  it("is rejected with delivery: at-most-once", () => {
     const services =
-      "services: { q: { program: queue, calls: w, perKey: true, acknowledges: before }, w: {} }";
+      "services: { q: { program: queue, consumer: w, orderByKey: true, delivery: at-most-once }, w: {} }";
     expect(() => run(`${services}\n${writes([1000, "x"])}`)).toThrow(/perKey has no effect/);
   });
 });
 
 describe("a full queue", () => {
-  it.each(["perKey: true", "delay: 20s"])("drops its oldest message with drop-oldest and %s", (options) => {
-    const [dropped, ageMs] = metricsOf(
-      `services: { q: { program: queue, calls: w, room: 1, overflow: drop-oldest, ${options} }, w: { work: 7s } }
+  it.each(["orderByKey: true", "deliveryDelay: 20s"])(
+    "drops its oldest message with drop-oldest and %s",
+    (options) => {
+      const [dropped, ageMs] = metricsOf(
+        `services: { q: { program: queue, consumer: w, maxLength: 1, overflow: drop-oldest, ${options} }, w: { serviceTime: 7s } }
 ${writes([1000, "x"], [2000, "x"], [7000, "x"])}
 run: { until: 10s }`,
-      ["messages-dropped from 3s", "queue-age max from 9s"],
-    );
-    expect(dropped).toBe(1);
-    expect(ageMs! / 1000).toBeCloseTo(3, 1);
-  });
+        ["messages-dropped from 3s", "queue-age max from 9s"],
+      );
+      expect(dropped).toBe(1);
+      expect(ageMs! / 1000).toBeCloseTo(3, 1);
+    },
+  );
 
   it("admits blocked senders for every free prefetch slot of a restarted consumer", () => {
     const [requests] = metricsOf(
-      `services: { q: { program: queue, calls: w, prefetch: 5, room: 1, overflow: wait }, w: { slots: 9, work: 60s } }
+      `services: { q: { program: queue, consumer: w, prefetch: 5, maxLength: 1, overflow: block }, w: { concurrency: 9, serviceTime: 60s } }
 ${writes(...Array.from({ length: 11 }, (_, index) => [1000 + index, "x"] as const))}
 faults: [{ at: 1500ms, crash: w, for: 100ms }]
 run: { until: 2100ms }`,
@@ -150,7 +157,7 @@ describe("messages lost with at-most-once delivery", () => {
   ])("is %s", (_, duration, lost) => {
     expect(
       metricsOf(
-        `services: { q: { program: queue, calls: w, acknowledges: before, prefetch: 2, lease: 1s }, w: { work: 1ms } }
+        `services: { q: { program: queue, consumer: w, delivery: at-most-once, prefetch: 2, visibilityTimeout: 1s }, w: { serviceTime: 1ms } }
 ${writes([1000, "x"], [1100, "y"])}
 faults: [{ at: 500ms, crash: w${duration} }]
 run: { until: 10s }`,
@@ -167,7 +174,7 @@ run: { until: 10s }`,
     (fault, lost, served) => {
       expect(
         metricsOf(
-          `services: { q: { program: stream, groups: { g: { calls: w, commit: before, maxPoll: 1s } } }, w: { work: 2s } }
+          `services: { q: { program: stream, consumerGroups: { g: { consumer: w, commit: before, maxPollInterval: 1s } } }, w: { serviceTime: 2s } }
 ${writes([1000, "x"])}
 faults: [${fault}]
 run: { until: 10s }`,
@@ -180,7 +187,7 @@ run: { until: 10s }`,
 
 describe("an outbox", () => {
   const outbox = (to: string): string =>
-    `services: { q: { program: single-node, nodes: 1, options: { publishes: ${to} } }, w: { work: 1ms, calls: db }, ${DB} }`;
+    `services: { q: { program: single-node, nodes: 1, options: { cdc: ${to} } }, w: { serviceTime: 1ms, calls: db }, ${DB} }`;
 
   it("continues after a compare-and-set that found another value", () => {
     const [requests] = metricsOf(
@@ -197,7 +204,7 @@ run: { until: 5s }`,
       metricsOf(
         `${outbox("w")}
 ${writes([1000, "x"], [1100, "x"], [6000, "x"])}
-faults: [{ at: 900ms, pause: q, for: 1500ms }${crash}]
+faults: [{ at: 900ms, redeliveryDelay: q, for: 1500ms }${crash}]
 run: { until: 8s }`,
         ["requests of w", "updates-duplicated", "updates-undelivered"],
       ),
@@ -206,7 +213,7 @@ run: { until: 8s }`,
 });
 
 it("does not report lost updates as unknown when a stateless service is down", () => {
-  const { summary } = run(`services: { q: { work: 1ms } }
+  const { summary } = run(`services: { q: { serviceTime: 1ms } }
 ${writes([1000, "x"])}
 faults: [{ at: 2s, crash: q }]
 run: { until: 5s }`);

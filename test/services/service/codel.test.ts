@@ -89,7 +89,7 @@ describe("CoDel", () => {
 
   it("sheds at 100, 170.7, 228.4, 278.5, 323.2 ms after the first while waits stay too long", () => {
     const clients = "people: { calls: s, rate: 12000/s, retry: false, mix: { read: 100 } }";
-    const { cluster } = runOf("s: { work: 200us, shed: codel }", clients, "", "700ms");
+    const { cluster } = runOf("s: { serviceTime: 200us, loadShedding: codel }", clients, "", "700ms");
     const [first, ...others] = valuesOf(cluster.history)
       .filter(({ error }) => error === "refused")
       .map(({ timeUs }) => timeUs);

@@ -12,23 +12,23 @@ const order = (answers: readonly (readonly [string, number, string?])[]): string
 
 describe("a service with one slot and constant work", () => {
   it("takes the oldest first, or the newest", () => {
-    expect(answersOf("s: { work: 1s }", burst("abcd"))).toEqual([
+    expect(answersOf("s: { serviceTime: 1s }", burst("abcd"))).toEqual([
       ["a", 2000],
       ["b", 3000],
       ["c", 4000],
       ["d", 5000],
     ]);
-    expect(order(answersOf("s: { work: 1s, queue: lifo }", burst("abcd")))).toBe("adcb");
+    expect(order(answersOf("s: { serviceTime: 1s, queueDiscipline: lifo }", burst("abcd")))).toBe("adcb");
   });
 
   it("refuses whom it has no room for, and whom it lets wait too long", () => {
-    expect(answersOf("s: { work: 1s, room: 2 }", burst("abcd"))).toEqual([
+    expect(answersOf("s: { serviceTime: 1s, maxInFlight: 2 }", burst("abcd"))).toEqual([
       ["c", 1020, "refused"],
       ["d", 1030, "refused"],
       ["a", 2000],
       ["b", 3000],
     ]);
-    expect(answersOf("s: { work: 1s, patience: 1500ms }", burst("abcd"))).toEqual([
+    expect(answersOf("s: { serviceTime: 1s, queueTimeout: 1500ms }", burst("abcd"))).toEqual([
       ["a", 2000],
       ["c", 2520, "refused"],
       ["d", 2530, "refused"],
@@ -38,7 +38,7 @@ describe("a service with one slot and constant work", () => {
 
   it("forgets those who have left a queue whose newest come first", () => {
     const run = runOf(
-      "s: { work: 10ms, queue: lifo, patience: 50ms }",
+      "s: { serviceTime: 10ms, queueDiscipline: lifo, queueTimeout: 50ms }",
       "people: { calls: s, rate: 300/s, timeout: 10s, deadline: 20s }",
     );
     const { jobs, queue } = run.cluster.nodes[0]!.state as {
@@ -55,12 +55,16 @@ describe("a service with one slot and constant work", () => {
     const few =
       "few: { calls: s, nodes: [f], timeout: 50s, deadline: 50s, script: [{ at: 1500ms, client: f, read: x }] }";
     const text = `${clients[0]!.replace("STEPS", many)}\n${few}`;
-    expect(order(answersOf("s: { work: 1s, queue: fair }", text.replace("CLASS", "tenant: many")))).toBe(
-      "abxcd",
-    );
-    expect(order(answersOf("s: { work: 1s, queue: priority }", text.replace("CLASS", "priority: 9")))).toBe(
-      "axbcd",
-    );
+    expect(
+      order(
+        answersOf("s: { serviceTime: 1s, queueDiscipline: fair }", text.replace("CLASS", "tenant: many")),
+      ),
+    ).toBe("abxcd");
+    expect(
+      order(
+        answersOf("s: { serviceTime: 1s, queueDiscipline: priority }", text.replace("CLASS", "priority: 9")),
+      ),
+    ).toBe("axbcd");
   });
 });
 
@@ -71,7 +75,7 @@ describe("calls of a service", () => {
     const faults = "faults: [{ at: 2s, crash: s, for: 500ms }]";
     expect(
       answersOf(
-        "s: { work: 10ms, calls: bank }\nbank: { nodes: 1, program: single-node }",
+        "s: { serviceTime: 10ms, calls: bank }\nbank: { nodes: 1, program: single-node }",
         `people: { calls: s, nodes: [c], script: ${steps} }`,
         faults,
       ),
@@ -82,32 +86,32 @@ describe("calls of a service", () => {
     ]);
   });
 
-  const called = "fast: { work: 1s, slots: 9 }\nslow: { work: 3s, slots: 9 }";
+  const called = "fast: { serviceTime: 1s, concurrency: 9 }\nslow: { serviceTime: 3s, concurrency: 9 }";
   const patient = "policy: { timeout: 50s }";
 
   it("are made one after another or side by side, after its own work", () => {
-    const inLine = `s: { work: 1s, calls: [fast, slow], ${patient} }\n${called}`;
+    const inLine = `s: { serviceTime: 1s, calls: [fast, slow], ${patient} }\n${called}`;
     expect(answersOf(inLine, burst("a"))).toEqual([["a", 6000]]);
-    const beside = `s: { work: 1s, calls: [[fast, slow]], ${patient} }\n${called}`;
+    const beside = `s: { serviceTime: 1s, calls: [[fast, slow]], ${patient} }\n${called}`;
     expect(answersOf(beside, burst("a"))).toEqual([["a", 5000]]);
   });
 
   it("hold its slot, unless it does something else meanwhile", () => {
-    const holding = `s: { work: 1s, calls: slow, ${patient} }\nslow: { work: 3s, slots: 9 }`;
+    const holding = `s: { serviceTime: 1s, calls: slow, ${patient} }\nslow: { serviceTime: 3s, concurrency: 9 }`;
     expect(answersOf(holding, burst("ab"))).toEqual([
       ["a", 5000],
       ["b", 9000],
     ]);
-    expect(answersOf(holding.replace("calls", "holds: false, calls"), burst("ab"))).toEqual([
+    expect(answersOf(holding.replace("calls", "blocking: false, calls"), burst("ab"))).toEqual([
       ["a", 5000],
       ["b", 6000],
     ]);
   });
 
   it("fail it at once when one of them fails", () => {
-    const full = `s: { work: 1s, slots: 2, calls: [[slow, one]], policy: { timeout: 50s, retry: { attempts: 1 } } }
-slow: { work: 3s, slots: 9 }
-one: { work: 1s, room: 1 }`;
+    const full = `s: { serviceTime: 1s, concurrency: 2, calls: [[slow, one]], policy: { timeout: 50s, retry: { maxAttempts: 1 } } }
+slow-link: { serviceTime: 3s, concurrency: 9 }
+one: { serviceTime: 1s, maxInFlight: 1 }`;
     expect(answersOf(full, burst("ab"))).toEqual([
       ["b", 2010, "refused"],
       ["a", 5000],
@@ -118,26 +122,29 @@ one: { work: 1s, room: 1 }`;
 describe("work whose speed changes", () => {
   it("is shared by processors", () => {
     // Both at half speed, from 1.01 s on.
-    expect(answersOf("s: { work: 1s, slots: 2, cores: 1 }", burst("ab"))).toEqual([
+    expect(answersOf("s: { serviceTime: 1s, concurrency: 2, cores: 1 }", burst("ab"))).toEqual([
       ["a", 2990],
       ["b", 3000],
     ]);
   });
 
   it("slows down with their number", () => {
-    expect(answersOf("s: { work: 1s, slots: 2, contention: { at: 2, power: 1 } }", burst("a"))).toEqual([
-      ["a", 2500],
-    ]);
+    expect(
+      answersOf(
+        "s: { serviceTime: 1s, concurrency: 2, contention: { halfSpeedAt: 2, exponent: 1 } }",
+        burst("a"),
+      ),
+    ).toEqual([["a", 2500]]);
   });
 
   it("stands still in pauses", () => {
-    expect(answersOf("s: { work: 3500ms, pauses: { every: 4s, for: 3s } }", burst("a"))).toEqual([
-      ["a", 7500],
-    ]);
+    expect(
+      answersOf("s: { serviceTime: 3500ms, pauses: { interval: 4s, duration: 3s } }", burst("a")),
+    ).toEqual([["a", 7500]]);
   });
 
   it("waits for a node that is switched off to start", () => {
-    expect(answersOf("s: { work: 1s, start: 5s }", burst("ab"))).toEqual([
+    expect(answersOf("s: { serviceTime: 1s, coldStart: 5s }", burst("ab"))).toEqual([
       ["a", 7000],
       ["b", 8000],
     ]);
@@ -145,18 +152,21 @@ describe("work whose speed changes", () => {
 });
 
 it("goes on with what nobody waits for, unless it is told", () => {
-  const impatient = burst("ab", "policy: { timeout: 100ms, cancels: true, retry: { attempts: 1 } }");
+  const impatient = burst(
+    "ab",
+    "policy: { timeout: 100ms, propagateCancellation: true, retry: { maxAttempts: 1 } }",
+  );
   const served = (settings: string): number => {
-    const { state } = runOf(`s: { work: 1s${settings} }`, impatient).cluster.nodes[0]!;
+    const { state } = runOf(`s: { serviceTime: 1s${settings} }`, impatient).cluster.nodes[0]!;
     return (state as { served: number }).served;
   };
   expect(served("")).toBe(2);
-  expect(served(", cancels: true")).toBe(0);
+  expect(served(", cancellable: true")).toBe(0);
 });
 
 it("keeps Little's law, and notices where it does not hold", () => {
   const run = runOf(
-    "s: { slots: 3, work: exponential(10ms), room: 12 }",
+    "s: { concurrency: 3, serviceTime: exponential(10ms), maxInFlight: 12 }",
     "people: { calls: s, rate: 250/s }",
   );
   expect(run.result().checks).toContainEqual(
@@ -170,7 +180,7 @@ it("keeps Little's law, and notices where it does not hold", () => {
 
 it("makes a call for the share of requests that need it", () => {
   const { cluster } = runOf(
-    "s: { slots: 50, work: 1ms, calls: [{ to: cache, share: 25% }, store] }\ncache: { slots: 50, work: 1ms }\nstore: { slots: 50, work: 1ms }",
+    "s: { concurrency: 50, serviceTime: 1ms, calls: [{ to: cache, probability: 25% }, store] }\ncache: { concurrency: 50, serviceTime: 1ms }\nstore: { concurrency: 50, serviceTime: 1ms }",
     "people: { calls: s, rate: 100/s, mix: { read: 100 } }",
   );
   const [all, cached, stored] = cluster.nodes.map(({ state }) => (state as { arrived: number }).arrived);

@@ -24,7 +24,7 @@ describe("a queue that sheds by CoDel", () => {
   it("keeps waits near the target when a twentieth is too much; they would be half a second by then", () => {
     const clients =
       "people: { calls: s, rate: 1050/s, arrivals: constant, retry: false, mix: { read: 100 } }";
-    const times = timesInside("s: { work: 1ms, shed: codel }", clients, 5, 10);
+    const times = timesInside("s: { serviceTime: 1ms, loadShedding: codel }", clients, 5, 10);
     expect(times.length).toBeGreaterThan(4_990);
     expect(times.at(-1)).toBeLessThan(15);
   });
@@ -32,14 +32,16 @@ describe("a queue that sheds by CoDel", () => {
 
 describe("a queue that sheds by time-outs", () => {
   it("serves what has waited for the target at most, and never stands idle", () => {
-    const times = timesInside("s: { work: 1ms, shed: timeout }");
+    const times = timesInside("s: { serviceTime: 1ms, loadShedding: timeout }");
     expect(times.length).toBeGreaterThan(1_990);
     expect(times.at(-1)).toBeLessThanOrEqual(6);
     expect(times[0]).toBeGreaterThan(4);
   });
 
   it("serves the newest at once if it says so", () => {
-    const times = timesInside("s: { work: 1ms, shed: { by: timeout, newestFirst: true } }");
+    const times = timesInside(
+      "s: { serviceTime: 1ms, loadShedding: { algorithm: timeout, adaptiveLifo: true } }",
+    );
     expect(times.length).toBeGreaterThan(1_990);
     expect(times[Math.floor(times.length * 0.99)]).toBeLessThan(3);
   });
@@ -47,15 +49,23 @@ describe("a queue that sheds by time-outs", () => {
   it("lets a short burst wait", () => {
     const steps = Array.from({ length: 50 }, () => "{ at: 1s, client: c, read: x }").join(", ");
     const burst = `people: { calls: s, nodes: [c], retry: false, script: [${steps}] }`;
-    expect(timesInside("s: { work: 1ms, shed: timeout }", burst).at(-1)).toBe(50);
+    expect(timesInside("s: { serviceTime: 1ms, loadShedding: timeout }", burst).at(-1)).toBe(50);
   });
 });
 
 describe("a room that adapts", () => {
-  const netflix: AdaptiveRoom = { by: "gradient", start: 20, least: 20, most: 200, timeoutUs: 5_000_000 };
+  const netflix: AdaptiveRoom = {
+    algorithm: "gradient",
+    initialLimit: 20,
+    minLimit: 20,
+    maxLimit: 200,
+    latencyThresholdUs: 5_000_000,
+  };
 
   it("by aimd keeps the time inside below twice the time-out, and never stands idle", () => {
-    const times = timesInside("s: { work: 1ms, room: { by: aimd, timeout: 20ms, start: 1, least: 1 } }");
+    const times = timesInside(
+      "s: { serviceTime: 1ms, maxInFlight: { algorithm: aimd, latencyThreshold: 20ms, initialLimit: 1, minLimit: 1 } }",
+    );
     expect(times.length).toBeGreaterThan(1_990);
     // The first request that is late leaves when the room has already doubled again.
     expect(times.at(-1)! / 40).toBeCloseTo(1, 0);
@@ -86,12 +96,15 @@ describe("a room that adapts", () => {
 });
 
 it.each([
-  ["shed: codell", "codel"],
-  ["shed: { by: codel, target: 1s }", "`target` must not exceed `interval`"],
-  ["shed: { by: codel, newestFirst: true }", "use `by: timeout`"],
-  ["queue: fair, shed: { by: timeout, newestFirst: true }", "first come, first served"],
-  ["room: 0", "expected a whole number of at least 1, found 0"],
-  ["room: { by: aimd, start: 5 }", "the room cannot begin with 5"],
+  ["loadShedding: codell", "codel"],
+  ["loadShedding: { algorithm: codel, target: 1s }", "`target` must not exceed `interval`"],
+  ["loadShedding: { algorithm: codel, adaptiveLifo: true }", "use `by: timeout`"],
+  [
+    "queueDiscipline: fair, loadShedding: { algorithm: timeout, adaptiveLifo: true }",
+    "first come, first served",
+  ],
+  ["maxInFlight: 0", "expected a whole number of at least 1, found 0"],
+  ["maxInFlight: { algorithm: aimd, initialLimit: 5 }", "the room cannot begin with 5"],
 ])("refuses %s", (options, problem) => {
   const [found] = problemsOf(`s: { ${options} }`);
   expect(found).toContain(problem);

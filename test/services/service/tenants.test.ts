@@ -19,22 +19,26 @@ const order = (services: string): string =>
     .join("");
 
 it("a fair queue takes a tenant's requests in proportion to its weight", () => {
-  expect(order("s: { work: 1s, queue: fair }")).toBe("abAcBdCeDfEF");
-  expect(order("s: { work: 1s, queue: fair, weights: { gold: 2 } }")).toBe("abcAdeBfCDEF");
+  expect(order("s: { serviceTime: 1s, queueDiscipline: fair }")).toBe("abAcBdCeDfEF");
+  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, weights: { gold: 2 } }")).toBe("abcAdeBfCDEF");
   // Twice as much means the same whatever the others' weight is, and a fraction counts from turn to turn.
-  expect(order("s: { work: 1s, queue: fair, weights: { gold: 1, free: 0.5 } }")).toBe("abcAdeBfCDEF");
-  expect(order("s: { work: 1s, queue: fair, weights: { gold: 200, free: 100 } }")).toBe("abcAdeBfCDEF");
-  expect(order("s: { work: 1s, queue: fair, weights: { gold: 1.5 } }")).toBe("abAcdBeCfDEF");
+  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, weights: { gold: 1, free: 0.5 } }")).toBe(
+    "abcAdeBfCDEF",
+  );
+  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, weights: { gold: 200, free: 100 } }")).toBe(
+    "abcAdeBfCDEF",
+  );
+  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, weights: { gold: 1.5 } }")).toBe("abAcdBeCfDEF");
 });
 
 it("tenants share processors by weight, and none has more than one for a request", () => {
   const end = (service: string): number[] =>
-    answersOf(`s: { work: 1s, slots: 9, ${service} }`, both("a")).map(([, ms]) => ms);
+    answersOf(`s: { serviceTime: 1s, concurrency: 9, ${service} }`, both("a")).map(([, ms]) => ms);
   // A third and two thirds; then the other has the whole.
   expect(end("cores: 1, weights: { gold: 2 }")).toEqual([2500, 3000]);
   expect(end("cores: 2, weights: { gold: 2 }")).toEqual([2000, 2000]);
   const three = answersOf(
-    "s: { work: 1s, slots: 9, cores: 2, weights: { gold: 4 } }",
+    "s: { serviceTime: 1s, concurrency: 9, cores: 2, weights: { gold: 4 } }",
     both("a").replace("read: A }", "read: A }, { at: 1s, client: f, read: B }"),
   );
   // One processor for the one, and a half for each of the others until it is done.
@@ -43,7 +47,7 @@ it("tenants share processors by weight, and none has more than one for a request
 
 it("a service goes on with the tenant and the priority of a request", () => {
   const services =
-    "s: { work: 0, slots: 99, calls: t, policy: { timeout: 50s } }\nt: { work: 1s, queue: fair }";
+    "s: { serviceTime: 0, concurrency: 99, calls: t, policy: { timeout: 50s } }\nt: { serviceTime: 1s, queueDiscipline: fair }";
   expect(order(services)).toBe("abAcBdCeDfEF");
   const urgent = both("ab").replace("tenant: free", "tenant: free, priority: 0");
   expect(
@@ -57,7 +61,11 @@ it("a process is slow after a restart, and not at the beginning of the run", () 
   const steps = [1, 11, 16, 41].map((at) => `{ at: ${at}s, client: c, read: x }`).join(", ");
   const clients = `people: { calls: s, nodes: [c], timeout: 50s, deadline: 50s, script: [${steps}] }`;
   const faults = "faults: [{ at: 10s, crash: s1 }, { at: 11s, restart: s1 }]";
-  const answers = answersOf("s: { work: 1s, slots: 9, warmUp: { for: 10s, from: 20% } }", clients, faults);
+  const answers = answersOf(
+    "s: { serviceTime: 1s, concurrency: 9, warmUp: { duration: 10s, initialSpeed: 20% } }",
+    clients,
+    faults,
+  );
   // The speed starts at 0.2 and rises by 0.08 per second: 0.2t + 0.04t² = 1 at 11 s, and 0.6t + 0.04t² = 1 at 16 s.
   expect(answers.map(([, ms]) => ms)).toEqual([2000, 14_090, 17_514, 42_000]);
 });
@@ -65,20 +73,20 @@ it("a process is slow after a restart, and not at the beginning of the run", () 
 it("a service hands its caller's deadline on, and works for nobody after it", () => {
   const served = (policy: string): number[] => {
     const run = runOf(
-      `s: { work: 1s, slots: 9, calls: [t, u], policy: { timeout: 50s${policy} } }\nt: { work: 1s, slots: 1 }\nu: { work: 1s, slots: 9 }`,
-      `people: { calls: s, nodes: [c], policy: { timeout: 3500ms, propagates: true }, script: [${Array.from("abcd", (key) => `{ at: 1s, client: c, read: ${key} }`).join(", ")}] }`,
+      `s: { serviceTime: 1s, concurrency: 9, calls: [t, u], policy: { timeout: 50s${policy} } }\nt: { serviceTime: 1s, concurrency: 1 }\nu: { serviceTime: 1s, concurrency: 9 }`,
+      `people: { calls: s, nodes: [c], policy: { timeout: 3500ms, propagateDeadline: true }, script: [${Array.from("abcd", (key) => `{ at: 1s, client: c, read: ${key} }`).join(", ")}] }`,
     );
     return run.cluster.nodes.slice(0, 3).map(({ state }) => (state as { served: number }).served);
   };
   // Nobody waits after 4.5 s. The calls to t would end at 3, 4, 5 and 6 s, and those of a and b to u at 4 and 5 s.
   expect(served("")).toEqual([2, 4, 2]);
-  expect(served(", propagates: true")).toEqual([1, 3, 2]);
+  expect(served(", propagateDeadline: true")).toEqual([1, 3, 2]);
 });
 
 it.each([
-  ["queue: fair, weights: { gold: 0 }", "4:38 a number here is more than 0"],
+  ["queueDiscipline: fair, weights: { gold: 0 }", "4:38 a number here is more than 0"],
   ["weights: { gold: 2 }", "these weights have no effect"],
-  ["warmUp: { for: 10s, from: 0% }", "never warm up"],
+  ["warmUp: { duration: 10s, initialSpeed: 0% }", "never warm up"],
   ["warmup: { for: 10s }", 'unknown key "warmup" (warmUp?)'],
 ])("refuses %s", (options, problem) => {
   expect(problemsOf(`s: { ${options} }`)[0]).toContain(problem);

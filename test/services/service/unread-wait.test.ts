@@ -13,14 +13,14 @@ function reads(times: Readonly<Record<string, number>>, policy = "{}"): string {
 const PAUSE = "faults: [{ at: 1s, pause: s, for: 5s }]";
 
 describe.each([
-  ["patience: 100ms", "requests-expired"],
-  ["shed: timeout", "requests-shed"],
-  ["patience: 100ms, shed: { by: timeout, interval: 200ms }", "requests-expired"],
-  ["patience: 200ms, shed: timeout", "requests-shed"],
+  ["queueTimeout: 100ms", "requests-expired"],
+  ["loadShedding: timeout", "requests-shed"],
+  ["queueTimeout: 100ms, loadShedding: { algorithm: timeout, interval: 200ms }", "requests-expired"],
+  ["queueTimeout: 200ms, loadShedding: timeout", "requests-shed"],
 ])("after a pause, a service with %s", (limit, metric) => {
   it("refuses the requests that waited too long, although slots are free", () => {
     const setup = [
-      `s: { slots: 9, work: 10ms, ${limit} }`,
+      `s: { concurrency: 9, serviceTime: 10ms, ${limit} }`,
       reads({ a: 2000, b: 5899, c: 5901 }),
       PAUSE,
     ] as const;
@@ -33,14 +33,14 @@ describe.each([
   });
 
   it("lets a request wait for a slot only for the rest of its time", () => {
-    expect(answersOf(`s: { work: 1s, ${limit} }`, reads({ a: 5950, b: 5970 }), PAUSE)).toEqual([
+    expect(answersOf(`s: { serviceTime: 1s, ${limit} }`, reads({ a: 5950, b: 5970 }), PAUSE)).toEqual([
       ["b", 6070, "refused"],
       ["a", 7000],
     ]);
   });
 
   it("does not start a queued request whose timer expired during the pause", () => {
-    const services = `s: { work: 0, calls: db, ${limit} }\ndb: { work: 20ms }`;
+    const services = `s: { serviceTime: 0, calls: db, ${limit} }\ndb: { serviceTime: 20ms }`;
     expect(answersOf(services, reads({ a: 990, b: 995 }), PAUSE)).toEqual([
       ["a", 6000],
       ["b", 6000, "refused"],
@@ -49,28 +49,29 @@ describe.each([
 });
 
 it("counts the wait during a pause toward a changed patience", () => {
-  const faults = "faults: [{ at: 1s, pause: s, for: 5s }, { at: 6100ms, change: s, to: { patience: 1s } }]";
-  expect(answersOf("s: { work: 2s }", reads({ a: 5000, b: 5500 }), faults)).toEqual([
+  const faults =
+    "faults: [{ at: 1s, pause: s, for: 5s }, { at: 6100ms, reconfigure: s, to: { queueTimeout: 1s } }]";
+  expect(answersOf("s: { serviceTime: 2s }", reads({ a: 5000, b: 5500 }), faults)).toEqual([
     ["b", 6500, "refused"],
     ["a", 8000],
   ]);
 });
 
 describe("a propagated deadline of 1 s", () => {
-  const policy = "{ deadline: 1s, propagates: true }";
+  const policy = "{ deadline: 1s, propagateDeadline: true }";
   const counts = ["requests-expired of db", "requests-served of db"];
 
   it("expires during a pause of the service", () => {
     const clients = reads({ a: 2000, b: 4999, c: 5001 }, policy);
     const metrics = ["requests-expired", "requests-served"];
-    expect(metricsOf(metrics, "s: { slots: 9, work: 0 }", clients, PAUSE)).toEqual([2, 1]);
+    expect(metricsOf(metrics, "s: { concurrency: 9, serviceTime: 0 }", clients, PAUSE)).toEqual([2, 1]);
   });
 
-  it.each(["slots: 9, policy: { propagates: true }", "program: balancer"])(
+  it.each(["concurrency: 9, policy: { propagateDeadline: true }", "program: load-balancer"])(
     "is forwarded without the time that it waited at a paused node with %s",
     (options) => {
       // The first request occupies `db` until 6.3 s. The others expire 10 ms before and after that.
-      const services = `s: { work: 0, calls: db, ${options} }\ndb: { work: 300ms }`;
+      const services = `s: { serviceTime: 0, calls: db, ${options} }\ndb: { serviceTime: 300ms }`;
       expect(metricsOf(counts, services, reads({ a: 5100, b: 5290, c: 5310 }, policy), PAUSE)).toEqual([
         1, 2,
       ]);
@@ -83,7 +84,7 @@ describe("a busy CPU", () => {
     ["99ms", 1],
     ["101ms", 0],
   ])("with a patience of %s expires %i requests that waited 100 ms for it", (patience, expired) => {
-    const services = `s: { slots: 9, work: 1s, cpu: 110ms, patience: ${patience} }`;
+    const services = `s: { concurrency: 9, serviceTime: 1s, cpuPerEvent: 110ms, queueTimeout: ${patience} }`;
     expect(metricsOf(["requests-expired"], services, reads({ a: 1000, b: 1010 }))).toEqual([expired]);
   });
 
@@ -91,7 +92,7 @@ describe("a busy CPU", () => {
     [400, false],
     [600, true],
   ])("that can serve 500 requests per second gets %i: CoDel sheds is %s", (rate, sheds) => {
-    const services = "s: { slots: 1000, work: 0, cpu: 1ms, shed: codel }";
+    const services = "s: { concurrency: 1000, serviceTime: 0, cpuPerEvent: 1ms, loadShedding: codel }";
     const clients = `p: { calls: s, rate: ${rate}/s, arrivals: constant, policy: {} }`;
     expect(metricsOf(["requests-shed"], services, clients, "", "1s")[0]! > 0).toBe(sheds);
   });
@@ -99,7 +100,7 @@ describe("a busy CPU", () => {
   it.each([5, 50])(
     "with a standing backlog sheds the requests that waited longer than a target of %i ms",
     (target) => {
-      const services = `s: { slots: 1000, work: 0, cpu: 1ms, shed: { by: timeout, target: ${target}ms } }`;
+      const services = `s: { concurrency: 1000, serviceTime: 0, cpuPerEvent: 1ms, loadShedding: { algorithm: timeout, target: ${target}ms } }`;
       const clients = "p: { calls: s, rate: 600/s, arrivals: constant, policy: {} }";
       const [waitMs] = metricsOf(["queue-time from 500ms"], services, clients, "", "1s");
       expect(waitMs).toBeGreaterThan(target / 2);
@@ -108,13 +109,13 @@ describe("a busy CPU", () => {
   );
 
   it("allows the whole interval in bursts that drain, however many follow each other", () => {
-    const services = "s: { slots: 9, work: 0, cpu: 10ms, shed: timeout }";
+    const services = "s: { concurrency: 9, serviceTime: 0, cpuPerEvent: 10ms, loadShedding: timeout }";
     const clients = reads({ a: 1000, b: 1001, c: 1002, d: 1200, e: 1201, f: 1202 });
     expect(metricsOf(["requests-shed"], services, clients)).toEqual([0]);
   });
 
   it("does not make CoDel shed the last requests that wait for a slot after its backlog has drained", () => {
-    const services = "s: { work: 200ms, cpu: 10us, shed: codel }";
+    const services = "s: { serviceTime: 200ms, cpuPerEvent: 10us, loadShedding: codel }";
     expect(metricsOf(["requests-shed"], services, reads({ a: 1000, b: 1000, c: 1000 }))).toEqual([0]);
   });
 
@@ -122,8 +123,10 @@ describe("a busy CPU", () => {
     ["99ms", 1],
     ["101ms", 0],
   ])("that takes 100 ms to read a request with a deadline of %s expires %i", (deadline, expired) => {
-    const clients = reads({ a: 1000 }, `{ deadline: ${deadline}, propagates: true }`);
-    expect(metricsOf(["requests-expired"], "s: { work: 0, cpu: 100ms }", clients)).toEqual([expired]);
+    const clients = reads({ a: 1000 }, `{ deadline: ${deadline}, propagateDeadline: true }`);
+    expect(metricsOf(["requests-expired"], "s: { serviceTime: 0, cpuPerEvent: 100ms }", clients)).toEqual([
+      expired,
+    ]);
   });
 });
 
@@ -133,7 +136,7 @@ it.each([
 ])("a patience without space for a queue and with the faults %j has %i warnings", (faults, count) => {
   const scenario = open(`lightcone: 1
 title: T
-services: { s: { slots: 4, room: 4, work: 10ms, patience: 100ms } }
+services: { s: { concurrency: 4, maxInFlight: 4, serviceTime: 10ms, queueTimeout: 100ms } }
 clients: { p: { calls: s, rate: 10/s } }
 run: { until: 8s }
 ${faults}`);
@@ -142,7 +145,12 @@ ${faults}`);
 
 it("does not treat the requests that arrived during a pause as a standing queue", () => {
   const clients = reads({ a: 5850, b: 5920, c: 5950 });
-  expect(metricsOf(["requests-shed"], "s: { slots: 9, work: 0, shed: timeout }", clients, PAUSE)).toEqual([
-    1,
-  ]);
+  expect(
+    metricsOf(
+      ["requests-shed"],
+      "s: { concurrency: 9, serviceTime: 0, loadShedding: timeout }",
+      clients,
+      PAUSE,
+    ),
+  ).toEqual([1]);
 });

@@ -43,12 +43,12 @@ function effectsOf(
   const lines = plan.map(
     ({ at, what, node, for: ms }) => `  - { at: ${at}ms, ${what}: ${node}, for: ${ms}ms }`,
   );
-  if (replayAtMs !== undefined) lines.push(`  - { at: ${replayAtMs}ms, ask: orders, to: replay }`);
+  if (replayAtMs !== undefined) lines.push(`  - { at: ${replayAtMs}ms, admin: orders, command: replay }`);
   const run = runOf(
-    `orders: { program: stream, partitions: 5, durable: ${replayAtMs !== undefined}, groups: { billing: { calls: workers, session: 1s, pause: 100ms${written.join("")} } } }
-workers: { replicas: 3, work: exponential(10ms), calls: bank }
+    `orders: { program: stream, partitions: 5, durable: ${replayAtMs !== undefined}, consumerGroups: { billing: { consumer: workers, sessionTimeout: 1s, rebalanceDuration: 100ms${written.join("")} } } }
+workers: { replicas: 3, serviceTime: exponential(10ms), calls: bank }
 bank: { nodes: 1, program: single-node }`,
-    "people: { calls: orders, nodes: 3, rate: [[0s, 60/s], [7s, 60/s], [7s, 0/s]], keys: 12, mix: { write: 100 } }",
+    "people: { calls: orders, count: 3, rate: [[0s, 60/s], [7s, 60/s], [7s, 0/s]], keys: 12, mix: { write: 100 } }",
     [...(hasConnections ? [WITH_CONNECTIONS] : []), ...(lines.length > 0 ? ["faults:", ...lines] : [])].join(
       "\n",
     ),

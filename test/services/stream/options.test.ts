@@ -4,22 +4,28 @@ import { open } from "../../scenario/open.ts";
 import { problemsOf } from "../problems-of.ts";
 
 it.each([
-  ["groups: { billing: { calls: worker } }", 'unknown system "worker" (workers?)'],
-  ["groups: { billing: { calls: workers, assignor: stiky } }", "sticky?"],
-  ["groups: { billing: { calls: workers, maxpoll: 5s } }", "maxPoll?"],
-  ["groups: { billing: { calls: workers, commit: before, interval: 1s } }", "interval has no effect"],
-  ["groups: { billing: { calls: workers, commit: before, retry: 1s } }", "retry has no effect"],
+  ["consumerGroups: { billing: { consumer: worker } }", 'unknown system "worker" (workers?)'],
+  ["consumerGroups: { billing: { consumer: workers, assignor: stiky } }", "sticky?"],
+  ["consumerGroups: { billing: { consumer: workers, maxpoll: 5s } }", "maxPoll?"],
   [
-    "groups: { billing: { calls: bank } }",
+    "consumerGroups: { billing: { consumer: workers, commit: before, commitInterval: 1s } }",
+    "interval has no effect",
+  ],
+  [
+    "consumerGroups: { billing: { consumer: workers, commit: before, retryBackoff: 1s } }",
+    "retry has no effect",
+  ],
+  [
+    "consumerGroups: { billing: { consumer: bank } }",
     'the program "stream" cannot work on "bank", whose program is "single-node"',
   ],
   ["replicas: 3", "a stream is one node: its partitions are not copied"],
   [
-    `groups: { ${Array.from({ length: 17 }, (_, n) => `g${n}: { calls: workers }`).join(", ")} }`,
+    `consumerGroups: { ${Array.from({ length: 17 }, (_, n) => `g${n}: { calls: workers }`).join(", ")} }`,
     "at most 16 groups",
   ],
 ])("%s is refused", (options, problem) => {
-  const others = "workers: { work: 1ms }\nbank: { program: single-node, nodes: 1 }";
+  const others = "workers: { serviceTime: 1ms }\nbank: { program: single-node, nodes: 1 }";
   expect(problemsOf(`s: { program: stream, ${options} }\n${others}`)[0]).toContain(problem);
 });
 
@@ -29,8 +35,8 @@ it("consumers without a partition or enough time, and partitions without a key, 
       open(`lightcone: 1
 title: T
 services:
-  s: { program: stream, partitions: ${partitions}, groups: { billing: { calls: workers${group} } } }
-  workers: { replicas: 3, work: 2s }
+  s: { program: stream, partitions: ${partitions}, consumerGroups: { billing: { consumer: workers${group} } } }
+  workers: { replicas: 3, serviceTime: 2s }
 clients: { people: { calls: s, rate: 1/s, keys: ${keys}, mix: { write: 1 } } }
 network: { latency: 0 }
 run: { until: 1s }
@@ -43,8 +49,8 @@ run: { until: 1s }
   expect(warnings(3, "[a]")).toEqual([
     'With 1 key in `clients.people.keys`, 2 of the 3 partitions of "s" or more get no message.',
   ]);
-  expect(warnings(3, "3", ", maxPoll: 2s")).toEqual([]);
-  expect(warnings(3, "3", ", maxPoll: 1s")).toEqual([
+  expect(warnings(3, "3", ", maxPollInterval: 2s")).toEqual([]);
+  expect(warnings(3, "3", ", maxPollInterval: 1s")).toEqual([
     expect.stringContaining('Consumers of the group "billing" leave it with every message'),
   ]);
 });

@@ -5,8 +5,8 @@ import type { Run } from "../../../src/scenario/index.ts";
 import { answersOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts";
 
 /** A stream with one group, and its consumers. */
-function services(group: string, more = "", workers = "replicas: 2, work: 10ms"): string {
-  return `orders: { program: stream${more}, groups: { billing: { calls: workers, ${group} } } }\nworkers: { ${workers} }`;
+function services(group: string, more = "", workers = "replicas: 2, serviceTime: 10ms"): string {
+  return `orders: { program: stream${more}, consumerGroups: { billing: { consumer: workers, ${group} } } }\nworkers: { ${workers} }`;
 }
 
 const writers = (rate: string): string =>
@@ -53,7 +53,7 @@ describe("a consumer", () => {
   });
 
   it("that is too slow leaves, and joins when it is done, while its message goes to the next one", () => {
-    const slow = services("maxPoll: 2s, pause: 100ms", "", "replicas: 2, work: 3s");
+    const slow = services("maxPollInterval: 2s, pause: 100ms", "", "replicas: 2, serviceTime: 3s");
     const write = "people: { calls: orders, nodes: [c], script: [{ at: 1s, client: c, write: [a, 1] }] }";
     const run = runOf(slow, write, "", "10s");
     expect(rebalancesOf(run)).toEqual([
@@ -83,7 +83,7 @@ describe("offsets", () => {
     for (const { end, readers } of partitions) expect(readers[0]!.done).toBe(end);
   });
 
-  const one = "replicas: 1, work: 10ms";
+  const one = "replicas: 1, serviceTime: 10ms";
   const crash = "faults: [{ at: 3550ms, crash: workers1, for: 100ms }]";
 
   it("are committed at an interval: what was processed since is delivered again", () => {
@@ -105,7 +105,7 @@ describe("offsets", () => {
 
   it("are committed by consumers: a dead one commits nothing", () => {
     const faults = "faults: [{ at: 4950ms, crash: workers1 }]";
-    const group = services("interval: 2s, session: 6s, pause: 0", "", "replicas: 2, work: 10ms");
+    const group = services("interval: 2s, session: 6s, pause: 0", "", "replicas: 2, serviceTime: 10ms");
     // Between its last commit, at 4.11 s, and its death it has processed eight messages, and one finds nobody.
     expect(numbersOf(runOf(group, writers("10/s"), faults, "15050ms"))).toMatchObject({
       arrived: 150,
@@ -116,7 +116,7 @@ describe("offsets", () => {
   });
 
   it("that are committed before a message is sent lose the one that is in work", () => {
-    const text = services("commit: before, session: 3s, pause: 0", "", "replicas: 1, work: 60ms");
+    const text = services("commit: before, session: 3s, pause: 0", "", "replicas: 1, serviceTime: 60ms");
     const run = runOf(text, writers("10/s"), crash, "6090ms");
     expect(numbersOf(run)).toMatchObject({ processed: 59, redelivered: 0, lost: 1 });
   });
@@ -144,17 +144,22 @@ describe("offsets", () => {
 
   it("go back to the first message when an operator asks for a replay", () => {
     const text = services("commit: before", "", one);
-    const run = runOf(text, writers("10/s"), "faults: [{ at: 3050ms, ask: orders, to: replay }]", "6050ms");
+    const run = runOf(
+      text,
+      writers("10/s"),
+      "faults: [{ at: 3050ms, admin: orders, command: replay }]",
+      "6050ms",
+    );
     expect(numbersOf(run)).toMatchObject({ arrived: 60, processed: 90, redelivered: 30, lost: 0 });
   });
 });
 
 describe("with `commit: before`, a message has one outcome", () => {
   const write = "people: { calls: orders, nodes: [c], script: [{ at: 1s, client: c, write: [a, 1] }] }";
-  const replay = "{ at: 3s, ask: orders, to: replay }";
+  const replay = "{ at: 3s, admin: orders, command: replay }";
 
   it.each([
-    ["its consumer exceeds `maxPoll`", "maxPoll: 500ms", ""],
+    ["its consumer exceeds `maxPoll`", "maxPollInterval: 500ms", ""],
     ["its consumer's session expires", "session: 500ms", "{ at: 1100ms, pause: workers1, for: 2s }"],
     ["the stream restarts", "", "{ at: 1500ms, crash: orders, for: 100ms }"],
     ["its consumer dies during a replay", "", `${replay}, { at: 3500ms, crash: workers1, for: 1s }`],
@@ -165,7 +170,7 @@ describe("with `commit: before`, a message has one outcome", () => {
       `{ at: 1500ms, crash: workers1, for: 5s }, ${replay}`,
     ],
   ])("and is finished if %s", (_, group, faults) => {
-    const text = services(`commit: before, pause: 0, ${group}`, "", "replicas: 2, work: 1s");
+    const text = services(`commit: before, pause: 0, ${group}`, "", "replicas: 2, serviceTime: 1s");
     expect(numbersOf(runOf(text, write, `faults: [${faults}]`, "15s"))).toMatchObject({
       processed: 1,
       finished: 1,
@@ -193,7 +198,7 @@ describe("a rebalance", () => {
 describe("messages", () => {
   it("that fail come again: in order where a consumer has one at a time, and after the others where it has more", () => {
     const effectsWith = (inFlight: number): readonly unknown[] => {
-      const text = `${services(`inFlight: ${inFlight}`, "", "work: 5ms, calls: bank, policy: { timeout: 100ms }")}
+      const text = `${services(`inFlight: ${inFlight}`, "", "serviceTime: 5ms, calls: bank, policy: { timeout: 100ms }")}
 bank: { nodes: 1, program: single-node }`;
       const { cluster } = runOf(text, writers("60/s"), "faults: [{ at: 1s, crash: bank, for: 400ms }]", "4s");
       const { program, state } = cluster.nodes.find(({ name }) => name === "bank1")!;
@@ -209,7 +214,7 @@ bank: { nodes: 1, program: single-node }`;
   it("that are lost on their way, or whose answers are, come again, and are processed once", () => {
     const cut = "faults: [{ at: 2990ms, cut: [orders1, workers1], for: 30ms }]";
     for (const work of ["10ms", "25ms", "2500ms"]) {
-      const group = services("", "", `replicas: 1, work: ${work}`);
+      const group = services("", "", `replicas: 1, serviceTime: ${work}`);
       const script = "[{ at: 2985ms, client: c, write: [a, 1] }, { at: 3s, client: c, write: [a, 2] }]";
       const write = `people: { calls: orders, nodes: [c], script: ${script} }`;
       const run = runOf(group, write, cut, "12s");
@@ -220,9 +225,9 @@ bank: { nodes: 1, program: single-node }`;
 
   it("go to every group, and to one consumer of each", () => {
     const run = runOf(
-      `orders: { program: stream, partitions: 2, groups: { billing: { calls: a }, mail: { calls: b } } }
-a: { replicas: 2, work: 1ms }
-b: { work: 2ms }`,
+      `orders: { program: stream, partitions: 2, consumerGroups: { billing: { consumer: a }, mail: { consumer: b } } }
+a: { replicas: 2, serviceTime: 1ms }
+b: { serviceTime: 2ms }`,
       writers("10/s"),
       "",
       "3050ms",
@@ -238,7 +243,11 @@ b: { work: 2ms }`,
       ["{ messages: 5 }", 28],
       ["1s", 23],
     ]) {
-      const text = services("session: 1s, pause: 0", `, retention: ${retention}`, "down: 1, work: 1ms");
+      const text = services(
+        "session: 1s, pause: 0",
+        `, retention: ${retention}`,
+        "initiallyDown: 1, serviceTime: 1ms",
+      );
       const run = runOf(text, writers("10/s"), "faults: [{ at: 3050ms, restart: workers1 }]", "6050ms");
       expect(numbersOf(run)).toMatchObject({
         arrived: 60,
@@ -251,7 +260,7 @@ b: { work: 2ms }`,
 
   it("are acknowledged before they are on disk, or after", () => {
     const write = "people: { calls: orders, nodes: [c], script: [{ at: 1s, client: c, write: [a, 1] }] }";
-    const disk = ", disk: { sync: 20ms }";
+    const disk = ", disk: { fsyncLatency: 20ms }";
     expect(answersOf(services("", disk), write, "", "2s")).toEqual([["a", 1000]]);
     expect(answersOf(services("", `${disk}, durable: true`), write, "", "2s")).toEqual([["a", 1020]]);
   });
@@ -259,7 +268,7 @@ b: { work: 2ms }`,
   it("are appended once, however often their client asks", () => {
     const write =
       "people: { calls: orders, nodes: [c], timeout: 100ms, deadline: 2s, script: [{ at: 1s, client: c, write: [a, 1] }] }";
-    const run = runOf(services("", ", disk: { sync: 350ms }, durable: true"), write, "", "2s");
+    const run = runOf(services("", ", disk: { fsyncLatency: 350ms }, durable: true"), write, "", "2s");
     expect(numbersOf(run)).toMatchObject({ arrived: 4, repeated: 3, processed: 1, "consumer-lag": 0 });
   });
 });

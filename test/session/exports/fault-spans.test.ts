@@ -21,7 +21,7 @@ it("a fault lasts as long whatever the nodes are called, and one that met nobody
 it("a load lasts when it has an end", () => {
   const text = `lightcone: 1
 title: T
-services: { api: { slots: 1, work: 1ms } }
+services: { api: { concurrency: 1, serviceTime: 1ms } }
 clients: { people: { calls: api, rate: 10/s } }
 faults:
   - { at: 200ms, load: people, to: 20/s, for: 300ms }

@@ -10,7 +10,7 @@ import { exportText, factsOf, smallScenario } from "./facts-of.ts";
 const transactionsScenario = `lightcone: 1
 title: Transactions
 cluster: { nodes: 2, program: transactional }
-workload: { kind: transactions, clients: 3, think: 5ms, keys: 3 }
+workload: { kind: transactions, clients: 3, thinkTime: 5ms, keys: 3 }
 run: { until: 1s }
 `;
 
@@ -84,7 +84,7 @@ describe("a history as Jepsen writes it", () => {
     (faults, verdict) => {
       const text = `lightcone: 1
 title: An outbox
-services: { d: { program: single-node, nodes: 1, options: { publishes: v } }, v: { program: single-node, nodes: 1 } }
+services: { d: { program: single-node, nodes: 1, options: { cdc: v } }, v: { program: single-node, nodes: 1 } }
 clients:
   w: { calls: d, script: [{ at: 1s, client: w1, write: [x, 1] }] }
   r: { calls: v, script: [{ at: 5s, client: r1, read: x }] }

@@ -24,10 +24,10 @@ describe.each([
   ["dropLoss", "", "latency: 1ms, loss: 1", ""],
   ["dropCut", "", "latency: 1ms", PARTITION],
   ["dropDown", "", "latency: 1ms", "{ at: 5ms, crash: n1 }"],
-  ["dropDown", ", cpu: 1s", "latency: 1ms", "{ at: 50ms, crash: n1, for: 1ms }"],
+  ["dropDown", ", cpuPerEvent: 1s", "latency: 1ms", "{ at: 50ms, crash: n1, for: 1ms }"],
   ["inFlight", "", "latency: 1s", ""],
   ["inFlight", "", "latency: 1ms, connections: {}", PARTITION],
-  ["queued", ", cpu: 1s", "latency: 1ms", ""],
+  ["queued", ", cpuPerEvent: 1s", "latency: 1ms", ""],
   ["queued", "", "latency: 1ms", "{ at: 5ms, pause: n1 }"],
 ])("three requests that end as %s%s (%s) %s", (fate, server, network, fault) => {
   const facts = factsOf(
@@ -74,7 +74,7 @@ it("puts every message span in the trace of its parent, including pending heartb
 title: Closed loop
 cluster: { nodes: 3, program: raft }
 network: { latency: 5ms }
-workload: { clients: 2, think: 0 }
+workload: { clients: 2, thinkTime: 0 }
 faults: [{ at: 1s, pause: [n2, n3] }]
 run: { until: 2s }`,
   );

@@ -13,7 +13,7 @@ const ENDS: Readonly<Record<ExplorationEnd, string>> = {
   complete: "every state within the bounds was seen",
   violation: "the search ends at the first violation",
   states: "the number of states ran out (--max-states)",
-  memory: "the memory ran out (run.budget.memory)",
+  memory: "the memory ran out (run.limits.memory)",
   time: "the time ran out (--time-limit)",
   interrupted: "the search was interrupted",
 };

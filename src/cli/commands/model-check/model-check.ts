@@ -70,7 +70,7 @@ async function explore(name: string, options: ExploreOptions): Promise<ExitCode>
   const { scenario } = opened.value;
   const startMs = performance.now();
   const exploration = new Exploration(scenario);
-  const most = { states: options.maxStates, bytes: scenario.budget.memoryBytes };
+  const most = { states: options.maxStates, bytes: scenario.limits.memoryBytes };
   const ended = await goOn(exploration, most, forMs);
   const result =
     (await withEnding((ending) => ending.attempt(() => exploration.finish(ended)))) ??
@@ -113,7 +113,7 @@ async function printOrders(
   else if (interleavings === null) tell(`The number of interleavings is unknown: ${why!}`, false);
   else
     tell(
-      `${thousands(interleavings)} ${interleavings === 1 ? "interleaving" : "interleavings"} of the events at each node, within the bounds of \`explore\`. Operations and timers that change nothing, such as local reads, are not counted.`,
+      `${thousands(interleavings)} ${interleavings === 1 ? "interleaving" : "interleavings"} of the events at each node, within the bounds of \`modelCheck\`. Operations and timers that change nothing, such as local reads, are not counted.`,
       false,
     );
   return interleavings === null ? EXIT.unknown : EXIT.valid;

@@ -113,7 +113,7 @@ function describe(
   const conditions = new Map(
     written
       .filter(({ isForOtherSettings }) => isForOtherSettings)
-      .map(({ say, expect }) => [say, formatCondition(expect, say)]),
+      .map(({ description, expect }) => [description, formatCondition(expect, description)]),
   );
   const shares = (all: ReplicationResult["checks"]): string[][] =>
     Object.entries(all)

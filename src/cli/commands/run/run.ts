@@ -288,7 +288,7 @@ export async function complete(
   shouldStop: () => boolean,
   ending: Ending,
 ): Promise<{ readonly wallMs: number; readonly outcome: Advance }> {
-  const progress = new RunProgress(simulation.scenario.budget.events);
+  const progress = new RunProgress(simulation.scenario.limits.events);
   const startMs = performance.now();
   let outcome: Advance = "running";
   const { cluster } = simulation;
@@ -430,7 +430,7 @@ export function stoppedText(budget: string): string {
   if (budget === INTERRUPTED) return ENDED_TEXT.interrupted;
   if (budget === STANDSTILL)
     return `virtual time stands still: ${budget}. Something that repeats itself needs a delay above 0`;
-  return `the budget of ${budget} ran out (${budget === WALL_TIME ? "--time-limit" : "run.budget"})`;
+  return `the budget of ${budget} ran out (${budget === WALL_TIME ? "--time-limit" : "run.limits"})`;
 }
 
 /** A replayed outage whose claims hold is a regression test as soon as its document expects the violation. */

@@ -21,7 +21,13 @@ import { findSubgraphs, isIn } from "./outages.ts";
 import { requestLog } from "../request-log.ts";
 
 /** Entries of `faults` that steer a run without disturbing the system. */
-export const HARMLESS: ReadonlySet<Fault["do"]> = new Set(["reseed", "operation", "deliver", "fire", "sync"]);
+export const HARMLESS: ReadonlySet<Fault["do"]> = new Set([
+  "reseed",
+  "operation",
+  "deliver",
+  "fire-timer",
+  "sync",
+]);
 /** The kinds of notes that show when a fault ends. A continuation must keep them. */
 export const FAULT_END_NOTES: ReadonlySet<string> = new Set(["fault-end", "status"]);
 /** The time that must lie between a change of the load and the first fault for the two to be separate, µs. */
@@ -160,7 +166,8 @@ function derive(cluster: Cluster): Derived {
   const started = notes.filter(
     ({ fault }) => fault !== undefined && fault.missed === undefined && !HARMLESS.has(fault.fault.do),
   );
-  const isSetting = ({ fault }: Note): boolean => fault!.fault.do === "load" || fault!.fault.do === "change";
+  const isSetting = ({ fault }: Note): boolean =>
+    fault!.fault.do === "load" || fault!.fault.do === "reconfigure";
   const spares = started.find((note) => stopsSpares(note, cluster));
   const sparePeriods = spares === undefined ? [] : faultPeriods(cluster, notes, [spares], endsUs);
   const faultNotes = started.filter(
@@ -249,10 +256,10 @@ export function scheduledFaults({
 
 /** Whether a later fault is of a kind and direction that can end a lasting disturbance. */
 export function canUndo(later: Fault, { kind, fault }: Disturbance, cluster: Cluster): boolean {
-  if (kind === "load" || kind === "change") return later.do === kind;
+  if (kind === "load" || kind === "reconfigure") return later.do === kind;
   if (kind === "crash" || kind === "pause") return later.do === (kind === "crash" ? "restart" : "resume");
   if (kind === "restart") return later.do === "crash";
-  if (kind === "ask") return later.do === kind && isRepair(later, cluster);
+  if (kind === "admin") return later.do === kind && isRepair(later, cluster);
   if (fault!.do === "clock-step") return later.do === "clock-step" && later.byUs * fault.byUs < 0;
   if (later.do !== kind) return later.do === "heal";
   return "factor" in later && "factor" in fault!
@@ -351,7 +358,7 @@ function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
     Array.from(new Set(part))
       .filter((id) => id !== undefined)
       .sort((a, b) => a - b);
-  const affected = ids(fault.do === "ask" ? targets.map(([node]) => node) : targets.flat());
+  const affected = ids(fault.do === "admin" ? targets.map(([node]) => node) : targets.flat());
   return {
     id: note.value,
     entries,
@@ -359,7 +366,7 @@ function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
     kind: fault.do,
     fault,
     ...(plan && { plan }),
-    ...(fault.do === "ask" && { about: ids(targets.map(([, about]) => about)) }),
+    ...(fault.do === "admin" && { about: ids(targets.map(([, about]) => about)) }),
     // The last side of an isolation is every other replica.
     nodes: fault.do === "isolate" ? groups!.slice(0, -1).flat() : targets.length > 0 ? affected : nodes,
     hadEffect: !isAlwaysHidden && entries.some((one) => hadEffect(one.note, cluster)),
@@ -377,7 +384,7 @@ function planOf({ fault, targets, fromUs, toUs }: FaultPeriod, cluster: Cluster)
   if (targets.length === 0) return [{ atUs: fromUs, fault: timed }];
   const names = (part: readonly Target[], index: 0 | 1): string[] =>
     part.flatMap((target) => (target[index] === undefined ? [] : cluster.nameOf(target[index])));
-  if (fault.do === "ask" || fault.do === "slow")
+  if (fault.do === "admin" || fault.do === "slow-link")
     return Array.from(new Set(targets.map(([node]) => node)), (node) => {
       const own = [cluster.nameOf(node)];
       const others = names(
@@ -385,7 +392,7 @@ function planOf({ fault, targets, fromUs, toUs }: FaultPeriod, cluster: Cluster)
         1,
       );
       const part =
-        fault.do === "ask" ? { ...fault, nodes: own, about: others } : { ...timed, from: own, to: others };
+        fault.do === "admin" ? { ...fault, nodes: own, target: others } : { ...timed, from: own, to: others };
       return { atUs: fromUs, fault: part };
     });
   const nodes = names(targets, 0);
@@ -411,7 +418,7 @@ interface Step {
   /** The steps of one fault, of its end, or of one ramp of a client group have the same cause. */
   readonly cause: string;
   readonly id: number | undefined;
-  readonly kind: "load" | "change";
+  readonly kind: "load" | "reconfigure";
   readonly node: number;
   readonly setting: string;
   readonly initial: Value;
@@ -425,14 +432,14 @@ interface Step {
 function changeSteps({ nodes }: Cluster, notes: readonly Note[]): Step[] {
   return notes.flatMap(({ fault: note, value: id, timeUs }) => {
     const { fault, nodes: targets } = note!;
-    if (fault.do !== "change") return [];
+    if (fault.do !== "reconfigure") return [];
     return targets.flatMap((node) =>
       Object.entries(fault.settings)
         .filter(([setting]) => nodes[node]!.program.changes?.includes(setting))
         .map(([setting, value]) => ({
           cause: `${id}`,
           id,
-          kind: "change" as const,
+          kind: "reconfigure" as const,
           node,
           setting,
           initial: JSON.stringify((nodes[node]!.spec.options as Record<string, unknown>)[setting]),
@@ -457,7 +464,7 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
     const { fault, nodes: targets } = note!;
     if (fault.do !== "load") continue;
     const clients = targets.filter((node) => nodes[node]!.program.onLoad !== undefined);
-    const load = { id, fromUs: timeUs, toUs: timeUs + fault.overUs, perUs: fault.perUs / clients.length };
+    const load = { id, fromUs: timeUs, toUs: timeUs + fault.rampUs, perUs: fault.perUs / clients.length };
     for (const node of clients) addToGroup(loads, node, load);
   }
   // The same rate can be divided among clients in several ways, with different rounding errors.

@@ -44,7 +44,7 @@ export function runExtra(
         : stop(`reached ${limitName}`, "Use `lightcone run`, or reduce the load or run.until");
     if (cluster.run(untilUs, Math.min(maxEvents, budget?.events ?? Infinity, nextLook(cluster.events))))
       return undefined;
-    const exceeded = budget && findExceeded({ budget }, cluster);
+    const exceeded = budget && findExceeded({ limits: budget }, cluster);
     if (exceeded !== undefined) return stop(`exceeded the budget of ${exceeded}`, RAISE_BUDGET);
     if (cluster.events >= maxEvents) return stop(`exceeded ${maxEvents} events`, "Increase run.until", true);
     onProgress?.(name, cluster, untilUs);
@@ -52,4 +52,4 @@ export function runExtra(
 }
 
 /** The advice for an additional run that exceeds the scenario's budget. */
-export const RAISE_BUDGET = "Raise run.budget, or reduce the load or run.until";
+export const RAISE_BUDGET = "Raise run.limits, or reduce the load or run.until";

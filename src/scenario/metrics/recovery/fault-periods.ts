@@ -54,7 +54,7 @@ interface Hold {
 
 /** Whether a fault only ends other faults. */
 export function isRepair(fault: Fault, { nodes }: Cluster): boolean {
-  if (fault.do !== "ask") return fault.do === "restart" || fault.do === "resume" || fault.do === "heal";
+  if (fault.do !== "admin") return fault.do === "restart" || fault.do === "resume" || fault.do === "heal";
   return nodes.some(({ program }) => Object.values(program.undoRequests ?? {}).includes(fault.request));
 }
 
@@ -72,7 +72,9 @@ export function faultPeriods(
 ): FaultPeriod[] {
   const endOf = findEnds(cluster, notes);
   // Without a speedup, no slowdown is undone on only some of its links, so the many links of a large cluster need no state.
-  const tracksLinks = faults.some(({ fault: note }) => note!.fault.do === "slow" && note!.fault.factor < 1);
+  const tracksLinks = faults.some(
+    ({ fault: note }) => note!.fault.do === "slow-link" && note!.fault.factor < 1,
+  );
   const states = new Map<string, Hold[]>();
   const periods = new Map<Note, Map<string, FaultPeriod & { targets: Target[]; entries: Release[] }>>();
   const counts = new Map<Note, number>();
@@ -121,12 +123,12 @@ const SATURATING: ReadonlySet<Fault["do"]> = new Set([
   "crash",
   "pause",
   "disk-stall",
-  "disk-lose",
+  "disk-lose-writes",
 ]);
 
 /** Whether a fault drops every message on its links. */
 export function isBlocking(fault: Fault): boolean {
-  return BLOCKING.has(fault.do) || (fault.do === "lossy" && fault.probability === 1);
+  return BLOCKING.has(fault.do) || (fault.do === "packet-loss" && fault.probability === 1);
 }
 
 /** Whether a second such fault adds nothing to the state of a target. Slowdowns and probabilities below 1 compound instead. */
@@ -135,13 +137,13 @@ function isSaturating(fault: Fault): boolean {
 }
 
 /** Link faults that delay a message or its copy, which can then arrive after a restart. Only a permanent crash hides them. */
-const DELAYING: ReadonlySet<Fault["do"]> = new Set(["slow", "duplicate", "reorder"]);
+const DELAYING: ReadonlySet<Fault["do"]> = new Set(["slow-link", "duplicate", "reorder"]);
 
 /** The kinds of faults that hide a fault on their nodes or links. */
 const HIDDEN_BY: Partial<Record<Fault["do"], readonly Fault["do"][]>> = Object.fromEntries([
   ["pause", ["crash"]],
   ...["slow-node", "disk-slow", "disk-stall"].map((kind) => [kind, ["crash", "pause"]]),
-  ...["lossy", ...DELAYING].map((kind) => [kind, ["crash", ...BLOCKING]]),
+  ...["packet-loss", ...DELAYING].map((kind) => [kind, ["crash", ...BLOCKING]]),
   ...Array.from(BLOCKING, (kind) => [kind, ["crash"]]),
 ]);
 
@@ -278,8 +280,8 @@ function eventsOf(holds: readonly Hold[]): HoldEvent[] {
 
 function targetsOf({ fault: note }: Note, tracksLinks: boolean): readonly Target[] {
   const { fault, nodes, commands, senders, receivers } = note!;
-  if (fault.do === "ask") return commands!;
-  if (fault.do === "slow" && tracksLinks)
+  if (fault.do === "admin") return commands!;
+  if (fault.do === "slow-link" && tracksLinks)
     return senders!.flatMap((from) => receivers!.filter((to) => to !== from).map((to): Target => [from, to]));
   return "nodes" in fault && fault.do !== "isolate" ? nodes.map((node) => [node]) : [];
 }
@@ -298,7 +300,7 @@ function findEnds(
     if (note.fault === undefined) return;
     indexes.set(note, index);
     const { fault, commands = [] } = note.fault;
-    if (fault.do === "ask") for (const command of commands) add(`ask ${fault.request} ${command.join()}`);
+    if (fault.do === "admin") for (const command of commands) add(`ask ${fault.request} ${command.join()}`);
   });
   return (note, target) => {
     const nextUs = (event: string): number => {
@@ -310,7 +312,7 @@ function findEnds(
     if (fault.do === "crash" || fault.do === "pause") return nextUs(`up ${target![0]}`);
     if (fault.do === "disk-stall") return note.timeUs + fault.forUs;
     if (fault.do === "drop-message" || fault.do === "delay-message") return note.timeUs;
-    if (fault.do !== "ask") return Infinity;
+    if (fault.do !== "admin") return Infinity;
     const undo = nodes[target![0]]!.program.undoRequests?.[fault.request];
     return undo === undefined
       ? note.timeUs

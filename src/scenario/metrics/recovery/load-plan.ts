@@ -20,7 +20,7 @@ export function loadPlansOf(cluster: Cluster): readonly ClientLoadPlan[] {
     if (fault.nodes.some(isRandom)) continue;
     const clients = resolveNodes(cluster, fault.nodes).filter(({ program }) => program.onLoad !== undefined);
     for (const { id } of clients)
-      plans[id] = withWarmUp(plans[id]!, atUs, fault.overUs, fault.perUs / clients.length);
+      plans[id] = withWarmUp(plans[id]!, atUs, fault.rampUs, fault.perUs / clients.length);
   }
   plansBySpec.set(cluster.spec, plans);
   return plans;

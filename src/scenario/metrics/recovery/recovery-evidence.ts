@@ -192,7 +192,7 @@ function collectEvidence(
     latentCooldown(cluster, names, toUs - faultEndUs) ??
     // The requests that a slow link has held back add to the load when they arrive.
     (toUs === cluster.spec.untilUs &&
-    disturbances.some(({ kind, isLasting }) => kind === "slow" && !isLasting)
+    disturbances.some(({ kind, isLasting }) => kind === "slow-link" && !isLasting)
       ? delayedMessage(cluster, faultEndUs, names)
       : undefined) ??
     (effects.isLasting ? unexpiredData(cluster, names, faultEndUs, disturbances) : undefined) ??
@@ -331,7 +331,7 @@ function describeScheduled({ text, timeUs }: { text: string; timeUs: number }): 
 /** The name of the event has no parameters, so that it does not depend on the spelling of the schedule. */
 function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const { fromUs, toUs, key, kind, fault, nodes, about = [], isLasting, held } = one;
-  const request = fault?.do === "ask" ? ["to", fault.request] : [];
+  const request = fault?.do === "admin" ? ["to", fault.request] : [];
   const subjects = about.length > 0 ? [`(${formatList(namesOf(about, cluster), " ")})`] : [];
   const names = linkWords(one, cluster)?.join(" ") ?? formatList(namesOf(nodes, cluster), " ");
   // A `rate` curve or a client group with `from` changes the load without a `load` fault.
@@ -392,7 +392,7 @@ function namesOf(ids: readonly number[], { nodes }: Cluster): string[] {
 }
 
 function isReconfiguration({ kind }: Disturbance): boolean {
-  return kind === "change" || kind === "restart";
+  return kind === "reconfigure" || kind === "restart";
 }
 
 /** Returns when the first fault or load change after the warm-up starts, µs; Infinity if there is none. */

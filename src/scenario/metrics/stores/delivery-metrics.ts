@@ -17,7 +17,7 @@ export const deliveryMetrics: readonly Metric[] = [
     ...count(
       "updates-undelivered",
       "lost",
-      "Updates that were acknowledged, or took effect elsewhere, but are missing from the log of the store's latest leader, and compare-and-sets that fail in it but succeed in another store. Updates that are in flight, queued or on the disk of a crashed node are not lost, unless a new leader has replaced that node. Stores behind a call with `only: reads` or `share` are left out.",
+      "Updates that were acknowledged, or took effect elsewhere, but are missing from the log of the store's latest leader, and compare-and-sets that fail in it but succeed in another store. Updates that are in flight, queued or on the disk of a crashed node are not lost, unless a new leader has replaced that node. Stores behind a call with `only: reads` or `probability` are left out.",
     ),
     note: describeBypassedStores,
     whyNone: (view) => describeBypassedStores(view) || undefined,
@@ -76,5 +76,5 @@ function describeBypassedStores({ cluster, replicas }: RunView): string {
   });
   return names.length === 0
     ? ""
-    : `not counting writes that can bypass ${formatList(Array.from(new Set(names)))} because of "share" or "only"`;
+    : `not counting writes that can bypass ${formatList(Array.from(new Set(names)))} because of "probability" or "only"`;
 }

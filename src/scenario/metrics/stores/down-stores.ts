@@ -47,11 +47,11 @@ export function unknownIfSkipped(metric: Metric): Metric {
   const isUnknown = (view: RunView): boolean => hasUnstoredWrites(view.cluster, view.clients);
   return {
     ...metric,
-    says: `${metric.says} Unknown if a call's \`share\` or \`only\` lets writes bypass every store.`,
+    says: `${metric.says} Unknown if a call's \`probability\` or \`only\` lets writes bypass every store.`,
     compute: (view) => (isUnknown(view) ? null : metric.compute(view)),
     whyUnknown: (view) =>
       isUnknown(view)
-        ? "a call's `share` or `only` lets writes bypass every store, so a missing write need not be lost"
+        ? "a call's `probability` or `only` lets writes bypass every store, so a missing write need not be lost"
         : metric.whyUnknown?.(view),
   };
 }

@@ -25,9 +25,9 @@ export interface LeaderWait {
 
 /** The faults under which a leader keeps running, but may be too slow or too hard to reach to keep its role. */
 const IMPAIRING: ReadonlySet<Fault["do"]> = new Set([
-  "slow",
+  "slow-link",
   "slow-node",
-  "lossy",
+  "packet-loss",
   "reorder",
   "cut",
   "partition",
@@ -39,7 +39,7 @@ const IMPAIRING: ReadonlySet<Fault["do"]> = new Set([
 /** Returns the nodes that a note asks to take over: by an admin command, or as the value of a leader's `transfer` note. */
 export function askedSuccessors({ nodes }: Cluster, { kind, value, fault: note }: Note): NodeId[] {
   if (kind === "transfer") return [value];
-  if (note?.fault.do !== "ask") return [];
+  if (note?.fault.do !== "admin") return [];
   const { request } = note.fault;
   return (note.commands ?? []).flatMap(([id]) => (nodes[id]!.program.takeoverRequest === request ? id : []));
 }

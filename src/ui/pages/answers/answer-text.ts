@@ -20,7 +20,7 @@ export async function toText({ id, student, group, given }: Answers): Promise<st
     lesson,
     choice,
     reason,
-    ...(question ? [question] : []),
+    ...(question ? [{ ask: question.question, choices: question.choices, answer: question.answer }] : []),
   ]);
   return MARK + (await pack(JSON.stringify([id, student, group, answers])));
 }
@@ -41,7 +41,9 @@ async function fromText(text: string): Promise<Result<Answers, string>> {
       lesson,
       choice,
       reason,
-      ...(question && { question }),
+      ...(question && {
+        question: { question: question.ask, choices: question.choices, answer: question.answer },
+      }),
     })),
   });
 }

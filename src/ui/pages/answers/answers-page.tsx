@@ -55,7 +55,7 @@ function Given({ answer }: { readonly answer: GivenAnswer }): ReactNode {
   return (
     <>
       {hash === undefined ? title : <a href={hash}>{title}</a>}
-      <p className="read">{question?.ask}</p>
+      <p className="read">{question?.question}</p>
       <p>
         {isRight ? <DoneIcon /> : <CloseIcon />}
         <span className="visually-hidden">{isRight ? "Right: " : "Wrong: "}</span>

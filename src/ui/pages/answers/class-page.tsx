@@ -116,7 +116,7 @@ function Question({ tally }: { readonly tally: Tally }): ReactNode {
     <section className="tally" aria-label={title}>
       <h3>{hash === undefined ? title : <a href={hash}>{title}</a>}</h3>
       <p className="read">
-        {question?.ask ??
+        {question?.question ??
           "This question is not of this page's lessons: the numbers of its answers are counted."}
       </p>
       <ul>

@@ -15,7 +15,7 @@ function rowsOf(all: readonly Answers[]): Row[] {
         class: group,
         student,
         lesson: title,
-        question: question?.ask ?? "",
+        question: question?.question ?? "",
         answer: choice,
         right: question === undefined ? "" : isRight ? "yes" : "no",
         reason: answer.reason,

@@ -237,7 +237,7 @@ function Topic({
                 {entry.title ?? entry.name}
                 {read.includes(entry.name) && <ReadMark />}
               </b>
-              {entry.also?.[0] !== undefined && <span className="xs quiet">{entry.also[0]}</span>}
+              {entry.keywords?.[0] !== undefined && <span className="xs quiet">{entry.keywords[0]}</span>}
               {entry.summary !== undefined && <span className="second">{entry.summary}</span>}
               <span className="xs quiet">{facts(entry)}</span>
             </a>

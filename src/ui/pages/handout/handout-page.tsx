@@ -123,7 +123,7 @@ function Sheet({ entry, hasAnswers, summary, onMade }: SheetProps): ReactNode {
       <Preview entry={entry} isLarge beforeQuestion onMade={onMade} />
       {predict !== undefined && (
         <section aria-label="Question">
-          <p className="read">{predict.ask}</p>
+          <p className="read">{predict.question}</p>
           <ol className="sheet-choices">
             {predict.choices.map((choice, index) => (
               <li
@@ -134,7 +134,11 @@ function Sheet({ entry, hasAnswers, summary, onMade }: SheetProps): ReactNode {
               </li>
             ))}
           </ol>
-          {hasAnswers ? <p className="read">{predict.why}</p> : <p className="sheet-lines">Because</p>}
+          {hasAnswers ? (
+            <p className="read">{predict.explanation}</p>
+          ) : (
+            <p className="sheet-lines">Because</p>
+          )}
         </section>
       )}
       {hasAnswers && summary !== undefined && (

@@ -46,7 +46,7 @@ export function toldText(told: Told, measure: Measure, units: Units, all: number
   if (all === 0) return "no run yet";
   const gave = measure.kind === "metric" ? "gave a number" : "could decide it";
   const stoppedEarly = all - runs - (told.missing ?? all - runs);
-  const stopped = stoppedEarly === 0 ? "" : `; ${countText(stoppedEarly)} stopped early (raise run.budget)`;
+  const stopped = stoppedEarly === 0 ? "" : `; ${countText(stoppedEarly)} stopped early (raise run.limits)`;
   const coverage = formatCoverage(told.coverage);
   const covers = coverage === "" ? "" : `; ${coverage}`;
   if (value === undefined) return `none of ${countText(all)} runs ${gave}${covers}${stopped}`;

@@ -68,7 +68,7 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
       {stoppedEarly > 0 && (
         <p className="sweep-warning">
           <b>Warning:</b> {countText(stoppedEarly)} of {countText(runs.done)} runs stopped early and are left
-          out, which can bias the results. Raise <code>run.budget</code>.
+          out, which can bias the results. Raise <code>run.limits</code>.
         </p>
       )}
       {[measure, ...(against === undefined ? [] : [against])].map((shown) => (

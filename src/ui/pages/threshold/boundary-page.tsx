@@ -90,7 +90,7 @@ function Found({ address, boundary }: FoundProps): ReactNode {
       <p className="boundary-answer">{says}</p>
       <p className="boundary-more">
         {more}
-        {isOverBudget && " Some runs stopped early; raise run.budget."}
+        {isOverBudget && " Some runs stopped early; raise run.limits."}
         {next !== undefined && !isOverBudget && boundary.phase === "done" && (
           <>
             {" "}

@@ -34,9 +34,9 @@ export function RemedyList({ tried }: { readonly tried: Tried }): ReactNode {
       </p>
       <ol>
         {list.map((remedy) => (
-          <li key={remedy.say}>
+          <li key={remedy.description}>
             <h3>{titleOf(remedy)}</h3>
-            <Outcome {...{ tried, remedy }} run={runs.get(remedy.say)} />
+            <Outcome {...{ tried, remedy }} run={runs.get(remedy.description)} />
           </li>
         ))}
       </ol>
@@ -80,8 +80,8 @@ function Outcome({ tried: { from, remedies, seed }, remedy, run }: OutcomeProps)
 }
 
 /** Without the number that it has in its lesson. */
-function titleOf({ say }: Remedy): string {
-  return say.replace(/^\d+\.\s+/, "").replace(/\.$/, "");
+function titleOf({ description }: Remedy): string {
+  return description.replace(/^\d+\.\s+/, "").replace(/\.$/, "");
 }
 
 const WORDS = ["Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine", "Ten"];

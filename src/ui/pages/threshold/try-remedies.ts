@@ -39,7 +39,7 @@ export async function tryRemedies(
   const from = isNext ? nextSource! : own;
   let runs: Tried["runs"] = new Map();
   onNews({ remedies, seed, from, runs });
-  const alone: Remedy = { say: ALONE, set: [], atUs: Math.min(...list.map(({ atUs }) => atUs)) };
+  const alone: Remedy = { description: ALONE, set: [], atUs: Math.min(...list.map(({ atUs }) => atUs)) };
   await crew.doAll(
     [alone, ...list],
     async (api, remedy) => {
@@ -48,8 +48,8 @@ export async function tryRemedies(
       known.set(key, run);
       return run;
     },
-    (run, { say }) => {
-      runs = new Map(runs).set(say, run);
+    (run, { description }) => {
+      runs = new Map(runs).set(description, run);
       onNews({ remedies, seed, from, runs });
     },
   );

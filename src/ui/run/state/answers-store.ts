@@ -2,7 +2,7 @@ import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { createKept } from "../../shared/components/create-kept.ts";
 
 /** The part of a question that is needed to count its answers. */
-export type Question = Pick<Prediction, "ask" | "choices" | "answer">;
+export type Question = Pick<Prediction, "question" | "choices" | "answer">;
 
 /** A prediction that was committed in a lesson. */
 export interface GivenAnswer {
@@ -43,5 +43,5 @@ export function keepAnswer(answer: GivenAnswer): void {
 
 /** Returns a key that is equal for answers to the same question. */
 export function questionKey({ lesson, question }: Pick<GivenAnswer, "lesson" | "question">): string {
-  return JSON.stringify([lesson, question?.ask, question?.choices, question?.answer]);
+  return JSON.stringify([lesson, question?.question, question?.choices, question?.answer]);
 }

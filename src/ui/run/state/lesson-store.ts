@@ -70,7 +70,7 @@ export function isExplained(
   seenUs: number,
 ): boolean {
   if (isDetached || predict === undefined || answer === "skipped") return true;
-  return answer !== undefined && (isImpatient || seenUs >= (timeUsOf(predict.seen) ?? 0));
+  return answer !== undefined && (isImpatient || seenUs >= (timeUsOf(predict.revealAt) ?? 0));
 }
 
 /** True when there is something to read or to answer. */

@@ -12,7 +12,7 @@ import {
 /** Names in the order in which they are given. */
 const NAMES: Readonly<Record<Kind, readonly string[]>> = {
   clients: ["people", "robots", "devices", "visitors"],
-  balancer: ["gateway", "router", "spreader"],
+  "load-balancer": ["gateway", "router", "spreader"],
   service: ["orders", "stock", "prices", "payments", "mail", "search"],
   cache: ["cache", "memory", "edge"],
   queue: ["jobs", "messages", "events"],
@@ -20,16 +20,16 @@ const NAMES: Readonly<Record<Kind, readonly string[]>> = {
 };
 
 const SETTINGS: Readonly<Record<Kind, Data>> = {
-  clients: { nodes: 20, rate: "50/s", policy: { timeout: "1s" } },
-  balancer: { program: "balancer", rule: "least-connections" },
-  service: { slots: 16, work: "lognormal(10ms, 0.5)", room: 500 },
+  clients: { count: 20, rate: "50/s", policy: { timeout: "1s" } },
+  "load-balancer": { program: "load-balancer", algorithm: "least-connections" },
+  service: { concurrency: 16, serviceTime: "lognormal(10ms, 0.5)", maxInFlight: 500 },
   cache: { program: "cache" },
   queue: { program: "queue", prefetch: 10 },
   store: { program: "raft", nodes: 5 },
 };
 
 /** A queue takes updates alone, which nobody may send yet. */
-const SENDERS: Data = { nodes: 5, rate: "20/s", mix: { write: 100 } };
+const SENDERS: Data = { count: 5, rate: "20/s", mix: { write: 100 } };
 
 /** Servers behind a balancer that nobody has counted: one alone needs none. */
 const BEHIND_BALANCER = 3;
@@ -59,9 +59,9 @@ export function addComponent(data: Data, kind: Kind, selected?: string): Added {
     if (consumers === undefined) return addComponent(addComponent(data, "service").data, kind);
     const senders = { ...SENDERS, calls: name };
     const clients = { ...mapAt(data, "clients"), [freeName("clients", all)]: senders };
-    return { name, data: put({ calls: consumers.name }, { ...data, clients }) };
+    return { name, data: put({ consumer: consumers.name }, { ...data, clients }) };
   }
-  if (kind === "balancer") return { name, data: withBalancer(data, all, put, { name, chosen }) };
+  if (kind === "load-balancer") return { name, data: withBalancer(data, all, put, { name, chosen }) };
   const caller = chosen?.kind === "service" ? chosen : lastService(all);
   if (caller !== undefined) return { name, data: connect(put({}), caller.name, name) };
   // Only stores so far: clients call the service, and the service calls what they called.
@@ -78,7 +78,7 @@ function withBalancer(
   { name, chosen }: { readonly name: string; readonly chosen: Component | undefined },
 ): Data {
   const isBehind = (one: Component): boolean =>
-    all.some(({ kind, calls }) => kind === "balancer" && calls.includes(one.name));
+    all.some(({ kind, calls }) => kind === "load-balancer" && calls.includes(one.name));
   const free = all.filter((one) => one.kind === "service" && !isBehind(one));
   const target = free.find((one) => one === chosen) ?? free[0];
   const to = target?.name ?? entrance(all, chosen);

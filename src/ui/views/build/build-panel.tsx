@@ -11,7 +11,7 @@ import "./build.css";
 
 const PIECES: readonly { readonly kind: Kind; readonly title: string; readonly says: string }[] = [
   { kind: "clients", title: "Clients", says: "ask, give up, ask again" },
-  { kind: "balancer", title: "Balancer", says: "spreads requests over many" },
+  { kind: "load-balancer", title: "Balancer", says: "spreads requests over many" },
   { kind: "service", title: "Service", says: "works in slots, lets the rest wait" },
   { kind: "cache", title: "Cache", says: "answers what it has seen" },
   { kind: "queue", title: "Queue", says: "keeps updates for later" },

@@ -29,12 +29,12 @@ export function ComponentPanel(): ReactNode {
 
 /** A balancer hands on what others ask. */
 function isCaller(component: Component | undefined): component is Component {
-  return component !== undefined && component.kind !== "balancer" && component.calls.length > 0;
+  return component !== undefined && component.kind !== "load-balancer" && component.calls.length > 0;
 }
 
 function callerOf({ name }: Component, all: readonly Component[]): Component | undefined {
   const caller = all.find(({ calls }) => calls.includes(name));
-  return caller === undefined || caller.kind !== "balancer" ? caller : callerOf(caller, all);
+  return caller === undefined || caller.kind !== "load-balancer" ? caller : callerOf(caller, all);
 }
 
 interface Props {

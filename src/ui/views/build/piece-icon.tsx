@@ -18,7 +18,7 @@ const DRAWINGS: Readonly<Record<Kind, ReactNode>> = {
       </text>
     </>
   ),
-  balancer: <path d="M2 20h18M22 8v24M27 12h17M27 20h17M27 28h17" className="piece-line" />,
+  "load-balancer": <path d="M2 20h18M22 8v24M27 12h17M27 20h17M27 28h17" className="piece-line" />,
   service: (
     <>
       <path d="M5 6v8M5 26v8" className="piece-gate" />

@@ -15,33 +15,39 @@ export interface PolicyField {
 
 export const POLICY_FIELDS: readonly PolicyField[] = [
   {
-    label: "time-out",
+    label: "timeout",
     path: ["timeout"],
     without: "none",
     within: "none",
     choices: ["200ms", "500ms", "1s", "3s"],
   },
-  { label: "tries", path: ["retry", "attempts"], without: "1", within: "3", choices: ["1", "2", "3", "5"] },
   {
-    label: "pause",
-    path: ["retry", "wait"],
+    label: "attempts",
+    path: ["retry", "maxAttempts"],
+    without: "1",
+    within: "3",
+    choices: ["1", "2", "3", "5"],
+  },
+  {
+    label: "backoff",
+    path: ["retry", "initialBackoff"],
     without: "none",
     within: "50ms",
     choices: ["0ms", "50ms", "200ms", "1s"],
   },
   {
     label: "budget",
-    path: ["budget", "tokens"],
+    path: ["retryBudget", "maxTokens"],
     without: "none",
     within: "500",
     choices: ["10", "100", "500"],
   },
   {
     label: "breaker opens",
-    path: ["breaker", "opens"],
+    path: ["circuitBreaker", "failureRateThreshold"],
     without: "never",
     within: "50%",
-    choices: ["50%", "90%", "5"],
+    choices: ["50%", "75%", "90%"],
   },
 ];
 
@@ -52,7 +58,7 @@ export const presetNames: readonly string[] = Object.keys(policyPresets);
 
 /** The name after `like`; empty for none. */
 export function presetOf(policy: Data): string {
-  const like = policy["like"];
+  const like = policy["preset"];
   return Array.isArray(like) ? like.join(", ") : typeof like === "string" ? like : "";
 }
 
@@ -67,6 +73,9 @@ export function usualValue(policy: Data, { path, without, within }: PolicyField)
   const preset = (Object.hasOwn(policyPresets, name) ? policyPresets[name]!.policy : {}) as Data;
   const [layer] = path;
   const hasLayer = policy[layer] !== undefined || preset[layer] !== undefined;
+  const failures =
+    valueAt(policy, [layer, "consecutiveFailures"]) ?? valueAt(preset, [layer, "consecutiveFailures"]);
+  if (failures !== undefined) return `${textOf(failures)} failures`;
   return textOf(valueAt(preset, path)) || (hasLayer ? within : without);
 }
 
@@ -100,14 +109,14 @@ export function attemptsOf(policy: Data): Attempts | undefined {
 export function retriesOfBudget(policy: Data): number | undefined {
   const valueOf = (key: string, within: string): number =>
     Number(ownValue(policy, fieldOf(key, within)) || usualValue(policy, fieldOf(key, within)));
-  const tokens = valueOf("tokens", "500");
-  const price = valueOf("retry", "5");
+  const tokens = valueOf("maxTokens", "500");
+  const price = valueOf("retryCost", "5");
   return price > 0 && tokens > 0 ? Math.floor(tokens / price) : undefined;
 }
 
 const fieldOf = (key: string, within: string): PolicyField => ({
   label: key,
-  path: ["budget", key],
+  path: ["retryBudget", key],
   without: "0",
   within,
   choices: [],
@@ -117,16 +126,21 @@ const fieldOf = (key: string, within: string): PolicyField => ({
 export function withValue(policy: Data, { path }: PolicyField, text: string): Data {
   const [first, second] = path;
   const value = text === "" ? undefined : /^\d+$/.test(text) ? Number(text) : text;
-  return withKey(policy, first, second === undefined ? value : withKey(mapAt(policy, first), second, value));
+  if (second === undefined) return withKey(policy, first, value);
+  // A circuit breaker has one threshold, so a failure rate replaces a count.
+  const { consecutiveFailures: _, ...withoutCount } = mapAt(policy, first);
+  const layer =
+    second === "failureRateThreshold" && value !== undefined ? withoutCount : mapAt(policy, first);
+  return withKey(policy, first, withKey(layer, second, value));
 }
 
 /** Behaves as a library does: what it decides is not overridden, what it leaves to its user stays. */
 export function withPreset(policy: Data, name: string): Data {
-  const { like: _, ...own } = policy;
+  const { preset: _, ...own } = policy;
   if (name === "") return own;
   const decided = Object.keys(policyPresets[name]!.policy);
   const left = Object.entries(own).filter(([key]) => !decided.includes(key));
-  return { like: name, ...Object.fromEntries(left) };
+  return { preset: name, ...Object.fromEntries(left) };
 }
 
 export function withPolicy(data: Data, caller: Component, policy: Data): Data {

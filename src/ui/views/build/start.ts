@@ -1,17 +1,17 @@
 /** The smallest run that can break: its clients ask again, and nothing holds them back. */
-export const START = `lightcone: 1
+export const START = `lightcone: 2
 title: My first storm
 clients:
   people:
-    nodes: 20
+    count: 20
     rate: 200/s
     calls: orders
-    policy: { timeout: 1s, retry: { attempts: 3 } }
+    policy: { timeout: 1s, retry: { maxAttempts: 3 } }
 services:
   orders:
-    slots: 16
-    work: "lognormal(41ms, 0.5)"
-    room: 500
+    concurrency: 16
+    serviceTime: "lognormal(41ms, 0.5)"
+    maxInFlight: 500
 run: { until: 60s }
 `;
 

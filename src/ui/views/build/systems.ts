@@ -4,10 +4,10 @@ export type Data = Readonly<Record<string, unknown>>;
 /** Other data, or why there cannot be any. */
 export type Change = (data: Data) => Data | string;
 
-export type Kind = "clients" | "balancer" | "service" | "cache" | "queue" | "store";
+export type Kind = "clients" | "load-balancer" | "service" | "cache" | "queue" | "store";
 
 /** Programs that call others, by which they are known. */
-const CALLING = ["balancer", "service", "cache", "queue"] as const;
+const CALLING = ["load-balancer", "service", "cache", "queue"] as const;
 
 /** A group of clients or a system of a document, and the systems that it calls. */
 export interface Component {
@@ -31,7 +31,7 @@ export function componentsOf(data: Data): readonly Component[] {
 
 function componentOf(name: string, kind: Kind, value: unknown): Component {
   const settings = entryOf(value);
-  return { name, kind, calls: kind === "store" ? [] : calledBy(settings["calls"]), settings };
+  return { name, kind, calls: kind === "store" ? [] : calledBy(settings[callsKey(kind)]), settings };
 }
 
 /** Names in `store`, `[cache, store]`, `[[users, stock], { to: store, share: 10% }]`. */
@@ -60,4 +60,9 @@ export function mapAt(data: Data, key: string): Data {
 
 function entryOf(value: unknown): Data {
   return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Data) : {};
+}
+
+/** Returns the key under which a component names the systems that it calls. */
+export function callsKey(kind: Kind): "calls" | "consumer" {
+  return kind === "queue" ? "consumer" : "calls";
 }

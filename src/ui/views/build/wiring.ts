@@ -1,4 +1,4 @@
-import { componentsOf, withSettings, type Component, type Data } from "./systems.ts";
+import { callsKey, componentsOf, withSettings, type Component, type Data } from "./systems.ts";
 
 /**
  * Who calls whom. A service may call several systems, one after another; clients and balancers call one. Whether the wires make
@@ -9,14 +9,14 @@ import { componentsOf, withSettings, type Component, type Data } from "./systems
 export function connect(data: Data, from: string, to: string): Data {
   const caller = componentsOf(data).find(({ name }) => name === from);
   if (caller === undefined || caller.calls.includes(to)) return data;
-  const before = caller.settings["calls"];
+  const before = caller.settings[callsKey(caller.kind)];
   const calls =
     caller.kind !== "service" || before === undefined
       ? to
       : Array.isArray(before)
         ? [...(before as readonly unknown[]), to]
         : [before, to];
-  return withSettings(data, caller, { ...caller.settings, calls });
+  return withSettings(data, caller, { ...caller.settings, [callsKey(caller.kind)]: calls });
 }
 
 /** `from` calls `to` no more, but `instead` where that is given. */
@@ -59,9 +59,17 @@ export function renameComponent(data: Data, name: string, next: string): Data | 
 }
 
 function rewire(data: Data, caller: Component, from: string, to: string | undefined): Data {
-  const { calls: _, ...settings } = caller.settings;
-  const calls = withCall(caller.settings["calls"], from, caller.calls.includes(to ?? "") ? undefined : to);
-  return withSettings(data, caller, calls === undefined ? settings : { ...settings, calls });
+  const { [callsKey(caller.kind)]: _, ...settings } = caller.settings;
+  const calls = withCall(
+    caller.settings[callsKey(caller.kind)],
+    from,
+    caller.calls.includes(to ?? "") ? undefined : to,
+  );
+  return withSettings(
+    data,
+    caller,
+    calls === undefined ? settings : { ...settings, [callsKey(caller.kind)]: calls },
+  );
 }
 
 /** Calls as they are written, with another name or without it; undefined where none is left. */
@@ -76,7 +84,7 @@ function withCall(calls: unknown, from: string, to: string | undefined): unknown
 }
 
 /** Texts for people, where a name is only a word. */
-const PROSE = ["say", "label"];
+const PROSE = ["description", "label"];
 
 /** `orders`, `orders2` and `store.leader` in all strings. */
 function renamed(value: unknown, name: string, next: string): unknown {

@@ -87,7 +87,8 @@ function follow(text: string | undefined): void {
   if (text === undefined) return;
   const draft = draftNow();
   if (text === draft.text || text === sent) useDraft.setState({ base: text, theirs: undefined });
-  else if (isSaved(draft)) adopt(text);
+  // A version 1 draft comes back converted to version 2.
+  else if (isSaved(draft) || draft.text === sent) adopt(text);
   else useDraft.setState(text === draft.base ? { theirs: undefined } : { theirs: text });
 }
 

@@ -83,7 +83,7 @@ function clientsOf(data: unknown, path: Place["path"] = []): Name[] {
   return Object.entries(mapIn(data, "clients"))
     .filter(([name]) => wanted === undefined || name === wanted)
     .flatMap(([name, group]) =>
-      named(field(group, "nodes") ?? 1, name, `a client of ${String(field(group, "calls"))}`),
+      named(field(group, "count") ?? 1, name, `a client of ${String(field(group, "calls"))}`),
     );
 }
 

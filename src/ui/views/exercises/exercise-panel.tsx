@@ -80,7 +80,7 @@ function Question({ exercise: { question }, onAnswer }: QuestionProps): ReactNod
   return (
     <form className="predict" onSubmit={onSubmit}>
       <fieldset>
-        <legend>{question.ask}</legend>
+        <legend>{question.question}</legend>
         {question.choices.map((text, index) => (
           <label key={uniqueKey(text)} className="choice">
             <input type="radio" name="mistake" checked={choice === index} onChange={() => setChoice(index)} />

@@ -7,7 +7,7 @@ interface ScenarioData {
 }
 
 /** Parts of a document that tell the mistake, or do what the student is to do. */
-const TELLING = ["summary", "also", "faults", "params", "claims"];
+const TELLING = ["summary", "keywords", "faults", "params", "claims"];
 
 /**
  * The document of a known mistake as an exercise: the same cluster, clients and checks, without the faults and slow links that expose the

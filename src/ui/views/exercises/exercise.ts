@@ -48,7 +48,7 @@ function toExercise(all: MistakesOf, mistake: Mistake, index: number): Exercise 
     title: `${all.title} ${index + 1}`,
     mistake,
     question: {
-      ask: "Which rule does the code break?",
+      question: "Which rule does the code break?",
       choices,
       answer: choices.indexOf(right) + 1,
     },

@@ -78,7 +78,7 @@ export const chain: MistakesOf = {
       hint: "Partition the tail and a client from the others, and wait until the others go on without it.",
     },
     {
-      scenario: "chain-answer-before-tail",
+      scenario: "chain-respond-before-tail",
       does: "The head acknowledges an update that the tail does not have yet.",
       right: "acknowledge an update when the tail has applied it",
       wrong: "acknowledge an update when the head has applied it",

@@ -92,7 +92,7 @@ export const spanner: MistakesOf = {
 
 /** Jim Gray & Leslie Lamport, "Consensus on Transaction Commit", 2006. */
 export const twoPhase: MistakesOf = {
-  name: "two-phase",
+  name: "two-phase-commit",
   title: "Two-phase commit",
   others: [
     "A resource manager votes before its part is on its disk.",
@@ -100,7 +100,7 @@ export const twoPhase: MistakesOf = {
   ],
   mistakes: [
     {
-      scenario: "two-phase-abort-alone",
+      scenario: "two-phase-unilateral-abort",
       does: "A resource manager that has voted aborts when it hears nothing for a while.",
       right: "after a vote for commit:\n  wait for the decision, however long it takes",
       wrong: "after a vote for commit:\n  abort when no decision comes in time",
@@ -108,7 +108,7 @@ export const twoPhase: MistakesOf = {
       hint: "Cut one of them off from the coordinator just before the decision is sent.",
     },
     {
-      scenario: "two-phase-tell-before-sync",
+      scenario: "two-phase-send-before-sync",
       does: "The coordinator tells its decision before that is on its disk.",
       right: "with all votes:\n  write the decision, wait for the disk\n  send it",
       wrong: "with all votes:\n  write the decision\n  send it",

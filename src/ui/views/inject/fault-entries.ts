@@ -107,7 +107,7 @@ export function requests(name: string, others: readonly string[]): FaultChoice[]
   return others.map((other) => ({
     label: `Hand leadership to ${other}`,
     whole: `Hand leadership from ${name} to ${other}`,
-    yaml: `{ ask: ${name}, to: transfer-leadership, about: ${other} }`,
+    yaml: `{ admin: ${name}, command: transfer-leadership, target: ${other} }`,
   }));
 }
 
@@ -128,8 +128,8 @@ const HEALINGS: readonly {
   {
     yaml: "heal: links",
     words: [
-      ["slow", "slow"],
-      ["lossy", "lossy"],
+      ["slow-link", "slow-link"],
+      ["packet-loss", "packet-loss"],
       ["duplicate", "duplicating"],
       ["reorder", "reordering"],
     ],

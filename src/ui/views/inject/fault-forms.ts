@@ -72,7 +72,7 @@ export function diskForm(node: string, atUs: number): FaultForm {
     value: "disk-stall",
     choices: [
       ["disk-stall", "syncs do not complete"],
-      ["disk-lose", "loses what it acknowledges"],
+      ["disk-lose-writes", "loses what it acknowledges"],
     ],
   } as const;
   return injecting(`Disk of ${node}`, atUs, [what, { ...LASTS, value: "500ms" }], (values) =>
@@ -141,7 +141,7 @@ export function slowLinkForm(from: string, to: string, atUs: number): FaultForm 
   ];
   return injecting("Slow one direction", atUs, fields, (values) =>
     entry(
-      ["slow", values["direction"]!],
+      ["slow-link", values["direction"]!],
       ["factor", values["factor"]],
       ["add", values["add"]],
       ["for", values["for"]],
@@ -153,9 +153,9 @@ export function lossyLinkForm(from: string, to: string, atUs: number): FaultForm
   const what = {
     name: "what",
     label: "messages",
-    value: "lossy",
+    value: "packet-loss",
     choices: [
-      ["lossy", "are lost"],
+      ["packet-loss", "are lost"],
       ["duplicate", "arrive twice"],
       ["reorder", "are held back"],
     ],

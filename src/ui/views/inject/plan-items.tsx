@@ -22,7 +22,7 @@ interface Props {
 export function PlanItems({ fault, near }: Props): ReactNode {
   const planned = runNow().info?.faults.find(({ entry }) => entry === fault);
   if (planned === undefined) return null;
-  const { atUs, yaml, muted } = planned;
+  const { atUs, yaml, disabled } = planned;
   const text = faultWords(planned.text);
   const nowUs = Math.ceil(playheadNow().timeUs);
   const item = (label: string, onSelect: () => void): ReactNode => (
@@ -35,7 +35,7 @@ export function PlanItems({ fault, near }: Props): ReactNode {
   return (
     <>
       <DropdownMenu.Label className="menu-label">
-        {text} at {secondsText(atUs)} s{muted ? ", muted" : ""}
+        {text} at {secondsText(atUs)} s{disabled ? ", muted" : ""}
       </DropdownMenu.Label>
       {yaml !== undefined && item("Edit…", () => openFaultForm(editForm(fault, atUs, yaml)))}
       {nowUs !== atUs &&
@@ -44,10 +44,10 @@ export function PlanItems({ fault, near }: Props): ReactNode {
         )}
       {item("Go to this moment", () => goToFault(atUs))}
       <DropdownMenu.Separator className="menu-line" />
-      {item(muted ? "Unmute" : "Mute", () =>
+      {item(disabled ? "Unmute" : "Mute", () =>
         make(
-          { do: "fault-mute", fault, muted: !muted },
-          muted ? `${text} strikes again` : `${text} is muted`,
+          { do: "fault-mute", fault, muted: !disabled },
+          disabled ? `${text} strikes again` : `${text} is muted`,
         ),
       )}
       {item("Delete", () => make({ do: "fault-delete", fault }, `${text} is deleted`))}

@@ -21,15 +21,15 @@ export function Claims({ claims }: Pick<Judgement, "claims">): ReactNode {
         <span>The lesson says</span>
       </h3>
       <ul className="verdicts claims">
-        {claims.map(({ say, verdict, found, expect, failed, isForOtherSettings }) => (
-          <li key={uniqueKey(say)}>
+        {claims.map(({ description, verdict, found, expect, failed, isForOtherSettings }) => (
+          <li key={uniqueKey(description)}>
             {isForOtherSettings ? (
               <span className="verdict second">changed</span>
             ) : (
               <VerdictMark verdict={verdict} word={TRUTH[verdict]} />
             )}
             <span>
-              {say}
+              {description}
               {isForOtherSettings && (
                 <span className="quiet">
                   {" "}

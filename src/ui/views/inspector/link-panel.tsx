@@ -56,8 +56,8 @@ function Settings(): ReactNode {
 const WORDS: Readonly<Record<LinkFrame["kind"], string>> = {
   partition: "partitioned: nothing passes",
   cut: "cut: nothing passes",
-  slow: "slow",
-  lossy: "loses messages",
+  "slow-link": "slow",
+  "packet-loss": "loses messages",
   duplicate: "duplicates messages",
   reorder: "reorders messages",
 };

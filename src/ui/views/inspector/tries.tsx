@@ -16,13 +16,13 @@ export function Tries(): ReactNode {
   const elsewhere = useRun((state) => state.info?.claimsElsewhere) ?? [];
   const isReadOnly = useIsHidden("changes");
   const uniqueKey = createUniqueKeys();
-  return elsewhere.map(({ say, set }) => (
-    <li key={uniqueKey(say)}>
+  return elsewhere.map(({ description, set }) => (
+    <li key={uniqueKey(description)}>
       <button type="button" className="outline" disabled={isReadOnly} onClick={() => void tryWith(set)}>
         Try
       </button>
       <span>
-        {say}{" "}
+        {description}{" "}
         <span className="quiet">
           {set.length === 0 ? "As the scenario was." : `With ${settingsText(set)}.`}
         </span>

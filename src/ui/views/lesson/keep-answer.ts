@@ -25,6 +25,6 @@ function openQuestion(): Pick<GivenAnswer, "lesson" | "question"> | undefined {
   if (entry !== undefined && info?.hasOwnQuestion !== true) return { lesson: entry.name };
   const { predict } = useLesson.getState();
   if (predict === undefined || info === undefined) return undefined;
-  const { ask, choices, answer } = predict;
-  return { lesson: info.title, question: { ask, choices, answer } };
+  const { question, choices, answer } = predict;
+  return { lesson: info.title, question: { question, choices, answer } };
 }

@@ -20,7 +20,7 @@ export function Opening(): ReactNode {
     <section className="opening" aria-label="What this is" tabIndex={-1}>
       {/* Without motion the run begins at its question. */}
       {isAsked && prefersReducedMotion() && <p className="opening-line">{line}</p>}
-      <h2>{isAsked ? predict.ask : line}</h2>
+      <h2>{isAsked ? predict.question : line}</h2>
       {isAsked && (
         <p className="opening-choices">
           {predict.choices.map((text, index) => (

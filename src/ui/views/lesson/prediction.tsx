@@ -53,7 +53,7 @@ function Question({ predict }: { readonly predict: Prediction }): ReactNode {
     <form className="predict" onSubmit={onSubmit} tabIndex={-1}>
       <p className="predict-waits">{WAITS}.</p>
       <fieldset>
-        <legend>{predict.ask}</legend>
+        <legend>{predict.question}</legend>
         {predict.choices.map((text, index) => (
           <label key={uniqueKey(text)} className="choice">
             <input
@@ -110,7 +110,7 @@ function Answer({ predict, answer }: AnswerProps): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <section className="predict" aria-label="Your prediction">
-      <h2>{predict.ask}</h2>
+      <h2>{predict.question}</h2>
       <ul>
         {predict.choices.map((text, index) => (
           <li key={uniqueKey(text)} className={index === answer ? "chosen" : ""}>
@@ -130,7 +130,7 @@ function Answer({ predict, answer }: AnswerProps): ReactNode {
       {isUngraded && <p className="quiet">Not graded: this question was written for other settings.</p>}
       {isRevealed ? (
         <>
-          {isGraded && predict.why !== undefined && <p className="read">{predict.why}</p>}
+          {isGraded && predict.explanation !== undefined && <p className="read">{predict.explanation}</p>}
           <a className="textual second" href="#/answers">
             Your answers
           </a>

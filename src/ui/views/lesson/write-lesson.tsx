@@ -47,7 +47,7 @@ function save(): void {
     saveFile(name, new Blob([content], { type: "text/plain" }));
 }
 
-const EMPTY: Prediction = { ask: "", choices: ["", ""], answer: 1 };
+const EMPTY: Prediction = { question: "", choices: ["", ""], answer: 1 };
 
 function Question(): ReactNode {
   const asked = useRun((state) => state.info?.predict) ?? EMPTY;
@@ -69,8 +69,8 @@ function Question(): ReactNode {
         <span>Question</span>
         <input
           type="text"
-          value={draft.ask}
-          onChange={(event) => change({ ask: event.currentTarget.value })}
+          value={draft.question}
+          onChange={(event) => change({ question: event.currentTarget.value })}
         />
       </label>
       <label>
@@ -92,17 +92,17 @@ function Question(): ReactNode {
         />
       </label>
       <Moment words="Asked at" value={draft.at} onValue={(at) => change({ at })} />
-      <Moment words="Answer seen at" value={draft.seen} onValue={(seen) => change({ seen })} />
+      <Moment words="Answer seen at" value={draft.revealAt} onValue={(revealAt) => change({ revealAt })} />
       <label>
         <span>Explanation</span>
         <textarea
           rows={3}
-          value={draft.why ?? ""}
-          onChange={(event) => change({ why: event.currentTarget.value })}
+          value={draft.explanation ?? ""}
+          onChange={(event) => change({ explanation: event.currentTarget.value })}
         />
       </label>
       {problem !== "" && <p role="alert">{problem}</p>}
-      <button type="submit" className="outline" disabled={draft.ask.trim() === ""}>
+      <button type="submit" className="outline" disabled={draft.question.trim() === ""}>
         Put the question
       </button>
     </form>

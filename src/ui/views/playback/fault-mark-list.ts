@@ -36,8 +36,8 @@ export function faultMarks(
   for (const span of spans) push(affected, `${span.startUs} ${span.kind}`, span);
   const seen = new Set<number>();
   const planned = faults.map((fault, place): FaultMark => {
-    const { atUs, text, byHand, muted, entry, yaml } = fault;
-    const span = muted ? undefined : affected.get(`${atUs} ${firstWord(text)}`)?.shift();
+    const { atUs, text, byHand, disabled, entry, yaml } = fault;
+    const span = disabled ? undefined : affected.get(`${atUs} ${firstWord(text)}`)?.shift();
     const isFirst = entry !== undefined && !seen.has(entry);
     if (isFirst) seen.add(entry);
     return {
@@ -47,7 +47,7 @@ export function faultMarks(
       ...wordsOf(span?.text ?? text),
       isInstant: span === undefined || isInstant(span),
       byHand,
-      isMuted: muted,
+      isMuted: disabled,
       ...(isFirst && yaml !== undefined ? { entry, yaml } : {}),
     };
   });

@@ -34,6 +34,6 @@ export function byTopic(entries: readonly GalleryEntry[]): [topic: string, entri
 
 /** True when every word of a search occurs in a scenario's names, concept, summary or program. */
 export function matches(entry: GalleryEntry, search: string): boolean {
-  const { name, title, also = [], concept, summary, program } = entry;
-  return hasWords([name, title, ...also, concept, summary, program], search);
+  const { name, title, keywords = [], concept, summary, program } = entry;
+  return hasWords([name, title, ...keywords, concept, summary, program], search);
 }

@@ -17,7 +17,7 @@ const SAME: Readonly<Record<string, string>> = {
   "2pc": "spanner",
   truetime: "spanner",
   "load balancer": "balancer",
-  "rate limit": "limit",
+  "rate limit": "ratelimit",
 };
 
 const anySame = new RegExp(`\\b(?:${Object.keys(SAME).join("|")})\\b`, "g");

@@ -46,7 +46,7 @@ export function GroupButton({ group, says, box, children }: Props): ReactNode {
           open(event);
         }}
       >
-        {kind !== "clients" && kind !== "balancer" && kind !== "store" && <title>{SAMPLE_NOTE}</title>}
+        {kind !== "clients" && kind !== "load-balancer" && kind !== "store" && <title>{SAMPLE_NOTE}</title>}
         <rect
           className="call-hit"
           x={box.x0}

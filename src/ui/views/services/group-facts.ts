@@ -23,7 +23,7 @@ function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): reado
   const counts = {
     "waiting for CPU or resume": waiting === undefined ? queued : 0,
     "waiting for CPU": waiting === undefined ? 0 : queued - waiting,
-    "waiting for a connection or resume": kind === "balancer" ? waiting : 0,
+    "waiting for a connection or resume": kind === "load-balancer" ? waiting : 0,
     "running beyond the cores": level("waiting for cpu"),
     "calls waiting in bulkheads": level("waiting for pool"),
   };
@@ -38,7 +38,7 @@ function ownFacts(load: RunLoad, group: CallGroup, row: number): readonly Sample
   if (kind === "cache") return cacheFacts(cacheLoad(load, group, row));
   if (kind === "queue") return queueFacts(queueLoad(load, group, row));
   if (kind === "stream") return streamFacts(streamLoad(load, group, row));
-  const facts = kind === "clients" ? clientFacts : kind === "balancer" ? balancerFacts : serviceFacts;
+  const facts = kind === "clients" ? clientFacts : kind === "load-balancer" ? balancerFacts : serviceFacts;
   return facts(load, name, row);
 }
 

@@ -119,7 +119,7 @@ const isTurnOf = (name: string, { yaml = "" }: FaultInfo): boolean =>
 function justTurned(name: string, sampledUs: number): number | undefined {
   const { timeUs } = playheadNow();
   const last = runNow().info?.faults.findLast(
-    (fault) => fault.atUs >= sampledUs && fault.atUs <= timeUs && !fault.muted && isTurnOf(name, fault),
+    (fault) => fault.atUs >= sampledUs && fault.atUs <= timeUs && !fault.disabled && isTurnOf(name, fault),
   );
   return last && Number(RATE.exec(last.yaml!)![1]);
 }

@@ -29,7 +29,7 @@ test("answers come back from their text, out of a whole chat", async () => {
 
 test("only a question from the gallery has a link", () => {
   const answer = { lesson: LESSON, choice: 1, reason: "" };
-  const question = { ask: "Why?", choices: ["a", "b"], answer: 1 };
+  const question = { question: "Why?", choices: ["a", "b"], answer: 1 };
   expect(inWords(answer).hash).toContain(LESSON);
   expect(inWords({ ...answer, lesson: "My lesson", question }).hash).toBeUndefined();
   expect(inWords({ ...answer, question })).toMatchObject({ title: LESSON, hash: undefined });
@@ -93,7 +93,7 @@ test("a table has a row for each answer, in words", () => {
 });
 
 test("answers to a teacher's own question carry its choices, including one that nobody picked", async () => {
-  const question = { ask: "Does it recover?", choices: ["At once", "Slowly", "Never"], answer: 3 };
+  const question = { question: "Does it recover?", choices: ["At once", "Slowly", "Never"], answer: 3 };
   const revised = { ...question, choices: ["Yes", "No"], answer: 1 };
   const given = [question, revised].map((one) => ({ lesson: "Exam", question: one, choice: 1, reason: "" }));
   await takeIn(await toText({ ...answersOf("a", 1), given }));

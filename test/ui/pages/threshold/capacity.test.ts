@@ -2,12 +2,19 @@ import { expect, test } from "vitest";
 import { readLoadQuestion, runJobs } from "../../../../src/experiments/index.ts";
 import { findCapacity } from "../../../../src/ui/pages/threshold/capacity.ts";
 
-const RETRIES = "{ timeout: 1s, retry: { attempts: 3 } }";
+const RETRIES = "{ timeout: 1s, retry: { maxAttempts: 3 } }";
 
 test.each([
   { name: "retries", slots: 4, workMs: 20, more: "", policy: RETRIES, other: 0 },
   { name: "a long timeout", slots: 2, workMs: 20, more: "", policy: "{ timeout: 5s }", other: 0 },
-  { name: "a bounded queue", slots: 8, workMs: 50, more: ", room: 40", policy: "{ timeout: 1s }", other: 0 },
+  {
+    name: "a bounded queue",
+    slots: 8,
+    workMs: 50,
+    more: ", maxInFlight: 40",
+    policy: "{ timeout: 1s }",
+    other: 0,
+  },
   { name: "other clients", slots: 3, workMs: 20, more: "", policy: RETRIES, other: 50 },
 ])(
   "the capacity bounds contain slots / service time with $name",
@@ -16,7 +23,7 @@ test.each([
     const text = `lightcone: 1
 title: Capacity
 services:
-  api: { slots: ${slots}, work: ${workMs}ms${more} }
+  api: { concurrency: ${slots}, serviceTime: ${workMs}ms${more} }
 clients:
   users: { calls: api, rate: ${0.75 * expected}/s, policy: ${policy} }
 ${other > 0 ? `  batch: { calls: api, rate: ${other}/s, policy: ${policy} }` : ""}

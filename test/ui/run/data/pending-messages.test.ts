@@ -37,7 +37,7 @@ async function loadRun(text: string) {
 const server = "cluster: { nodes: 1, program: single-node";
 
 describe.each([
-  ["queued at a busy node", `${server}, cpu: 1s }\nnetwork: { latency: 1ms }`, REQUESTS],
+  ["queued at a busy node", `${server}, cpuPerEvent: 1s }\nnetwork: { latency: 1ms }`, REQUESTS],
   [
     "queued at a paused node",
     `${server} }\nnetwork: { latency: 1ms }\nfaults: [{ at: 5ms, pause: n1 }]`,
@@ -100,7 +100,7 @@ it.each([
   ["busy, paused, then down", "25ms", "{ at: 45ms, pause: n1 }, { at: 75ms, crash: n1 }"],
 ])("a message reaches a node that is %s after the link's latency", async (_, cpu, faults) => {
   const { data, last } = await loadRun(
-    scenarioWith(`${server}, cpu: ${cpu} }\nnetwork: { latency: 1ms }\nfaults: [${faults}]`),
+    scenarioWith(`${server}, cpuPerEvent: ${cpu} }\nnetwork: { latency: 1ms }\nfaults: [${faults}]`),
   );
   const flights = Array.from(
     { length: last + 1 },

@@ -41,7 +41,7 @@ const wires = (text: string): string =>
 describe("a component more is at work at once", () => {
   it.each<[Kind, string]>([
     ["clients", "people>orders robots>orders"],
-    ["balancer", "people>gateway gateway>orders"],
+    ["load-balancer", "people>gateway gateway>orders"],
     ["service", "people>orders orders>stock"],
     ["cache", "people>cache cache>orders"],
     ["queue", "people>orders robots>jobs jobs>orders"],
@@ -49,7 +49,7 @@ describe("a component more is at work at once", () => {
   ])("%s", (kind, expected) => expect(wires(after(START, add(kind)))).toBe(expected));
 
   it("in any order", () => {
-    const kinds: readonly Kind[] = ["store", "queue", "balancer", "cache", "service", "clients"];
+    const kinds: readonly Kind[] = ["store", "queue", "load-balancer", "cache", "service", "clients"];
     const text = after(START, ...kinds.map((kind) => add(kind)), ...kinds.map((kind) => add(kind)));
     expect(componentsOf(dataOf(text))).toHaveLength(16);
   });
@@ -83,7 +83,7 @@ describe("wires", () => {
     );
   });
   it("of clients lead to one system", () => {
-    const around = after(START, add("balancer"), (data) => connect(data, "people", "orders"));
+    const around = after(START, add("load-balancer"), (data) => connect(data, "people", "orders"));
     expect(wires(around)).toBe("people>orders gateway>orders");
   });
   it("keep every store at work", () => {
@@ -110,7 +110,9 @@ describe("a component", () => {
     );
   });
   it("has another name everywhere", () => {
-    const text = after(START + faults, add("balancer"), (data) => renameComponent(data, "orders", "shop"));
+    const text = after(START + faults, add("load-balancer"), (data) =>
+      renameComponent(data, "orders", "shop"),
+    );
     expect(wires(text)).toBe("people>gateway gateway>shop");
     expect(text).toContain("pause: shop1");
     expect(text).not.toContain("orders");

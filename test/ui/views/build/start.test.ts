@@ -17,5 +17,5 @@ function comesBack(text: string): number | null | undefined {
 
 it("does not recover from a time with too much load, unless its clients ask again with care", () => {
   expect(comesBack(START)).toBe(0);
-  expect(comesBack(START.replace(/policy: .*/, "policy: { like: aws-sdk }"))).toBe(1);
+  expect(comesBack(START.replace(/policy: .*/, "policy: { preset: aws-sdk }"))).toBe(1);
 });

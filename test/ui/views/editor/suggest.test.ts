@@ -148,7 +148,7 @@ test("every place of a real scenario can be asked", () => {
 
 describe("several systems", () => {
   const systems =
-    "services:\n  store: { program: raft, nodes: 2 }\n  backup: { program: primary-backup, nodes: [amy, bob] }\nclients:\n  people: { calls: store, nodes: 2, rate: 1/s }\n";
+    "services:\n  store: { program: raft, nodes: 2 }\n  backup: { program: primary-backup, nodes: [amy, bob] }\nclients:\n  people: { calls: store, count: 2, rate: 1/s }\n";
   test("clients call one of them", () =>
     expect(offered(`${systems}  robots: { calls: | }\n`)).toEqual(["store", "backup"]));
   test("a fault strikes nodes, a whole system, or its leader", () => {

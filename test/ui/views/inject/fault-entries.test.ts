@@ -16,7 +16,7 @@ const text =
   "lightcone: 1\ntitle: A run\ncluster: { program: raft, nodes: 3 }\nworkload: { clients: 1, rate: 1/s }\nrun: { until: 10s }\n";
 const atUs = 2_000_000;
 
-const everything = new Set(["cut", "partition", "slow", "lossy", "duplicate", "reorder"] as const);
+const everything = new Set(["cut", "partition", "slow-link", "packet-loss", "duplicate", "reorder"] as const);
 
 const choices = [
   ...(["up", "down", "paused"] as const).flatMap((status) =>
@@ -77,10 +77,10 @@ test("what heals a link fits what is in force on it, and is named after all that
       .flat()
       .filter((choice) => "yaml" in choice && choice.yaml.startsWith("heal"));
   expect(offeredBy(new Set(), everything)).toEqual([]);
-  expect(offeredBy(new Set(["cut"]), new Set(["cut", "partition", "slow"]))).toEqual([
+  expect(offeredBy(new Set(["cut"]), new Set(["cut", "partition", "slow-link"]))).toEqual([
     { label: "Heal cuts and partitions", yaml: "heal: partitions" },
   ]);
-  expect(offeredBy(new Set(["slow"]), new Set(["slow", "lossy", "cut"]))).toEqual([
+  expect(offeredBy(new Set(["slow-link"]), new Set(["slow-link", "packet-loss", "cut"]))).toEqual([
     { label: "Mend slow and lossy links", yaml: "heal: links" },
   ]);
   expect(nodeFaults("n1", "up", new Set(["cut"]), atUs)).toContainEqual([
@@ -90,7 +90,7 @@ test("what heals a link fits what is in force on it, and is named after all that
 
 test.each([
   ["cut", "cut: [n1, n2]"],
-  ["slow", "{ slow: [n1, n2], factor: 10 }"],
+  ["slow-link", "{ slow-link: [n1, n2], factor: 10 }"],
 ] as const)("what a link that is %s is healed by ends it", async (kind, fault) => {
   const [heal] = linkFaults("n1", "n2", atUs, new Set([kind]), new Set([kind]))
     .flat()

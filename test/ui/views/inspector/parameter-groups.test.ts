@@ -5,7 +5,7 @@ import type { Setting } from "../../../../src/ui/views/inspector/parameters/para
 import { settingGroups } from "../../../../src/ui/views/inspector/parameters/parameter-groups.ts";
 
 const data: unknown = parse(
-  "cluster: { nodes: 5, program: raft, options: { heartbeat: 50ms } }\nnetwork: { latency: 8ms }\nworkload: { rate: 20/s }\nrun: { until: 10s }",
+  "cluster: { nodes: 5, program: raft, options: { heartbeatInterval: 50ms } }\nnetwork: { latency: 8ms }\nworkload: { rate: 20/s }\nrun: { until: 10s }",
 );
 
 function settings(now = data, shown: readonly string[] = []): ReadonlyMap<string, Setting> {

@@ -9,7 +9,7 @@ it("hides a detached lesson and its question, and keeps the text", () => {
     const lesson = useLesson.getState();
     return [hasLesson(lesson), isWithheld(lesson), playheadNow().gateUs, lesson.text];
   };
-  beginLesson(undefined, "My text", { ask: "Which?", choices: ["a", "b"], answer: 1, at: "1s" });
+  beginLesson(undefined, "My text", { question: "Which?", choices: ["a", "b"], answer: 1, at: "1s" });
   useRun.setState({ info: { isLessonDetached: true } as RunInfo });
   expect(shown()).toEqual([false, false, Infinity, "My text"]);
   useRun.setState({ info: {} as RunInfo });

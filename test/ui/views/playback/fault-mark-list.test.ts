@@ -16,10 +16,10 @@ const spans: FaultSpan[] = [
   },
 ];
 
-const fault = (atUs: number, text: string, entry?: number, muted = false): FaultInfo => ({
+const fault = (atUs: number, text: string, entry?: number, disabled = false): FaultInfo => ({
   atUs,
   text,
-  muted,
+  disabled,
   byHand: false,
   ...(entry === undefined ? {} : { entry, yaml: `{ ${text} }` }),
 });

@@ -46,12 +46,12 @@ test("a lone service without a group is called by its clients", () => {
 
 test("who calls a balancer calls the system behind it", () => {
   const info = loadInfo([
-    { name: "gate", kind: "balancer", calls: ["shop"] },
+    { name: "gate", kind: "load-balancer", calls: ["shop"] },
     { name: "shop", kind: "service" },
     { name: "people", kind: "clients", calls: ["gate"] },
   ]);
   const [gate, shop, people] = callGraphOf(info);
-  expect([gate!.kind, gate!.calls]).toEqual(["balancer", []]);
+  expect([gate!.kind, gate!.calls]).toEqual(["load-balancer", []]);
   expect([people!.calls, Array.from(people!.through)]).toEqual([["shop"], [["shop", "gate"]]]);
   expect(shop!.layer).toBe(1);
 });

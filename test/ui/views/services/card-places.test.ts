@@ -26,7 +26,7 @@ const graphs = fc
     if (hasStore) for (const all of calls) if (all.length === 0) all.push("store");
     const first = hasBalancer ? "gateway" : "service0x";
     return [
-      ...(hasBalancer ? [{ name: "gateway", kind: "balancer", calls: ["service0x"] } as const] : []),
+      ...(hasBalancer ? [{ name: "gateway", kind: "load-balancer", calls: ["service0x"] } as const] : []),
       ...calls.map((to, index): TestGroup => ({ name: `service${index}x`, kind: "service", calls: to })),
       ...(hasStore ? [{ name: "store", kind: "store", nodes: 3 } as const] : []),
       ...Array.from({ length: clients }, (_, index): TestGroup => {

@@ -28,11 +28,11 @@ interface Run {
 
 /** Clients start 100 requests per second, and make up to 3 attempts that time out after 1 s each. */
 const RETRYING =
-  "p: { calls: s, nodes: 1, rate: 100/s, arrivals: constant, policy: { timeout: 1s, retry: { attempts: 3, wait: 0s } } }";
+  "p: { calls: s, count: 1, rate: 100/s, arrivals: constant, policy: { timeout: 1s, retry: { maxAttempts: 3, initialBackoff: 0s } } }";
 
 async function run(
   fault: string,
-  services = "s: { slots: 4, work: 1ms }",
+  services = "s: { concurrency: 4, serviceTime: 1ms }",
   clients = RETRYING,
   until = "10s",
 ): Promise<Run> {
@@ -100,13 +100,13 @@ test("shows the fraction of completed requests that the percentiles cover", asyn
 
 test("applies consistency models only to a system that stores data", async () => {
   expect((await run("")).info.historyModel).toBeUndefined();
-  const stored = await run("", "s: { work: 1ms, calls: db }, db: { program: single-node, nodes: 1 }");
+  const stored = await run("", "s: { serviceTime: 1ms, calls: db }, db: { program: single-node, nodes: 1 }");
   expect(stored.info.historyModel).toBeDefined();
 });
 
 test("names the system between the clients and the store, so that the map can qualify its verdicts", async () => {
   const store = "{ program: single-node, nodes: 1 }";
-  expect((await run("", `s: { program: queue, calls: db }, db: ${store}`)).info.historyFront).toBe("s");
+  expect((await run("", `s: { program: queue, consumer: db }, db: ${store}`)).info.historyFront).toBe("s");
   expect((await run("", `s: ${store}`)).info.historyFront).toBeUndefined();
 });
 
@@ -115,7 +115,7 @@ test("shows the configured load before the first sample", async () => {
   expect(load.clients("p", load.rowAt(0)).load).toBe(100);
 });
 
-const CONSTANT_WORK = "s: { slots: 4, work: 25ms }";
+const CONSTANT_WORK = "s: { concurrency: 4, serviceTime: 25ms }";
 
 test.each(["pause", "crash"])("estimates capacity from running time only after a %s", async (fault) => {
   const { load } = await run(`{ at: 4050ms, ${fault}: s1, for: 2s }`, CONSTANT_WORK);
@@ -125,7 +125,7 @@ test.each(["pause", "crash"])("estimates capacity from running time only after a
 });
 
 test("counts held requests as inside, and their wait as time inside", async () => {
-  const { data, session } = await run(PAUSE, "s: { slots: 4, work: 1ms }");
+  const { data, session } = await run(PAUSE, "s: { concurrency: 4, serviceTime: 1ms }");
   const valueAt = async (timeUs: number, name: string): Promise<number> => {
     const { nodes } = await session.frame({ event: data.columns.lastAt(timeUs) });
     return Number.parseFloat(nodes[0]!.rows.find(([label]) => label === name)![1]);
@@ -158,7 +158,7 @@ test("does not apply Little's law while requests pile up at a paused node", asyn
 test("draws the time inside of the requests that leave while a backlog drains", async () => {
   const { load } = await run(
     "{ at: 1s, pause: s1, for: 4s }",
-    "s: { slots: 1, work: constant(9ms) }",
+    "s: { concurrency: 1, serviceTime: constant(9ms) }",
     steady("p", "rate: 100/s, policy: { timeout: 100ms }"),
     "20s",
   );
@@ -194,14 +194,15 @@ test("counts the retries of clients without a policy", async () => {
 });
 
 test("counts neither sent requests nor retries while a circuit breaker is open", async () => {
-  const policy = "policy: { timeout: 100ms, breaker: { opens: 50%, of: 1s, openFor: 1min } }";
+  const policy =
+    "policy: { timeout: 100ms, circuitBreaker: { failureRateThreshold: 50%, window: 1s, openDuration: 1min } }";
   const { load } = await run(PAUSE, undefined, steady("p", `rate: 100/s, ${policy}`));
   expect(load.clients("p", load.rowAt(9e6))).toMatchObject({ begun: 100, repeated: 0, sent: 0 });
 });
 
 test.each([
-  ["slots: 100, work: constant(1ms), limit: 50/s", "throttled or shed"],
-  ["slots: 1, work: constant(20ms), room: 2", "no room left"],
+  ["concurrency: 100, serviceTime: constant(1ms), rateLimit: 50/s", "throttled or shed"],
+  ["concurrency: 1, serviceTime: constant(20ms), maxInFlight: 2", "no room left"],
 ])("names the cause of rejections with %s", async (settings, cause) => {
   const limited = await run("", `s: { ${settings} }`, steady("p", "rate: 100/s, policy: { timeout: 1s }"));
   const exchange = exchangeAt(limited, 9e6);
@@ -212,8 +213,8 @@ test.each([
 test("computes percentiles over the requests of all client groups", async () => {
   const clients = [steady("p", "rate: 10/s"), steady("q", "rate: 90/s")].join(", ");
   const slow = await run(
-    "{ at: 1s, slow: [p1, s1], add: 100ms, for: 9s }",
-    "s: { slots: 100, work: constant(1ms) }",
+    "{ at: 1s, slow-link: [p1, s1], add: 100ms, for: 9s }",
+    "s: { concurrency: 100, serviceTime: constant(1ms) }",
     clients,
   );
   // Nine of ten requests take 3 ms. The others are slow.
@@ -234,20 +235,20 @@ test("keeps released requests in the queue at the event that ends a pause", asyn
 });
 
 test.each([
-  ["retry: { attempts: 3, wait: 0s }", "200 sent"],
+  ["retry: { maxAttempts: 3, initialBackoff: 0s }", "200 sent"],
   // Requests time out from 5 s on, and their retries are not due before 15 s.
-  ["retry: { attempts: 3, wait: 10s, jitter: 100%..100% }", undefined],
+  ["retry: { maxAttempts: 3, initialBackoff: 10s, jitter: 100%..100% }", undefined],
 ])("accounts for every new request and retry with %s", async (retry, expected) => {
   const outage = await run(PAUSE, undefined, steady("p", `rate: 100/s, policy: { timeout: 1s, ${retry} }`));
   expect(formatSent(exchangeAt(outage, 7e6), true)).toBe(expected);
 });
 
 test("shows the requests that the trace has in each window, whatever backoffs cross its edges", async () => {
-  const policy = "policy: { timeout: 1s, retry: { attempts: 3 } }";
+  const policy = "policy: { timeout: 1s, retry: { maxAttempts: 3 } }";
   const storm = await run(
     "{ at: 1s, pause: s1, for: 4s }",
-    "s: { work: 10ms }",
-    `p: { calls: s, nodes: 4, rate: 80/s, ${policy} }, q: { calls: s, nodes: 1, rate: 10/s, policy: { timeout: 1s } }`,
+    "s: { serviceTime: 10ms }",
+    `p: { calls: s, count: 4, rate: 80/s, ${policy} }, q: { calls: s, count: 1, rate: 10/s, policy: { timeout: 1s } }`,
   );
   const { kind, peer, cause, timeUs, length } = storm.data.columns;
   const { nodes } = storm.load.groups.find(({ name }) => name === "p")!;
@@ -264,7 +265,8 @@ test("shows the requests that the trace has in each window, whatever backoffs cr
 });
 
 test("shows what an open circuit breaker holds back", async () => {
-  const policy = "policy: { timeout: 100ms, breaker: { opens: 50%, of: 1s, openFor: 1min } }";
+  const policy =
+    "policy: { timeout: 100ms, circuitBreaker: { failureRateThreshold: 50%, window: 1s, openDuration: 1min } }";
   const outage = await run(PAUSE, undefined, steady("p", `rate: 100/s, ${policy}`));
   expect(formatSent(exchangeAt(outage, 9e6), true)).toBe("0 sent, 100 held back");
 });
@@ -283,16 +285,16 @@ test("uses the singular for one other attempt", () => {
 });
 
 test.each([
-  ["work: 0", ["waiting now", "waiting for CPU"]],
+  ["serviceTime: 0", ["waiting now", "waiting for CPU"]],
   ["program: queue, calls: db", ["waiting for CPU"]],
-  ["program: balancer, calls: db", ["waiting for CPU"]],
+  ["program: load-balancer, calls: db", ["waiting for CPU"]],
   ["program: cache, calls: db", ["waiting for CPU or resume"]],
   ["program: single-node, nodes: 1", ["waiting for CPU or resume"]],
 ])("shows the requests that wait for the CPU of a node with %s", async (settings, labels) => {
   const script = Array.from({ length: 5 }, (_, index) => `{ at: 1s, client: p${index + 1}, write: [x, 1] }`);
   const { load } = await run(
     "",
-    `s: { ${settings}, cpu: 2s }, db: { work: 1ms }`,
+    `s: { ${settings}, cpuPerEvent: 2s }, db: { serviceTime: 1ms }`,
     `p: { calls: s, nodes: 5, policy: {}, script: [${script.join(", ")}] }, q: { calls: db, rate: 1/s }`,
   );
   // At 2 s, one of the five requests is using the CPU.
@@ -319,22 +321,25 @@ test("reports the status at the playhead, and no counts from a sample with anoth
 });
 
 test.each([
-  "s: { slots: 100, cores: 2, work: 10ms }",
-  "s: { slots: 100, cpu: 2ms, work: 1ms }",
-  "s: { slots: 100, room: 2, work: 10ms }",
-  "s: { slots: 100, limit: { rate: 200/s }, work: 10ms }",
-  "s: { slots: 100, work: 1ms, calls: db, policy: { limit: { rate: 200/s } } }, db: { slots: 100, work: 10ms }",
-  "s: { slots: 100, work: 1ms, calls: db, policy: { room: 2 } }, db: { slots: 100, work: 10ms }",
+  "s: { concurrency: 100, cores: 2, serviceTime: 10ms }",
+  "s: { concurrency: 100, cpuPerEvent: 2ms, serviceTime: 1ms }",
+  "s: { concurrency: 100, maxInFlight: 2, serviceTime: 10ms }",
+  "s: { concurrency: 100, rateLimit: { rate: 200/s }, serviceTime: 10ms }",
+  "s: { concurrency: 100, serviceTime: 1ms, calls: db, policy: { rateLimit: { rate: 200/s } } }, db: { concurrency: 100, serviceTime: 10ms }",
+  "s: { concurrency: 100, serviceTime: 1ms, calls: db, policy: { bulkhead: 2 } }, db: { concurrency: 100, serviceTime: 10ms }",
 ])("does not extrapolate capacity from idle slots with %s", async (services) => {
   const { load } = await run("", services);
   expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
   expect(limitAt(load, 9e6)).toBeUndefined();
 });
 
-test.each(["room: 2", "limit: { rate: 200/s }"])(
+test.each(["room: 2", "rateLimit: { rate: 200/s }"])(
   "does not extrapolate capacity after a change to %s",
   async (to) => {
-    const { load } = await run(`{ at: 1s, change: s, to: { ${to} } }`, "s: { slots: 100, work: 10ms }");
+    const { load } = await run(
+      `{ at: 1s, reconfigure: s, to: { ${to} } }`,
+      "s: { concurrency: 100, serviceTime: 10ms }",
+    );
     expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
     expect(limitAt(load, 9e6)).toBeUndefined();
   },
@@ -342,12 +347,12 @@ test.each(["room: 2", "limit: { rate: 200/s }"])(
 
 test.each([
   ["slow-node: s1, factor: 4, for: 3s", 50, 200],
-  ["change: s, to: { slots: 6 }", 600, 600],
-  ["change: s, to: { work: constant(40ms) }", 50, 50],
+  ["reconfigure: s, to: { concurrency: 6 }", 600, 600],
+  ["reconfigure: s, to: { serviceTime: constant(40ms) }", 50, 50],
   ["pause: s1, for: 3s", undefined, 200],
   ["crash: s1, for: 3s", undefined, 200],
 ])("shows the load limit that applies at the playhead with %s", async (fault, during, after) => {
-  const services = "s: { slots: 2, work: constant(10ms) }";
+  const services = "s: { concurrency: 2, serviceTime: constant(10ms) }";
   const { load } = await run(`{ at: 4s, ${fault} }`, services, steady("p", "rate: 30/s"));
   for (const [timeUs, expected] of [
     [3.9e6, 200],
@@ -361,7 +366,7 @@ test.each([
 });
 
 test("shows one capacity for random service times, in the label and on the slider", async () => {
-  const { load } = await run("", "s: { work: exponential(10ms) }", steady("p", "rate: 50/s"), "60s");
+  const { load } = await run("", "s: { serviceTime: exponential(10ms) }", steady("p", "rate: 50/s"), "60s");
   const limit = limitAt(load, 0)!.perSecond;
   // 3,000 requests give a standard error of 1.8%.
   expect(limit).toBeCloseTo(100, -1);
@@ -372,7 +377,7 @@ test("shows one capacity for random service times, in the label and on the slide
 test("shows the same capacity in the label and on the slider after a change of load", async () => {
   const { load } = await run(
     "{ at: 4s, load: p, to: 80/s }",
-    "s: { work: exponential(10ms) }",
+    "s: { serviceTime: exponential(10ms) }",
     steady("p", "rate: 50/s"),
   );
   for (const timeUs of [2e6, 8e6])
@@ -384,7 +389,7 @@ test.each([
   ["write: 50, cas: 50", "9 ms"],
   ["update: 100", "18 ms"],
 ])("computes percentiles over requests, as the metrics do, with %s", async (mix, median) => {
-  const services = "s: { work: constant(5ms), calls: db }, db: { program: single-node, nodes: 1 }";
+  const services = "s: { serviceTime: constant(5ms), calls: db }, db: { program: single-node, nodes: 1 }";
   const { load, data } = await run("", services, steady("p", `rate: 20/s, keys: 1, mix: { ${mix} }`));
   expect(answerTimes(load, data, "s", load.rowAt(9e6))?.now).toBe(
     `${median} from 6.0 s to 9.0 s (covers 100% of completed requests)`,
@@ -392,7 +397,7 @@ test.each([
   expect(load.latencies("p").between(60, 90)).toHaveLength(60);
 });
 
-const PAIR = "s: { replicas: 2, slots: 1, work: constant(10ms) }";
+const PAIR = "s: { replicas: 2, concurrency: 1, serviceTime: constant(10ms) }";
 
 // With an even split, the slow replica saturates at 2 × 50 per second, although the two can complete 150 together.
 test.each([40, 120, 300])("shows no capacity for replicas of unequal speed at %d/s", async (rate) => {
@@ -412,17 +417,20 @@ test.each([40, 120, 300])("shows no capacity for replicas of unequal speed at %d
 
 test.each([
   ["weights", "", "weights: { w1: 3 }"],
-  ["a hot key", "", "rule: hash"],
-  ["a crashed replica that still gets requests", "{ at: 0s, crash: w1 }", "rule: round-robin"],
+  ["a hot key", "", "algorithm: hash"],
+  ["a crashed replica that still gets requests", "{ at: 0s, crash: w1 }", "algorithm: round-robin"],
 ])("shows no capacity with %s", async (_what, fault, routing) => {
-  const services = `s: { program: balancer, calls: w, ${routing} }, w: { replicas: 2, work: 10ms }`;
+  const services = `s: { program: load-balancer, calls: w, ${routing} }, w: { replicas: 2, serviceTime: 10ms }`;
   const { load } = await run(fault, services, steady("p", "rate: 80/s, keys: 1"));
   expect(load.service("w", load.rowAt(9e6)).capacity).toBeUndefined();
   expect(limitAt(load, 9e6)).toBeUndefined();
 });
 
 test("does not show a capacity that a dependency cannot sustain", async () => {
-  const { load } = await run("", "s: { slots: 100, work: 1ms, calls: db }, db: { work: 5ms }");
+  const { load } = await run(
+    "",
+    "s: { concurrency: 100, serviceTime: 1ms, calls: db }, db: { serviceTime: 5ms }",
+  );
   expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
   expect(limitAt(load, 9e6)?.perSecond).toBeCloseTo(1 / 0.005, -1);
 });
@@ -437,47 +445,47 @@ test("charts a final partial bin at its own rate", async () => {
 });
 
 test("shows the capacity of shared cores once the slots are saturated", async () => {
-  const { load } = await run("", "s: { slots: 4, cores: 2, work: 40ms }");
+  const { load } = await run("", "s: { concurrency: 4, cores: 2, serviceTime: 40ms }");
   expect(load.service("s", load.rowAt(9e6)).capacity).toBeCloseTo(2 / 0.04, -1);
 });
 
 test.each([
-  "s: { program: stream, partitions: 1, groups: { g: { calls: w } } }",
-  "s: { program: queue, calls: w }",
-  "s: { program: queue, calls: b }, b: { program: balancer, calls: w }",
-  "s: { program: balancer, connections: 1, calls: w }",
-  "s: { slots: 100, work: 1ms, calls: w, policy: { room: 1 } }",
-  "s: { program: cache, calls: w, policy: { room: 1 } }",
+  "s: { program: stream, partitions: 1, consumerGroups: { g: { consumer: w } } }",
+  "s: { program: queue, consumer: w }",
+  "s: { program: queue, consumer: b }, b: { program: load-balancer, calls: w }",
+  "s: { program: load-balancer, connections: 1, calls: w }",
+  "s: { concurrency: 100, serviceTime: 1ms, calls: w, policy: { bulkhead: 1 } }",
+  "s: { program: cache, calls: w, policy: { bulkhead: 1 } }",
 ])("does not extrapolate capacity from idle slots behind %s", async (caller) => {
   // One call at a time allows 1 / 22 ms = 45 per second at most, whereas the slots allow 400.
-  const services = `${caller}, w: { slots: 8, work: 20ms }`;
+  const services = `${caller}, w: { concurrency: 8, serviceTime: 20ms }`;
   const { load } = await run("", services, steady("p", "rate: 20/s, mix: { write: 100 }"));
   expect(load.service("w", load.rowAt(9e6)).capacity).toBeUndefined();
   expect(limitAt(load, 9e6)).toBeUndefined();
 });
 
 test("does not extrapolate capacity from idle slots behind the bulkhead of a client", async () => {
-  const clients = "p: { calls: s, nodes: 1, rate: 20/s, policy: { room: 1 } }";
-  const { load } = await run("", "s: { slots: 8, work: 20ms }", clients);
+  const clients = "p: { calls: s, count: 1, rate: 20/s, policy: { bulkhead: 1 } }";
+  const { load } = await run("", "s: { concurrency: 8, serviceTime: 20ms }", clients);
   expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
   expect(limitAt(load, 9e6)).toBeUndefined();
 });
 
 test.each([
-  ["slots: 8, work: 20ms", 400],
-  ["slots: 1, work: 20ms", 50],
-  ["slots: 8, work: 20ms, cores: 2", undefined],
+  ["concurrency: 8, serviceTime: 20ms", 400],
+  ["concurrency: 1, serviceTime: 20ms", 50],
+  ["concurrency: 8, serviceTime: 20ms, cores: 2", undefined],
 ])("estimates the capacity of { %s } independently of two closed-loop clients", async (service, capacity) => {
-  const { load } = await run("", `s: { ${service} }`, "p: { calls: s, nodes: 2, think: 1ms }");
+  const { load } = await run("", `s: { ${service} }`, "p: { calls: s, count: 2, thinkTime: 1ms }");
   const expected: unknown = capacity && expect.closeTo(capacity, -1);
   expect(load.service("s", load.rowAt(9e6)).capacity).toEqual(expected);
 });
 
 test.each([
-  ["s: { program: queue, prefetch: 4, calls: w }", 80],
-  ["s: { program: balancer, calls: w }", 20],
+  ["s: { program: queue, prefetch: 4, consumer: w }", 80],
+  ["s: { program: load-balancer, calls: w }", 20],
 ])("shows the capacity of slots that are the bottleneck behind %s", async (caller, rate) => {
-  const services = `${caller}, w: { work: 20ms }`;
+  const services = `${caller}, w: { serviceTime: 20ms }`;
   const { load } = await run("", services, steady("p", `rate: ${rate}/s, mix: { write: 100 }`));
   expect(load.service("w", load.rowAt(9e6)).capacity).toBeCloseTo(50, -1);
 });
@@ -485,8 +493,8 @@ test.each([
 test("does not attribute another service's calls to the clients", async () => {
   const shared = await run(
     "",
-    "s: { slots: 8, work: 10ms }, a: { slots: 50, work: 1ms, calls: s, policy: { timeout: 5ms, retry: { attempts: 3, wait: 0s } } }",
-    `${steady("p", "rate: 20/s")}, q: { calls: a, nodes: 1, rate: 50/s, arrivals: constant, policy: {} }`,
+    "s: { concurrency: 8, serviceTime: 10ms }, a: { concurrency: 50, serviceTime: 1ms, calls: s, policy: { timeout: 5ms, retry: { maxAttempts: 3, initialBackoff: 0s } } }",
+    `${steady("p", "rate: 20/s")}, q: { calls: a, count: 1, rate: 50/s, arrivals: constant, policy: {} }`,
   );
   expect(exchangeAt(shared, 9e6)).toMatchObject({ again: 0, sent: 20, late: 0 });
   expect(valuesAt(shared, 9e6).get("answered")).toEqual(["170", ""]);
@@ -495,34 +503,35 @@ test("does not attribute another service's calls to the clients", async () => {
 
 test("does not call responses late that are still in the network", async () => {
   const slow = await run(
-    "{ at: 0s, slow: [p1, s1], add: 200ms, for: 10s }",
+    "{ at: 0s, slow-link: [p1, s1], add: 200ms, for: 10s }",
     undefined,
-    "p: { calls: s, nodes: 1, rate: 30/s, policy: { timeout: 1s } }",
+    "p: { calls: s, count: 1, rate: 30/s, policy: { timeout: 1s } }",
   );
   for (let timeUs = 100_000; timeUs < 10e6; timeUs += 100_000) expect(exchangeAt(slow, timeUs).late).toBe(0);
   const late = await run(
     "",
-    "s: { slots: 100, work: 200ms }",
+    "s: { concurrency: 100, serviceTime: 200ms }",
     steady("p", "rate: 30/s, policy: { timeout: 100ms }"),
   );
   expect(exchangeAt(late, 9e6).late).toBeCloseTo(30);
 });
 
 test("shows rates below one per second", async () => {
-  const slow = await run("", "s: { work: 1500ms }", steady("p", "rate: 20/min, policy: {}"));
+  const slow = await run("", "s: { serviceTime: 1500ms }", steady("p", "rate: 20/min, policy: {}"));
   expect(factsAt(slow, 8e6)).toMatchObject({ offered: "0.33/s", "estimated capacity": "0.67/s" });
 });
 
 test("counts each server once behind a replicated load balancer", async () => {
   const balanced = await run(
     "",
-    "s: { program: balancer, replicas: 2, calls: w }, w: { replicas: 3, work: 1ms }",
+    "s: { program: load-balancer, replicas: 2, calls: w }, w: { replicas: 3, serviceTime: 1ms }",
   );
   expect(factsAt(balanced, 9e6)).toMatchObject({ "spread over": "3" });
 });
 
 test("shows that a circuit breaker is no longer open after its open duration", async () => {
-  const policy = "policy: { timeout: 100ms, breaker: { opens: 50%, of: 1s, openFor: 3s } }";
+  const policy =
+    "policy: { timeout: 100ms, circuitBreaker: { failureRateThreshold: 50%, window: 1s, openDuration: 3s } }";
   const clients = `${steady("p", `rate: [[0s, 100/s], [6s, 100/s], [6s, 0/s]], ${policy}`)}, ${steady("q", "rate: 10/s")}`;
   const { session, data, info } = await run(PAUSE, undefined, clients);
   const stateAt = async (timeUs: number): Promise<string> => {
@@ -551,7 +560,12 @@ test.each([
   ["{}", false],
   ["{ timeout: 2s }", true],
 ])("considers the timeout of a changed policy (%s)", async (policy, hasTimeout) => {
-  const { load } = await run(`{ at: 1s, change: p, to: { policy: ${policy} } }`, undefined, undefined, "2s");
+  const { load } = await run(
+    `{ at: 1s, reconfigure: p, to: { policy: ${policy} } }`,
+    undefined,
+    undefined,
+    "2s",
+  );
   expect(load.hasTimeout(load.groups.at(-1)!)).toBe(hasTimeout);
 });
 
@@ -579,22 +593,25 @@ test("does not count a surge as traffic before the run", async () => {
   expect(Math.abs(load.alerts.firings[0]!.fromUs - 7.3e6)).toBeLessThan(150_000);
 });
 
-test.each(["slots: 4, work: 1ms", "program: single-node, nodes: 1"])(
+test.each(["concurrency: 4, serviceTime: 1ms", "program: single-node, nodes: 1"])(
   "ends requests at a load balancer that does not forward them to { %s }",
   async (backend) => {
     const behind = (options: string, fault: string): Promise<Run> =>
       run(
         fault,
-        `s: { program: balancer, calls: w, ${options} }, w: { ${backend} }`,
+        `s: { program: load-balancer, calls: w, ${options} }, w: { ${backend} }`,
         steady("p", "rate: 100/s, policy: { timeout: 1s }"),
       );
     const forwardedAt = (one: Run, timeUs: number): number => exchangeAt(one, timeUs).forwarded!.sent;
-    const down = await behind("checks: { every: 100ms, timeout: 50ms }", "{ at: 4s, crash: w, for: 6s }");
+    const down = await behind(
+      "healthCheck: { interval: 100ms, timeout: 50ms }",
+      "{ at: 4s, crash: w, for: 6s }",
+    );
     expect(forwardedAt(down, 3.9e6)).toBeCloseTo(100, -1);
     expect(formatSent(exchangeAt(down, 3.9e6), true)).toBeUndefined();
     expect(exchangeAt(down, 9e6).sent).toBeCloseTo(100);
     expect(formatSent(exchangeAt(down, 9e6), true)).toBe("0 forwarded");
-    expect(forwardedAt(await behind("limit: { rate: 40/s }", ""), 9e6)).toBeCloseTo(40, -1);
+    expect(forwardedAt(await behind("rateLimit: { rate: 40/s }", ""), 9e6)).toBeCloseTo(40, -1);
     expect(forwardedAt(await behind("", "{ at: 4s, crash: s, for: 6s }"), 9e6)).toBe(0);
   },
 );
@@ -609,21 +626,21 @@ test("draws no time inside while a service completes nothing", async () => {
 });
 
 test.each([
-  ["calls: [{ to: db, share: 25% }]", ""],
+  ["calls: [{ to: db, probability: 25% }]", ""],
   ["calls: [db, db, db]", ""],
   ["calls: db", "{ at: 2s, pause: db, for: 8s }"],
   [
-    "calls: db, policy: { timeout: 50ms, retry: { attempts: 3, wait: 0s } }",
+    "calls: db, policy: { timeout: 50ms, retry: { maxAttempts: 3, initialBackoff: 0s } }",
     "{ at: 2s, pause: db, for: 8s }",
   ],
   [
-    "calls: db, policy: { timeout: 50ms, breaker: { opens: 50%, of: 1s, openFor: 1min } }",
+    "calls: db, policy: { timeout: 50ms, circuitBreaker: { failureRateThreshold: 50%, window: 1s, openDuration: 1min } }",
     "{ at: 2s, pause: db, for: 8s }",
   ],
 ])("draws the calls that the trace has on the edge to a store with %s %s", async (calls, fault) => {
   const { load, data } = await run(
     fault,
-    `s: { slots: 500, work: 1ms, ${calls} }, db: { program: single-node, nodes: 1 }`,
+    `s: { concurrency: 500, serviceTime: 1ms, ${calls} }, db: { program: single-node, nodes: 1 }`,
     steady("p", "rate: 20/s, policy: {}"),
     "11s",
   );
@@ -655,16 +672,16 @@ function drawn({ load }: Run, id: string): readonly (number | undefined)[] {
 
 /** Ten writes, 1 ms apart, between the samples at 1 s and 1.1 s. */
 const BURST =
-  "p: { calls: s, nodes: 1, rate: 1000/s, arrivals: constant, from: 1010ms, operations: 10, mix: { write: 100 } }";
+  "p: { calls: s, count: 1, rate: 1000/s, arrivals: constant, from: 1010ms, maxOperations: 10, mix: { write: 100 } }";
 const BURST_PAUSE = "{ at: 1s, pause: s, for: 50ms }";
 
 test.each([
-  ["slots: 1, work: 1ms, calls: w", "waiting"],
+  ["concurrency: 1, serviceTime: 1ms, calls: w", "waiting"],
   ["program: queue, calls: w", "waiting"],
-  ["program: stream, groups: { g: { calls: w } }", "behind"],
+  ["program: stream, consumerGroups: { g: { consumer: w } }", "behind"],
 ])("charts the peak of a burst that ends between two samples: %s", async (options, row) => {
   // The node is paused while all ten arrive, and has finished them by the next sample.
-  const burst = await run(BURST_PAUSE, `s: { ${options} }, w: { work: 1ms }`, BURST);
+  const burst = await run(BURST_PAUSE, `s: { ${options} }, w: { serviceTime: 1ms }`, BURST);
   expect(burst.load.series("s").at("queued", burst.load.rowAt(1.1e6))).toBe(0);
   expect(drawn(burst, row)).toEqual(Array.from({ length: 100 }, (_, bin) => (bin === 10 ? 10 : 0)));
   expect(valuesAt(burst, 2e6).get(row)).toEqual([`0 ${row}`, expect.stringMatching(/^peak 10\b/)]);
@@ -672,15 +689,16 @@ test.each([
 });
 
 test("charts the peak age of a message that is acknowledged between two samples", async () => {
-  const clients = BURST.replace("operations: 10", "operations: 1");
-  const burst = await run("", "s: { program: queue, calls: w }, w: { work: 30ms }", clients);
+  const clients = BURST.replace("maxOperations: 10", "maxOperations: 1");
+  const burst = await run("", "s: { program: queue, consumer: w }, w: { serviceTime: 30ms }", clients);
   // The service time, and 1 ms on the network in each direction.
   expect(drawn(burst, "age")[10]).toBe(32_000);
 });
 
 test("labels the peak of a replicated service as that of one replica", async () => {
   const clients = BURST.replace("calls: s", "calls: b");
-  const services = "b: { program: balancer, calls: s, rule: round-robin }, s: { replicas: 2, work: 1ms }";
+  const services =
+    "b: { program: load-balancer, calls: s, algorithm: round-robin }, s: { replicas: 2, serviceTime: 1ms }";
   const burst = await run("{ at: 1s, pause: [s1, s2], for: 50ms }", services, clients);
   expect(valuesAt(burst, 2e6).get("waiting")).toEqual(["0 waiting", "replica peak 5"]);
 });
@@ -689,7 +707,7 @@ test("an alert late in a run fires between two samples, at the time that the met
   const { load } = await run(
     "{ at: 6060s, crash: s1, for: 120s }",
     undefined,
-    "p: { calls: s, nodes: 1, rate: 1/s, arrivals: constant, from: 2000s, policy: { timeout: 100ms } }",
+    "p: { calls: s, count: 1, rate: 1/s, arrivals: constant, from: 2000s, policy: { timeout: 100ms } }",
     "6300s",
   );
   // The alert needs 14.4 × 0.1% × 3600 = 51.84 failures. The samples are 10 s apart.

@@ -16,7 +16,7 @@ test.each([
   const { recovery, summary } = resultOf(
     open(`lightcone: 1
 title: T
-services: { s: { work: 20ms } }
+services: { s: { serviceTime: 20ms } }
 clients: { p: { calls: s, rate: 30/s, arrivals: constant, policy: {} } }
 faults: [{ at: 5s, every: 15s, ${fault} }]
 run: { until: 30s }`),

@@ -3,7 +3,7 @@ import { createSession, type Change } from "../../../../src/session/index.ts";
 import { onlyShownBranch } from "../../../../src/ui/views/share/shown-branch.ts";
 import { edited, finish, openSmall, smallText } from "../../../session/small-run.ts";
 
-const QUESTION = "predict: { ask: Why?, choices: [A, B], answer: 2 }\n";
+const QUESTION = "predict: { question: Why?, choices: [A, B], answer: 2 }\n";
 const OTHER = `lightcone: 1
 title: Other
 cluster: { nodes: 3, program: abd }
@@ -32,7 +32,7 @@ test.each([
 
 const OWN = `lightcone: 1
 title: Backlog
-services: { db: { work: 10ms } }
+services: { db: { serviceTime: 10ms } }
 clients: { users: { calls: db, rate: 80/s } }
 run: { until: 1s }
 ${QUESTION}`;
@@ -52,7 +52,7 @@ describe.each([
     ["a fault", [crash], false],
     ["another seed", [seed], false],
     ["an edit of the model", [typed(OWN.replace("10ms", "5ms"))], false],
-    ["a new title and then a setting", [set("title", "New"), set("services.db.work", "5ms")], false],
+    ["a new title and then a setting", [set("title", "New"), set("services.db.serviceTime", "5ms")], false],
     ["a new answer and then changes", [seed, answer, load, crash], false],
     ["a pasted scenario and then a setting", [seed, pasted, load], false],
     ["a new title", [set("title", "New")], true],

@@ -15,8 +15,8 @@ faults:
   - { at: 2s, crash: n1, for: 1s }
 run: { until: 3s }
 claims:
-  - { say: One, expect: "role(n1, 2s) == leader" }
-  - { say: Two, expect: "check(linearizable) == valid" }
+  - { description: One, expect: "role(n1, 2s) == leader" }
+  - { description: Two, expect: "check(linearizable) == valid" }
 `;
 
 test("what names a node is said in words, each once", () => {

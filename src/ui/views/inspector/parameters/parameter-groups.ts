@@ -47,7 +47,7 @@ function partsOf(data: unknown): readonly Part[] {
 }
 
 /** Keys that change the meaning of others; they are edited in the text. */
-const LEFT_OUT = new Set(["program", "kind", "calls"]);
+const LEFT_OUT = new Set(["program", "kind", "calls", "consumer"]);
 
 /**
  * The form over a document, derived from the format: what it is now (`data`), what it was as opened, without the paths

@@ -5,7 +5,7 @@ import type { RunInfo } from "../../../../session/index.ts";
 export interface CallGroup {
   readonly name: string;
   /** `service`, `cache`, `queue`, `stream`: its nodes tell how much they do. `balancer`: stands between others. `store`: any other system. */
-  readonly kind: "clients" | "service" | "cache" | "queue" | "stream" | "balancer" | "store";
+  readonly kind: "clients" | "service" | "cache" | "queue" | "stream" | "load-balancer" | "store";
   /** Ids, ascending. */
   readonly nodes: readonly number[];
   /** Names of the systems that it calls, in the document's order: those behind a balancer, not the balancer. */
@@ -40,7 +40,7 @@ export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallG
       : names
           .filter((name) => kindOf(members.get(name)![0]!) !== "clients" && members.has(CLIENTS))
           .map((to) => ({ from: CLIENTS, to }));
-  const isBalancer = (name: string): boolean => kindOf(members.get(name)![0]!) === "balancer";
+  const isBalancer = (name: string): boolean => kindOf(members.get(name)![0]!) === "load-balancer";
   const direct = edges
     .filter(({ from }) => !isBalancer(from))
     .map((edge) => behindBalancers(edge, edges, isBalancer));
@@ -64,11 +64,11 @@ export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallG
 
 const CLIENTS = "clients";
 /** Programs that are drawn in their own way. */
-const OWN_KINDS = ["balancer", "cache", "queue", "stream"] as const;
+const OWN_KINDS = ["load-balancer", "cache", "queue", "stream"] as const;
 
 /** Its nodes tell how much they do: it has charts, and a story. */
 export function isMeasured({ kind }: CallGroup): boolean {
-  return kind !== "clients" && kind !== "balancer" && kind !== "store";
+  return kind !== "clients" && kind !== "load-balancer" && kind !== "store";
 }
 
 /** The most groups that the stage draws or a list names. */

@@ -232,7 +232,7 @@ export class RunLoad {
 
   /** Returns the objective of a client group. */
   objectiveOf({ nodes }: CallGroup): number {
-    return strictestObjective(nodes.map((node) => this.#info.nodes[node]!.objective));
+    return strictestObjective(nodes.map((node) => this.#info.nodes[node]!.slo));
   }
 
   /** Whether all clients of a group have a timeout. Without one, a response of any age counts, so it is not "in time". */
@@ -424,7 +424,9 @@ export class RunLoad {
     const timeUs = this.timeAt(row);
     const faults = this.#data.faults.spans.filter(
       ({ kind, startUs, endUs = Infinity }) =>
-        kind !== "load" && startUs <= timeUs && (timeUs < endUs || (kind === "change" && endUs === startUs)),
+        kind !== "load" &&
+        startUs <= timeUs &&
+        (timeUs < endUs || (kind === "reconfigure" && endUs === startUs)),
     );
     const slots = this.#systems.map(({ name }) => this.series(name).at("slots", Math.max(0, row)));
     return `${faults.map(({ id }) => id).join()} ${slots.join()}`;

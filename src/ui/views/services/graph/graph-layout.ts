@@ -69,7 +69,7 @@ interface Chain {
 
 function chainOf(groups: readonly CallGroup[]): Chain | undefined {
   const [clients, ...others] = groups.filter(({ kind }) => kind === "clients");
-  const systems = groups.filter(({ kind }) => kind !== "clients" && kind !== "balancer");
+  const systems = groups.filter(({ kind }) => kind !== "clients" && kind !== "load-balancer");
   const target = systems.find(
     ({ name, kind }) => name === clients?.calls[0] && (kind === "service" || kind === "store"),
   );

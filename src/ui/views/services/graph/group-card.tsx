@@ -28,7 +28,7 @@ export function GroupCard({ card, textSize: size, ...now }: Props): ReactNode {
   const { group, box, bar, lines } = card;
   const letters = Math.floor((box.x1 - box.x0) / (size * LETTER));
   const { drawing, words } = useContent(card, now);
-  const hasNodes = group.kind !== "clients" && group.kind !== "balancer";
+  const hasNodes = group.kind !== "clients" && group.kind !== "load-balancer";
   const hasOpen = hasNodes && letters >= Math.min(group.name.length, 7) + OPEN;
   const style = { fontSize: size };
   const uniqueKey = createUniqueKeys();
@@ -98,7 +98,7 @@ function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Conte
       };
     return { drawing: <SystemDrawing {...{ load, group, row }} box={bar} />, words: [...status, ...own] };
   }
-  if (group.kind === "balancer") {
+  if (group.kind === "load-balancer") {
     const marks = serversOf(load.groups, group.name).map((node) => (load.isOut(node, row) ? "out" : "up"));
     const alive = countText(load.serversInUse(group.name, row));
     const all = countText(marks.length);

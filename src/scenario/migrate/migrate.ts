@@ -1,0 +1,365 @@
+/**
+ * Converts version 1 scenarios and settings to version 2. The conversion edits the source text in place rather than serializing
+ * the parsed YAML, so comments, layout and the spelling of numbers are preserved.
+ */
+import {
+  isAlias,
+  isCollection,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  type Node,
+  type Pair,
+  type Scalar,
+  type YAMLMap,
+} from "yaml";
+import { err, ok, pushAll, type InputError, type Result } from "../../base/index.ts";
+import { parseYaml } from "../parse/parse-yaml.ts";
+import { formatPath, parsePath, valueAtPath, withValueAt, type Path } from "../parse/source-location.ts";
+import type { YamlText } from "../parse/yaml-text.ts";
+import { paramPaths, type SettingText } from "../settings/settings.ts";
+import { ownValue, SCENARIO, type Rule } from "./v1-table.ts";
+
+/** A scenario converted to version 2. */
+export interface Migration {
+  readonly yaml: YamlText;
+  /** Moves an error in the converted text to its position in the original text. */
+  readonly locate: (error: InputError) => InputError;
+}
+
+/** Replaces the characters in [from, to) of the source text. */
+interface Edit {
+  readonly from: number;
+  readonly to: number;
+  readonly text: string;
+}
+
+interface Rename {
+  readonly offset: number;
+  readonly old: string;
+  readonly replacement: string;
+}
+
+/** The state of one pass over a YAML text. */
+interface Pass {
+  readonly yaml: YamlText;
+  /** The scenario as plain data. `yaml` may be just one of its values. */
+  readonly data: unknown;
+  /** Whether to apply `Rule.text`. */
+  readonly rewritesText: boolean;
+  readonly edits: Edit[];
+  readonly renames: Rename[];
+  /** The edits made to each node that has an anchor. */
+  readonly anchors: Map<Node, readonly Edit[]>;
+}
+
+/**
+ * Converts a scenario with `lightcone: 1`. Unknown keys and invalid values are left for validation to report.
+ *
+ * @returns Errors if the converted text is not valid YAML, as when a map has both the old and the new name of a key.
+ */
+export function migrateScenario(yaml: YamlText): Result<Migration, readonly InputError[]> {
+  const { edits } = visitScenario(yaml);
+  const version = resolve(yaml.document.get("lightcone", true), yaml);
+  if (isScalar(version)) edits.push(replaceNode(yaml.document.get("lightcone", true) as Node, "2", yaml));
+  const text = applyEdits(yaml.text, edits);
+  const locate = (error: InputError): InputError => {
+    if (error.line < 1 || error.file !== yaml.file) return error;
+    const lineStart = text.split("\n", error.line - 1).reduce((sum, line) => sum + line.length + 1, 0);
+    const { line, col } = yaml.lines.linePos(originalOffset(lineStart + error.column - 1, edits));
+    return { ...error, line, column: col };
+  };
+  const converted = parseYaml(text, yaml.file);
+  return converted.ok ? ok({ yaml: converted.value, locate }) : err(converted.error.map(locate));
+}
+
+/**
+ * Converts the path and value of a setting, such as `services.api.slots=4`. Version 2 settings are returned unchanged, and so are
+ * metrics and claims, whose names are ambiguous.
+ *
+ * @param data - The scenario as plain data, in either version.
+ */
+export function migrateSetting([name, value]: SettingText, data: unknown): SettingText {
+  const { path, rule } = resolveSetting(name, value, data);
+  return [path, migrateValueText(value, rule, { data, rewritesText: false })];
+}
+
+/** Replaces the errors that version 1 names cause in a version 2 scenario with errors that name their replacements. */
+export function explainOldNames(errors: readonly InputError[], yaml: YamlText): InputError[] {
+  const explained = visitScenario(yaml).renames.map(({ offset, old, replacement }): InputError => {
+    const { line, col } = yaml.lines.linePos(offset);
+    const problem = `"${old}" is version 1 syntax; version 2 uses "${replacement}"`;
+    return { file: yaml.file, line, column: col, problem, found: old, nearest: replacement };
+  });
+  const byLine = new Map<number, InputError[]>();
+  for (const error of explained) byLine.set(error.line, [...(byLine.get(error.line) ?? []), error]);
+  const replaced = errors.map((error) => {
+    const onLine = error.file === yaml.file ? (byLine.get(error.line) ?? []) : [];
+    const isAt = ({ column, found }: InputError): boolean =>
+      error.column >= column && error.column <= column + found!.length;
+    return onLine.find(isAt) ?? error;
+  });
+  return Array.from(new Set(replaced));
+}
+
+function visitScenario(yaml: YamlText): Pass {
+  const pass = createPass(yaml, yaml.data, true);
+  visit(yaml.document.contents, SCENARIO, pass);
+  return pass;
+}
+
+function createPass(yaml: YamlText, data: unknown, rewritesText: boolean): Pass {
+  return { yaml, data, rewritesText, edits: [], renames: [], anchors: new Map() };
+}
+
+function visit(node: unknown, rule: Rule, outer: Pass): void {
+  const pass: Pass = { ...outer, edits: [] };
+  if (isAlias(node)) visitAlias(node, rule, pass);
+  else if (rule.kind === "param") visitParam(node, pass);
+  else if (rule.kind === "settings") visitSettings(node, pass);
+  else if (isSeq(node)) for (const item of node.items) visit(item, rule, pass);
+  else if (isMap(node)) visitMap(node, rule, pass);
+  else if (isScalar(node))
+    replaceScalar(node, migrateScalar(String(node.value), rule, pass.rewritesText), pass);
+  if (isNode(node) && node.anchor !== undefined && !pass.anchors.has(node))
+    pass.anchors.set(node, pass.edits);
+  pushAll(outer.edits, pass.edits);
+}
+
+/** Expands an alias if it needs other edits than its anchor, as when a service and a queue share a map with `room`. */
+function visitAlias(alias: Node, rule: Rule, pass: Pass): void {
+  const { yaml } = pass;
+  const target = resolve(alias, yaml) as Node;
+  const made = pass.anchors.get(target) ?? [];
+  const needed: Pass = { ...pass, edits: [], renames: [] };
+  visit(target, rule, needed);
+  if (JSON.stringify(made) === JSON.stringify(needed.edits)) return;
+  const json = JSON.stringify(target.toJS(yaml.document, { maxAliasCount: -1 }));
+  pass.edits.push(replaceNode(alias, migrateValueText(json, rule, pass), yaml));
+}
+
+function visitMap(map: YAMLMap, given: Rule, pass: Pass): void {
+  const get = (key: string): unknown => plainValue(map.get(key, true), pass.yaml);
+  const rule = given.select?.(get) ?? given;
+  const nested = new Map<string, Pair[]>();
+  for (const pair of entriesOf(map)) {
+    const old = String(pair.key.value);
+    const entry = entryRule(rule, old, plainValue(pair.value, pass.yaml));
+    const [name, parent] = entry.path.toReversed();
+    const key = rule.check?.(old) ?? name!;
+    replaceScalar(pair.key, key, pass, parent === undefined ? key : entry.path.join("."));
+    if (parent !== undefined) nested.set(parent, [...(nested.get(parent) ?? []), pair]);
+    visit(pair.value, entry.rule, pass);
+  }
+  for (const [parent, pairs] of nested)
+    (map.flow === true ? nestInFlowMap : nestInBlockMap)(parent, pairs, map, pass);
+}
+
+/** Returns the new key of a map entry, as a path, and the rule for its value. Accepts the old key or the new one. */
+function entryRule(map: Rule, key: string, value: unknown): { path: readonly string[]; rule: Rule } {
+  const found = ownValue(map.keys, key);
+  if (found === undefined) {
+    const renamed = Object.values(map.keys ?? {}).find(
+      (rule) => typeof rule === "object" && rule.key === key,
+    );
+    return { path: [key], rule: (renamed as Rule | undefined) ?? map.each ?? {} };
+  }
+  const rule = typeof found === "string" ? { key: found } : found;
+  const name = typeof rule.key === "function" ? rule.key(value) : rule.key;
+  return { path: name?.split(".") ?? [key], rule };
+}
+
+function migrateScalar(text: string, rule: Rule, rewritesText: boolean): string {
+  return (
+    ownValue(rule.values, text) ??
+    rule.check?.(text) ??
+    (rewritesText ? rule.text?.(text) : undefined) ??
+    text
+  );
+}
+
+/** Converts a value that is given as YAML text, as in `--set`. */
+function migrateValueText(
+  text: string,
+  rule: Rule,
+  { data, rewritesText }: Pick<Pass, "data" | "rewritesText">,
+): string {
+  const parsed = parseYaml(text, "");
+  if (!parsed.ok) return migrateScalar(text, rule, rewritesText);
+  const pass = createPass(parsed.value, data, rewritesText);
+  visit(parsed.value.document.contents, rule, pass);
+  return applyEdits(text, pass.edits);
+}
+
+/** Returns the new path (a parameter keeps its name) and the rule for the value. */
+function resolveSetting(name: string, value: unknown, data: unknown): { path: string; rule: Rule } {
+  const param = paramPaths(data).get(name);
+  const old = parsePath(param ?? name) ?? [];
+  const path: Path[number][] = [];
+  let rule = SCENARIO;
+  let current = data;
+  for (const part of old) {
+    const map = current;
+    const selected = rule.select?.((key) => valueAtPath(map, [key])) ?? rule;
+    const isIndex = typeof part === "number" && selected.each === undefined;
+    const entry = isIndex ? { path: [part], rule } : entryRule(selected, String(part), value);
+    const keys = entry.path.join(".") === String(part) ? [part] : entry.path;
+    path.push(...keys);
+    current = valueAtPath(map, [part]) ?? valueAtPath(map, keys);
+    rule = entry.rule;
+  }
+  const isSame = formatPath(path) === formatPath(old);
+  return { path: param !== undefined || isSame ? name : formatPath(path), rule };
+}
+
+function visitParam(param: unknown, pass: Pass): void {
+  const { data } = pass;
+  const path = childOf(param, "path");
+  if (!isScalar(path)) return;
+  const lists = [childOf(param, "choices"), childOf(param, "range")];
+  const values = lists.flatMap((list) => (isSeq(list) ? list.items : []));
+  const old = String(path.value);
+  const sample = valueAtPath(data, parsePath(old) ?? []) ?? plainValue(values[0], pass.yaml) ?? "50%";
+  // Without `params`, a path is not mistaken for the parameter of the same name.
+  const setting = resolveSetting(old, sample, withValueAt(data, ["params"], {}));
+  replaceScalar(path, setting.path, pass);
+  for (const value of values) visitSettingValue(value, setting.rule, pass);
+}
+
+/** Converts the `with` of a claim. An earlier setting can change the program that a later one refers to. */
+function visitSettings(map: unknown, pass: Pass): void {
+  let { data } = pass;
+  for (const { key, value } of entriesOf(map)) {
+    const name = String(key.value);
+    const plain = plainValue(value, pass.yaml);
+    const { path, rule } = resolveSetting(name, plain, data);
+    replaceScalar(key, path, pass);
+    visitSettingValue(value, rule, pass);
+    if (name.endsWith(".program")) data = withValueAt(data, parsePath(name) ?? [name], plain);
+  }
+}
+
+/** The value of a setting may be a string that contains YAML, such as `"{ attempts: 1 }"`. */
+function visitSettingValue(node: unknown, rule: Rule, pass: Pass): void {
+  if (isScalar(node) && typeof node.value === "string")
+    replaceScalar(node, migrateValueText(node.value, rule, pass), pass);
+  else visit(node, rule, pass);
+}
+
+/** Replaces the value of a scalar, preserving its quotes where possible. */
+function replaceScalar(node: Scalar, value: string, pass: Pass, replacement = value): void {
+  const old = String(node.value);
+  if (value === old) return;
+  const { yaml, edits, renames } = pass;
+  const [from, to] = node.range!;
+  const source = yaml.text.slice(from, to);
+  const isBlock = node.type === "BLOCK_FOLDED" || node.type === "BLOCK_LITERAL";
+  const index = source.lastIndexOf(old);
+  const comment = isBlock && typeof node.comment === "string" ? ` #${node.comment}` : "";
+  const quoted = typeof node.value === "string" ? JSON.stringify(value) + comment : value;
+  edits.push(
+    index < 0
+      ? replaceNode(node, quoted, yaml)
+      : { from: from + index, to: from + index + old.length, text: value },
+  );
+  renames.push({ offset: from, old, replacement });
+}
+
+function replaceNode(node: Node, text: string, yaml: YamlText): Edit {
+  const [from, to] = node.range!;
+  return { from, to: from + yaml.text.slice(from, to).trimEnd().length, text };
+}
+
+/** Moves entries of `{ a: 1, b: 2 }` into a nested map at the position of the first one. Comments stay where they are. */
+function nestInFlowMap(parent: string, pairs: readonly Pair[], map: YAMLMap, pass: Pass): void {
+  const { text } = pass.yaml;
+  const ranges = pairs.map(rangeOf);
+  const entries = ranges.map(([from, to]) => cut(from, to, pass));
+  const [[from, to], ...others] = ranges as [[number, number], ...[number, number][]];
+  pass.edits.push({ from, to, text: `${parent}: { ${entries.join(", ")} }` });
+  others.forEach(([start, end], index) => {
+    const previousEnd = rangeOf(map.items[map.items.indexOf(pairs[index + 1]!) - 1]!)[1];
+    const separator = text.slice(previousEnd, start);
+    const comments = separator.includes("#")
+      ? separator.replace(/#.*|,/g, (part) => (part === "," ? "" : part))
+      : "";
+    pass.edits.push({ from: previousEnd, to: end, text: comments });
+  });
+}
+
+/** Moves the lines of entries, with the comments above and next to them, into a nested map at the position of the first one. */
+function nestInBlockMap(parent: string, pairs: readonly Pair[], map: YAMLMap, pass: Pass): void {
+  const { text } = pass.yaml;
+  const newline = text.includes("\r\n") ? "\r\n" : "\n";
+  const lineStart = (offset: number): number => text.lastIndexOf("\n", offset - 1) + 1;
+  const nextLine = (pair: Pair): number => text.indexOf("\n", rangeOf(pair)[1] - 1) + 1 || text.length;
+  const ranges = pairs.map((pair): [number, number] => {
+    const previous = map.items[map.items.indexOf(pair) - 1];
+    return [previous === undefined ? lineStart(rangeOf(pair)[0]) : nextLine(previous), nextLine(pair)];
+  });
+  const lines = ranges.map(([from, to]) =>
+    cut(from, to, pass)
+      .trimEnd()
+      .replaceAll(/^(?=.)/gm, "  "),
+  );
+  const [keyOffset] = rangeOf(pairs[0]!);
+  const heading = `${" ".repeat(keyOffset - lineStart(keyOffset))}${parent}:`;
+  const moved = [heading, ...lines, ""].join(newline);
+  ranges.forEach(([from, to], index) => pass.edits.push({ from, to, text: index === 0 ? moved : "" }));
+}
+
+/** Returns the text in [from, to) with its edits applied, and removes those edits from the pass. */
+function cut(from: number, to: number, { yaml, edits }: Pass): string {
+  const isInside = (edit: Edit): boolean => edit.from >= from && edit.to <= to;
+  const all = edits.splice(0);
+  pushAll(
+    edits,
+    all.filter((edit) => !isInside(edit)),
+  );
+  const shifted = all
+    .filter(isInside)
+    .map((edit) => ({ ...edit, from: edit.from - from, to: edit.to - from }));
+  return applyEdits(yaml.text.slice(from, to), shifted);
+}
+
+function applyEdits(text: string, edits: readonly Edit[]): string {
+  let result = "";
+  let end = 0;
+  for (const edit of inOrder(edits)) {
+    result += text.slice(end, edit.from) + edit.text;
+    end = edit.to;
+  }
+  return result + text.slice(end);
+}
+
+/** Maps an offset in the edited text to the original text. An offset inside a replacement stays inside the replaced range. */
+function originalOffset(offset: number, edits: readonly Edit[]): number {
+  let shift = 0;
+  for (const { from, to, text } of inOrder(edits)) {
+    if (offset < from + shift) break;
+    if (offset < from + shift + text.length) return Math.min(offset - shift, to - 1);
+    shift += text.length - (to - from);
+  }
+  return offset - shift;
+}
+
+const inOrder = (edits: readonly Edit[]): Edit[] => edits.toSorted((a, b) => a.from - b.from);
+
+const rangeOf = ({ key, value }: Pair): [number, number] => [
+  (key as Node).range![0],
+  ((value ?? key) as Node).range![1],
+];
+
+const resolve = (node: unknown, { targets }: YamlText): unknown => (isAlias(node) ? targets.get(node) : node);
+
+const childOf = (map: unknown, key: string): unknown => (isMap(map) ? map.get(key, true) : undefined);
+
+/** The parser has already rejected keys that are not scalars. */
+const entriesOf = (map: unknown): Pair<Scalar>[] => (isMap(map) ? (map.items as Pair<Scalar>[]) : []);
+
+/** Returns the value of a scalar, or the node itself for a collection. */
+function plainValue(node: unknown, yaml: YamlText): unknown {
+  const target = resolve(node, yaml);
+  return isScalar(target) ? target.value : isCollection(target) ? target : undefined;
+}

@@ -1,0 +1,386 @@
+/** The differences between versions 1 and 2 of the scenario format. No code outside this folder uses a version 1 name. */
+import { migrateCheckName, migrateExpression, migrateMetricName } from "./v1-names.ts";
+
+/** Describes how a value and its key change. The rule for a list applies to each of its items. */
+export interface Rule {
+  /** The new key. `a.b` moves the entry into the nested map `a`. A function chooses the key by the value. */
+  readonly key?: string | ((value: unknown) => string);
+  /** Rules for the entries of a map, by old key. A string is short for `{ key }`. */
+  readonly keys?: Readonly<Record<string, Rule | string>>;
+  /** The rule for every entry of a map whose keys the user chooses. */
+  readonly each?: Rule;
+  /** New scalar values, by the text of the old value. */
+  readonly values?: Readonly<Record<string, string>>;
+  /** Rewrites a check name, which is a scalar or the only key of a map. */
+  readonly check?: (text: string) => string;
+  /** Rewrites a metric or an expression. Must not run twice, because `throughput` has another meaning in version 2. */
+  readonly text?: (text: string) => string;
+  /** Marks a parameter or a map of settings, whose paths select the rules for their values. */
+  readonly kind?: "param" | "settings";
+  /** Chooses the rule for a map by its contents. `get` returns the value of one of its keys. */
+  readonly select?: (get: (key: string) => unknown) => Rule;
+}
+
+type Keys = NonNullable<Rule["keys"]>;
+
+const RATE_LIMIT: Rule = {
+  key: "rateLimit",
+  keys: {
+    by: {
+      key: "algorithm",
+      values: {
+        bucket: "token-bucket",
+        window: "fixed-window",
+        sliding: "sliding-window",
+        log: "sliding-log",
+      },
+    },
+    block: "blockDuration",
+  },
+};
+
+const LAYERS = {
+  hedge: "hedging",
+  throttle: "adaptiveThrottling",
+  breaker: "circuitBreaker",
+  limit: "rateLimit",
+  room: "bulkhead",
+};
+
+const ERRORS = {
+  refused: "rejected",
+  room: "bulkhead-full",
+  limit: "client-rate-limited",
+  throttle: "client-throttled",
+  breaker: "circuit-open",
+};
+
+const POLICY: Rule = {
+  keys: {
+    like: "preset",
+    grows: "timeoutMultipliers",
+    propagates: "propagateDeadline",
+    cancels: "propagateCancellation",
+    retry: {
+      keys: {
+        attempts: "maxAttempts",
+        wait: "initialBackoff",
+        upTo: "maxBackoff",
+        factor: "multiplier",
+        throttledWait: "throttledBackoff",
+        extra: "additiveJitter",
+        capLast: "capAfterJitter",
+        compounds: "compoundJitter",
+        on: { key: "retryOn", values: ERRORS },
+        onlySafe: { key: "retryMethods", values: { true: "safe", false: "all" } },
+        retryAfter: {
+          keys: {
+            upTo: "max",
+            over: "maxExtra",
+            beyond: { key: "onExceeded", values: { wait: "clamp", "give-up": "fail" } },
+          },
+        },
+      },
+    },
+    budget: {
+      key: "retryBudget",
+      keys: {
+        tokens: "maxTokens",
+        retry: "retryCost",
+        throttled: "throttledRetryCost",
+        failure: "failureCost",
+        success: "successCredit",
+        above: "threshold",
+      },
+    },
+    throttle: { key: LAYERS.throttle, keys: { factor: "multiplier", of: "window" } },
+    breaker: {
+      key: LAYERS.breaker,
+      keys: {
+        opens: {
+          key: (value) => (/%\s*$/.test(String(value)) ? "failureRateThreshold" : "consecutiveFailures"),
+        },
+        of: "window",
+        slots: "buckets",
+        atLeast: "minCalls",
+        openFor: "openDuration",
+        tries: "halfOpenCalls",
+        triesFail: "halfOpenFailureThreshold",
+        movedBy: "compat.windowAdvance",
+        reached: "compat.inclusiveThreshold",
+        atSuccess: "compat.evaluateOnSuccess",
+        countsRefused: "compat.countShortCircuited",
+        countsFull: "compat.countLocalRejections",
+        since: "compat.openTimerStart",
+        whenAsked: "compat.lazyHalfOpen",
+        keeps: "compat.retainOnClose",
+        late: "compat.lateResults",
+        goodCloses: "compat.closeOnLateSuccess",
+      },
+    },
+    limit: RATE_LIMIT,
+    room: { key: LAYERS.room, keys: { calls: "maxConcurrent", queue: "queueSize", wait: "queueTimeout" } },
+    hedge: { key: LAYERS.hedge, keys: { after: "delay", attempts: "maxAttempts", atFailure: "onFailure" } },
+    order: { values: LAYERS },
+  },
+};
+
+const SERVICE: Keys = {
+  slots: "concurrency",
+  work: "serviceTime",
+  room: {
+    key: "maxInFlight",
+    keys: {
+      by: "algorithm",
+      start: "initialLimit",
+      least: "minLimit",
+      most: "maxLimit",
+      timeout: "latencyThreshold",
+    },
+  },
+  queue: "queueDiscipline",
+  patience: "queueTimeout",
+  shed: { key: "loadShedding", keys: { by: "algorithm", newestFirst: "adaptiveLifo" } },
+  limit: RATE_LIMIT,
+  holds: "blocking",
+  cancels: "cancellable",
+  start: "coldStart",
+  warmUp: { keys: { for: "duration", from: "initialSpeed" } },
+  pauses: { keys: { every: "interval", for: "duration" } },
+  contention: { keys: { at: "halfSpeedAt", power: "exponent" } },
+  weights: "tenantWeights",
+  calls: { keys: { share: "probability", policy: POLICY } },
+  policy: POLICY,
+};
+
+const FAILURES: Rule = { values: { refused: ERRORS.refused } };
+const REQUEUE: Rule = { values: { place: "original", front: "head", end: "tail" } };
+const HEARTBEAT = { heartbeat: "heartbeatInterval" };
+
+const PROGRAM_NAMES: Readonly<Record<string, string>> = {
+  balancer: "load-balancer",
+  "two-phase": "two-phase-commit",
+};
+
+/** The options of each program, by its version 2 name. */
+const OPTIONS: Readonly<Record<string, Keys>> = {
+  service: SERVICE,
+  "load-balancer": {
+    like: "preset",
+    rule: { key: "algorithm", values: { "two-choices": "power-of-two-choices" } },
+    draws: "choiceCount",
+    drawsSame: "withReplacement",
+    shards: "shuffleShardSize",
+    connections: { keys: { most: "max", wait: "queueTimeout" } },
+    checks: {
+      key: "healthCheck",
+      keys: { every: "interval", down: "unhealthyThreshold", up: "healthyThreshold" },
+    },
+    ejects: {
+      key: "passiveHealthCheck",
+      keys: { failures: "maxFailures", of: "window", for: "ejectionDuration", on: FAILURES },
+    },
+    retries: {
+      keys: { on: FAILURES, to: { values: { rule: "algorithm", "same-then-rule": "same-then-algorithm" } } },
+    },
+    limit: RATE_LIMIT,
+    work: "serviceTime",
+  },
+  cache: {
+    entries: "capacity",
+    evicts: "eviction",
+    renews: "slidingTtl",
+    jitter: "ttlJitter",
+    absent: "negativeTtl",
+    stale: "staleWhileRevalidate",
+    refresh: "refreshAhead",
+    delay: "flushInterval",
+    writes: {
+      key: "writePolicy",
+      values: {
+        delete: "invalidate",
+        update: "write-through",
+        behind: "write-behind",
+        around: "write-around",
+      },
+    },
+    work: "serviceTime",
+    policy: POLICY,
+  },
+  queue: {
+    like: "preset",
+    calls: "consumer",
+    room: "maxLength",
+    lease: "visibilityTimeout",
+    deliveries: "maxDeliveries",
+    expiries: "maxStalledCount",
+    back: { ...REQUEUE, key: "requeue", each: REQUEUE },
+    late: { ...FAILURES, key: "lateAck" },
+    pause: "redeliveryDelay",
+    delay: "deliveryDelay",
+    acknowledges: { key: "delivery", values: { after: "at-least-once", before: "at-most-once" } },
+    perKey: "orderByKey",
+    deduplicates: "deduplicationWindow",
+    overflow: { values: { refuse: "reject", wait: "block" } },
+  },
+  stream: {
+    retention: { keys: { for: "duration" } },
+    groups: {
+      key: "consumerGroups",
+      each: {
+        keys: {
+          calls: "consumer",
+          session: "sessionTimeout",
+          maxPoll: "maxPollInterval",
+          interval: "commitInterval",
+          inFlight: "maxPollRecords",
+          pause: "rebalanceDuration",
+          retry: "retryBackoff",
+        },
+      },
+    },
+  },
+  abd: { resend: "retransmitInterval", giveUp: "operationTimeout" },
+  causal: { patience: "dependencyTimeout", interval: "antiEntropyInterval", batch: "maxBatch" },
+  chain: { ...HEARTBEAT, bug: { values: { "answer-before-tail": "respond-before-tail" } } },
+  clocks: { wait: "interval", sends: "sendProbability" },
+  ping: { wait: "interval" },
+  "multi-leader": { data: "crdt", interval: "gossipInterval" },
+  "multi-paxos": {
+    ...HEARTBEAT,
+    resend: "retransmitInterval",
+    timeout: "electionTimeout",
+    proposers: { values: { anyone: "any" } },
+  },
+  "primary-backup": HEARTBEAT,
+  quorum: { tombstones: "tombstoneTtl", antiEntropy: "antiEntropyInterval" },
+  raft: HEARTBEAT,
+  sentinel: { watches: "monitor" },
+  "single-node": {
+    publishes: { key: "cdc", keys: { every: "pollInterval" } },
+    replay: "replayTime",
+    snapshots: "snapshotEvery",
+  },
+  spanner: { inquiry: "retransmitInterval", uncertainty: "clockUncertainty" },
+  transactional: { step: "operationTime" },
+  "two-phase-commit": {
+    work: "prepareTime",
+    patience: "participantTimeout",
+    decide: "decisionTime",
+    timeout: "coordinatorTimeout",
+    bug: { values: { "tell-before-sync": "send-before-sync", "abort-alone": "unilateral-abort" } },
+  },
+};
+
+/** Programs whose options are written next to `replicas` in `services`, rather than under `options`. */
+const FLAT_PROGRAMS = new Set(["service", "load-balancer", "cache", "queue", "stream"]);
+
+function systemRule(section: "cluster" | "services"): Rule {
+  return {
+    select(get) {
+      const name = get("program");
+      const written = typeof name === "string" ? name : "service";
+      const program = ownValue(PROGRAM_NAMES, written) ?? written;
+      const keys = ownValue(OPTIONS, program) ?? {};
+      return {
+        keys: {
+          ...(section === "services" && FLAT_PROGRAMS.has(program) ? keys : { options: { keys } }),
+          program: { values: PROGRAM_NAMES },
+          nodeOptions: { each: { keys } },
+          down: "initiallyDown",
+          cpu: "cpuPerEvent",
+          disk: { keys: { sync: "fsyncLatency", flush: "flushInterval" } },
+        },
+      };
+    },
+  };
+}
+
+const CLIENT: Keys = { operations: "maxOperations", reads: "readTarget" };
+
+const WORKLOAD: Keys = {
+  ...CLIENT,
+  think: "thinkTime",
+  popularity: "keyDistribution",
+  objective: "slo",
+  most: "maxAmount",
+  policy: POLICY,
+  overrides: { each: { keys: CLIENT } },
+};
+
+const LINK: Keys = {
+  latencyOf: "latencyByMessage",
+  reorderBy: "reorderDelay",
+  connections: { keys: { silence: "timeout", retransmission: "retransmitTimeout" } },
+};
+
+const FAULT_KINDS = {
+  ask: "admin",
+  change: "reconfigure",
+  slow: "slow-link",
+  lossy: "packet-loss",
+  "disk-lose": "disk-lose-writes",
+  fire: "fire-timer",
+};
+
+const FAULT: Rule = {
+  select: (get) => ({
+    keys: {
+      ...FAULT_KINDS,
+      muted: "disabled",
+      about: "target",
+      over: "ramp",
+      to: (get("ask") ?? get("admin")) === undefined ? { keys: SERVICE } : "command",
+    },
+  }),
+};
+
+/** Renames the program in `two-phase/consistency`, alone or inside an expression. */
+const migrateCheckPrefix = (text: string): string =>
+  text.replaceAll(/(?<![\w-])two-phase\//g, "two-phase-commit/");
+
+/** The rule for a whole scenario. */
+export const SCENARIO: Rule = {
+  keys: {
+    also: "keywords",
+    cluster: systemRule("cluster"),
+    services: { each: systemRule("services") },
+    network: { keys: { ...LINK, clients: { keys: LINK }, links: { keys: LINK } } },
+    workload: { keys: WORKLOAD },
+    clients: { each: { keys: { ...WORKLOAD, nodes: "count", directory: "discovery" } } },
+    faults: FAULT,
+    nemesis: { keys: { quiet: "quietPeriod", kinds: { values: FAULT_KINDS } } },
+    explore: {
+      key: "modelCheck",
+      keys: {
+        crashes: "maxCrashes",
+        duplicates: "maxDuplicates",
+        timeouts: "maxTimeouts",
+        terms: "maxTerms",
+        entries: "maxEntries",
+      },
+    },
+    run: {
+      keys: {
+        budget: { key: "limits", keys: { underWay: "pendingEventsPerOperation" } },
+        order: { key: "scheduling", values: { planned: "manual" } },
+      },
+    },
+    params: { each: { kind: "param" } },
+    checks: { check: (text) => migrateCheckPrefix(migrateCheckName(text)) },
+    metrics: { text: migrateMetricName },
+    claims: {
+      keys: {
+        say: "description",
+        with: { kind: "settings" },
+        expect: { text: (text) => migrateCheckPrefix(migrateExpression(text)) },
+      },
+    },
+    predict: { keys: { ask: "question", why: "explanation", seen: "revealAt" } },
+  },
+};
+
+/** Looks up a user-supplied key, ignoring inherited properties such as `constructor`. */
+export function ownValue<T>(record: Readonly<Record<string, T>> | undefined, key: string): T | undefined {
+  return record !== undefined && Object.hasOwn(record, key) ? record[key] : undefined;
+}
