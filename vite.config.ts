@@ -2,8 +2,9 @@
 // `vite build --mode one-file`  builds the web app as a single HTML file.
 // `vite build --mode complete`  builds the web app and includes that file as a download.
 // `vite build --ssr`            builds the CLI, the library and their workers into dist/node.
+import { resolve } from "node:path";
 import react from "@vitejs/plugin-react";
-import { defineConfig, type UserConfig } from "vite";
+import { defineConfig, esmExternalRequirePlugin, type UserConfig } from "vite";
 import { checks, comments, treeshake } from "./scripts/vite/bundler-options.ts";
 import { engineOnDemand } from "./scripts/vite/engine-on-demand.ts";
 import { gallery } from "./scripts/vite/gallery.ts";
@@ -78,7 +79,17 @@ function singleFileConfig(): UserConfig {
 /** Dependencies are bundled so that an installed package uses exactly the math and random number code that was tested. */
 function nodeConfig(): UserConfig {
   return {
-    plugins: [gallery(), report(), licenseNotices(), makeExecutable("dist/node/cli.js")],
+    plugins: [
+      gallery(),
+      report(),
+      licenseNotices(),
+      makeExecutable("dist/node/cli.js"),
+      esmExternalRequirePlugin({ external: [/^node:/] }),
+    ],
+    // The library also runs in browsers, so its chunks use the portable builds of these packages and must not need `require`.
+    resolve: {
+      alias: { yaml: resolve("node_modules/yaml/browser/index.js"), debug: "debug/src/browser.js" },
+    },
     // These packages load their own files at run time and cannot be bundled.
     ssr: { noExternal: true, external: ["bullmq", "ioredis", "tinypool"] },
     build: {
@@ -88,6 +99,7 @@ function nodeConfig(): UserConfig {
       copyPublicDir: false,
       rolldownOptions: {
         checks,
+        treeshake,
         input: {
           cli: "src/cli/main.ts",
           tasks: "src/cli/tasks/entry.ts",
@@ -95,7 +107,11 @@ function nodeConfig(): UserConfig {
           ...nodeWorkerEntries(),
         },
         // Modules locate workers and scenarios by relative path, so all output files must be in one folder.
-        output: { entryFileNames: "[name].js", chunkFileNames: "[name]-[hash].js" },
+        output: {
+          comments: { ...comments, jsdoc: false },
+          entryFileNames: "[name].js",
+          chunkFileNames: "[name]-[hash].js",
+        },
       },
     },
   };

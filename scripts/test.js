@@ -110,7 +110,7 @@ function runChecks() {
 /** Page and command, for all tests that need them. Where that fails, they build for themselves and say why. */
 async function buildOnce() {
   const page = await run("page", "npm", ["run", "build:page", "--silent"], "pipe");
-  const command = await run("command", "vite", ["build", "--ssr", "--logLevel", "warn"], "pipe");
+  const command = await run("command", "npm", ["run", "build:node", "--silent"], "pipe");
   if (page !== 0 || command !== 0) return false;
   process.env.LIGHTCONE_BUILT = "1";
   return true;

@@ -1,15 +1,40 @@
-export * as base from "./base/index.ts";
-export * as history from "./history/index.ts";
-export * as kernel from "./kernel/index.ts";
-export * as cluster from "./runtime/index.ts";
-export * as metrics from "./metrics/index.ts";
-export * as calls from "./rpc/index.ts";
-export * as protocols from "./protocols/index.ts";
-export * as services from "./services/index.ts";
-export * as workloads from "./workloads/index.ts";
-export * as checkers from "./checkers/index.ts";
-export * as judge from "./judge/index.ts";
-export * as scenario from "./scenario/index.ts";
-export * as experiments from "./experiments/index.ts";
-export * as session from "./session/index.ts";
-export { check, HistoryError, type CheckOptions, type Judgement, type RecordedEntry } from "./judge/index.ts";
+// The public API, which docs/library.md documents.
+export { InvalidInputError, type InputError } from "./base/index.ts";
+export type { Judgement as CheckReport, RecordedEntry as HistoryEntry } from "./judge/index.ts";
+export { checkHistory, type CheckHistoryOptions } from "./library/check-history.ts";
+export {
+  findThreshold,
+  optimize,
+  sweep,
+  type OptimizeOptions,
+  type OptimizeResult,
+  type SweepOptions,
+  type SweepResult,
+  type ThresholdOptions,
+  type ThresholdResult,
+} from "./library/experiments.ts";
+export type { ScenarioInput, ScenarioOptions } from "./library/scenario-input.ts";
+export {
+  fuzz,
+  modelCheck,
+  shrink,
+  type Counterexample,
+  type FuzzOptions,
+  type FuzzResult,
+  type ModelCheckOptions,
+  type ModelCheckResult,
+  type ShrinkOptions,
+} from "./library/search.ts";
+export {
+  createSimulation,
+  exportTrace,
+  listScenarios,
+  loadScenario,
+  simulate,
+  type ExportOptions,
+  type NodeSnapshot,
+  type ScenarioInfo,
+  type SimulateOptions,
+  type Simulation,
+  type SimulationResult,
+} from "./library/simulate.ts";

@@ -14,7 +14,7 @@ import { transformWithOxc, type Plugin } from "vite";
 const sources = resolve("src");
 const translated = resolve("dist/test/engine");
 /** Front ends need the test runner's module transforms, or depend on the location of their source files. */
-const FRONT_ENDS = ["ui", "cli"];
+const FRONT_ENDS = ["ui", "cli", "library", "index.ts"];
 
 /** The engine's modules, also those of a copy beside them, for `server.deps.external`. */
 export const nativeModules = /\/dist\/test\/engine[^/]*\//;

@@ -1,5 +1,4 @@
 export {
-  blocksOf,
   createAppendList,
   forkList,
   heldLength,

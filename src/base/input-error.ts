@@ -19,6 +19,17 @@ export interface InputError {
   readonly nearest?: string;
 }
 
+/** Thrown for an invalid scenario, history or option. The message lists all errors. */
+export class InvalidInputError extends Error {
+  override readonly name = "InvalidInputError";
+  readonly errors: readonly InputError[];
+
+  constructor(errors: readonly InputError[]) {
+    super(errors.map(formatInputError).join("\n"));
+    this.errors = errors;
+  }
+}
+
 /** An error about a name that is not known: lists the known ones and suggests the nearest. */
 export function unknownName(
   place: { file: string; line: number; column: number },

@@ -1,4 +1,4 @@
-export { findBadKeys, type BadKeys } from "./linearizability/bad-keys.ts";
+export { findBadKeys } from "./linearizability/bad-keys.ts";
 export type { BudgetExceeded, BudgetOptions } from "./budget.ts";
 export { checkLevelsInTime } from "./check-in-time.ts";
 export { checkLevels, familyOf, worstOf } from "./check-levels.ts";
@@ -19,23 +19,13 @@ export { LEVEL_NAMES } from "./level-names.ts";
 export * from "./level-result.ts";
 export { createLevelJudge, type LevelJudge } from "./level-judge.ts";
 export * from "./levels.ts";
-export {
-  checkLinearizable,
-  type LinearizableOptions,
-  type LinearizableResult,
-} from "./linearizability/linearizable.ts";
-export type { AnyModel, Misfit, Model } from "./model.ts";
+export { checkLinearizable, type LinearizableResult } from "./linearizability/linearizable.ts";
+export type { AnyModel } from "./model.ts";
 export { explainLinearizable } from "./objects/linearizable-level.ts";
 export { findModel, modelNames, models } from "./models/index.ts";
-export type { Occurrence } from "./transactions/occurrence.ts";
 export { firstEntries } from "./linearizability/partition.ts";
-export type { Placed, Witness } from "./linearizability/witness.ts";
+export type { Witness } from "./linearizability/witness.ts";
 export { checkBoundedStaleness, type StalenessBound } from "./bounded-staleness.ts";
 export { measureStaleness, type Staleness } from "./staleness.ts";
-export { describeConvergence, type FinalReads } from "./convergence.ts";
-export {
-  describeElements,
-  type ElementOutcome,
-  type ElementsReport,
-  type ElementStory,
-} from "./sets/describe-elements.ts";
+export { describeConvergence } from "./convergence.ts";
+export { describeElements, type ElementsReport, type ElementStory } from "./sets/describe-elements.ts";

@@ -31,7 +31,6 @@ export * from "./fuzz/shrink-failure.ts";
 export { knownFailure } from "./fuzz/known-failure.ts";
 export { reduce, type Failure } from "./fuzz/reduce.ts";
 export { TrialRunner } from "./fuzz/run-trial.ts";
-export { PROGRESS } from "./fuzz/properties.ts";
 export { RESERVED_BY_FUZZ, subjectOf, type DocumentData, type Subject } from "./fuzz/subject.ts";
 export * from "./experiment-worker.ts";
 export { COMES_BACK, readLoadQuestion, type LoadQuestion } from "./load-question.ts";

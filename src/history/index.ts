@@ -1,7 +1,7 @@
 export { callerName } from "./caller.ts";
 export { writeEdn } from "./formats/edn.ts";
 export * from "./entry.ts";
-export { FORMAT_TITLES, type HistoryFormat } from "./formats/detect-format.ts";
+export { FORMAT_TITLES } from "./formats/detect-format.ts";
 export type { FaultEntry } from "./normalize/fault-entry.ts";
 export { jsonPlace, readJson } from "./formats/json-text.ts";
 export { writeJsonLines } from "./formats/json-lines.ts";
@@ -11,7 +11,6 @@ export {
   isNoHistory,
   readHistory,
   readRecording,
-  type ReadHistoryOptions,
   type Recording,
   isEntryFormat,
   keysAlreadyNamed,

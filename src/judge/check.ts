@@ -1,4 +1,4 @@
-import { formatInputError, type InputError } from "../base/index.ts";
+import { InvalidInputError } from "../base/index.ts";
 import { sortedElements, type Value } from "../history/index.ts";
 import type { Clock } from "./answer-question.ts";
 import { judgeFile } from "./judge-file.ts";
@@ -28,24 +28,12 @@ export interface CheckOptions extends Omit<Question, "model" | "level"> {
   readonly clock?: Clock;
 }
 
-/** A history that cannot be judged, or a model or level that does not exist. */
-export class HistoryError extends Error {
-  override readonly name = "HistoryError";
-  /** Each mistake with its place; in an array the line is the entry's place, counted from 1. */
-  readonly errors: readonly InputError[];
-
-  constructor(errors: readonly InputError[]) {
-    super(errors.map(formatInputError).join("\n"));
-    this.errors = errors;
-  }
-}
-
 /**
  * Is this history what the model promises at this consistency level? For tests: what they recorded goes in, a judgement comes out,
  * whose `verdict` is to be `valid` and whose `why` says what is wrong.
  *
  * `history` is an array of entries, or a file's text or bytes in any format that is read. `model` and `level` are as in
- * {@link Question}. Throws a {@link HistoryError} when there is nothing to judge by; never for what a history shows.
+ * {@link Question}. Throws an {@link InvalidInputError} when there is nothing to judge by; never for what a history shows.
  */
 export function check(
   history: readonly RecordedEntry[] | string | Uint8Array,
@@ -55,7 +43,7 @@ export function check(
 ): Judgement {
   if (more.timeUs !== undefined && clock === undefined) {
     const problem = "a time limit requires a clock, such as `clock: () => performance.now()`";
-    throw new HistoryError([{ file: "timeUs", line: 0, column: 0, problem }]);
+    throw new InvalidInputError([{ file: "timeUs", line: 0, column: 0, problem }]);
   }
   const source = typeof history === "string" || history instanceof Uint8Array ? history : toLines(history);
   const question = {
@@ -65,16 +53,31 @@ export function check(
   };
   const judged = judgeFile(source, "history", question, clock);
   if (judged.ok) return judged.value;
-  throw new HistoryError(judged.error.map((error) => ({ ...error, file: error.file.replace(/^--/, "") })));
+  throw new InvalidInputError(
+    judged.error.map((error) => ({
+      ...error,
+      file: error.file.replace(/^--/, "").replace("max-staleness", "maxStaleness"),
+    })),
+  );
 }
 
 /** One entry a line, so that lines in a judgement are places in the array. */
-function toLines(entries: readonly RecordedEntry[]): string {
-  return entries
-    .map((entry) =>
-      JSON.stringify("value" in entry ? { ...entry, value: entry.value ?? null } : entry, toPlain),
-    )
-    .join("\n");
+function toLines(entries: unknown): string {
+  if (!Array.isArray(entries))
+    throw malformed(0, "expected an array of entries, or the text or bytes of a file");
+  return Array.from(entries, (entry: unknown, index) => {
+    if (typeof entry !== "object" || entry === null)
+      throw malformed(index + 1, "expected an entry such as { process, type, f, value }");
+    try {
+      return JSON.stringify("value" in entry ? { ...entry, value: entry.value ?? null } : entry, toPlain);
+    } catch {
+      throw malformed(index + 1, "an entry must be plain data, without circular references");
+    }
+  }).join("\n");
+}
+
+function malformed(line: number, problem: string): InvalidInputError {
+  return new InvalidInputError([{ file: "history", line, column: Math.min(line, 1), problem }]);
 }
 
 /** JSON has no word for these, refuses them, or makes `{}` or null of them, so that different answers would be the same. */

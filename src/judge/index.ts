@@ -1,6 +1,5 @@
 export { patternText } from "./anomaly-words.ts";
-export type { Clock } from "./answer-question.ts";
-export { check, HistoryError, type CheckOptions, type RecordedEntry } from "./check.ts";
+export { check, type CheckOptions, type RecordedEntry } from "./check.ts";
 export { compareJudgements, type Comparison } from "./compare.ts";
 export type { ConvergenceReport, JudgedElement, JudgedElements } from "./elements.ts";
 export type { Fault } from "./faults.ts";

@@ -19,8 +19,8 @@ export {
   MIN_OVERDUE_US,
   type Coverage,
 } from "./coverage.ts";
-export { createCounts, sumCounts, type CountsByKind, type OperationCounts } from "./operation-counts.ts";
-export { flowOf, nodeCountsOf, type Flow, type NodeCounts } from "./read-series.ts";
+export { sumCounts, type OperationCounts } from "./operation-counts.ts";
+export { flowOf, nodeCountsOf } from "./read-series.ts";
 export { KEEP_SENDING, LATER_FAULT, OWN_OBJECTIVE } from "./recovery/advice.ts";
 export { isAliased } from "./recovery/aliasing.ts";
 export {
@@ -82,7 +82,6 @@ export {
   type RequestTotals,
 } from "./request-log.ts";
 export { isSuccess, RunMetrics, type Part, type Tally } from "./run-metrics.ts";
-export type { Bin, Series } from "./run-series.ts";
 export {
   countInFlight,
   describeImpact,

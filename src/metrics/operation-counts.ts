@@ -17,7 +17,7 @@ export type CountsByKind = Map<string, OperationCounts>;
 
 type Entry = Pick<RecordedEntry, "type" | "f" | "error">;
 
-export function createCounts(): OperationCounts {
+function createCounts(): OperationCounts {
   return { begun: 0, ok: 0, fail: 0, info: 0, latency: createHistogram() };
 }
 

@@ -1,5 +1,5 @@
 export { isSuccess } from "./attempt.ts";
-export { RESENT, type Call, type EndedCall, type Manner, type Origin } from "./call.ts";
+export { RESENT, type EndedCall, type Manner, type Origin } from "./call.ts";
 export * from "./caller.ts";
 export {
   callerBurst,
@@ -29,15 +29,7 @@ export type { Target } from "./target.ts";
 export * from "./directory.ts";
 export { callPolicy, guarded, loadPolicies } from "./policies.ts";
 export { hasTimeout, type CallPolicy } from "./policy/call-policy.ts";
-export type { Layers } from "./policy/layers.ts";
-export {
-  borrowedRequests,
-  createLimit,
-  passLimit,
-  retryAfterUs,
-  type Limit,
-  type LimitPolicy,
-} from "./policy/limit.ts";
+export { borrowedRequests, createLimit, passLimit, retryAfterUs, type Limit } from "./policy/limit.ts";
 export { rateLimit, type RateLimit } from "./policy/limit-fields.ts";
 export { drawFor } from "./policy/draw.ts";
 export { retryWaitUs } from "./policy/retry.ts";

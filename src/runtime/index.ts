@@ -1,6 +1,5 @@
 // Types of operations and options, so that programs need no other room.
 export {
-  isReadOnlyTransaction,
   keyText,
   microOperationsOf,
   TRANSACTION,
@@ -12,7 +11,7 @@ export {
 export { meanUs, type Distribution } from "../kernel/index.ts";
 export * from "./node/clock.ts";
 export * from "./cluster.ts";
-export { willBeDropped, type ConnectionSpec } from "./network/connection-table.ts";
+export { willBeDropped } from "./network/connection-table.ts";
 export { connectionAssumptions, hasConnections, loadConnections } from "./network/connections.ts";
 export * from "./node/disk.ts";
 export { failureOutcome } from "./network/duplicates.ts";
@@ -24,14 +23,14 @@ export type { FaultPayload } from "./faults/fault-schedule.ts";
 export { Groups, replicasByGroup } from "./groups.ts";
 export * from "./program/keyed-union.ts";
 export { eachLink, hasLink, linksAcross, linksBetween, type LinkSet } from "./network/link-set.ts";
-export { unmetCondition, type Violation } from "./monitors.ts";
-export type { Condition, LinkSpec, NetworkSpec } from "./network/network.ts";
-export { untriggeredOptions, type Node, type NodeSpec, type NodeStatus } from "./node/node.ts";
+export { unmetCondition } from "./monitors.ts";
+export type { LinkSpec, NetworkSpec } from "./network/network.ts";
+export { untriggeredOptions, type Node, type NodeSpec } from "./node/node.ts";
 export * from "./program/program.ts";
 export * from "./program/program-entry.ts";
 export * from "./program/capabilities.ts";
 export type * from "./program/program-view.ts";
-export type { ClientEntry, FaultNote, Note, RecordedEntry, UpdateStep } from "./recording/recorder.ts";
+export type { FaultNote, Note, RecordedEntry, UpdateStep } from "./recording/recorder.ts";
 export type { Observer, Recording } from "./recording/recording.ts";
 export {
   hasServices,
@@ -42,8 +41,6 @@ export {
   measureNode,
   stepAt,
   type Sample,
-  type SampleColumn,
-  type Samples,
 } from "./recording/samples.ts";
 export { isRandom, resolveNodes } from "./faults/select-nodes.ts";
 export { stateBytes } from "./recording/state-size.ts";

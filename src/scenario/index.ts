@@ -67,6 +67,7 @@ export {
   createRun,
   createRunWithFaults,
   extendRun,
+  singleRunRecording,
   WALL_TIME,
   type Advance,
   type AdvanceLimits,

@@ -15,7 +15,7 @@ const programs = ["protocols", "services", "workloads"];
 const belowScenario = ["base", "history", "kernel", "runtime", "metrics", "rpc", ...programs, "checkers"];
 const belowFrontEnds = [...belowScenario, "judge", "scenario", "experiments", "session"];
 
-/** The layers, from the bottom up. `library` is src/index.ts. */
+/** The layers, from the bottom up. `library` includes src/index.ts. */
 const table: Record<string, Layer> = {
   base: { layers: [], packages: ["@stdlib/math-base-special-"] },
   history: { layers: ["base"], packages: [] },
@@ -44,7 +44,7 @@ const table: Record<string, Layer> = {
     packages: "any",
   },
   cli: { layers: belowFrontEnds, packages: "any" },
-  library: { layers: belowFrontEnds, packages: [] },
+  library: { layers: belowFrontEnds, packages: ["yaml", "zod"] },
 };
 
 /** Layers that must give the same results in every JavaScript engine. */

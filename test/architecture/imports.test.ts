@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { determinismViolations } from "./determinism.ts";
 import { engineLayers, importViolations, layerOf } from "./import-table.ts";
-import { importsOf, plantedViolations, readModules, type Module, type Violation } from "./modules.ts";
+import { plantedViolations, readModules, type Module, type Violation } from "./modules.ts";
 
 const plantedRoot = "test/architecture/planted";
 const modules = readModules(".");
@@ -17,16 +17,6 @@ describe("the source", () => {
 
   test("imports only what the table allows", () => {
     expect(lines(importViolations(".", modules))).toEqual([]);
-  });
-
-  test("is exported by the library, except for the front ends", () => {
-    const indexes = modules.map(({ path }) => path).filter((path) => /^src\/[^/]+\/index\.ts$/.test(path));
-    const layers = indexes
-      .map((path) => `./${path.slice("src/".length)}`)
-      .filter((path) => !/\.\/(ui|cli)\//.test(path));
-    const library = modules.find(({ path }) => path === "src/index.ts")!;
-    const exported = new Set(importsOf(library).map(({ specifier }) => specifier));
-    expect(Array.from(exported).sort()).toEqual(layers);
   });
 
   test("uses only deterministic constructs in the engine", () => {

@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { models, OBJECT_LEVELS, parseInitial } from "../../src/checkers/index.ts";
-import { check, type RecordedEntry } from "../../src/index.ts";
-import type { CheckOptions } from "../../src/judge/index.ts";
+import { check, type CheckOptions, type RecordedEntry } from "../../src/judge/index.ts";
 
 function completed(f: string, value: unknown, key?: string): RecordedEntry[] {
   const entry = { process: 0, f, ...(key === undefined ? {} : { key }) };

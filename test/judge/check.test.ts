@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { check, HistoryError, type RecordedEntry } from "../../src/index.ts";
+import { InvalidInputError } from "../../src/base/index.ts";
+import { check, type RecordedEntry } from "../../src/judge/index.ts";
 
 const write: RecordedEntry[] = [
   { process: "alice", type: "invoke", f: "write", value: 1 },
@@ -50,7 +51,7 @@ describe("check, for tests of others", () => {
       /^history:4:1: this entry has no `value`/,
     ],
   ] as const)("throws one clear error for %s", (_what, history, model, message) => {
-    expect(() => check(history, model)).toThrow(HistoryError);
+    expect(() => check(history, model)).toThrow(InvalidInputError);
     expect(() => check(history, model)).toThrow(message);
   });
 });

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { check, type RecordedEntry } from "../../src/index.ts";
+import { checkHistory, type HistoryEntry } from "../../src/index.ts";
 
 const held = new Map<string, number>();
 /** The store under test in the example. */
@@ -17,7 +17,7 @@ const store = {
 };
 
 // From here to the end this is the example in docs/checking-histories.md.
-const history: RecordedEntry[] = [];
+const history: HistoryEntry[] = [];
 
 /** Calls the store for one client, and records the question and the outcome. */
 async function record(process: string, f: string, value: unknown, call: () => Promise<unknown>) {
@@ -37,7 +37,7 @@ test("the store is linearizable", async () => {
   };
   await Promise.all([writer("alice", 1), writer("bob", 2), writer("carol", 3)]);
 
-  const { verdict, why } = check(history, "register", "linearizable");
+  const { verdict, why } = checkHistory(history, { model: "register", consistency: "linearizable" });
   expect(verdict, why).toBe("valid");
 });
 // Here the example ends.

@@ -1,7 +1,18 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { isBuiltin } from "node:module";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { runInNewContext } from "node:vm";
+import { build, type Rolldown } from "vite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 
@@ -26,22 +37,56 @@ test("the command answers with its version", () => {
   expect(run(project, "npx", "--no", "--", "lightcone", "--version").trim()).toBe(manifest.version);
 });
 
-test("the library can be imported", () => {
-  writeFileSync(
-    join(project, "use.js"),
-    `import * as lightcone from "lightcone"; console.log(Object.keys(lightcone).join());`,
-  );
-  expect(run(project, process.execPath, "use.js").split(",")).toContain("base");
+test("the installed package and its dependencies take at most 25 MB", () => {
+  const files = readdirSync(join(project, "node_modules"), { recursive: true, withFileTypes: true });
+  const bytes = files.reduce((sum, file) => sum + lstatSync(join(file.parentPath, file.name)).size, 0);
+  expect(bytes).toBeLessThanOrEqual(25_000_000);
 });
 
-test("the library has types that compile, strictly", () => {
+test.each(["docs/library.md", "README.md"])("the library examples in %s run", (file) => {
+  const blocks = readFileSync(join(installed, file), "utf8").matchAll(/^```js\n(import [^]*?)^```/gm);
+  for (const [, code] of blocks) {
+    writeFileSync(join(project, "snippet.js"), code!);
+    expect(run(project, process.execPath, "snippet.js"), code).toMatch(/^(?![^]*undefined)./);
+  }
+});
+
+test("the library's types compile in strict mode", () => {
   writeFileSync(
     join(project, "use.ts"),
-    `import { base } from "lightcone"; export const nearest: string | undefined = base.nearestName("a", ["b"]);`,
+    `import { simulate, sweep } from "lightcone";
+    const { verdict, metrics } = await simulate("consensus/first-election", { set: { "cluster.nodes": 3 } });
+    export const result: ["valid" | "invalid" | "unknown", number | null] = [verdict, metrics["elections"]];
+    // @ts-expect-error: seeds is a number.
+    await sweep("consensus/first-election", { seeds: "3" });`,
   );
   const flags =
     "--noEmit --strict --skipLibCheck false --module nodenext --target es2024 --lib es2024,dom".split(" ");
   expect(run(project, resolve("node_modules/.bin/tsc"), ...flags, "--types", "", "use.ts")).toBe("");
+});
+
+test("a browser bundle of the library gives the CLI's fingerprint without Node APIs", async () => {
+  const entry = join(project, "browser.js");
+  writeFileSync(
+    entry,
+    `import * as lightcone from "lightcone"; globalThis.result = lightcone.simulate("consensus/first-election");`,
+  );
+  const bundles = await build({
+    configFile: false,
+    root: project,
+    logLevel: "warn",
+    // By default, Vite replaces Node modules with empty stubs.
+    plugins: [
+      { name: "forbid-node", enforce: "pre", resolveId: (id) => void expect(isBuiltin(id), id).toBe(false) },
+    ],
+    build: { write: false, minify: false, lib: { entry, formats: ["iife"], name: "app" } },
+  });
+  const [{ output }] = bundles as [Rolldown.RolldownOutput];
+  const globals: Record<string, unknown> = { AbortSignal, performance, TextDecoder, TextEncoder };
+  runInNewContext(output[0].code, globals);
+  const printed = run(project, "npx", "--no", "--", "lightcone", "run", "consensus/first-election", "--json");
+  const { fingerprint } = JSON.parse(printed) as { fingerprint: string };
+  expect(await globals["result"]).toMatchObject({ verdict: "valid", fingerprint });
 });
 
 test("the page and the scenarios come along, sources and tests do not", () => {

@@ -143,6 +143,11 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
   return new ScenarioRun(scenario, seed, cluster, options.record !== "least");
 }
 
+/** Returns what a single run must record for a complete result. Time series are omitted, because only the web app shows them. */
+export function singleRunRecording({ document }: Scenario): Pick<RunOptions, "record" | "analyzesRecovery"> {
+  return document.run.record === "metrics" ? { record: "least", analyzesRecovery: true } : {};
+}
+
 /** Returns a copy of a finished run that recorded its history, which can advance until `untilUs` within the scenario's budget. */
 export function extendRun({ scenario, seed, cluster }: Run, untilUs: number): Run {
   return new ScenarioRun(scenario, seed, copyOf({ cluster, untilUs: cluster.spec.untilUs }, untilUs), false);

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { Luck } from "../../../src/experiments/fuzz/random.ts";
-import { plainPasses, type Plain } from "../../../src/experiments/shrink/plain-passes.ts";
+import { plainPasses, type Plain } from "./plain-passes.ts";
 import { shrink } from "../../../src/experiments/shrink/shrink.ts";
 
 /** Of https://github.com/jlink/"shrinking-challenge": what fails, and how a value is drawn. */

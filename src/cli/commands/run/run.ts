@@ -11,9 +11,10 @@ import {
 import {
   countOperations,
   createRun,
-  missedFaults,
   formatCoverage,
+  missedFaults,
   reportedChecks,
+  singleRunRecording,
   STANDSTILL,
   summarizeRun,
   unitOfMetric,
@@ -259,13 +260,12 @@ function totalsOf({ scenario, seed, cluster }: Run, isSimulated: boolean): RunRe
 
 /** What is printed, and nothing else, decides how much the run has to keep. */
 function recordingFor(
-  { document }: Scenario,
+  scenario: Scenario,
   { trace, steadyState }: RunOptions,
 ): Pick<RunSettings, "record" | "analyzesRecovery"> {
   // A trace file and a steady mean are made of single operations.
   if (trace !== undefined || steadyState === true) return { record: "full" };
-  // Numbers over time are for the page.
-  return document.run.record === "metrics" ? { record: "least", analyzesRecovery: true } : {};
+  return singleRunRecording(scenario);
 }
 
 /** The run as `--record` has it, with the metrics of `--metric` beside its own. */

@@ -1,5 +1,5 @@
-import { fewer, lower } from "./fewer.ts";
-import type { Pass } from "./shrink.ts";
+import { fewer } from "../../../src/experiments/shrink/fewer.ts";
+import type { Pass } from "../../../src/experiments/shrink/shrink.ts";
 
 /** Numbers and lists of them, however deep. */
 export type Plain = number | readonly Plain[];
@@ -58,4 +58,9 @@ function mapNumbers(value: Plain, change: (number: number) => number): Plain {
 
 function numbersIn(value: Plain): number[] {
   return typeof value === "number" ? [value] : value.flatMap(numbersIn);
+}
+
+/** Whole numbers from 0 up to, not including, this one: in steps that become half as long, so that a limit is found quickly. */
+function* lower(number: number): Iterable<number> {
+  for (let step = number; step >= 1; step = Math.floor(step / 2)) yield number - step;
 }

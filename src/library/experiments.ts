@@ -1,0 +1,255 @@
+/** Library functions that run a scenario many times. All runs execute on the calling thread. */
+import { err } from "../base/index.ts";
+import * as z from "zod";
+import {
+  asThresholdErrors,
+  BoundarySearch,
+  CheapestSearch,
+  conditionSettings,
+  CONFIDENCE,
+  JobRunner,
+  MOST_RUNS,
+  parseRange,
+  planOptimization,
+  planThreshold,
+  provenanceOf,
+  readCondition,
+  readValues,
+  readySweep,
+  RESERVED_BY_CONDITION,
+  RunWarnings,
+  USUAL_PRECISION,
+  USUAL_RUNS,
+  USUAL_SHARE,
+  type BoundaryResult,
+  type CellResult,
+  type CheapestResult,
+  type Experiment,
+  type Provenance,
+  type SweepRow,
+  type SweepSet,
+  type SweepSource,
+  type TriedSetting,
+  type Variations,
+} from "../experiments/index.ts";
+import { invalid, parseOptions, settingSchema, unwrap, type SettingValue } from "./options.ts";
+import {
+  checkSettings,
+  scenarioShape,
+  withScenario,
+  type ScenarioInput,
+  type ScenarioOptions,
+  type Task,
+} from "./scenario-input.ts";
+
+/** Values by parameter name or path: a list, or a series such as `"linear(0..0.3, 7)"` or `"log(1ms..1s, 4)"`. */
+export type VariedValues = Readonly<Record<string, readonly SettingValue[] | string>>;
+
+/** The engine's `set` pairs, replaced by an object. */
+export type WithParameters<T> = Omit<T, "set"> & {
+  /** The values of the varied parameters, as text. */
+  readonly parameters: Readonly<Record<string, string>>;
+};
+
+export interface ExperimentOptions extends ScenarioOptions {
+  /** Confidence level of intervals. Default: 0.95. */
+  readonly confidence?: number;
+}
+
+/** Identifies the engine version and the scenario that produced a result. */
+export interface ExperimentResult extends Provenance {
+  /** Problems that affected some of the runs, such as faults without effect. */
+  readonly warnings: readonly string[];
+}
+
+export interface SweepOptions extends ExperimentOptions {
+  /** Every combination of these values is run. Default: only the seed varies. */
+  readonly vary?: VariedValues;
+  /** Each combination is run with the seeds 1 to `seeds`. Default: 10. */
+  readonly seeds?: number;
+  /** Metrics to compute in addition to those of the scenario. */
+  readonly metrics?: readonly string[];
+}
+
+export interface SweepResult extends ExperimentResult {
+  /** One entry per run. Seeds vary fastest. */
+  readonly runs: readonly WithParameters<SweepRow>[];
+  /** One entry per combination, with means and confidence intervals. */
+  readonly combinations: readonly WithParameters<CellResult>[];
+}
+
+export interface ThresholdOptions extends ExperimentOptions {
+  /** One parameter and its range: `{ rate: "50/s..200/s" }`. */
+  readonly vary: Readonly<Record<string, string>>;
+  /** An expression such as `"metric(latency p99) < 50ms"`, or a boolean metric. */
+  readonly condition: string;
+  /** Fraction of runs in which the condition holds at the threshold. Default: 0.5. */
+  readonly probability?: number;
+  /** Target half-width of the interval, relative to the threshold. Default: 0.02. */
+  readonly precision?: number;
+  /** Default: 2,000. */
+  readonly maxRuns?: number;
+}
+
+/** Values are in the unit of the range that was searched. */
+export interface ThresholdResult extends ExperimentResult, BoundaryResult {}
+
+export interface OptimizeOptions extends ExperimentOptions {
+  readonly vary: VariedValues;
+  /** An expression such as `"metric(latency p99) < 50ms"`, or a boolean metric. */
+  readonly constraint: string;
+  /** The cost: a formula of the varied parameters, such as `"3*replicas + workers"`, or a metric. */
+  readonly minimize: string;
+  /** Fraction of runs that must meet the constraint. Default: 0.95. */
+  readonly probability?: number;
+  /** Maximum number of runs per combination. Default: 1,000. */
+  readonly maxRuns?: number;
+}
+
+export interface OptimizeResult extends ExperimentResult, Omit<CheapestResult, "best" | "tried"> {
+  /** The best combination so far. It is confirmed only if `kind` is `found`. */
+  readonly best?: WithParameters<TriedSetting>;
+  /** The combinations that were run, in order of cost. */
+  readonly tried: readonly WithParameters<TriedSetting>[];
+}
+
+export const runCountSchema = z.int().min(1).max(MOST_RUNS);
+const probabilitySchema = z.number().min(0.01).max(0.99);
+const varySchema = z.record(
+  z.string(),
+  z.union([z.array(settingSchema).min(1), z.string()], {
+    error: 'expected a list of values, or a series such as "linear(1..9, 9)"',
+  }),
+);
+const experimentShape = { ...scenarioShape, confidence: z.number().min(0.5).max(0.9999).default(CONFIDENCE) };
+
+const RESERVED_SEED = { seed: "the experiment chooses the seed of each run" };
+
+/** Runs a scenario for every combination of parameter values and seeds, like `lightcone sweep`. */
+export async function sweep(scenario: ScenarioInput, options: SweepOptions = {}): Promise<SweepResult> {
+  const parsed = parseOptions(
+    {
+      ...experimentShape,
+      vary: varySchema.default({}),
+      seeds: runCountSchema.default(10),
+      metrics: z.array(z.string()).default([]),
+    },
+    options,
+  );
+  const { seeds, confidence, metrics } = parsed;
+  const vary = toVariations(parsed.vary);
+  return withScenario(scenario, parsed, function* (source) {
+    checkSettings(source, { varied: Object.keys(parsed.vary), reserved: RESERVED_SEED });
+    const plan = unwrap(
+      readySweep(source, { vary, set: source.set, metric: metrics, seeds, maxRuns: seeds, confidence }),
+    );
+    const runs: WithParameters<SweepRow>[] = [];
+    const warnings = yield* runInline(plan.cells, plan.source, (row) => runs.push(withParameters(row)));
+    return { ...provenanceOf(source), runs, combinations: plan.cells.result().map(withParameters), warnings };
+  });
+}
+
+/** Finds the parameter value at which a condition stops holding, like `lightcone threshold`. */
+export async function findThreshold(
+  scenario: ScenarioInput,
+  options: ThresholdOptions,
+): Promise<ThresholdResult> {
+  const parsed = parseOptions(
+    {
+      ...experimentShape,
+      vary: z.record(z.string(), z.string()),
+      condition: z.string(),
+      probability: probabilitySchema.default(USUAL_SHARE),
+      precision: z.number().min(0.0001).max(0.5).default(USUAL_PRECISION),
+      maxRuns: runCountSchema.default(USUAL_RUNS),
+    },
+    options,
+  );
+  const [varied, ...others] = Object.entries(parsed.vary);
+  if (varied === undefined || others.length > 0)
+    throw invalid("vary", 'expected one parameter and its range, such as { rate: "50/s..200/s" }');
+  const [parameter, rangeText] = varied;
+  const range = parseRange(rangeText);
+  if (!range.ok) throw invalid(`vary.${parameter}`, range.error);
+  const condition = readCondition(parsed.condition);
+  return withScenario(scenario, parsed, function* (source) {
+    checkSettings(source, { varied: [parameter], reserved: { ...RESERVED_SEED, ...RESERVED_BY_CONDITION } });
+    const question = { ...parsed, vary: [parameter, range.value] as const, set: source.set };
+    const measured = { ...source, set: [...source.set, ...conditionSettings(condition)] };
+    const planned = planThreshold(measured, condition, question);
+    const { plan } = unwrap(
+      planned.ok ? planned : err(asThresholdErrors(planned.error, question, condition)),
+    );
+    const search = new BoundarySearch(plan);
+    const warnings = yield* runInline(search, measured);
+    return { ...provenanceOf(source), ...search.result(), warnings };
+  });
+}
+
+/** Finds the lowest-cost combination of parameter values that meets a constraint, like `lightcone optimize`. */
+export async function optimize(scenario: ScenarioInput, options: OptimizeOptions): Promise<OptimizeResult> {
+  const parsed = parseOptions(
+    {
+      ...experimentShape,
+      vary: varySchema.refine((vary) => Object.keys(vary).length > 0, "expected at least one parameter"),
+      constraint: z.string(),
+      minimize: z.string(),
+      probability: probabilitySchema.default(0.95),
+      maxRuns: runCountSchema.default(1_000),
+    },
+    options,
+  );
+  const vary = toVariations(parsed.vary);
+  return withScenario(scenario, parsed, function* (source) {
+    checkSettings(source, {
+      varied: Object.keys(parsed.vary),
+      reserved: { ...RESERVED_SEED, ...RESERVED_BY_CONDITION },
+    });
+    const planned = unwrap(planOptimization(source, { ...parsed, vary, set: source.set }));
+    const search = new CheapestSearch(planned.plan);
+    const warnings = yield* runInline(search, planned.source);
+    const { best, tried, ...result } = search.result();
+    return {
+      ...provenanceOf(source),
+      ...result,
+      ...(best === undefined ? {} : { best: withParameters(best) }),
+      tried: tried.filter(({ runs }) => runs > 0).map(withParameters),
+      warnings,
+    };
+  });
+}
+
+/** Executes the runs of an experiment one at a time, and returns their warnings. */
+function* runInline(
+  experiment: Experiment,
+  source: SweepSource,
+  onRow?: (row: SweepRow) => void,
+): Task<readonly string[]> {
+  const runner = new JobRunner();
+  const warnings = new RunWarnings();
+  for (let jobs = experiment.next(); jobs.length > 0; jobs = experiment.next()) {
+    const rows: SweepRow[] = [];
+    for (const job of jobs) {
+      const row = unwrap(runner.run(source, [job]))[0]!;
+      rows.push(row);
+      onRow?.(row);
+      yield;
+    }
+    experiment.take(rows);
+    warnings.take(rows);
+  }
+  return warnings.warnings();
+}
+
+function toVariations(vary: Readonly<Record<string, readonly string[] | string>>): Variations {
+  return Object.entries(vary).map(([path, values]) => {
+    if (typeof values !== "string") return [path, values];
+    const series = readValues(values);
+    if (!series.ok) throw invalid(`vary.${path}`, series.error);
+    return [path, series.value];
+  });
+}
+
+function withParameters<T extends { readonly set: SweepSet }>({ set, ...rest }: T): WithParameters<T> {
+  return { parameters: Object.fromEntries(set), ...rest };
+}

@@ -1,0 +1,59 @@
+/** Validates the arguments of library functions, which may be called from untyped JavaScript. */
+import * as z from "zod";
+import { InvalidInputError, seedProblem, unknownName, type InputError, type Result } from "../base/index.ts";
+
+/** A value as it would appear in a scenario, such as `3`, `"50ms"` or `{ timeout: "1s" }`. */
+export type SettingValue = string | number | boolean | null | object;
+
+/** Converts a `SettingValue` to the text that `--set` would take. */
+export const settingSchema = z.union([z.string(), z.json().transform((value) => JSON.stringify(value))], {
+  error: "expected a string, a finite number, a boolean, or an array or object of these",
+});
+
+export const seedSchema = z
+  .union([z.string(), z.number()], { error: "expected a string or a number" })
+  .transform(String)
+  .superRefine((seed, context) => {
+    const message = seedProblem(seed);
+    if (message !== undefined) context.addIssue({ code: "custom", message });
+  });
+
+/**
+ * Parses an options object.
+ *
+ * @throws InvalidInputError if an option is unknown or has an invalid value.
+ */
+export function parseOptions<Shape extends z.ZodRawShape>(
+  shape: Shape,
+  options: unknown,
+): z.output<z.ZodObject<Shape>> {
+  const parsed = z.strictObject(shape).safeParse(options);
+  if (parsed.success) return parsed.data;
+  throw new InvalidInputError(
+    parsed.error.issues.flatMap((issue) => {
+      const name = issue.path.join(".") || "options";
+      return issue.code === "unrecognized_keys" && issue.path.length === 0
+        ? issue.keys.map((key) => unknownName(at(name), "option", key, Object.keys(shape)))
+        : { ...at(name), problem: issue.message.replace(/^(?:Invalid \w+|Too \w+): /, "") };
+    }),
+  );
+}
+
+/** Returns the error for an argument or option. */
+export function invalid(name: string, problem: string): InvalidInputError {
+  return new InvalidInputError([{ ...at(name), problem }]);
+}
+
+/** Returns the value of an engine result, or throws its errors. These name CLI flags, which are converted to option names. */
+export function unwrap<T>(result: Result<T, readonly InputError[]>): T {
+  if (result.ok) return result.value;
+  const toOption = (flag: string): string =>
+    flag.slice(2).replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
+  throw new InvalidInputError(
+    result.error.map((error) => ({ ...error, file: error.file.replace(/^--[\w-]+/, toOption) })),
+  );
+}
+
+export function at(file: string): Pick<InputError, "file" | "line" | "column"> {
+  return { file, line: 0, column: 0 };
+}

@@ -1,0 +1,119 @@
+/** Turns the first argument of a library function into scenario text, and runs engine code on it. */
+import { LineCounter, isMap, isSeq, isNode, parseDocument, stringify } from "yaml";
+import * as z from "zod";
+import { InvalidInputError, nearestName, type InputError } from "../base/index.ts";
+import type { SweepSource } from "../experiments/index.ts";
+import {
+  decodeDocument,
+  findSettingConflicts,
+  parseScenario,
+  type LaterSettings,
+  type Scenario,
+} from "../scenario/index.ts";
+import { at, invalid, settingSchema, unwrap, type SettingValue } from "./options.ts";
+
+/** The name of a bundled scenario (`"overload/retry-storm"`), YAML as text or UTF-8 bytes, or the equivalent plain object. */
+export type ScenarioInput = string | Uint8Array | object;
+
+/** Options of every function that takes a scenario. */
+export interface ScenarioOptions {
+  /** Overrides, by parameter name or path: `{ "network.loss": 0.1 }`. They are applied in order, like `--set`. */
+  readonly set?: Readonly<Record<string, SettingValue>>;
+  /** Cancels the call, which then rejects with the signal's reason. With a signal, the call periodically yields to the event loop. */
+  readonly signal?: AbortSignal;
+}
+
+export const scenarioShape = {
+  set: z.record(z.string(), settingSchema).default({}),
+  signal: z.instanceof(AbortSignal, { error: "expected an AbortSignal" }).optional(),
+};
+
+/** Synchronous work that yields wherever it can be paused or canceled. */
+export type Task<T> = Generator<undefined, T, undefined>;
+
+/** The name that errors use for a scenario that was passed as text or as an object. */
+const UNNAMED = "scenario";
+
+/** Wall time between two turns of the event loop, if the caller passed a signal. */
+const TIME_SLICE_MS = 50;
+
+/** Resolves a scenario argument and runs a task on it. */
+export async function withScenario<T>(
+  input: ScenarioInput,
+  { set, signal }: z.output<z.ZodObject<typeof scenarioShape>>,
+  start: (source: SweepSource) => Task<T>,
+): Promise<T> {
+  const { file, text } = await resolveInput(input);
+  const task = start({ file, text, set: Object.entries(set) });
+  let pauseAtMs = performance.now() + TIME_SLICE_MS;
+  try {
+    for (;;) {
+      signal?.throwIfAborted();
+      const step = task.next();
+      if (step.done === true) return step.value;
+      if (signal === undefined || performance.now() < pauseAtMs) continue;
+      await new Promise((resolve) => setTimeout(resolve));
+      pauseAtMs = performance.now() + TIME_SLICE_MS;
+    }
+  } catch (error) {
+    if (!(error instanceof InvalidInputError && isPlainObject(input))) throw error;
+    throw new InvalidInputError(error.errors.map((one) => withPropertyPath(one, text)));
+  }
+}
+
+/** Parses a scenario. `later` names the settings that the caller applies itself, which `source.set` must not contain. */
+export function parseSource(source: SweepSource, later: LaterSettings = {}): Scenario {
+  checkSettings(source, later);
+  return unwrap(parseScenario(source.text, source.file, { set: source.set }));
+}
+
+/** Throws if a setting would be overridden by another one, or by `later`. */
+export function checkSettings(source: SweepSource, later: LaterSettings): void {
+  const conflicts = findSettingConflicts(source, later);
+  if (conflicts.length > 0) unwrap({ ok: false, error: conflicts });
+}
+
+async function resolveInput(input: unknown): Promise<{ readonly file: string; readonly text: string }> {
+  // A scenario in YAML has a key, a brace or a line break, and a name has none.
+  if (typeof input === "string")
+    return /:\s|[\n{]/.test(input) ? { file: UNNAMED, text: input } : readBundled(input);
+  if (input instanceof Uint8Array) return { file: UNNAMED, text: unwrap(decodeDocument(input, UNNAMED)) };
+  if (!isPlainObject(input))
+    throw invalid(UNNAMED, "expected the name of a bundled scenario, YAML text or bytes, or a plain object");
+  try {
+    return { file: UNNAMED, text: stringify(input, { aliasDuplicateObjects: false, lineWidth: 0 }) };
+  } catch {
+    throw invalid(UNNAMED, "the object must be plain data, without functions or circular references");
+  }
+}
+
+async function readBundled(file: string): Promise<{ readonly file: string; readonly text: string }> {
+  const { gallery } = await import("./gallery.ts");
+  const text = gallery.get(file);
+  if (text !== undefined) return { file: `${file}.yaml`, text };
+  const names = [...gallery.keys()];
+  const nearest = names.find((name) => name.endsWith(`/${file}`)) ?? nearestName(file, names);
+  const problem = `no bundled scenario is named ${JSON.stringify(file)}; to run a file, pass its contents`;
+  throw new InvalidInputError([{ ...at(UNNAMED), problem, ...(nearest === undefined ? {} : { nearest }) }]);
+}
+
+function isPlainObject(value: unknown): value is object {
+  return Object.prototype.toString.call(value) === "[object Object]";
+}
+
+/** Replaces a position in the generated YAML, which the caller has never seen, with a path such as `scenario.run.until`. */
+function withPropertyPath(error: InputError, text: string): InputError {
+  if (error.file !== UNNAMED || error.line === 0) return error;
+  const lineCounter = new LineCounter();
+  let node: unknown = parseDocument(text, { lineCounter }).contents;
+  const offset = lineCounter.lineStarts[error.line - 1]! + error.column - 1;
+  const hasStarted = (child: unknown): boolean => isNode(child) && child.range![0] <= offset;
+  let path = UNNAMED;
+  for (;;) {
+    const pair = isMap(node) ? node.items.findLast(({ key }) => hasStarted(key)) : undefined;
+    const index = isSeq(node) ? node.items.findLastIndex(hasStarted) : -1;
+    if (pair === undefined && index < 0) return { ...error, ...at(path) };
+    path += pair === undefined ? `[${index}]` : `.${String(pair.key)}`;
+    node = isSeq(node) ? node.items[index] : pair!.value;
+  }
+}

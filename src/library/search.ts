@@ -1,0 +1,165 @@
+/** Library functions that search for violations. */
+import * as z from "zod";
+import {
+  documentText,
+  Exploration,
+  Fuzz,
+  modelCheckVerdict,
+  propertiesToFuzz,
+  RESERVED_BY_FUZZ,
+  runFuzzJob,
+  shrinkFailure,
+  subjectOf,
+  TrialRunner,
+  whyInconclusive,
+  type ExplorationResult,
+  type Failure,
+} from "../experiments/index.ts";
+import type { Verdict } from "../scenario/index.ts";
+import { runCountSchema } from "./experiments.ts";
+import { invalid, parseOptions, seedSchema, unwrap } from "./options.ts";
+import {
+  parseSource,
+  scenarioShape,
+  withScenario,
+  type ScenarioInput,
+  type ScenarioOptions,
+} from "./scenario-input.ts";
+
+/** A shrunk scenario that violates at least one property. */
+export interface Counterexample {
+  /** The names of the violated properties. */
+  readonly properties: readonly string[];
+  readonly why: string;
+  /** Virtual time of the violation, in microseconds. */
+  readonly atUs: number;
+  /** The scenario as YAML. It declares the violation as expected, so its verdict is `valid` for as long as the violation occurs. */
+  readonly scenario: string;
+  /** False if shrinking reached its run limit. */
+  readonly isSmallest: boolean;
+}
+
+export interface FuzzOptions extends ScenarioOptions {
+  /** Seed of the search. Default: 1. */
+  readonly seed?: string | number;
+  /** Default: 1,000. */
+  readonly maxRuns?: number;
+  /** Continues after the first failure. Default: false. */
+  readonly keepGoing?: boolean;
+}
+
+export interface FuzzResult {
+  /** `valid` means that no run violated a property, which does not prove that none can. */
+  readonly verdict: Verdict;
+  /** The reason for an `unknown` verdict. */
+  readonly why?: string;
+  readonly runs: number;
+  /** The names of the properties that were checked. */
+  readonly properties: readonly string[];
+  /** The scenario's checks that fuzzing does not evaluate, each with the reason. */
+  readonly skippedChecks: Readonly<Record<string, string>>;
+  readonly failures: readonly Counterexample[];
+}
+
+export interface ShrinkOptions extends ScenarioOptions {
+  /** Default: 20,000. */
+  readonly maxRuns?: number;
+}
+
+export interface ModelCheckOptions extends ScenarioOptions {
+  /** Default: limited only by the scenario's memory limit. */
+  readonly maxStates?: number;
+}
+
+export interface ModelCheckResult extends ExplorationResult {
+  readonly verdict: Verdict;
+  /** The shortest violating execution, as a scenario in YAML. */
+  readonly counterexample?: string;
+}
+
+const MAX_STATES = 2 ** 30;
+
+/** Searches random faults and operations for a violation and shrinks it, like `lightcone fuzz`. */
+export async function fuzz(scenario: ScenarioInput, options: FuzzOptions = {}): Promise<FuzzResult> {
+  const parsed = parseOptions(
+    {
+      ...scenarioShape,
+      seed: seedSchema.prefault(1),
+      maxRuns: runCountSchema.default(1_000),
+      keepGoing: z.boolean().default(false),
+    },
+    options,
+  );
+  return withScenario(scenario, parsed, function* (source) {
+    const reserved = {
+      ...RESERVED_BY_FUZZ,
+      seed: "each trial has its own seed; use the seed option for another search",
+    };
+    const subject = subjectOf(parseSource(source, { reserved }));
+    const properties = propertiesToFuzz(subject);
+    if (!properties.ok) throw invalid(source.file, properties.error);
+    const search = new Fuzz({
+      subject,
+      seed: parsed.seed,
+      runs: parsed.maxRuns,
+      keepsGoing: parsed.keepGoing,
+    });
+    const runner = new TrialRunner();
+    for (let job = search.next(); job !== undefined; job = search.next()) {
+      search.take(runFuzzJob(job, runner));
+      yield;
+    }
+    const result = search.result();
+    const hasFailed = result.failures.length > 0;
+    const why = hasFailed ? undefined : whyInconclusive(result, properties.value);
+    return {
+      ...(why === undefined ? { verdict: hasFailed ? "invalid" : "valid" } : { verdict: "unknown", why }),
+      runs: result.runs,
+      properties: properties.value,
+      skippedChecks: Object.fromEntries(subject.spared),
+      failures: result.failures.map(toCounterexample),
+    };
+  });
+}
+
+/**
+ * Reduces a scenario that violates a check to a smaller one that still does, like `lightcone shrink`. It cannot be canceled once
+ * shrinking has started.
+ */
+export async function shrink(scenario: ScenarioInput, options: ShrinkOptions = {}): Promise<Counterexample> {
+  const parsed = parseOptions({ ...scenarioShape, maxRuns: runCountSchema.default(20_000) }, options);
+  return withScenario(scenario, parsed, function* (source) {
+    const loaded = parseSource(source);
+    yield;
+    return toCounterexample(unwrap(shrinkFailure(loaded, parsed.maxRuns)));
+  });
+}
+
+/** Checks all interleavings within the scenario's bounds, like `lightcone model-check`. */
+export async function modelCheck(
+  scenario: ScenarioInput,
+  options: ModelCheckOptions = {},
+): Promise<ModelCheckResult> {
+  const parsed = parseOptions(
+    { ...scenarioShape, maxStates: z.int().min(1).max(MAX_STATES).default(MAX_STATES) },
+    options,
+  );
+  return withScenario(scenario, parsed, function* (source) {
+    const loaded = parseSource(source);
+    const exploration = new Exploration(loaded);
+    const limits = { states: parsed.maxStates, bytes: loaded.limits.memoryBytes };
+    let ended;
+    while ((ended = exploration.advanceWithin(limits)) === undefined) yield;
+    const result = exploration.finish(ended);
+    const { counterExample: counterexample } = exploration;
+    return {
+      verdict: modelCheckVerdict(result),
+      ...result,
+      ...(counterexample === undefined ? {} : { counterexample }),
+    };
+  });
+}
+
+function toCounterexample({ properties, why, atUs, data, isSmallest }: Failure): Counterexample {
+  return { properties, why, atUs, scenario: documentText(data), isSmallest };
+}
