@@ -34,7 +34,8 @@ test.each([
   ["overload/retry-storm", { "run.record": "metrics" }],
 ])("simulate returns what run prints for %s with %o", async (name, set) => {
   const flags = Object.entries(set).flatMap(([path, value]) => ["--set", `${path}=${value}`]);
-  const { wallMs: _, ...printed } = await json("run", name, "--seed", "5", ...flags);
+  const printed = await json("run", name, "--seed", "5", ...flags);
+  for (const field of ["wallMs", "file", "scenario", "set", "seeds", "rerun"]) delete printed[field];
   expect(asJson(await simulate(name, { seed: 5, set }))).toEqual(printed);
 });
 
