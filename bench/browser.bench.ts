@@ -7,7 +7,8 @@ import { raftSeconds } from "./models/raft-worker.ts";
 import { reportMissing, reportSpeed } from "./row.ts";
 
 /**
- * The same bundle in Chromium's worker and in Node, in turn: Raft with trace off. A ratio of 1 is Node's speed.
+ * Compares the same Raft bundle in a Chromium worker and in Node, in alternating runs with tracing off. A ratio of 1
+ * means equal speed.
  */
 const what = "Chromium worker against Node: Raft, trace off";
 const launch = await findChromium();
@@ -66,7 +67,7 @@ function report(there: Speed, here: Speed): void {
   reportSpeed(what, "events/s", there, undefined, [{ name: "Node", speed: here, atLeast: 0.8 }]);
 }
 
-/** One worker for all runs, so that it warms up as Node does. */
+/** Starts a single worker for all runs, so that its JIT warms up as Node's does. */
 async function openWorker(page: Page): Promise<void> {
   await page.evaluate(() => {
     Object.assign(window, { raft: new Worker("./worker.js", { type: "module" }) });

@@ -7,13 +7,13 @@ import { measure, type Measured } from "./measure.ts";
 import { heldBytes } from "./models/held-bytes.ts";
 import { reportFigure, reportSpeed } from "./row.ts";
 
-/** Requests of the trace, which each run goes on with, by a part of this size. */
+/** Length of the request trace. Each run replays the next slice of it. */
 const REQUESTS = 10_000_000;
 const PART = 500_000;
 const KEYS = 1_000_000;
 const ENTRIES = 100_000;
 
-/** Answers one request: true for a hit. */
+/** Handles one request and returns true on a hit. */
 type Cache = (key: number) => boolean;
 
 const peers = { "lru-cache": lruCache, "quick-lru": quickLru };
@@ -49,7 +49,10 @@ function fullCache(policy: PolicyName, entries: number): object {
   return cache;
 }
 
-/** The trace and the cache are made in the first run, which warms up: only the process that needs them has them. */
+/**
+ * Creates the trace and cache lazily in the first warm-up run, so that only the process that measures them allocates
+ * them.
+ */
 function replay(create: () => Cache): Measured {
   let keys: Int32Array | undefined;
   let request: Cache;
@@ -68,7 +71,7 @@ function replay(create: () => Cache): Measured {
   return { units: PART, work };
 }
 
-/** Requests for popular keys whose numbers do not tell how popular they are. */
+/** Generates a Zipf-distributed trace. Keys are permuted so that their values do not reflect their popularity. */
 function zipf(): Int32Array {
   const random = new RandomStreams("1").get("keys");
   const choose = createKeyChooser(KEYS, { kind: "zipf", alpha: 0.99 });

@@ -16,8 +16,8 @@ import { laggingHistory, refusedHistory } from "./models/growing-histories.ts";
 import { reportFigure, reportMissing, reportSeconds, short } from "./row.ts";
 
 /**
- * Stand-ins for labeled histories, drawn from a seed: clients that call a correct object, and in half of the small
- * ones a few answers are wrong. Joining the entries to operations and checking them is timed, reading text is not.
+ * Seeded synthetic substitutes for the labeled histories. Clients call a correct object, and half of the small
+ * histories have corrupted responses. The timing covers pairing entries and checking, but not parsing.
  */
 const etcdLike = Array.from({ length: 102 }, (_, index) =>
   history("cas-register", "few values", index, {
@@ -54,7 +54,7 @@ const tenClients = history("kv", "unique values", 3, {
   fail: 0,
   corrupted: 0,
 });
-/** Its reads late in the history are of the past: strong levels do not hold, so none follows from them. */
+/** Has stale reads late in the history. The strong levels fail, so no weaker level can be derived from them. */
 const tenClientsStale = withStaleReads(tenClients);
 
 const labeled = readLabeled();
@@ -69,7 +69,7 @@ const speeds = await measure({
   labeled: { units: 1, work: () => labeled.map(checkLabeled) },
 });
 
-// porcupine (Go, one thread) needs 0.49 s and 0.19 s for the real histories that the first two are like.
+// Porcupine (Go, one thread) takes 0.49 s and 0.19 s on the real histories that the first two cases imitate.
 reportSeconds("checker: 102 etcd-like histories of 84 operations", speeds.etcd, 0.3);
 reportSeconds("checker: kv, 1,700 operations of 50 clients", speeds.kv, 0.2);
 reportSeconds("checker: register, 100,000 operations, unique writes", speeds.register, 1);
@@ -83,7 +83,10 @@ reportMany();
 await reportTransactions();
 await reportGrowth();
 
-/** A million operations under all levels, once each. Beside them a plain search for an order of far fewer, without any rule. */
+/**
+ * Checks a million operations against all levels, once per case. The baseline is an unoptimized linearizability search
+ * on 10,000 operations.
+ */
 function reportMany(): void {
   if (isServing) return;
   const many = { operations: 1_000_000, processes: 10, readEvery: 2, staleEvery: 0 };
@@ -117,7 +120,7 @@ function secondsOf(work: () => unknown): number {
   return (cpuMs() - start) / 1000;
 }
 
-/** Histories on which a check was once quadratic, each beside a tenth of it in the same run. */
+/** Guards against quadratic behavior by comparing each history with one a tenth of its size. */
 async function reportGrowth(): Promise<void> {
   const sequential = (entries: readonly HistoryEntry[]): Measured => ({
     units: 1,
@@ -158,7 +161,7 @@ function check(model: string, histories: readonly (readonly HistoryEntry[])[]): 
   return { units: 1, work };
 }
 
-/** Every two hundredth read of the second half returns what its process found a while ago. */
+/** Makes about one read per 200 entries in the second half return a value that its process read earlier. */
 function withStaleReads(entries: readonly HistoryEntry[]): HistoryEntry[] {
   const found = new Map<string, HistoryEntry["value"][]>();
   return entries.map((entry, index) => {
@@ -202,7 +205,7 @@ function checkLabeled({ entries, model, verdict }: Labeled): string {
   return found;
 }
 
-/** Transactions as Elle's generator makes them, on a store that keeps real time. */
+/** Measures checking an Elle-style workload from a strictly serializable store. */
 function transactions(write: "append" | "w", count: number): Measured {
   const entries = elleWorkload(write, count, 3);
   const model = models[write === "append" ? "list-append" : "rw-register"]!;

@@ -3,7 +3,7 @@ import { createRun, parseScenario } from "../src/scenario/index.ts";
 import { isQuick } from "./measure.ts";
 import { reportFigure } from "./row.ts";
 
-/** A queue whose mean time inside is known, s. Work takes a second on average. */
+/** A queueing model with a known mean response time, in seconds. The mean service time is 1 s. */
 interface Known {
   readonly what: string;
   readonly service: string;
@@ -56,7 +56,7 @@ const known: readonly Known[] = [
 ];
 
 const runs = isQuick ? 12 : 100;
-/** The first is too short for most of these queues. */
+/** Run lengths in operations. The first is too short for most of these queues. */
 const lengths = [15_000, 60_000];
 const shares: string[] = [];
 let [found, covered] = [0, 0];

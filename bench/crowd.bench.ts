@@ -3,7 +3,7 @@ import { cpuMs, isServing, measure, scaled } from "./measure.ts";
 import { workOf } from "./models/scenario.ts";
 import { reportFigure } from "./row.ts";
 
-/** Costs must follow the work at hand, not the square of the nodes or the length of the queue. */
+/** Cost must scale with the number of events, not with the square of the node count or with the queue length. */
 
 const NODES = 800;
 const half = Array.from({ length: NODES / 2 }, (_, index) => `n${index + 1}`).join(", ");
@@ -32,7 +32,7 @@ reportFigure({
   atMost: 1.3,
 });
 
-/** A store whose answers are 3 s away, and clients that do not wait for them. */
+/** A store with 3 s of network latency and open-loop clients, which keeps many events pending. */
 const FAR = `
 lightcone: 1
 title: Requests that are on their way
@@ -48,7 +48,7 @@ if (!isServing) {
   const run = workOf(FAR, "off", events)();
   const runMs = cpuMs() - start;
   const { queue } = run.cluster.kernel;
-  // As often as a run looks at its budget: every 2,000 events.
+  // A run checks its limits every 2,000 events.
   const looks = events / 2000;
   const from = cpuMs();
   for (let look = 0; look < looks; look++) findExceeded(run.scenario, run.cluster);

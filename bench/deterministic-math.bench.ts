@@ -2,7 +2,8 @@ import { exp, ln, pow } from "../src/base/index.ts";
 import { measure, scaled, type Measured } from "./measure.ts";
 import { reportSpeed } from "./row.ts";
 
-// The cost of determinism: our functions beside the engine's own, which differ between engines.
+// Measures the cost of determinism by comparing our math functions with the built-in ones, whose results differ between
+// engines.
 const units = scaled(1_000_000);
 const sum = (f: (x: number) => number): Measured => ({
   units,

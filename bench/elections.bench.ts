@@ -8,7 +8,7 @@ import { buildWorker } from "./models/built-worker.ts";
 import { ELECTION } from "./models/scenario.ts";
 import { reportSpeed } from "./row.ts";
 
-/** Sweeps over seeds as `lightcone sweep` runs them: result, metrics and verdicts of every run included. */
+/** Measures seed sweeps as `lightcone sweep` runs them, including each run's result, metrics and verdicts. */
 const elections = sourceOf("bench.yaml", ELECTION);
 const units = 3000;
 
@@ -33,7 +33,7 @@ async function reportTwoCores(): Promise<void> {
   }
 }
 
-/** The speed, by wall time, of a sweep on each number of threads, measured in turn, with threads that are warm. */
+/** Measures a sweep's wall-clock throughput for each thread count, in alternating runs after a warm-up. */
 async function speedsOn(threads: readonly number[], worker: URL, jobs: Jobs): Promise<Speed[]> {
   const pools = threads.map((count) => startThreads(count, worker));
   const seconds = threads.map((): number[] => []);

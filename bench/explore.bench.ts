@@ -29,7 +29,7 @@ const runs = isQuick ? 2 : 5;
 const name = `two-phase commit, ${managers} managers, every state`;
 const spin = buildSpinModel(managers);
 
-// In turn, so that a slow spell of the machine falls on both; the first round only warms up.
+// Alternate the two, so that machine noise affects both equally. The first round is a warm-up.
 const [ours, theirs]: [number[], number[]] = [[], []];
 let [states, bytes, spinBytes] = [0, 0, 0];
 for (let run = -1; run < runs; run++) {

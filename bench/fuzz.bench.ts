@@ -17,7 +17,7 @@ import { buildWorker } from "./models/built-worker.ts";
 import { knownBadNames, mended, withoutSchedule } from "./models/known-bad.ts";
 import { reportFigure, reportTimes } from "./row.ts";
 
-/** Time in which the mistake of a program has to be found, on two threads. */
+/** Time limit for finding a program's bug on two threads. */
 const MOST_MS = 60_000;
 
 const runner = new TrialRunner();
@@ -27,7 +27,7 @@ await reportFindRate();
 reportOneSmallest("transactional-dirty-read", "read-committed");
 reportOneSmallest("transactional-moving-snapshot", "snapshot-isolation");
 
-/** Known-bad programs without the schedules that show their mistakes. */
+/** Fuzzes the known-bad programs without the schedules that expose their bugs. */
 async function reportFindRate(): Promise<void> {
   const names = isQuick ? knownBadNames().slice(0, 5) : knownBadNames();
   const times: number[] = [];
@@ -48,7 +48,7 @@ async function reportFindRate(): Promise<void> {
   reportTimes("time until the mistake is found, two cores", times, { median: 5_000 });
 }
 
-/** A find counts if the program without its mistake passes the same trial. */
+/** Returns whether fuzzing finds the bug. A failure counts only if the fixed program passes the same trial. */
 async function findsMistake(subject: Subject): Promise<boolean> {
   let index = 0;
   let isFound = false;
@@ -66,7 +66,7 @@ function isMistake({ data }: Find): boolean {
   return runner.run(mended(data))?.result.verdict !== "valid";
 }
 
-/** The smallest scenarios of one mistake that violate the same check, from different failing starts. */
+/** Measures how often different failing cases for the same bug and check shrink to the same minimal scenario. */
 function reportOneSmallest(name: string, check: string): void {
   const starts = isQuick ? 20 : 100;
   const subject = subjectFor(name);

@@ -8,8 +8,8 @@ import { elleWorkload } from "./models/elle-workload.ts";
 import { reportFigure } from "./row.ts";
 
 /**
- * Long files from reading to verdict, each in a process of its own, of which processor time and the most memory count. A
- * fork of this file gets what it has to do as its arguments.
+ * Measures CPU time and peak memory for parsing and checking long history files. Each file is checked in a fork of this
+ * script, which receives its task as arguments.
  */
 const LEVEL = "strict-serializable";
 const [task, file = ""] = process.argv.slice(2);
@@ -44,7 +44,7 @@ async function reportLists(count: number): Promise<void> {
   const name = `${folder}/${count}.jsonl`;
   mkdirSync(folder, { recursive: true });
   writeFileSync(name, "");
-  // In parts, for no string is as long as the file.
+  // Write in chunks, because the file exceeds the maximum string length.
   const entries = elleWorkload("append", count, 3);
   for (let from = 0; from < entries.length; from += 50_000)
     writeFileSync(name, writeJsonLines(entries.slice(from, from + 50_000)), { flag: "a" });

@@ -5,9 +5,9 @@ import { MILLION, withBuiltPage, type BuiltPage } from "./models/built-page.ts";
 import { reportFigure, reportMissing } from "./row.ts";
 
 /**
- * The longest task of the page's main thread in each thing that a reader does. A task over 50 ms is a long task, which the
- * browser's users feel. Counted is processor time, from the browser's trace: on a busy machine the thread of an idle page
- * waits for its turn, too.
+ * Measures the longest main-thread task during each user interaction. A task over 50 ms is a long task, which users
+ * notice. Durations are CPU time from the browser's trace, because on a busy machine wall-clock time includes
+ * scheduling delays.
  */
 const LONGEST_MS = 50;
 const LEADER_CUT_OFF = "#/run/consensus/a-leader-is-cut-off?select=n1";
@@ -32,7 +32,7 @@ async function measure(built: BuiltPage): Promise<void> {
   await measureEditor(built);
 }
 
-/** One row a step: opening the run, then all that a reader does with it. */
+/** Reports one row for opening the run and one for each interaction with it. */
 async function measureRun(
   { browser, url }: BuiltPage,
   what: string,
@@ -64,7 +64,7 @@ function partsOf({ wallMs, parts }: Task): string {
 async function openFirst(page: Page): Promise<void> {
   await computed(page);
   await predict(page);
-  // The answer plays on.
+  // Submitting the prediction resumes playback.
   await page.getByRole("button", { name: "Pause", exact: true }).click();
 }
 
@@ -76,7 +76,7 @@ async function openMillion(page: Page): Promise<void> {
   await computed(page);
 }
 
-/** Waits until the shown run is computed to its end. */
+/** Waits until the displayed run has been fully computed. */
 async function computed(page: Page): Promise<void> {
   const fingerprint = page.getByTestId("fingerprint").filter({ hasText: /^[0-9a-f]{16}$/ });
   await fingerprint.waitFor({ timeout: 90_000 });
@@ -148,7 +148,7 @@ async function undoAndRedo(page: Page): Promise<void> {
 
 const crashedNode = ".stage .node[aria-label*=crashed]";
 
-/** The editor of a scenario: typing, a mistake that is marked, a slider, nodes that are moved. */
+/** Measures the scenario editor: typing with a transient validation error, moving a slider and dragging nodes. */
 async function measureEditor({ browser, url }: BuiltPage): Promise<void> {
   const page = await browser.newPage({ viewport, reducedMotion: "reduce", serviceWorkers: "block" });
   await page.goto(url + LEADER_CUT_OFF);

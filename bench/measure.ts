@@ -1,25 +1,28 @@
 import { fork, type ChildProcess } from "node:child_process";
 
-/** One thing measured: `work` does `units` units (events, draws, operations) each time it is called. */
+/** A benchmark candidate. Each call to `work` processes `units` units, such as events, samples or operations. */
 export interface Measured {
   readonly units: number;
   readonly work: () => unknown;
 }
 
-/** Units per second: the median run, and the quartiles around it. */
+/** Throughput in units per second: the median run and the lower and upper quartiles. */
 export interface Speed {
   readonly perSecond: number;
   readonly slow: number;
   readonly fast: number;
 }
 
-/** `npm run bench -- --quick`: a quarter of the work and fewer runs, for a look rather than a verdict. */
+/**
+ * Whether `--quick` was passed. Quick mode does a quarter of the work in fewer runs, so its results are only
+ * indicative.
+ */
 export const isQuick = process.argv.includes("--quick");
 
 const warmUps = isQuick ? 2 : 3;
 const runs = isQuick ? 3 : 11;
 
-/** A number of units for `work`, smaller when in a hurry. */
+/** Scales a unit count down in quick mode. */
 export function scaled(units: number): number {
   return isQuick ? Math.ceil(units / 4) : units;
 }
@@ -30,18 +33,19 @@ export function cpuMs(): number {
   return (user + system) / 1000;
 }
 
-/** In a process that serves one candidate: the number of its `measure` call, and its name. */
+/** In a child process, identifies the candidate to run by `measure` call index and name. */
 const served = process.argv.find((word) => word.startsWith("--serve="))?.slice("--serve=".length);
 export const isServing = served !== undefined;
 let calls = 0;
 
 /**
- * Measures CPU time. Every candidate has a process of its own, this same file started again, so that none pays for
- * another's garbage or meets another's types in its inline caches; they run in turn, so that a slow spell of
- * the machine falls on all alike; each is warmed up alike.
+ * Measures the CPU time of each candidate. Each runs in its own fork of the script, so that candidates do not pay for
+ * each other's garbage or pollute each other's inline caches. They get the same warm-up and run in rotation, so that
+ * machine noise affects all equally.
  *
- * No collection is forced between runs. With nothing of ours alive it would drop our hidden classes each time, and after
- * four such rounds V8 gives up on them (megamorphic access, a quarter of the speed). No real run sees that.
+ * Garbage collection is not forced between runs. With none of our objects alive, it would discard their hidden classes
+ * each time. After four such rounds, V8 falls back to megamorphic access at a quarter of the speed, which never happens
+ * in a real run.
  */
 export async function measure<K extends string>(
   all: Readonly<Record<K, Measured>>,
@@ -67,7 +71,7 @@ export async function measure<K extends string>(
   return speedsOf(names, (name) => [all[name].units, seconds[names.indexOf(name)]!]);
 }
 
-/** The speed of several runs of `units` units each, from how long each took. */
+/** Computes throughput from the durations of several runs of `units` units each. */
 export function speedOf(units: number, seconds: readonly number[]): Speed {
   const sorted = seconds.toSorted((a, b) => a - b);
   const at = (fraction: number): number => units / sorted[Math.round(fraction * (sorted.length - 1))]!;
@@ -85,7 +89,9 @@ function startServing(candidate: string): ChildProcess {
   return fork(process.argv[1]!, [...process.argv.slice(2), `--serve=${candidate}`]);
 }
 
-/** The next number from a child: how long a run took, or at first that it is ready. */
+/**
+ * Waits for the child's next message. The first signals readiness, and each later one is a run's duration in seconds.
+ */
 function nextMessage(child: ChildProcess): Promise<number> {
   return new Promise((resolve, reject) => {
     const onExit = (code: number | null): void => reject(new Error(`a candidate ended with ${code}`));
@@ -97,10 +103,13 @@ function nextMessage(child: ChildProcess): Promise<number> {
   });
 }
 
-/** The last result of `work`, kept so that no compiler may drop the work. */
+/** Holds the last result of `work` to prevent dead-code elimination. */
 const kept: unknown[] = [];
 
-/** Runs `work` whenever the parent asks and answers with the seconds it took. Ends with the parent's connection. */
+/**
+ * Runs `work` on each request from the parent and replies with the CPU time in seconds. The process exits when the
+ * parent disconnects.
+ */
 async function serve(work: () => unknown): Promise<never> {
   process.on("message", () => {
     const startMs = cpuMs();

@@ -28,7 +28,7 @@ reportFigure({
   beside: `${(few / 1e6).toFixed(2)} MB, then ${(many / 1e6).toFixed(2)} MB`,
 });
 
-/** A run with its checkpoints, as a session holds it. */
+/** Runs a scenario with checkpoints, as a session does. */
 function runTimeline(keys: number, seconds: number): Timeline {
   const timeline = Timeline.start(compile(scenarioOf(raftWithKeys(keys, seconds))), "1");
   while (!timeline.advance(100_000));

@@ -3,7 +3,7 @@ import { cpuMs, scaled } from "./measure.ts";
 import { scenarioOf } from "./models/scenario.ts";
 import { reportFigure } from "./row.ts";
 
-/** 1,000 updates a second to the system `s`, in front of the same workers each time. */
+/** Returns a scenario that sends 1,000 updates per second through `system` to a fixed pool of workers. */
 function updatesTo(system: string, updates: number): string {
   return `lightcone: 1
 title: Messages
@@ -17,9 +17,9 @@ run: { until: ${updates / 1000}s, record: metrics, limits: { events: 1000000000 
 }
 
 interface Cost {
-  /** Updates in a second of processor time. */
+  /** Updates per second of CPU time. */
   readonly perSecond: number;
-  /** Of the whole process, MB. */
+  /** Peak resident set size of the process, in MB. */
   readonly peakMb: number;
 }
 
@@ -38,7 +38,7 @@ const systems = {
   "a queue": "program: queue, calls: workers, prefetch: 8",
   "a consumer group": "program: stream, partitions: 64, consumerGroups: { workers: { consumer: workers } }",
 };
-// The first round warms up all of them; then the best of three, one after another.
+// Run one warm-up round, then take the best of three interleaved rounds.
 const best = new Map<string, number>();
 for (let round = 0; round < 4; round++)
   for (const [name, system] of Object.entries(systems))

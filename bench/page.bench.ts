@@ -12,7 +12,9 @@ const seconds = isQuick ? 2 : 5;
 const viewport = { width: 1280, height: 720 };
 const crashedNode = ".stage .node[aria-label*=crashed]";
 
-/** `crashed` comes to the ms from the last click to the frame after the one in which a node is drawn as down. */
+/**
+ * Sets `window.crashed` to a promise for the milliseconds from the last click until a crashed node has been painted.
+ */
 const timeToCrashed = `
   window.crashed = new Promise((resolve) => {
     let clickedMs = 0;
@@ -26,7 +28,7 @@ const timeToCrashed = `
   });
   undefined`;
 
-/** The built page in a real Chromium, moved by mouse and keys as a reader moves it. */
+/** Drives the production build of the web app in Chromium with mouse and keyboard input. */
 if (!(await withBuiltPage(measure))) reportMissing("the page: first load, frames, heap", "no browser");
 
 async function measure(built: BuiltPage): Promise<void> {
@@ -50,7 +52,7 @@ async function measure(built: BuiltPage): Promise<void> {
   });
 }
 
-/** A visitor's first load, with nothing kept from before: what comes over the wire until a run is on the page. */
+/** Measures first paint and the bytes transferred until a run is displayed, with a cold cache. */
 async function measureFirstLoad({ browser, url, folder, workerFile }: BuiltPage): Promise<void> {
   const paints: number[] = [];
   let sizes = new Map<string, number>();
@@ -61,7 +63,7 @@ async function measureFirstLoad({ browser, url, folder, workerFile }: BuiltPage)
     const onResponse = (response: Response): void => {
       if (response.url().endsWith(workerFile)) return;
       const kind = response.request().resourceType();
-      // Fonts and other compressed files are not compressed again.
+      // Fonts are already compressed.
       const sent = (body: Buffer): number => (kind === "font" ? body.length : gzipSync(body).length);
       answers.push(response.body().then((body) => [kind, sent(body)]));
     };
@@ -76,7 +78,7 @@ async function measureFirstLoad({ browser, url, folder, workerFile }: BuiltPage)
     for (const [kind, bytes] of await Promise.all(answers)) sizes.set(kind, (sizes.get(kind) ?? 0) + bytes);
     await context.close();
   }
-  // The page does not hear of every worker that starts beside it.
+  // The page does not reliably report requests for worker scripts, so measure the file directly.
   sizes.set("worker", gzipSync(readFileSync(`${folder}/assets/${workerFile}`)).length);
   reportTimes("first load: first picture, served from this machine", paints);
   const kinds = ["document", "script", "stylesheet"].map((kind) => sizes.get(kind) ?? 0);
@@ -100,7 +102,7 @@ async function openMillion({ browser, url }: BuiltPage, text = MILLION): Promise
   return page;
 }
 
-/** Waits until the shown run is computed to its end and judged. */
+/** Waits until the displayed run has been fully computed and checked. */
 async function computed(page: Page): Promise<void> {
   await page
     .getByTestId("fingerprint")
@@ -113,7 +115,7 @@ async function computedEvents(page: Page): Promise<number> {
   return Number(/of ([\d,]+)/.exec(text ?? "")?.[1]?.replaceAll(",", ""));
 }
 
-/** The whole run in sight, then a little nearer, so that there is where to go; dragged to and fro. */
+/** Fits the whole run into view, zooms in slightly so that there is space to pan, and drags back and forth. */
 async function measurePanning({ browser }: BuiltPage, page: Page, million: string): Promise<void> {
   await page.keyboard.press("End");
   const diagram = page.getByRole("group", { name: /Space-time/ });
@@ -139,7 +141,7 @@ function report(what: string, { intervals, busy }: Awaited<ReturnType<typeof fra
   reportTimes(`main thread a frame, ${what}`, busy, { median: 16.7, p99: 33 });
 }
 
-/** From the middle on, as fast as the page does it by itself; the diagram goes along. */
+/** Measures playback from the middle of the run at the default speed, with the diagram following the playhead. */
 async function measurePlaying({ browser }: BuiltPage, page: Page, million: string): Promise<void> {
   await goToMiddle(page);
   await page.getByRole("group", { name: /Space-time/ }).focus();
@@ -157,7 +159,7 @@ async function goToMiddle(page: Page): Promise<void> {
   await page.waitForTimeout(500);
 }
 
-/** The arrow key, until the browser shows the picture that answers it (Event Timing: in steps of 8 ms). */
+/** Measures the time from an arrow key press to the next paint, using Event Timing (8 ms resolution). */
 async function measureSteps(page: Page, million: string): Promise<void> {
   await page.evaluate(`
     window.keyTimes = [];
@@ -170,20 +172,20 @@ async function measureSteps(page: Page, million: string): Promise<void> {
     await page.keyboard.press("ArrowLeft");
     await page.waitForTimeout(60);
   }
-  // The browser does not report answers within two frames.
+  // The browser omits events faster than the 16 ms threshold, so count those as 16 ms.
   const slow = await page.evaluate<number[]>("keyTimes");
   const times = [...slow, ...Array.from({ length: Math.max(0, count - slow.length) }, () => 16)];
   reportTimes(`step back by key → picture, ${million}`, times);
 }
 
-/** A click on Crash in a node's menu, until the page shows the node down. */
+/** Measures the time from clicking Crash in a node's menu until the node is shown as down. */
 async function measureEdit(page: Page, million: string): Promise<void> {
   const times: number[] = [];
   for (let edit = 0; edit < (isQuick ? 4 : 15); edit++) {
     await goToMiddle(page);
     await page.evaluate(timeToCrashed);
     const node = page.locator(".stage .node").nth(edit % 5);
-    // The first click selects the node, the next one opens its menu.
+    // The first click selects the node, and the second opens its menu.
     await node.click();
     await node.click();
     await page.getByRole("menuitem", { name: "Crash" }).click();

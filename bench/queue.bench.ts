@@ -3,9 +3,9 @@ import { measure, scaled, type Measured } from "./measure.ts";
 import { reportNs } from "./row.ts";
 
 /**
- * The hold model (Vaucher & Duval 1975) with cancellation: pop the earliest event, push one at an exponential
- * delay; every fourth time a waiting event is cancelled and pushed anew, as a re-armed timer is. Delays are
- * drawn beforehand: only the queue is measured.
+ * The hold model (Vaucher & Duval 1975) with cancellation. Each operation pops the earliest event and pushes one with
+ * an exponential delay. Every fourth operation also cancels and reschedules a pending event, like a timer reset. Delays
+ * are precomputed so that only the queue is measured.
  */
 const DRAWS = 65_536;
 const delays = Float64Array.from({ length: DRAWS }, (_, index) =>

@@ -12,7 +12,8 @@ const { off, peer } = await measure({
   peer: { units, work: () => runQueueSimjs(units) },
 });
 
-// stability-sim does 0.15 to 0.32 M events/s in a browser, about 0.1 M customers/s at best: ten times that is 1 M.
+// The target is ten times stability-sim, which reaches 0.15M to 0.32M events/s in a browser, or about 0.1M customers/s
+// at best.
 reportSpeed("W2 M/M/1 at ρ = 0.8, service program, trace off", "customers/s", off, 1e6, [
   { name: "simjs", speed: peer, atLeast: 2 },
 ]);

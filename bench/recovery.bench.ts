@@ -11,9 +11,9 @@ const costs = readdirSync("scenarios", { recursive: true, encoding: "utf8" })
   .flatMap((file) => {
     const parsed = parseScenario(readFileSync(join("scenarios", file), "utf8"), file);
     if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
-    // Claims and checks have a cost of their own, and a recovery metric would ask for the verdict in both runs.
+    // Claims and checks have their own cost, and a recovery metric would trigger the analysis in both runs.
     const scenario = { ...parsed.value, claims: [], checks: [], metrics: [] };
-    // The first run warms up the compiler.
+    // The first run warms up the JIT.
     if (!timeRun(scenario, true).hasVerdict) return [];
     return [{ file, plainMs: timeRun(scenario, false).ms, ms: timeRun(scenario, true).ms }];
   })

@@ -5,9 +5,9 @@ import { reportFigure } from "./row.ts";
 import { createRun, parseScenario } from "../src/scenario/index.ts";
 
 interface Cost {
-  /** Processor time of the run and of its result, s: wall time would tell of the machine's other users. */
+  /** CPU time to run and compute the result, in seconds. Wall-clock time would depend on other load on the machine. */
   readonly seconds: number;
-  /** The most memory that the whole process held at a time, MB. */
+  /** Peak resident set size of the process, in MB. */
   readonly peakMb: number;
 }
 

@@ -1,19 +1,21 @@
 import { isServing, type Speed } from "./measure.ts";
 
 /**
- * A line of the table, as text; `met` is undefined where there is no target. `--baseline` reads `what` and `ours` from the rows of older
- * commits too (scripts/baseline.js), so keep these two field names, and the number at the start of `ours`.
+ * A formatted row of the results table. `met` is undefined if there is no target.
+ *
+ * `--baseline` also reads `what` and `ours` from the rows of older commits (scripts/baseline.js). Do not rename these
+ * two fields, and keep the number at the start of `ours`.
  */
 export interface Row {
   readonly what: string;
   readonly ours: string;
   readonly target: string;
-  /** Peers and limits of the same run, and how we stand to them. */
+  /** Comparisons with peers and baselines measured in the same run. */
   readonly beside: string;
   readonly met: boolean | undefined;
 }
 
-/** Another's speed in the same run; `atLeast` is the ratio ours ÷ theirs that is wanted. */
+/** A competitor's speed in the same run. `atLeast` is the target ratio of our speed to theirs. */
 export interface Peer {
   readonly name: string;
   readonly speed: Speed;
@@ -22,14 +24,14 @@ export interface Peer {
 
 interface Figure {
   readonly what: string;
-  /** A number in the unit, the larger or the smaller the better, and its spread if it has one. */
+  /** The measurement in `unit`, with an optional spread. */
   readonly value: number;
   readonly spread?: readonly [low: number, high: number];
   readonly unit: string;
   readonly atLeast?: number | undefined;
   readonly atMost?: number;
   readonly beside?: string;
-  /** Whether what is beside is as wanted. */
+  /** Whether the comparisons in `beside` meet their targets. */
   readonly besideMet?: boolean;
 }
 
@@ -53,7 +55,7 @@ export function reportSpeed(
   });
 }
 
-/** Reports how long one unit takes, in ns, of a speed. */
+/** Reports a speed as nanoseconds per unit. */
 export function reportNs(what: string, speed: Speed, atMost: number): void {
   const ns = (perSecond: number): number => 1e9 / perSecond;
   reportFigure({
@@ -65,7 +67,7 @@ export function reportNs(what: string, speed: Speed, atMost: number): void {
   });
 }
 
-/** Reports how long one unit takes, in seconds, of a speed. */
+/** Reports a speed as seconds per unit. */
 export function reportSeconds(what: string, speed: Speed, atMost: number): void {
   reportFigure({
     what,
@@ -76,7 +78,7 @@ export function reportSeconds(what: string, speed: Speed, atMost: number): void 
   });
 }
 
-/** Reports how long something takes, of many times in ms: the median, and the 99th percentile beside it. */
+/** Reports the median and 99th percentile of durations in milliseconds. */
 export function reportTimes(
   what: string,
   times: readonly number[],
@@ -94,13 +96,12 @@ export function reportTimes(
   });
 }
 
-/** The value below which this share of the values lies. */
 function quantile(values: readonly number[], share: number): number {
   const sorted = values.toSorted((a, b) => a - b);
   return sorted[Math.round(share * (sorted.length - 1))]!;
 }
 
-/** Sends one line of the table to the runner; prints it when there is none. */
+/** Sends a row to the benchmark runner, or prints it when running standalone. */
 export function reportFigure(figure: Figure): void {
   const { what, value, spread, unit, atLeast, atMost, beside = "", besideMet = true } = figure;
   const limits = [
@@ -118,7 +119,7 @@ export function reportFigure(figure: Figure): void {
   });
 }
 
-/** Says that something cannot be measured here, and why. */
+/** Reports that a benchmark was skipped, with the reason. */
 export function reportMissing(what: string, why: string): void {
   report({ what, ours: "–", target: "", beside: why, met: undefined });
 }
@@ -134,7 +135,7 @@ function peerText({ name, speed, ratio, atLeast }: Peer & { ratio: number }): st
   return `${name} ${short(speed.perSecond)}: ${ratio.toFixed(2)}×${wanted}`;
 }
 
-/** Three digits that matter: `4.71M`, `850k`, `23.4`. */
+/** Formats a number with about three significant digits, such as `4.71M`, `850k` or `23.4`. */
 export function short(value: number): string {
   if (value >= 1e6) return `${digits(value / 1e6)}M`;
   if (value >= 1e4) return `${digits(value / 1e3)}k`;

@@ -12,7 +12,7 @@ import { heapsOf } from "./models/heap.ts";
 import { scenarioOf } from "./models/scenario.ts";
 import { reportFigure, reportMissing, reportTimes } from "./row.ts";
 
-/** The session in the delivered worker of a real Chromium, over a run of a million events of Raft. */
+/** Measures the production session worker in Chromium on runs of a million events. */
 if (!(await withBuiltPage(measure)))
   reportMissing("seek, edit, step back in a run of 1M events", "no browser");
 
@@ -59,7 +59,7 @@ async function measure(built: BuiltPage): Promise<void> {
   });
 }
 
-/** The hash of the state after each of some random events, by running forwards only, here in Node. */
+/** Computes reference state hashes at random events with a forward-only run in Node. */
 function forwardHashes(events: number, count: number): [event: number, hash: string][] {
   const scenario = scenarioOf(MILLION);
   const cluster = Cluster.create(compile(scenario, scenario.seed), scenario.seed, "off");

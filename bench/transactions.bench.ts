@@ -7,8 +7,8 @@ import { searchPlainly } from "./models/plain-search.ts";
 import { reportFigure, reportSeconds, reportTimes } from "./row.ts";
 
 /**
- * Snapshot isolation of transactions over registers. The shapes are those of PolySI's evaluation (Huang et al., VLDB 2023),
- * on a simulated store that keeps it or breaks it now and then.
+ * Benchmarks the snapshot isolation checker on register transactions. The workloads follow PolySI's evaluation (Huang
+ * et al., VLDB 2023) and run on a simulated store that is either correct or occasionally faulty.
  */
 const PLAIN: MixedShape = { keys: 10_000, steps: 15, reads: 50, popularity: "zipfian" };
 const FEW_KEYS: MixedShape = { keys: 100, steps: 5, reads: 50, popularity: "uniform" };
@@ -56,7 +56,7 @@ function judge(load: Partial<Load>, level = "snapshot-isolation"): Measured {
   return { units: 1, work };
 }
 
-/** Every workload from a correct store and from broken ones, as files without a clock have them; and how a plain search fares. */
+/** Checks every workload on correct and faulty stores, without real-time order, and compares with a naive search. */
 function reportShapes(): void {
   const times: number[] = [];
   const open: string[] = [];

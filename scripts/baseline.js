@@ -1,7 +1,7 @@
-// `npm run bench -- --baseline REF`: checks out another commit and compares rows with its rows.
+// Implements `npm run bench -- --baseline REF`, which checks out another commit and compares benchmark results with it.
 //
-// The baseline runs its own benchmarks on its own engine and scenarios, so the two commits need not share an API or a scenario format.
-// They share only the row messages of bench/row.ts.
+// The baseline runs its own benchmarks on its own engine and scenarios, so the two commits may have different APIs and
+// scenario formats. Only the row messages of bench/row.ts must be compatible.
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +14,9 @@ export function resolveCommit(ref) {
   return status === 0 ? stdout.trim() : undefined;
 }
 
-/** Checks out the commit in a temporary worktree, which is removed when this process exits. Returns its folder. */
+/**
+ * Checks out the commit in a temporary worktree and returns its path. The worktree is removed when this process exits.
+ */
 export function createWorktree(commit) {
   const root = mkdtempSync(join(tmpdir(), "lightcone-baseline-"));
   process.on("exit", () => {
@@ -25,7 +27,10 @@ export function createWorktree(commit) {
   return root;
 }
 
-/** Shares this checkout's node_modules if it has all of the worktree's packages in the same versions. */
+/**
+ * Symlinks this checkout's node_modules if it has all of the worktree's packages at the same versions. Otherwise runs
+ * `npm ci`.
+ */
 export function installDependencies(root) {
   const [ours, theirs] = [".", root].map(
     (folder) => JSON.parse(readFileSync(join(folder, "package-lock.json"), "utf8")).packages,
@@ -56,7 +61,10 @@ export function findFormerFile(file, commit) {
   return rename === undefined ? file : basename(rename[1]);
 }
 
-/** Up to version 0.6.0 these files measured wall time. A Vite plugin that makes them measure CPU time, as they do now. */
+/**
+ * A Vite plugin that patches older benchmarks to measure CPU time. Up to version 0.6.0, these files measured wall-clock
+ * time.
+ */
 export const measureCpuTime = {
   name: "lightcone:measure-cpu-time",
   transform: {
@@ -89,7 +97,7 @@ export function compareRows(rows, baselineRows, commit) {
   return { lines, unmatched: [...unclaimed] };
 }
 
-/** Parses a text such as `4.71M events/s (4.5M – 4.8M)`. Missing numbers are NaN. */
+/** Parses a result such as `4.71M events/s (4.5M – 4.8M)`. Missing numbers are NaN. */
 function parseFigure(text) {
   const [, low, high] = /\((\S+) – (\S+)\)$/.exec(text) ?? [];
   return { value: parseNumber(text.split(" ")[0]), low: parseNumber(low), high: parseNumber(high) };

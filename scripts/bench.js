@@ -1,5 +1,7 @@
-// `npm run bench -- [--quick] [--strict] [--baseline REF] [NAME…]`: bundles each bench/NAME.bench.ts as users get the engine, runs it in
-// its own process, and prints one table. A missed target is an error only with `--strict`. See docs/benchmarks.md.
+// Usage: `npm run bench -- [--quick] [--strict] [--baseline REF] [NAME…]`
+//
+// Bundles each bench/NAME.bench.ts like a production build, runs it in its own process, and prints one table. A missed
+// target is an error only with `--strict`. See docs/benchmarks.md.
 import { fork } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { availableParallelism, constants, cpus, loadavg } from "node:os";
@@ -74,7 +76,10 @@ function parseCommit(ref) {
   );
 }
 
-/** Returns the worktree's folder, and a map from our benchmark files to those that the commit has. */
+/**
+ * Checks out and bundles the baseline. Returns the worktree's path and a map from our benchmark files to the
+ * baseline's.
+ */
 async function prepareBaseline(commit) {
   const root = createWorktree(commit);
   const pairs = files

@@ -76,7 +76,7 @@ async function installPackages(wanted) {
       "--no-remove",
       ...available.flatMap(({ packages }) => packages),
     );
-    // Dependencies bring services too, such as rsync with MariaDB.
+    // Dependencies can enable services too. For example, MariaDB pulls in rsync.
     for (const link of listEnabledServices().filter((one) => !enabledBefore.includes(one)))
       disableService(link);
   });
@@ -113,12 +113,15 @@ function aptGet(...args) {
   });
 }
 
-/** Debian's packages start their service unless policy-rc.d exits with 101. Restores the previous policy, also after Ctrl-C. */
+/**
+ * Runs `install` with a temporary policy-rc.d that exits with 101, which prevents Debian packages from starting their
+ * services. Restores the previous policy afterward, even on Ctrl-C.
+ */
 async function withoutStartingServices(install) {
   const signals = ["SIGINT", "SIGTERM", "SIGHUP"];
   const onSignal = () => process.exit(130);
   for (const signal of signals) process.on(signal, onSignal);
-  // A run that was killed leaves its temporary policy, and the original in the backup if there was one.
+  // A killed run may have left its temporary policy behind, with the original still in the backup.
   const temporary = "#!/bin/sh\n# Temporary: written by Lightcone's test setup.\nexit 101\n";
   const isOriginal = existsSync(POLICY) && readFileSync(POLICY, "utf8") !== temporary;
   if (isOriginal && !existsSync(POLICY_BACKUP)) renameSync(POLICY, POLICY_BACKUP);
@@ -147,7 +150,10 @@ function downloadBrowsers(wanted) {
   );
 }
 
-/** Prints the first lines of the error output if the command fails. The caller then finds the program still missing. */
+/**
+ * Runs a command and prints the first lines of its error output if it fails. The caller detects failure by checking for
+ * the program again.
+ */
 function run(command, args, env = {}, timeout) {
   const { status, stdout, stderr, error } = spawnSync(command, args, {
     env: { ...process.env, ...env },

@@ -1,5 +1,6 @@
-// `npm test`: runs the setup script, then every step, even if one fails. `npm test -- lint unit` runs only the named steps.
-// `npm run test:all` sets THOROUGH=1 (see test/thorough.ts). The last line counts tests; the exit code is 1 if any failed.
+// Implements `npm test`, which runs the setup script and then every step, even if one fails. `npm test -- lint unit`
+// runs only the named steps. `npm run test:all` sets THOROUGH=1 (see test/thorough.ts). The last line of output has the
+// test counts, and the exit code is 1 if any test failed.
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { relative } from "node:path";
@@ -29,7 +30,7 @@ const steps = {
   package: "vitest",
 };
 
-/** Tests that compute. One process runs them all, which reads and translates the engine once. */
+/** CPU-bound test projects. They run in one process so that the engine is loaded and transformed only once. */
 const computing = ["architecture", "unit", "cli", "scenarios", "validation"];
 
 const MAX_FAILURE_LINES = 8;
@@ -48,12 +49,13 @@ if ((await run("setup", "node", ["scripts/setup.js", ...wanted], "inherit")) !==
 
 const asked = Object.entries(steps).filter(([name]) => wanted.length === 0 || wanted.includes(name));
 const results = new Map();
-// Checks use one core each for most of their time. Browsers wait for some of theirs: their tests run beside those that compute.
+// The static checks mostly use one core each. Browser tests are partly idle, so they run in parallel with the CPU-bound
+// tests.
 const [isBuilt] = await Promise.all([wanted.length === 0 && buildOnce(), ...runChecks()]);
 const beside = asked.length > 1 ? "pipe" : "inherit";
 const inPackage = () => runTests(["package"], beside);
 await Promise.all([runTests(computing), runTests(["browser"], beside), isBuilt && inPackage()]);
-// A package that builds for itself replaces what the others look at.
+// Without a prebuilt app, the package tests rebuild it, which would replace files that the other tests use.
 if (!isBuilt) await inPackage();
 
 const inOrder = asked.map(([name]) => ({ name, ...results.get(name) }));
@@ -92,7 +94,7 @@ function printFailures(failures) {
   }
 }
 
-/** A step that was mostly skipped gets no check mark. */
+/** Returns the status symbol for a step. A step that was mostly skipped gets no check mark. */
 function markOf({ passed, failed, skips }) {
   if (failed > 0) return "✗";
   return skips.length >= passed ? "○" : "✓";
@@ -107,7 +109,10 @@ function runChecks() {
   return asked.filter(([, step]) => step !== "vitest").map(([name, step]) => runCheck(name, step));
 }
 
-/** Page and command, for all tests that need them. Where that fails, they build for themselves and say why. */
+/**
+ * Builds the web app and the CLI once for all tests. If this fails, the tests run their own builds and report the
+ * error.
+ */
 async function buildOnce() {
   const page = await run("page", "npm", ["run", "build:page", "--silent"], "pipe");
   const command = await run("command", "npm", ["run", "build:node", "--silent"], "pipe");
@@ -116,7 +121,7 @@ async function buildOnce() {
   return true;
 }
 
-/** A tool that says yes or no counts as one test. */
+/** Runs a static check, which counts as one test. */
 async function runCheck(name, [tool, ...args]) {
   const start = performance.now();
   const ok = (await run(name, tool, args, "pipe")) === 0;
@@ -134,13 +139,14 @@ function secondsSince(start) {
 }
 
 /**
- * Counts come from vitest's own report, a project's time is that of its files together. A file that could not be loaded, a run that
- * ends badly and a project without any test count as one failure.
+ * Runs Vitest projects and records the counts from the JSON report. A project's duration is the sum over its files. A
+ * file that fails to load, an unexplained nonzero exit code, and a project without tests each count as one failure.
  */
 async function runTests(names, output = "inherit") {
   const projects = names.filter((name) => asked.some(([one]) => one === name));
   if (projects.length === 0) return;
-  // Not "package.json": Node would take that for what says how to load the engine beside it.
+  // The prefix avoids the name "package.json", which Node would treat as the manifest for the modules in that
+  // directory.
   const report = `dist/test/report-${projects.join("-")}.json`;
   rmSync(report, { force: true });
   const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${report}`];
@@ -159,13 +165,16 @@ async function runTests(names, output = "inherit") {
   }
 }
 
-/** The folder below `test`, where it is a project of its own. */
+/** Returns a test file's project: its directory under `test` if that is a step, and otherwise `unit`. */
 function projectOf({ name }) {
   const [, folder] = /[\\/]test[\\/]([^\\/]+)[\\/]/.exec(name) ?? [];
   return folder in steps ? folder : "unit";
 }
 
-/** `skips` are tests that should have run, with the reason. `deferred` counts those that only the full suite runs. */
+/**
+ * Summarizes test results. `skips` lists the tests that should have run, with reasons. `deferred` counts tests that run
+ * only in the full suite.
+ */
 function countTests(files) {
   const tests = files.flatMap((file) => file.assertionResults.map((test) => ({ ...test, file })));
   const broken = files.filter(
@@ -202,11 +211,14 @@ function isFailed(test) {
   return test.status === "failed";
 }
 
-/** The exit code. With "pipe" all that the tool prints comes when it has ended: others print meanwhile. */
+/**
+ * Runs a tool and returns its exit code. With "pipe", output is buffered until the tool exits so that concurrent tools
+ * do not interleave.
+ */
 async function run(name, tool, args, output) {
   if (output === "inherit") console.log(`\n── ${name}`);
   const child = spawn(["node", "npm"].includes(tool) ? tool : `node_modules/.bin/${tool}`, args, {
-    // The type checkers are written in Go, whose collector would take a third of their processor time.
+    // The type checkers are written in Go. By default, garbage collection takes a third of their CPU time.
     env: { GOGC: "400", ...process.env },
     stdio: ["ignore", output, output],
   });

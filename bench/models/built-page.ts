@@ -3,23 +3,23 @@ import { chromium, type Browser } from "playwright-core";
 import { build, preview } from "vite";
 import { findChromium } from "../../test/setup/programs.ts";
 
-/** The page as users get it, served, and a Chromium beside it. */
+/** A served production build of the web app, with a Chromium instance. */
 export interface BuiltPage {
   readonly folder: string;
-  /** With a slash at the end. */
+  /** Base URL, with a trailing slash. */
   readonly url: string;
-  /** The engine's worker, in the folder `assets`. */
+  /** File name of the engine's worker script in `assets`. */
   readonly workerFile: string;
   readonly browser: Browser;
 }
 
-/** A scenario of about a million events, as text. */
+/** Source of a scenario with about a million events. */
 export const MILLION = readFileSync("bench/scenarios/million.yaml", "utf8");
 
-/** The same of three systems and their clients. */
+/** Source of a million-event scenario with three systems and their clients. */
 export const MILLION_OF_SYSTEMS = readFileSync("bench/scenarios/million-of-systems.yaml", "utf8");
 
-/** Builds the page and does `work` with it; false where there is no browser. */
+/** Builds and serves the web app, then runs `work`. Returns false if no browser is available. */
 export async function withBuiltPage(work: (built: BuiltPage) => Promise<void>): Promise<boolean> {
   const launch = await findChromium();
   if (launch === undefined) return false;
@@ -41,7 +41,7 @@ export async function withBuiltPage(work: (built: BuiltPage) => Promise<void>): 
   return true;
 }
 
-/** Adds a page of one script to the built ones; its address. */
+/** Adds an HTML page that runs `script` to the build and returns its URL. */
 export async function addScriptPage(
   { folder, url }: BuiltPage,
   name: string,

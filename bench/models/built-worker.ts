@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build } from "vite";
 
-/** `workers/NAME.node.ts`, bundled as the command line's build does. */
+/** Bundles `workers/NAME.node.ts` as the CLI build does. */
 export async function buildWorker(name: string): Promise<URL> {
   const outDir = resolve(`dist/bench-worker/${name}`);
   await build({

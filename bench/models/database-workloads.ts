@@ -1,20 +1,20 @@
 import type { Draw } from "../../test/checkers/random-history.ts";
 import type { Step, Workload } from "./database.ts";
 
-/** The popularity of keys: all alike, by Zipf's law, or four of five accesses to one key of five. */
+/** The key distribution. `hotspot` sends 80% of accesses to 20% of the keys. */
 export type Popularity = "uniform" | "zipfian" | "hotspot";
 
 export interface MixedShape {
   readonly keys: number;
   readonly steps: number;
-  /** Of 100 steps so many read; the others write without reading. */
+  /** Percentage of steps that are reads. The rest are blind writes. */
   readonly reads: number;
   readonly popularity: Popularity;
 }
 
 const GRAIN = 1 << 24;
 
-/** Reads and blind writes of single keys: the parametric workload of PolySI (Huang et al., VLDB 2023). */
+/** Creates the parametric workload of PolySI (Huang et al., VLDB 2023): reads and blind writes of single keys. */
 export function mixed({ keys, steps, reads, popularity }: MixedShape): Workload {
   const drawKey = createKeyDraw(keys, popularity);
   return (draw) =>
@@ -78,7 +78,7 @@ export function orders(warehouses: number): Workload {
   };
 }
 
-/** Bids, comments and new offers in the manner of RUBiS, an auction site. */
+/** Creates a workload of bids, comments and new listings, modeled on the RUBiS auction benchmark. */
 export function auctions(items: number, users: number): Workload {
   let fresh = 0;
   return (draw) => {
@@ -111,7 +111,7 @@ export function auctions(items: number, users: number): Workload {
   };
 }
 
-/** Posts, follows and timelines in the manner of Twitter. */
+/** Creates a Twitter-like workload of posts, follows and timeline reads. */
 export function posts(users: number): Workload {
   const last = new Map<number, number>();
   return (draw) => {

@@ -1,25 +1,25 @@
 import type { HistoryEntry, MicroOperation } from "../../src/history/index.ts";
 import { createDraw, type Draw } from "../../test/checkers/random-history.ts";
 
-/** One step that a client asks for; `update` reads the key and writes it. */
+/** A step of a transaction. `update` is a read-modify-write. */
 export type Step = readonly ["read" | "write" | "update", key: string];
 
-/** The steps of a session's next transaction. */
+/** Generates the steps of a session's next transaction. */
 export type Workload = (draw: Draw, session: number) => readonly Step[];
 
-/** How some transactions are mistreated; the others get snapshot isolation. */
+/** An anomaly injected into some transactions. The rest run under snapshot isolation. */
 export type Fault = "lost-update" | "long-fork" | "old-snapshot";
 
 export interface Load {
   readonly sessions: number;
-  /** Committed transactions of all sessions together. */
+  /** Total number of committed transactions across all sessions. */
   readonly transactions: number;
   readonly workload: Workload;
   readonly seed: number;
   readonly fault?: Fault;
-  /** One of so many transactions is mistreated; 500 when left out. */
+  /** The fault affects one in N transactions. Default: 500. */
   readonly faultEvery?: number;
-  /** True: a commit also fails when others wrote what was read, so the store is serializable. */
+  /** Whether commits also validate the read set, which makes the store serializable. */
   readonly isSerializable?: boolean;
 }
 
@@ -31,14 +31,14 @@ interface Version {
 interface Call {
   readonly session: number;
   readonly steps: readonly Step[];
-  /** Commits up to this one are in the snapshot, but not `missed`. */
+  /** The snapshot includes all commits up to this one, except `missed`. */
   readonly snapshot: number;
   readonly missed: number;
   readonly isFaulty: boolean;
   readonly begun: number;
 }
 
-/** A committed transaction: its place among all beginnings and commits, and what it returned. */
+/** A committed transaction, with its logical start and commit times and its results. */
 interface Committed {
   readonly session: number;
   readonly begun: number;
@@ -47,8 +47,8 @@ interface Committed {
 }
 
 /**
- * The committed transactions of a store with many versions, which reads from snapshots and lets the first of two concurrent
- * writers of a key commit. Those that it refuses are not recorded.
+ * Simulates an MVCC store with snapshot reads and first-committer-wins, and returns the committed transactions. Aborted
+ * transactions are not recorded.
  */
 function runDatabase(load: Load): Committed[] {
   const { sessions, transactions, workload, seed, fault, faultEvery = 500, isSerializable = false } = load;
@@ -107,8 +107,8 @@ function runDatabase(load: Load): Committed[] {
 }
 
 /**
- * A history as a recorder with a clock writes it, or as files without one have it: session after session, all
- * transactions begun before any ends.
+ * Generates a history. With `hasClock`, entries are in real-time order. Otherwise they are grouped by session, and all
+ * invocations precede all completions.
  */
 export function recordDatabase(load: Load, hasClock: boolean): HistoryEntry[] {
   const committed = runDatabase(load);

@@ -1,7 +1,7 @@
 import type { HistoryEntry, MicroOperation, Value } from "../../src/history/index.ts";
 import { createDraw } from "../../test/checkers/random-history.ts";
 
-/** Elle's own generator: a fixed number of keys in use, each replaced after a fixed number of writes. */
+/** As in Elle's generator, a fixed number of keys is active, and each is retired after a fixed number of writes. */
 const ACTIVE_KEYS = 10;
 const WRITES_PER_KEY = 100;
 const PROCESSES = 20;
@@ -12,7 +12,9 @@ interface Call {
   output?: readonly MicroOperation[];
 }
 
-/** Transactions of one to four micro-operations on a store that carries out each at one moment, so strictly serializable. */
+/**
+ * Generates a strictly serializable history. Each transaction has one to four micro-operations and executes atomically.
+ */
 export function elleWorkload(write: "append" | "w", transactions: number, seed: number): HistoryEntry[] {
   const draw = createDraw(seed);
   const keys = Array.from({ length: ACTIVE_KEYS }, (_, key) => ({ key, writes: 0 }));

@@ -1,17 +1,17 @@
 import type { Browser, Page } from "playwright-core";
 import { mainThreadWhile, type MainThread } from "../../test/browser/main-thread.ts";
 
-/** The frames that a page drew for a while. */
+/** Timing of the frames rendered during a measurement. */
 export interface Frames {
-  /** From one animation frame to the next, ms. */
+  /** Intervals between animation frames, in milliseconds. */
   readonly intervals: readonly number[];
-  /** Processor time of the page's main thread for each: events, scripts, styles, layout, painting, ms. */
+  /** Main-thread CPU time per frame, in milliseconds. Includes events, scripts, style, layout and paint. */
   readonly busy: readonly number[];
 }
 
 /**
- * Runs `work` twice and measures the frames that the page draws meanwhile: first their times, with no other measurement, then
- * the main thread's work for each, from the browser's trace, which costs time itself.
+ * Measures the frames rendered while `work` runs. Runs it twice, because tracing adds overhead: once without tracing
+ * for frame intervals, and once with tracing for main-thread time.
  */
 export async function framesWhile(browser: Browser, page: Page, work: () => Promise<void>): Promise<Frames> {
   await page.evaluate(watchFrames);
@@ -36,7 +36,7 @@ const watchFrames = `(() => {
   };
 })()`;
 
-/** A frame's are the tasks that end after it began, and before the next one did. */
+/** Sums CPU time per frame, attributing each task to the frame in which it ends. */
 function busyPerFrame({ tasks, frameStartsMs }: MainThread): number[] {
   const busy = frameStartsMs.slice(1).map(() => 0);
   let frame = 0;

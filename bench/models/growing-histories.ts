@@ -1,6 +1,9 @@
 import type { HistoryEntry, Value } from "../../src/history/index.ts";
 
-/** One client writes and another reads the initial value, which is not linearizable; then as many cas as asked are refused. */
+/**
+ * Generates a non-linearizable history, in which a read returns the initial value after a write, followed by `cas`
+ * failed compare-and-sets.
+ */
 export function refusedHistory(cas: number): HistoryEntry[] {
   const refused = Array.from({ length: cas }, (_, index) =>
     call(2 + (index % 8), "cas", [-1, index], "fail"),
@@ -8,7 +11,7 @@ export function refusedHistory(cas: number): HistoryEntry[] {
   return timed([call(0, "write", 7), call(1, "read", null), ...refused].flat());
 }
 
-/** A reader that always returns the initial value, after each of so many writes. */
+/** Generates a history in which every write is followed by a read that returns the initial value. */
 export function laggingHistory(writes: number): HistoryEntry[] {
   const pairs = Array.from({ length: writes }, (_, index) => [
     ...call(0, "write", index),
@@ -17,12 +20,12 @@ export function laggingHistory(writes: number): HistoryEntry[] {
   return timed(pairs.flat());
 }
 
-/** A register with few values, so that every value has as many writers as there are operations. */
+/** Generates a register history with only five values, so that the writers per value grow linearly with its length. */
 export function repeatingHistory(operations: number): HistoryEntry[] {
   const calls = Array.from({ length: operations }, (_, index) =>
     call(index % 2, index % 2 === 0 ? "write" : "read", (index >> 1) % 5),
   );
-  // The last read is stale, of another client: without it everything would follow from linearizability.
+  // End with a stale read by another client. Otherwise every level would follow from linearizability.
   return timed([...calls, call(2, "read", ((operations >> 1) + 2) % 5)].flat());
 }
 
@@ -34,6 +37,6 @@ function call(process: number, f: string, value: Value, type: "ok" | "fail" = "o
 }
 
 function timed(entries: readonly HistoryEntry[]): HistoryEntry[] {
-  // Written out, as runs and files give them: objects that a spread makes are slow to read.
+  // Use a plain literal, as runs and parsers do. Objects created by a spread are slower to read.
   return entries.map(({ type, process, f, value }, timeUs) => ({ type, process, f, value, timeUs }));
 }

@@ -1,13 +1,13 @@
 import type { CDPSession, Page } from "playwright-core";
 
 interface Heaps {
-  /** Bytes in use after a collection, buffers included. */
+  /** Bytes in use after garbage collection, including buffers. */
   readonly page: number;
-  /** Of all workers of the page together. */
+  /** Total bytes in use across all workers. */
   readonly workers: number;
 }
 
-/** The memory of a page and of its workers, as the browser reports it (Chrome DevTools Protocol). */
+/** Returns the heap usage of a page and its workers, using the Chrome DevTools Protocol. */
 export async function heapsOf(page: Page): Promise<Heaps> {
   const session = await page.context().newCDPSession(page);
   const workers: string[] = [];
@@ -39,7 +39,7 @@ async function usedBytes(send: (method: Method) => Promise<unknown>): Promise<nu
 
 let nextId = 1;
 
-/** One question to a worker, wrapped in messages of the page's session. */
+/** Sends a command to a worker through the page's CDP session. */
 function sendTo(session: CDPSession, sessionId: string, method: Method): Promise<unknown> {
   const id = nextId++;
   return new Promise((resolve, reject) => {

@@ -4,8 +4,8 @@ import { clusterOf, distribution, node } from "./setup.ts";
 import type { SimJs } from "./simjs.ts";
 
 /**
- * W3, Raft's heartbeats: every 50 ms a leader sends to four followers; each re-arms a timer of 150 to 300 ms, which
- * therefore never fires, and replies. Messages take 0.5 to 1.5 ms. Nine events a round.
+ * Workload W3: Raft heartbeats. Every 50 ms, a leader sends a message to four followers. Each follower replies and
+ * resets a timer of 150 to 300 ms, which therefore never fires. Latency is 0.5 to 1.5 ms. A round has nine events.
  */
 const FOLLOWERS = 4;
 const EVENTS_A_ROUND = 1 + 2 * FOLLOWERS;
@@ -54,7 +54,7 @@ const heartbeats: Program<State, Beat, undefined> = {
   }),
 };
 
-/** Ours, through the public program API. */
+/** Runs the workload on Lightcone through the public program API. */
 export function runHeartbeats(events: number, level: TraceLevel): Cluster {
   const nodes = Array.from({ length: 1 + FOLLOWERS }, (_, id) => node(`n${id + 1}`, heartbeats, undefined));
   const cluster = Cluster.create(clusterOf(nodes, LATENCY), "heartbeats", level);
@@ -63,8 +63,8 @@ export function runHeartbeats(events: number, level: TraceLevel): Cluster {
 }
 
 /**
- * simjs: entities, `send` and `setTimer`. Its `cancel` marks a timer, which stays in its heap until its time
- * comes; only handled events are counted.
+ * Implements the workload in simjs with entities, `send` and `setTimer`. A canceled simjs timer stays in the heap until
+ * it is due. Only handled events are counted.
  */
 export function createHeartbeatsSimjs(sim: SimJs): (events: number) => number {
   let random: InstanceType<SimJs["Random"]>;
@@ -111,7 +111,10 @@ export function createHeartbeatsSimjs(sim: SimJs): (events: number) => number {
   };
 }
 
-/** The limit: our queue with its cancel, the draws, and for a full trace a record an event and its message; no model. */
+/**
+ * Runs the upper-bound baseline: only the event queue with cancellation and the random draws, without a model. With a
+ * full trace, it also records each event and its message.
+ */
 export function runHeartbeatsBare(events: number, level: TraceLevel): number {
   const queue = new EventQueue(256);
   const random = new RandomStreams("heartbeats").get("all");

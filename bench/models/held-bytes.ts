@@ -1,11 +1,11 @@
-/** Bytes in use after full collections: JavaScript's heap, and buffers outside of it. */
+/** Returns the bytes in use after full garbage collection, including buffers outside the JavaScript heap. */
 function usedBytes(): number {
   for (let round = 0; round < 4; round++) globalThis.gc?.();
   const { heapUsed, external } = process.memoryUsage();
   return heapUsed + external;
 }
 
-/** The memory that the result of `make` holds. */
+/** Returns the number of bytes retained by the result of `make`. */
 export function heldBytes(make: () => object): number {
   const before = usedBytes();
   const held = [make()];

@@ -11,8 +11,8 @@ export function knownBadNames(): readonly string[] {
 }
 
 /**
- * A known-bad scenario of which only the program with its mistake is left: no faults, no script, no latencies, time-outs and first leader
- * that were chosen for them, and checks without their expected verdicts.
+ * Returns a known-bad scenario reduced to its buggy program. Removes the faults, the script, the latencies, timeouts
+ * and initial leader that were tuned to expose the bug, and the expected verdicts.
  */
 export function withoutSchedule(name: string): string {
   const data = parse(readFileSync(`${FOLDER}/${name}.yaml`, "utf8")) as Document;
@@ -30,7 +30,7 @@ export function withoutSchedule(name: string): string {
   });
 }
 
-/** The same document without the mistake in the program. */
+/** Returns the scenario with the program's bug disabled. */
 export function mended(data: DocumentData): DocumentData {
   const cluster = data["cluster"] as Document["cluster"];
   const { bug: _, dependencies: __, ...options } = cluster.options;

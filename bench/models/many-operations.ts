@@ -5,15 +5,15 @@ export interface ManyShape {
   readonly operations: number;
   readonly processes: number;
   readonly keys: number;
-  /** Of so many operations one is a read; the others write or add. */
+  /** One in N operations is a read. The rest are writes or adds. */
   readonly readEvery: number;
-  /** In the second half one of so many reads is of the past; 0: none. */
+  /** In the second half, one in N reads is stale. Use 0 for none. */
   readonly staleEvery: number;
 }
 
 /**
- * Operations on registers or sets that take effect when they are invoked. Every process has one under way all the time, and no value is
- * written twice. A stale read returns what its key held some writes before, all of which have been answered.
+ * Generates register or set operations that take effect at invocation. Every process always has one operation in
+ * flight, and all written values are unique. A stale read misses several writes that have already completed.
  */
 export function manyOperations(kind: "register" | "set", shape: ManyShape): Operation[] {
   const draw = createDraw(7);

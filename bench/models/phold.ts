@@ -4,8 +4,8 @@ import { clusterOf, distribution, node } from "./setup.ts";
 import type { SimJs } from "./simjs.ts";
 
 /**
- * W1, PHOLD: 1,024 nodes and as many jobs; a node that receives one sends it to a uniformly random node, which
- * it reaches after 0.1 + exponential(1) ms. All that happens is scheduling, drawing and handling.
+ * Workload W1: PHOLD with 1,024 nodes and 1,024 jobs. A node forwards each job to a uniformly random node with a
+ * latency of 0.1 + exponential(1) ms. This exercises only scheduling, sampling and dispatch.
  */
 const NODES = 1024;
 const LATENCY = distribution("0.1ms + exponential(1ms)");
@@ -32,7 +32,10 @@ const phold: Program<{ jobs: number }, Job, undefined> = {
   describe: ({ jobs }) => ({ rows: [["jobs", String(jobs)]] }),
 };
 
-/** Ours, through the public program API, with causes, fingerprint and, at level full, every message kept. */
+/**
+ * Runs the workload on Lightcone through the public program API. Tracks causes and the fingerprint, and retains every
+ * message at trace level `full`.
+ */
 export function runPhold(events: number, level: TraceLevel): Cluster {
   const nodes = Array.from({ length: NODES }, (_, id) => node(`n${id + 1}`, phold, undefined));
   const cluster = Cluster.create(clusterOf(nodes, LATENCY), "phold", level);
@@ -41,8 +44,8 @@ export function runPhold(events: number, level: TraceLevel): Cluster {
 }
 
 /**
- * simjs: one Entity a node, `send` with a delay, `onMessage`; delays and targets from its own Random (Mersenne
- * Twister). It keeps no trace and no causes.
+ * Implements the workload in simjs with one `Entity` per node. Delays and targets come from its own `Random` (Mersenne
+ * Twister). It records neither a trace nor causes.
  */
 export function createPholdSimjs(sim: SimJs): (events: number) => number {
   let random: InstanceType<SimJs["Random"]>;
@@ -73,8 +76,8 @@ export function createPholdSimjs(sim: SimJs): (events: number) => number {
 }
 
 /**
- * The limit: our queue, the two draws and no model at all. With a full trace also a record an event, and a message
- * that is made, carried through the queue and kept in it: that is what a full trace is.
+ * Runs the upper-bound baseline: only the event queue and the two random draws, without a model. With a full trace, it
+ * also records each event and allocates, enqueues and retains its message.
  */
 export function runPholdBare(events: number, level: TraceLevel): number {
   const queue = new EventQueue(2048);

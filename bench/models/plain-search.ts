@@ -1,14 +1,14 @@
 import type { MicroOperation, Operation, Value } from "../../src/history/index.ts";
 
 interface Transaction {
-  /** By key what it read first from others, and what it left. */
+  /** The first external read and the last write of each key. */
   readonly reads: ReadonlyMap<Value, Value>;
   readonly writes: ReadonlyMap<Value, Value>;
 }
 
 /**
- * Snapshot isolation by trying in which order sessions went on, depth first, with what failed remembered: the search of dbcop
- * (Biswas & Enea, OOPSLA 2019), without any conclusion before it. Undefined when the time is up.
+ * Checks snapshot isolation with a depth-first search over session interleavings that memoizes failed states. This is
+ * dbcop's search (Biswas & Enea, OOPSLA 2019) without any preliminary inference. Returns undefined on timeout.
  */
 export function searchPlainly(
   operations: readonly Operation[],
@@ -33,7 +33,7 @@ function toTransaction(steps: readonly MicroOperation[]): Transaction {
   return { reads, writes };
 }
 
-/** One more snapshot or commit, and who is to go on after it. */
+/** A search stack frame: the next session to try, and a function that undoes the frame's snapshot or commit. */
 interface Frame {
   next: number;
   readonly takeBack: () => void;
@@ -42,7 +42,7 @@ interface Frame {
 class PlainSearch {
   readonly #sessions: readonly (readonly Transaction[])[];
   readonly #shouldStop: () => boolean;
-  /** By session how many snapshots and commits have happened. */
+  /** Number of snapshots and commits executed so far in each session. */
   readonly #places: number[];
   readonly #held = new Map<Value, Value>();
   readonly #writing = new Set<Value>();
@@ -78,7 +78,9 @@ class PlainSearch {
     return `${this.#places.join()} ${JSON.stringify([...this.#held.values()])}`;
   }
 
-  /** The next snapshot or commit of a session; answers how to take it back, or undefined when it cannot be next. */
+  /**
+   * Executes a session's next snapshot or commit. Returns an undo function, or undefined if the step is not enabled.
+   */
   #goOn(session: number): (() => void) | undefined {
     const place = this.#places[session]!;
     const transaction = this.#sessions[session]![place >> 1];

@@ -7,9 +7,11 @@ import type { Facility, SimJs } from "./simjs.ts";
 const SLICE_US = 10_000_000;
 
 /**
- * W2, M/M/1 at ρ = 0.8, until a number of customers have been served: an open-loop Poisson source and a station with one
- * server and an unbounded queue, both sides with mean times inside. Ours: a `service` over a link without delay;
- * four events a customer, its answer included, and histograms of time inside and of wait.
+ * Runs workload W2 until `customers` have been served: an M/M/1 queue at ρ = 0.8, with an open-loop Poisson source.
+ * Both this model and the simjs one track the mean response time.
+ *
+ * This model uses a `service` over a zero-latency link. It takes four events per customer, including the response, and
+ * records histograms of response time and queue time.
  */
 export function runQueue(customers: number): Cluster {
   const { program, options } = services["service"]!;
@@ -19,7 +21,7 @@ export function runQueue(customers: number): Cluster {
     node("source", arrivals, { gap }, "client"),
   ];
   const cluster = Cluster.create(clusterOf(nodes, distribution("0")), "queueing", "off");
-  // As in a sweep that asks for no numbers over time: at this rate there would be a sample for each customer.
+  // Disable time series, as sweeps do. At this rate there would be one sample per customer.
   cluster.samples.stop();
   const station = (): ServiceState | undefined => cluster.nodes[0]!.state as ServiceState | undefined;
   for (let untilUs = SLICE_US; (station()?.sojourn.count ?? 0) < customers; untilUs += SLICE_US) {
@@ -28,7 +30,7 @@ export function runQueue(customers: number): Cluster {
   return cluster;
 }
 
-/** simjs: an Entity whose timer lets customers arrive, and its Facility, first come first served, with statistics. */
+/** Implements the workload in simjs: an `Entity` generates arrivals for a FIFO `Facility` that collects statistics. */
 export function createQueueSimjs(sim: SimJs): (customers: number) => number {
   let random: InstanceType<SimJs["Random"]>;
   let station: Facility;

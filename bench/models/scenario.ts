@@ -1,14 +1,14 @@
 import { createRun, parseScenario, type Run, type Scenario } from "../../src/scenario/index.ts";
 import type { TraceLevel } from "../../src/kernel/index.ts";
 
-/** Reads a scenario's text; throws its errors. */
+/** Parses a scenario, throwing if it is invalid. */
 export function scenarioOf(text: string): Scenario {
   const parsed = parseScenario(text, "bench.yaml");
   if (!parsed.ok) throw new Error(parsed.error.map(({ problem }) => problem).join("; "));
   return parsed.value;
 }
 
-/** A run to its end, or to a number of events. */
+/** Runs a scenario to completion or for `maxEvents` events. */
 export function runScenario(scenario: Scenario, seed: string, trace: TraceLevel, maxEvents = Infinity): Run {
   const run = createRun(scenario, { seed, trace });
   while (run.cluster.events < maxEvents && run.advance({ maxEvents }) === "running");
@@ -21,7 +21,7 @@ export function workOf(text: string, trace: TraceLevel, maxEvents: number): () =
   return () => runScenario(scenario, "1", trace, maxEvents);
 }
 
-/** Raft as a class would use it: five nodes, five clients that wait for their answers, all invariants watched. */
+/** A typical classroom Raft scenario: five nodes and five closed-loop clients, with all invariants checked. */
 export const RAFT = `
 lightcone: 1
 title: Five nodes and five clients
@@ -33,7 +33,7 @@ run: { until: 1h }
 checks: [raft/*]
 `;
 
-/** A store with many writes a second, spread over so many keys. */
+/** Returns a Raft scenario with a high write rate spread over `keys` keys. */
 export function raftWithKeys(keys: number, seconds: number): string {
   return `
 lightcone: 1
@@ -46,7 +46,10 @@ run: { until: ${seconds}s }
 `;
 }
 
-/** A leaderless store with the same clients; read repair, and version vectors or timestamps. */
+/**
+ * Returns a leaderless store scenario with five clients and read repair. `versions` selects version vectors or
+ * timestamps.
+ */
 export function quorumOf(versions: string): string {
   return `
 lightcone: 1
@@ -72,7 +75,7 @@ checks: [raft/election-safety]
 metrics: [time-to-leader]
 `;
 
-/** About so many requests to a store within ten seconds, nine reads to a write. */
+/** Returns a scenario that sends about `requests` requests to a store in ten seconds, 90% of them reads. */
 export function requestsTo(program: string, requests: number): string {
   return `
 lightcone: 1

@@ -5,7 +5,10 @@ import type { Facility, Request, SimJs } from "./simjs.ts";
 const PER_SECOND = 1_000;
 const CLIENTS = 50;
 
-/** Which callers set a timeout on each request: client, load balancer and service, or fewer. The load balancer's cannot be turned off. */
+/**
+ * The callers that set a timeout on each request. `all` means the client, the load balancer and the service. In
+ * Lightcone, the load balancer's timeout cannot be disabled.
+ */
 type Timeouts = "all" | "balancer" | "none";
 
 /** Returns a function that runs `service-graph.yaml` (clients, a load balancer, ten replicas, a store) for about `requests` requests. */
@@ -36,7 +39,7 @@ interface Replica {
   inFlight: number;
 }
 
-/** One request on its way through the graph, with its pending timeouts. */
+/** An in-flight request with its pending timeouts. */
 interface Call {
   replica: Replica | undefined;
   clientTimeout: Request | undefined;

@@ -2,13 +2,13 @@ import { wrap } from "comlink";
 import type { SessionApi } from "../../src/session/index.ts";
 
 /**
- * In a page of Chromium: asks the delivered worker what the laboratory asks it, and takes the time of each answer, with
- * the way to the worker and back. Everything is called by name from the bench.
+ * This script runs in a Chromium page. It sends the production session worker the same requests as the web app and
+ * measures their round-trip times. The benchmark calls its functions by name through `window`.
  */
 let session: SessionApi;
 let events = 0;
 
-/** The scenario run to its end: how many events it has. */
+/** Runs a scenario to completion and returns its event count. */
 async function openAndRun(workerUrl: string, text: string): Promise<number> {
   session = wrap(new Worker(workerUrl, { type: "module" })) as unknown as SessionApi;
   const opened = await session.open({ file: "million.yaml", text });
@@ -25,7 +25,7 @@ const timed = async (work: () => Promise<unknown>): Promise<number> => {
   return performance.now() - start;
 };
 
-/** To random moments: how long each takes. */
+/** Seeks to random events and returns the duration of each seek in milliseconds. */
 async function seek(count: number): Promise<number[]> {
   const times: number[] = [];
   for (let index = 0; index < count; index++) {
@@ -35,7 +35,7 @@ async function seek(count: number): Promise<number[]> {
   return times;
 }
 
-/** From the middle back, event by event. */
+/** Steps backward from the middle of the run and returns the duration of each step in milliseconds. */
 async function stepBack(count: number): Promise<number[]> {
   const times: number[] = [];
   const middle = Math.floor(events / 2);
@@ -45,7 +45,10 @@ async function stepBack(count: number): Promise<number[]> {
   return times;
 }
 
-/** A fault in the middle, which crashes the node that `leader` means, until the frame at the playhead is there: the run goes on as far as the playhead. */
+/**
+ * Repeatedly injects a crash of the node that `leader` selects in the middle of the run. Returns the time from each
+ * edit until the frame at the playhead is ready, which requires simulating only up to the playhead.
+ */
 async function edit(count: number, leader: string): Promise<number[]> {
   const times: number[] = [];
   const { timeUs } = await session.frame({ event: Math.floor(events / 2) });
@@ -66,13 +69,13 @@ async function editAndSee(atUs: number, leader: string): Promise<void> {
   if (!nodes.some(({ status }) => status === "down")) throw new Error("the fault is not in the frame");
 }
 
-/** The last record at or before `atUs`. */
+/** Returns the index of the last trace record at or before `atUs`. */
 function lastAt({ from, timeUs }: { from: number; timeUs: Float64Array }, atUs: number): number {
   const after = timeUs.findIndex((time) => time > atUs);
   return from + (after < 0 ? timeUs.length : after) - 1;
 }
 
-/** Frames at random moments whose state's hash differs from the one that running forwards gives there. */
+/** Counts the frames whose state hash differs from that of a forward-only run. */
 async function wrongHashes(moments: readonly (readonly [event: number, hash: string])[]): Promise<number> {
   let wrong = 0;
   for (const [event, hash] of moments)

@@ -7,7 +7,7 @@ export function distribution(text: string): Distribution {
   return parsed.value;
 }
 
-/** A node, whatever its program's state and messages. */
+/** Creates a node spec, erasing the program's state and message types. */
 export function node<S, M extends { readonly kind: string }, O>(
   name: string,
   program: Program<S, M, O>,
@@ -17,7 +17,7 @@ export function node<S, M extends { readonly kind: string }, O>(
   return { name, kind, program, options };
 }
 
-/** A cluster over links that only delay. */
+/** Creates a cluster spec whose links have latency but no loss, duplication or injected reordering. */
 export function clusterOf(nodes: readonly NodeSpec[], latency: Distribution): ClusterSpec {
   const defaults: LinkSpec = {
     latency,

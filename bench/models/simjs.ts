@@ -1,8 +1,8 @@
 /**
- * The parts of simjs 2.0.3 (btelles/simjs-updated) that the models use; it has no types of its own.
+ * Types for the parts of simjs 2.0.3 (btelles/simjs-updated) that the models use. The package ships none.
  *
- * Each model declares its classes once and returns the function to measure. A class declared in every round would make simjs's call sites
- * megamorphic and slow it down by up to a third.
+ * Each model declares its classes once and returns the function to measure. Declaring a class in every round would make
+ * simjs's call sites megamorphic and slow it down by up to a third.
  */
 export interface SimJs {
   readonly Sim: new () => {
@@ -16,7 +16,7 @@ export interface SimJs {
     exponential(rate: number): number;
     uniform(low: number, high: number): number;
   };
-  /** Discipline 0 is first come, first served; one server unless given. */
+  /** Discipline 0 is FIFO. `servers` defaults to 1. */
   readonly Facility: new (name: string, discipline?: number, servers?: number) => Facility;
 }
 
@@ -36,7 +36,7 @@ export interface Request {
   cancel(): unknown;
 }
 
-/** simjs hands itself out as `window.Sim` only. */
+/** Loads simjs, which exports itself only as `window.Sim`. */
 export async function loadSimjs(): Promise<SimJs> {
   const surroundings = globalThis as unknown as { window?: { Sim?: SimJs } };
   surroundings.window = {};

@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 export interface SpinModel {
-  /** Searches all states once. */
+  /** Explores the full state space once. */
   readonly search: () => { readonly states: number; readonly bytes: number };
   readonly remove: () => void;
 }
 
-/** Spin's checker of two-phase commit, compiled; undefined where spin or a C compiler is missing. */
+/** Compiles a Spin verifier for two-phase commit. Returns undefined if Spin or GCC is missing. */
 export function buildSpinModel(managers: number): SpinModel | undefined {
   const folder = mkdtempSync(join(tmpdir(), "lightcone-spin-"));
   const run = (command: string, ...words: readonly string[]) =>
@@ -33,7 +33,10 @@ function read(report: string): ReturnType<SpinModel["search"]> {
   return { states, bytes: (numberBefore("total actual memory usage") * 2 ** 20) / states };
 }
 
-/** Gray & Lamport's specification TwoPhase: what was sent stays, and each action is one step. */
+/**
+ * Generates Promela for Gray & Lamport's TwoPhase specification. Sent messages are never removed, and each action is
+ * one atomic step.
+ */
 function promela(managers: number): string {
   const actions = Array.from({ length: managers }, (_, manager) => {
     const bit = 1 << manager;

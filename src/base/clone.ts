@@ -4,9 +4,11 @@ import { DenseMap, isDenseMap } from "./collections/dense-map.ts";
 import { isPersistentMap } from "./collections/persistent-map.ts";
 
 /**
- * A deep copy of plain data: null, booleans, numbers, strings, arrays, objects without a prototype of
- * their own, Map, DenseMap, Set, typed arrays. An AppendList and a PersistentMap are forked, in constant time. Anything else
- * (a closure, a class instance) is a bug in the program that keeps it in its state, and throws.
+ * Deep-copies plain data: primitives, arrays, plain objects, `Map`, `DenseMap`, `Set` and typed arrays. An `AppendList`
+ * or `PersistentMap` is forked in constant time.
+ *
+ * @throws BugError for any other value, such as a closure or class instance, which programs must not store in their
+ *   state.
  */
 export function clone<T>(value: T): T {
   return copy(value) as T;
@@ -30,7 +32,7 @@ function copy(value: unknown): unknown {
   throw notPlain(value);
 }
 
-/** Holes stay holes: `forEach` and `map` pass them over in the copy, too. */
+/** Copies an array, preserving holes so that `forEach` and `map` also skip them in the copy. */
 function copyArray(values: readonly unknown[]): unknown[] {
   const result = values.slice();
   for (let index = 0; index < result.length; index++) {
@@ -42,8 +44,8 @@ function copyArray(values: readonly unknown[]): unknown[] {
 }
 
 /**
- * Spreading copies an object several times as fast as writing its keys one by one. A key named `__proto__` is data as any other;
- * assigned, it would become the copy's prototype.
+ * Copies an object with a spread, which is several times faster than assigning each key. A `__proto__` key is defined
+ * as an own property, because assigning it would set the prototype.
  */
 function copyObject(value: Record<string, unknown>): Record<string, unknown> {
   const result = { ...value };

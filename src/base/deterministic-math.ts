@@ -2,12 +2,13 @@ import stdlibExp from "@stdlib/math-base-special-exp";
 import stdlibLn from "@stdlib/math-base-special-ln";
 
 /**
- * The transcendental functions of the engine. `Math.log`, `exp` and `pow` differ in the last bit between
- * JavaScript engines, so a run would not be the same everywhere; these are plain arithmetic and agree to the bit.
+ * Deterministic transcendental functions. `Math.log`, `Math.exp` and `Math.pow` differ in the last bit between
+ * JavaScript engines, which would make runs diverge. These implementations use only basic arithmetic and give
+ * bit-identical results everywhere.
  */
 
-/** Natural logarithm. */
+/** Returns the natural logarithm of x. */
 export const ln: (x: number) => number = stdlibLn;
 
-/** e to the power x. */
+/** Returns e raised to the power x. */
 export const exp: (x: number) => number = stdlibExp;

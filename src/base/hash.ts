@@ -4,8 +4,8 @@ import { isPersistentMap } from "./collections/persistent-map.ts";
 import { keyOrder, type KeyWords } from "./collections/sorted-keys.ts";
 
 /**
- * A running 64-bit digest in two 32-bit lanes, equal on every engine: integer multiplications and shifts only.
- * Not cryptographic: it tells runs apart, it does not resist an adversary.
+ * A running 64-bit digest in two 32-bit lanes. It uses only integer operations, so it is identical in every JavaScript
+ * engine. It distinguishes runs but is not cryptographically secure.
  */
 export interface Digest {
   high: number;
@@ -25,8 +25,8 @@ export function mix(digest: Digest, word: number): void {
 }
 
 /**
- * Mixes four 32-bit integers, in half the rounds that one by one would take: every event of a run passes here.
- * The rotations keep changes of the upper bits, which multiplication carries nowhere, from cancelling each other.
+ * Mixes four 32-bit integers in two rounds instead of four, because it runs for every event. Multiplication does not
+ * propagate changes in the high bits, so the rotations prevent such changes from canceling out.
  */
 export function mixFour(digest: Digest, a: number, b: number, c: number, d: number): void {
   mix(digest, a ^ rotate(Math.imul(b, 0x9e3779b1)));
@@ -37,14 +37,14 @@ function rotate(word: number): number {
   return (word << 13) | (word >>> 19);
 }
 
-/** The digest as 16 hexadecimal digits. */
+/** Formats the digest as 16 hexadecimal digits. */
 export function formatDigest({ high, low }: Digest): string {
   return hex(finish(high ^ (low >>> 3))) + hex(finish(low + Math.imul(high, 5)));
 }
 
 /** Mixes any plain data by value: object keys in sorted order, maps and sets in insertion order. */
 export function mixValue(digest: Digest, value: unknown): void {
-  // One question after another: engines answer `typeof` as a value, for a `switch`, by a call.
+  // Use an if chain, because `switch (typeof value)` makes the engine compute the type string with a call.
   if (typeof value === "number") mixNumber(digest, value);
   else if (typeof value === "string") mixString(digest, value);
   else if (typeof value === "boolean") mix(digest, value ? 0x11 : 0x12);
@@ -52,21 +52,21 @@ export function mixValue(digest: Digest, value: unknown): void {
   else mixObject(digest, value);
 }
 
-/** The 64-bit hash of plain data, as 16 hexadecimal digits. */
+/** Returns the 64-bit hash of plain data as 16 hexadecimal digits. */
 export function hashValue(value: unknown): string {
   const digest = createDigest();
   mixValue(digest, value);
   return formatDigest(digest);
 }
 
-/** The 32-bit hash of a text, 0 ≤ hash < 2³²: spreads keys over a ring or a table. */
+/** Returns an unsigned 32-bit hash of a string, for distributing keys over a ring or table. */
 export function hashText(text: string): number {
   const digest = createDigest();
   mixString(digest, text);
   return finish(digest.high ^ finish(digest.low));
 }
 
-/** As `mix` of the text's length and of each of its characters, with the two lanes at hand. */
+/** Mixes a string's length and code units. `mix` is inlined so that both lanes stay in local variables. */
 export function mixString(digest: Digest, text: string): void {
   mix(digest, 0x20 + text.length);
   let { high, low } = digest;
@@ -133,8 +133,8 @@ function mixRecord(digest: Digest, record: Readonly<Record<string, unknown>>): v
 }
 
 /**
- * The same for an object whose keys are known as words. Most of a state's values are small numbers and truth values: they are put
- * between the words of the keys, and all is mixed in one go.
+ * Fast path of `mixRecord` for cached shapes. Most state values are small integers or booleans, which are written
+ * between the precomputed key words so that everything is mixed in one pass.
  */
 function mixShape(
   digest: Digest,
@@ -166,7 +166,10 @@ function mixShape(
   digest.low = low;
 }
 
-/** Writes what `mixValue` mixes for a value of one or two words, and returns their number; 0 for any other value. */
+/**
+ * Writes the words that `mixValue` would mix for a boolean or 32-bit integer and returns their count. Returns 0 for any
+ * other value.
+ */
 function writeScalar(words: Int32Array, at: number, value: unknown): number {
   if (typeof value === "boolean") {
     words[at] = value ? 0x11 : 0x12;
@@ -178,7 +181,7 @@ function writeScalar(words: Int32Array, at: number, value: unknown): number {
   return 2;
 }
 
-/** As the sequence of its entries. */
+/** Mixes a map as a sequence of entries. */
 function mixMap(digest: Digest, map: ReadonlyMap<unknown, unknown>): void {
   mix(digest, 0x42);
   mix(digest, map.size);
@@ -197,7 +200,7 @@ function mixSequence(digest: Digest, tag: number, values: ArrayLike<unknown>): v
   for (let index = 0; index < values.length; index++) mixValue(digest, values[index]);
 }
 
-/** By digests of its blocks: those that two lists share, or that were hashed before, cost no more than two words. */
+/** Mixes a list by its block digests. Final blocks have cached digests, so rehashing one costs only two words. */
 function mixList(digest: Digest, list: AppendList<unknown>): void {
   mix(digest, 0x41);
   mix(digest, list.length);
@@ -218,7 +221,7 @@ function digestOfFinal(block: Block): Digest {
   return digest;
 }
 
-/** Makes `standIn`, a block's array without its values, hash as the block does. */
+/** Caches the block's digest for `standIn`, the empty array that replaces it after compaction. */
 export function keepDigest(block: Block, standIn: object): void {
   finalDigests.set(standIn, block.isFinal ? digestOfFinal(block) : digestOf(block));
 }
@@ -237,7 +240,10 @@ function finish(word: number): number {
   return (mixed ^ (mixed >>> 16)) >>> 0;
 }
 
-/** Written out: `toString(16)` and `padStart` take many times as long, and every run ends here. */
+/**
+ * Formats a word as eight hexadecimal digits. `toString(16)` with `padStart` is many times slower, and every run calls
+ * this.
+ */
 function hex(word: number): string {
   return String.fromCharCode(
     digit(word >>> 28),
@@ -251,7 +257,7 @@ function hex(word: number): string {
   );
 }
 
-/** The character of a word's last hexadecimal digit. */
+/** Returns the character code of a word's lowest hexadecimal digit. */
 function digit(word: number): number {
   const value = word & 15;
   return value < 10 ? 48 + value : 87 + value;

@@ -1,23 +1,24 @@
 /**
- * Counts of values, in buckets that grow with the value: log-linear, laid out as HDR histograms are.
+ * A log-linear histogram with the bucket layout of HdrHistogram, stored as plain data. Values must be integers in [0,
+ * 2^53 - 1].
  *
- * Values below 128 have a bucket each; above, each doubling has 64, so a bucket's width is at most 1/64 of its
- * values and a quantile is off by at most 1/128. Count, sum, squares, least and most are exact. Recording is a few
- * integer operations. Plain data; whole numbers 0 ≤ value ≤ 2⁵³ − 1.
+ * Each value below 128 has its own bucket. Above that, each power of two has 64 buckets, so a bucket's relative width
+ * is at most 1/64 and a quantile's relative error is at most 1/128. The count, sum, sum of squares, minimum and maximum
+ * are exact. Recording takes a few integer operations.
  */
 export interface Histogram {
   count: number;
   sum: number;
-  /** Sum of the squares. */
+  /** Sum of the squared values. */
   squares: number;
-  /** Infinity and −Infinity while empty. */
+  /** The minimum and maximum. They are Infinity and -Infinity while the histogram is empty. */
   least: number;
   most: number;
-  /** By bucket; grows to the largest that is in use. */
+  /** Count per bucket. Grows to include the highest bucket in use. */
   counts: Float64Array;
 }
 
-/** A value keeps its 7 leading bits, of which the first is always set. */
+/** A bucket is determined by a value's leading 1 bit and the 6 bits after it. */
 const SUB_BITS = 6;
 const LINEAR = 128;
 const TWO_32 = 4294967296;
@@ -37,7 +38,7 @@ export function recordValue(histogram: Histogram, value: number): void {
   if (value > histogram.most) histogram.most = value;
 }
 
-/** Adds what `from` holds. */
+/** Merges `from` into `to`. */
 export function addHistogram(to: Histogram, from: Histogram): void {
   if (from.counts.length > to.counts.length) grow(to, from.counts.length - 1);
   const { counts } = to;
@@ -49,17 +50,20 @@ export function addHistogram(to: Histogram, from: Histogram): void {
   to.most = Math.max(to.most, from.most);
 }
 
-/** NaN while empty. */
+/** Returns the mean, or NaN if the histogram is empty. */
 export function meanValue({ sum, count }: Histogram): number {
   return sum / count;
 }
 
-/** The standard deviation; NaN while empty. */
+/** Returns the population standard deviation, or NaN if the histogram is empty. */
 export function deviation({ count, sum, squares }: Histogram): number {
   return Math.sqrt(Math.max(0, count * squares - sum * sum)) / count;
 }
 
-/** The smallest value that at least `fraction` of all do not exceed, within 1/128 of it; NaN while empty. */
+/**
+ * Returns the nearest-rank quantile for `fraction` with a relative error of at most 1/128, or NaN if the histogram is
+ * empty.
+ */
 export function quantileValue({ counts, count, least, most }: Histogram, fraction: number): number {
   if (count === 0) return Number.NaN;
   const rank = Math.max(1, Math.ceil(fraction * count - 1e-9));
@@ -77,7 +81,7 @@ function bucketOf(value: number): number {
   return (shift << SUB_BITS) + Math.floor(value / POWERS[shift]!);
 }
 
-/** The middle of a bucket's values. */
+/** Returns the midpoint of a bucket's range. */
 function middleOf(bucket: number): number {
   if (bucket < LINEAR) return bucket;
   const shift = (bucket >> SUB_BITS) - 1;

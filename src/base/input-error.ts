@@ -2,20 +2,20 @@ import { nearestName } from "./text/nearest-name.ts";
 import { shorten } from "./text/shorten.ts";
 
 /**
- * Something a person gave us that we cannot use. Nothing has been run or written when one is reported.
- * `line` and `column` count from 1; 0 means that the error has no place in a file (a command-line flag).
+ * An error in user input, reported before anything has been run or written. `line` and `column` are one-based. They are
+ * 0 if the error has no source location, as with a command-line flag.
  */
 export interface InputError {
   readonly file: string;
   readonly line: number;
   readonly column: number;
-  /** The problem, in one sentence without a full stop. */
+  /** A one-sentence description without a final period. */
   readonly problem: string;
-  /** The text found there, shortened. */
+  /** The offending text, truncated. */
   readonly found?: string;
-  /** Accepted names, or a form such as `150ms`. */
+  /** The valid names, or example values such as `150ms`. */
   readonly accepted?: readonly string[];
-  /** The accepted name nearest to what was found. */
+  /** The valid name closest to the offending text. */
   readonly nearest?: string;
 }
 
@@ -47,7 +47,9 @@ export function unknownName(
   };
 }
 
-/** One error as people read it: `file:line:column: problem`, then what is accepted, then the nearest name. */
+/**
+ * Formats an error as `file:line:column: problem`, followed by the offending text, a suggestion and the valid values.
+ */
 export function formatInputError(error: InputError): string {
   const place = error.line > 0 ? `${error.file}:${error.line}:${error.column}` : error.file;
   const lines = [`${place}: ${error.problem}`];

@@ -1,20 +1,25 @@
 /**
- * Names of the leading role in different protocols: the node to which clients send their writes. A
- * proposer among several leads as long as it may propose: its ballot was promised to by a majority.
+ * Protocol-specific names for the leader, the node to which clients send writes. A Paxos proposer counts as a leader
+ * while a majority has promised its ballot.
  */
 const LEADING: ReadonlySet<string> = new Set(["leader", "primary", "head", "proposer"]);
 
-/** True for the role that fault plans, metrics and the page mean by `leader`. */
+/** Returns whether `role` is what fault plans, metrics and the UI mean by `leader`. */
 export function isLeadingRole(role: string): boolean {
   return LEADING.has(role);
 }
 
-/** True for a leading role that excludes other nodes from accepting writes. A proposer among several leads only for one command. */
+/**
+ * Returns whether `role` is a leader role that excludes other nodes from accepting writes. A Paxos proposer does not
+ * qualify, because it leads for only one command.
+ */
 export function isExclusiveLeadingRole(role: string): boolean {
   return isLeadingRole(role) && role !== "proposer";
 }
 
-/** True for the role of a node that is trying to become the leader, such as a Paxos proposer in phase 1. */
+/**
+ * Returns whether `role` belongs to a node that is trying to become the leader, such as a Paxos proposer in phase 1.
+ */
 export function isCandidateRole(role: string): boolean {
   return role === "candidate" || role === "preparing";
 }

@@ -2,7 +2,7 @@ import type * as whole from "./power.ts";
 
 let power: typeof whole | undefined;
 
-/** As in `power.ts`, which the page's engine has behind this as soon as a document needs it. */
+/** Lazy version of `pow` from `power.ts`, which the web app's session worker loads when a scenario needs it. */
 export const pow: typeof whole.pow = (x, y) => power!.pow(x, y);
 
 export const hasPower: typeof whole.hasPower = () => power !== undefined;

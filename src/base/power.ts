@@ -1,13 +1,16 @@
 import stdlibPow from "@stdlib/math-base-special-pow";
 
 /**
- * x to the power y, the same to the bit everywhere: see `deterministic-math.ts`. It is large and seldom needed, so the page's
- * engine begins with `power.on-demand.ts` in its place.
+ * Returns x raised to the power y, bit-identical in every engine (see `deterministic-math.ts`). The implementation is
+ * large and rarely needed, so the web app's session worker loads it lazily through `power.on-demand.ts`.
  */
 export const pow: (x: number, y: number) => number = stdlibPow;
 
-/** False before `loadPower`, which never happens here: whatever needs `pow` is not to be read until then. */
+/**
+ * Returns whether `pow` is loaded, which is always true here. With the lazy version, input that needs `pow` must not be
+ * parsed until `loadPower` resolves.
+ */
 export const hasPower = (): boolean => true;
 
-/** Has `pow` loaded; false when it was, as here. */
+/** Loads `pow`. Resolves to false if it was already loaded, which is always the case here. */
 export const loadPower = (): Promise<boolean> => Promise.resolve(false);

@@ -1,7 +1,7 @@
 import { err, ok, type Result } from "./result.ts";
 import { shorten } from "./text/shorten.ts";
 
-/** Text that stands for a quantity, read into the engine's units. Errors are sentences without a place. */
+/** An error from parsing a quantity with a unit. It has no source location. */
 export interface QuantityError {
   readonly problem: string;
   readonly accepted: readonly string[];
@@ -28,17 +28,17 @@ const BYTES_PER: Readonly<Record<string, number>> = {
   GiB: 1_073_741_824,
 };
 
-/** Each text matches in one way at most, so that a long one is refused in linear time. */
+/** Matches a number and a unit. The pattern is unambiguous, so long inputs are rejected in linear time. */
 const QUANTITY = /^([+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?)\s*([A-Za-zµ]+)$/;
 const DURATION_FORMS = ["150ms", "2s", "400us", "1.5s", "5min", "1h"];
 
-/** `150ms` → 150000 (µs, rounded to an integer). A bare `0` needs no unit. */
+/** Parses a duration such as `150ms` into whole microseconds. `0` needs no unit. */
 export function parseDuration(text: string | number): Result<number, QuantityError> {
   const us = parseExactDuration(text);
   return us.ok ? ok(Math.round(us.value)) : us;
 }
 
-/** As {@link parseDuration}, without rounding: for the parameters of a distribution. */
+/** Like {@link parseDuration}, but without rounding. Used for distribution parameters. */
 export function parseExactDuration(text: string | number): Result<number, QuantityError> {
   if (text === 0 || text === "0") return ok(0);
   const match = QUANTITY.exec(String(text).trim());
@@ -57,7 +57,7 @@ export function parseExactDuration(text: string | number): Result<number, Quanti
   return ok(us);
 }
 
-/** `150ms..300ms` → `[150000, 300000]`; a single duration is a range of one point. */
+/** Parses a range such as `150ms..300ms` into microseconds. A single duration is both bounds. */
 export function parseDurationRange(text: string | number): Result<readonly [number, number], QuantityError> {
   const parts = String(text).split("..");
   const accepted = ["150ms..300ms", "150ms"];
@@ -72,13 +72,13 @@ export function parseDurationRange(text: string | number): Result<readonly [numb
   return ok([low.value, high.value]);
 }
 
-/** `20/s`, `1200/min`, `7/5s` → events per µs. */
+/** Parses a rate such as `20/s`, `1200/min` or `7/5s` into events per microsecond. */
 export function parseRate(text: string | number): Result<number, QuantityError> {
   const rate = parseCountPerPeriod(text);
   return rate.ok ? ok(rate.value.count / rate.value.periodUs) : rate;
 }
 
-/** As {@link parseRate}, but keeps the period, a whole number of µs: `60/min` differs from `1/s`. */
+/** Like {@link parseRate}, but preserves the period in whole microseconds, so `60/min` differs from `1/s`. */
 export function parseCountPerPeriod(
   text: string | number,
 ): Result<{ readonly count: number; readonly periodUs: number }, QuantityError> {
@@ -95,7 +95,7 @@ export function parseCountPerPeriod(
   });
 }
 
-/** `64KiB`, `1.5MB` → bytes. */
+/** Parses a size such as `64KiB` or `1.5MB` into bytes. */
 export function parseBytes(text: string | number): Result<number, QuantityError> {
   const accepted = ["512B", "64KiB", "1.5MB"];
   const match = QUANTITY.exec(String(text).trim());
@@ -106,7 +106,7 @@ export function parseBytes(text: string | number): Result<number, QuantityError>
   return ok(Number(match[1]) * scale);
 }
 
-/** `10Mbit/s`, `1MB/s` → bytes per µs. */
+/** Parses a bandwidth such as `10Mbit/s` or `1MB/s` into bytes per microsecond. */
 export function parseBandwidth(text: string | number): Result<number, QuantityError> {
   const accepted = ["1MB/s", "10Mbit/s", "1Gbit/s"];
   const match = /^([\d.]+)\s*(k|M|G)?(bit|B)\/s$/.exec(String(text).trim());
@@ -118,14 +118,14 @@ export function parseBandwidth(text: string | number): Result<number, QuantityEr
   return ok(bytesPerSecond / 1e6);
 }
 
-/** µs as people write them: `2s`, `150ms`, `1.5ms`, `400us`. The inverse of {@link parseDuration}. */
+/** Formats microseconds exactly, such as `2s`, `1.5ms` or `400us`. This is the inverse of {@link parseDuration}. */
 export function formatDuration(us: number): string {
   if (us === 0) return "0";
   if (us % 1_000_000 === 0) return `${us / 1_000_000}s`;
   return Math.abs(us) >= 1_000 ? `${us / 1_000}ms` : `${us}us`;
 }
 
-/** The size of a unit. Names that every object inherits, such as `constructor`, are not units. */
+/** Returns a unit's scale factor, ignoring inherited properties such as `constructor`. */
 function scaleOf(table: Readonly<Record<string, number>>, unit: string): number | undefined {
   return Object.hasOwn(table, unit) ? table[unit] : undefined;
 }

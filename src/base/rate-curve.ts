@@ -1,8 +1,9 @@
 import { countLeading } from "./collections/count-leading.ts";
 
 /**
- * A piecewise linear rate per µs, such as a client's load or a server's speed. The first and the last rate hold before and after
- * the points. Times are in µs and nondecreasing; two points at one time make a step.
+ * A piecewise linear rate per microsecond, such as a client's load or a server's speed. The rate is constant before the
+ * first point and after the last. Times are in microseconds and nondecreasing. Two points with the same time form a
+ * step.
  */
 export type RateCurve = readonly (readonly [atUs: number, perUs: number])[];
 
@@ -15,8 +16,8 @@ export function rateAt(curve: RateCurve, timeUs: number): number {
 }
 
 /**
- * Time from `fromUs` until `count` operations are due, µs; undefined when they never are. With a count drawn from an exponential
- * distribution of mean 1 the arrivals are a Poisson process with this rate, exactly.
+ * Returns the microseconds from `fromUs` until the integral of the rate reaches `count`, or undefined if it never does.
+ * If `count` is exponentially distributed with mean 1, the arrivals form an exact Poisson process with this rate.
  */
 export function waitFor(curve: RateCurve, fromUs: number, count: number): number | undefined {
   let left = count;
@@ -25,7 +26,7 @@ export function waitFor(curve: RateCurve, fromUs: number, count: number): number
   for (let next = pointsUntil(curve, fromUs); next < curve.length; next++) {
     const [untilUs, until] = curve[next]!;
     const spanUs = untilUs - sinceUs;
-    // Before the first point the rate is the first one's.
+    // The rate is constant before the first point.
     const end = next === 0 ? rate : until;
     const due = ((rate + end) / 2) * spanUs;
     if (due >= left && due > 0) return sinceUs - fromUs + timeOn(rate, (end - rate) / spanUs, left);
@@ -47,13 +48,16 @@ export function countBetween(curve: RateCurve, fromUs: number, toUs: number): nu
   return count;
 }
 
-/** Solves rate · t + slope · t² / 2 = count for the first t, in a form that is exact for small slopes. */
+/**
+ * Solves rate * t + slope * t^2 / 2 = count for the smallest nonnegative t, in a form that is numerically stable for
+ * small slopes.
+ */
 function timeOn(rate: number, slope: number, count: number): number {
   if (count === 0) return 0;
   return (2 * count) / (rate + Math.sqrt(Math.max(0, rate * rate + 2 * slope * count)));
 }
 
-/** The number of points at or before a time. */
+/** Returns the number of points at or before `timeUs`. */
 function pointsUntil(curve: RateCurve, timeUs: number): number {
   return countLeading(curve.length, (index) => curve[index]![0] <= timeUs);
 }

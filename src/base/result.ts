@@ -1,4 +1,4 @@
-/** A value, or the errors that prevented it. Input errors travel as Results; bugs throw. */
+/** A value or an error. Input errors are returned as a `Result`, while bugs throw. */
 export type Result<T, E> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly error: E };

@@ -1,4 +1,4 @@
-/** True when two values of plain data (no cycles, no functions) are equal in shape and content. */
+/** Returns whether two values are deeply equal. They must be plain data without cycles or functions. */
 export function isSame(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;

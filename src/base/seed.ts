@@ -1,8 +1,8 @@
 export const LONGEST_SEED = 200;
 
 /**
- * Why a text cannot be a seed; undefined when it can. One rule wherever a seed comes in: it stands in file names, commands
- * and comments of one line, so what would break those is refused.
+ * Validates a seed and returns an error message, or undefined if it is valid. All inputs use this rule, because seeds
+ * appear in file names, commands and single-line comments.
  */
 export function seedProblem(text: string): string | undefined {
   if (text === "") return "a seed has at least one character";

@@ -5,15 +5,16 @@ import type { Initial } from "./initial-value.ts";
 import type { LevelResult, LevelWitness } from "./level-result.ts";
 import { isRead, measureStaleness, writesBehind, type Staleness } from "./staleness.ts";
 
-/** The greatest allowed age of a read's value; a measure that is left out is not bounded. */
+/** The maximum staleness of a read, in versions and in microseconds. An omitted field is unbounded. */
 export interface StalenessBound {
   readonly versions?: number;
   readonly us?: number;
 }
 
 /**
- * Bounded staleness: no read is certainly older than the bound (see `measureStaleness`). Ages are lower bounds, so `invalid` is
- * certain, and `valid` says that no read contradicts the bound. A read of unknown age leaves the verdict unknown.
+ * Checks that no read is provably staler than the bound (see `measureStaleness`). Measured ages are lower bounds, so
+ * `invalid` is definite, whereas `valid` only means that no read contradicts the bound. If there is no violation but
+ * some read's age cannot be determined, the verdict is `unknown`.
  */
 export function checkBoundedStaleness(
   operations: readonly Operation[],

@@ -1,21 +1,21 @@
-/** The budget of a check. Left out: 50 million steps, 512 MiB, no wish to stop. */
+/** Resource limits for a check. Default: 50 million steps and 512 MiB. */
 export interface BudgetOptions {
   readonly maxSteps?: number;
   readonly maxBytes?: number;
   /**
-   * Asked every few thousand steps; true ends the check with `unknown`. Wall time and cancelling come in
-   * here, for this room has no clock.
+   * Polled every few thousand steps. Returning true ends the check with `unknown`. The checkers have no clock, so
+   * callers use this for wall-clock limits and cancellation.
    */
   readonly shouldStop?: () => boolean;
 }
 
-/** The budget that ran out. `limit` is in steps or bytes; 0 for `stopped`. */
+/** The limit that was exceeded. `limit` is in steps or bytes, and is 0 for `stopped`. */
 export interface BudgetExceeded {
   readonly kind: "steps" | "memory" | "stopped";
   readonly limit: number;
 }
 
-/** Something that works in steps, holds memory and can be interrupted. */
+/** A resumable computation that reports its step count and memory use. */
 export interface Interruptible<Answer extends string> {
   run(steps: number): Answer | "running";
   readonly steps: number;
@@ -26,7 +26,7 @@ const SLICE_STEPS = 4096;
 const DEFAULT_STEPS = 50_000_000;
 const DEFAULT_BYTES = 512 * 1024 * 1024;
 
-/** Steps and bytes spent so far by everything that ran within it. */
+/** Tracks the steps and memory used by one or more computations and enforces their limits. */
 export class Budget {
   readonly maxSteps: number;
   readonly maxBytes: number;
@@ -41,7 +41,10 @@ export class Budget {
     this.#shouldStop = options.shouldStop ?? (() => false);
   }
 
-  /** Lets `work` go on for at most `steps` steps. It answers `running` also when a budget has run out: see `exceeded`. */
+  /**
+   * Runs `work` for at most `steps` steps. Also returns `running` if the budget is exhausted; check `exceeded` to
+   * distinguish the two cases.
+   */
   run<Answer extends string>(work: Interruptible<Answer>, steps: number): Answer | "running" {
     const end = work.steps + steps;
     for (;;) {
@@ -56,17 +59,20 @@ export class Budget {
     }
   }
 
-  /** Lets `work` go on to its end, or until a budget runs out. */
+  /** Runs `work` until it finishes or the budget is exhausted. */
   finish<Answer extends string>(work: Interruptible<Answer>): Answer | "running" {
     return this.run(work, Infinity);
   }
 
-  /** Says that `work` is done with and its memory free. */
+  /** Returns the memory held by `work` to the budget. */
   release(work: Interruptible<string>): void {
     this.#bytes -= work.bytes;
   }
 
-  /** For work that is no `Interruptible`: takes so many steps. False when a budget has run out, then the work must end. */
+  /**
+   * Charges steps for work that is not an `Interruptible`. Returns false if the budget is exhausted, in which case the
+   * caller must stop.
+   */
   spend(steps: number): boolean {
     const slices = Math.floor(this.steps / SLICE_STEPS);
     this.steps += steps;
@@ -74,14 +80,14 @@ export class Budget {
     return this.exceeded === undefined;
   }
 
-  /** Takes memory for as long as the budget lives. False when there is not so much left. */
+  /** Reserves memory for the lifetime of the budget. Returns false if the budget is exhausted. */
   hold(bytes: number): boolean {
     this.#bytes += bytes;
     if (this.#bytes > this.maxBytes) this.exceeded ??= { kind: "memory", limit: this.maxBytes };
     return this.exceeded === undefined;
   }
 
-  /** A budget for a side task: what is left of this one, and no more than is said. */
+  /** Creates a child budget for a subtask, capped by the given limits and by the remainder of this budget. */
   aside(maxSteps: number, maxBytes = Infinity): Budget {
     return new Budget({
       maxSteps: Math.min(maxSteps, this.maxSteps - this.steps),
@@ -90,13 +96,19 @@ export class Budget {
     });
   }
 
-  /** Charges the steps of a finished side task. Its own step and memory limits do not end this budget, but a stop request does. */
+  /**
+   * Charges the steps of a finished subtask. A stop request propagates to this budget, but the subtask's own step and
+   * memory limits do not.
+   */
   absorb(aside: Budget): void {
     if (aside.exceeded?.kind === "stopped") this.exceeded ??= aside.exceeded;
     this.spend(aside.steps);
   }
 
-  /** Work that may take so many steps of this budget and no more; it ends this budget when it needed more. */
+  /**
+   * Runs `work` with at most `maxSteps` steps of this budget. If `work` exceeds a limit, this budget is also marked as
+   * exceeded.
+   */
   within<T>(maxSteps: number, work: (budget: Budget) => T): T {
     const aside = this.aside(maxSteps);
     const answer = work(aside);

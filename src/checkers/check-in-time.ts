@@ -7,8 +7,8 @@ const MORE_STEPS = 400_000_000;
 const FACTOR = 8;
 
 /**
- * The same as `checkLevels` with time as the limit: levels for which the usual steps do not suffice are asked again with more, after
- * all others, until `shouldStop` says that the time is up.
+ * Runs `checkLevels` under a time limit instead of a step limit. After a first pass over all levels, it retries those
+ * that ran out of steps with increasing budgets until `shouldStop` returns true.
  */
 export function checkLevelsInTime(
   operations: readonly Operation[],

@@ -8,8 +8,8 @@ import { judgeObjects } from "./objects/judge-objects.ts";
 import { checkTransactions, styleOf } from "./transactions/index.ts";
 
 /**
- * Transactions when any operation is one, or the model knows nothing else; else single operations on objects, one of which may be of
- * several steps.
+ * Returns `transactions` if the model supports only transactions, or if the history contains a transaction that the
+ * model does not treat as a single multi-step operation. Otherwise, returns `objects`.
  */
 export function familyOf(operations: readonly Operation[], model: AnyModel): Family {
   const knows = model.operations.includes(TRANSACTION);
@@ -19,8 +19,9 @@ export function familyOf(operations: readonly Operation[], model: AnyModel): Fam
 }
 
 /**
- * Holds a history against consistency levels of its family: those of these names, or all. Operations must fit the model
- * (see `fitHistory`). Never throws for what a history holds, never guesses: what a budget does not suffice for is `unknown`.
+ * Checks a history against the named consistency levels of its family, or against all of them. The operations must be
+ * valid for the model (see `fitHistory`). The contents of a history never cause an exception. A level that exhausts its
+ * budget is reported as `unknown`.
  */
 export function checkLevels(
   operations: readonly Operation[],
@@ -37,7 +38,7 @@ export function checkLevels(
   return checkTransactions(operations, styleOf(operations, model.transactions), judged, options, initial);
 }
 
-/** The worst verdict of a report: invalid, then unknown. */
+/** Returns the worst verdict in a report: `invalid`, then `unknown`, then `valid`. */
 export function worstOf({ results }: LevelsReport): LevelResult["verdict"] {
   const verdicts = Object.values(results).map(({ verdict }) => verdict);
   if (verdicts.includes("invalid")) return "invalid";

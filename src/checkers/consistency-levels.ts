@@ -1,20 +1,20 @@
-/** The kind of histories that a level is about: single operations on objects, or transactions over several. */
+/** The kind of history that a level applies to: single-object operations or multi-object transactions. */
 export type Family = "objects" | "transactions";
 
-/** A consistency model as people choose it, and where it stands among the others of its family. */
+/** A consistency model and its position in the hierarchy of its family. */
 export interface ConsistencyLevel {
-  /** As the command line and scenarios write it; unique in its family. */
+  /** The name used on the command line and in scenarios. Unique within a family. */
   readonly name: string;
   readonly title: string;
   readonly family: Family;
-  /** Its promise, in two sentences. */
+  /** A short description of the guarantee. */
   readonly definition: string;
   readonly source: string;
-  /** The next weaker ones: every history that satisfies this level satisfies them. */
+  /** The directly implied weaker levels. Every history that satisfies this level also satisfies them. */
   readonly implies: readonly string[];
 }
 
-/** Single operations on registers and the like, the strongest first. */
+/** Levels for single-object operations, such as those on registers, strongest first. */
 export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
   {
     name: "linearizable",
@@ -109,8 +109,9 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
 ];
 
 /**
- * Transactions over several objects, the strongest first. Plain names have their plain meanings. Where the order of a session (what
- * one process made one after the other) counts as well, the name says so, save for causal and prefix, which are about it: decision 25.
+ * Levels for multi-object transactions, strongest first. A level constrains session order (the order of one process's
+ * transactions) only if its name says so. The exceptions are causal and prefix, which are defined in terms of session
+ * order. See decision 25.
  */
 export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
   {
@@ -240,7 +241,7 @@ export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
   },
 ];
 
-/** All weaker levels of a family that a level implies, directly or not; itself not among them. */
+/** Returns all levels that the named level transitively implies, excluding the level itself. */
 export function weakerThan(levels: readonly ConsistencyLevel[], name: string): readonly string[] {
   const found = new Set<string>();
   const visit = (one: string): void => {

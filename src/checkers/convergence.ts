@@ -1,20 +1,23 @@
 import { valueText, type Operation, type Value } from "../history/index.ts";
 
-/** What the processes read of one key when nobody wrote to it any more. */
+/** The reads of one key after all writes to it have ended. */
 export interface FinalReads {
   readonly key?: string;
-  /** Do the last reads of all processes agree? Undefined when fewer than two processes read the key after the last write. */
+  /**
+   * Whether the final reads of all processes agree. Undefined if fewer than two processes read the key after the last
+   * write.
+   */
   readonly agrees?: boolean;
-  /** Each answer, with the indexes of the reads that gave it. */
+  /** Each distinct result, with the indexes of the reads that returned it. */
   readonly answers: readonly { readonly value: Value; readonly reads: readonly number[] }[];
 }
 
 const READS = ["read", "get"];
 
 /**
- * Convergence as far as a recorded history shows it: of each key, the last read of every process that began after all writes to the
- * key had ended. An unknown write may still take effect later; it counts as ended when its client gave up. What a set returns has no
- * order.
+ * Reports the convergence observed in a history. For each key, it compares every process's last read among those that
+ * began after all writes to the key had ended. An indeterminate write counts as ended when its client timed out,
+ * although it may take effect later. Sets are compared without regard to order.
  */
 export function describeConvergence(operations: readonly Operation[]): FinalReads[] {
   const keys = new Map<string | undefined, Operation[]>();

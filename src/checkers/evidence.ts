@@ -1,7 +1,10 @@
 import { isObservedMismatch, type Operation } from "../history/index.ts";
 import type { LevelResult } from "./level-result.ts";
 
-/** The result for a history in which nothing can be judged; undefined when at least one operation was answered. */
+/**
+ * Returns an `unknown` result if the history contains nothing to check, or undefined if at least one operation observed
+ * a result.
+ */
 export function judgeNothing(operations: readonly Operation[]): LevelResult | undefined {
   if (operations.some((operation) => operation.type === "ok" || isObservedMismatch(operation)))
     return undefined;

@@ -7,8 +7,8 @@ import { misfitOfTransaction } from "./transactions/misfit.ts";
 const MAX_ERRORS = 20;
 
 /**
- * Mistakes in a history from a file that do not fit this model: operations that it does not know, values
- * of the wrong form. Empty when all fits; then the operations can be checked.
+ * Validates a history file against a model, reporting unknown operations and malformed values. The operations can be
+ * checked only if the result is empty.
  */
 export function fitHistory(
   file: string,

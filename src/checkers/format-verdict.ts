@@ -13,7 +13,7 @@ const ADJECTIVES: ReadonlyMap<string, readonly [adjective: string, noun: string]
 ]);
 
 /**
- * States the verdict on a consistency level as a phrase that is true without an icon: "Linearizable", "Not linearizable",
+ * Formats the verdict on a consistency level as a phrase that needs no icon: "Linearizable", "Not linearizable",
  * "Linearizability unknown", "Read committed satisfied".
  */
 export function formatLevelVerdict(level: string, verdict: LevelResult["verdict"] | "inapplicable"): string {

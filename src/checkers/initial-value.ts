@@ -10,19 +10,19 @@ import {
 } from "../history/index.ts";
 import type { AnyModel } from "./model.ts";
 
-/** What objects hold at first: one value for all, or a value for each key. */
+/** The initial value of the objects: either one value for all keys or a function of the key. */
 export type Initial = Value | ((key: string | undefined) => Value);
 
 export function initialUnder(initial: Initial, key: string | undefined): Value {
   return typeof initial === "function" ? initial(key) : initial;
 }
 
-/** The model of the object under one key. */
+/** Returns the model for the object with the given key. */
 export function modelUnder(model: AnyModel, key: string | undefined): AnyModel {
   return model.under?.(key) ?? model;
 }
 
-/** The model over objects that hold this at first; an input error for a model whose objects always begin empty. */
+/** Returns a model whose objects start with `initial`, or an input error if the model's objects always start empty. */
 export function startWith(model: AnyModel, initial: Initial, place = FLAG): Result<AnyModel, InputError> {
   if (model.startingWith === undefined) {
     const problem = `the model ${model.name} always begins empty: it takes no initial value`;
@@ -47,13 +47,13 @@ function modelByKey(create: (key: string | undefined) => AnyModel): AnyModel {
   return model;
 }
 
-/** Stands for all keys that are not named. */
+/** The wildcard for all keys that are not listed. */
 const OTHERS = "*";
 const FLAG = { file: "--initial", line: 0, column: 0 };
 
 /**
- * Parses an initial value as users type it: JSON (`0`, `"0"`, `[1,2]`), pairs (`x=1,y=2`, with `*` for all other keys), or
- * plain text. Returns an error for text that begins like JSON and is not.
+ * Parses a user-supplied initial value: JSON (`0`, `"0"`, `[1,2]`), pairs (`x=1,y=2`, with `*` for all other keys), or
+ * plain text. Returns an error for text that starts like JSON but is not valid JSON.
  */
 export function parseInitial(text: string): Result<Value, InputError> {
   const plainValue = (part: string): Value => {
@@ -78,9 +78,10 @@ export function parseInitial(text: string): Result<Value, InputError> {
 }
 
 /**
- * Resolves a given initial value against a history. An object whose names are keys of the history, or parts of the model's
- * object, gives each its own value, and the others that of `*` or null. Any other value applies to every object. Returns an
- * error for a name that the history does not have, and for a value that the model cannot hold.
+ * Resolves an initial value against a history. If the value is an object whose property names are keys of the history,
+ * or parts of the model's object, each gets its own value and the rest get the value of `*`, or null. Any other value
+ * applies to every object. Returns an error for a name that is not in the history or a value that the model cannot
+ * hold.
  */
 export function initialOf(
   value: Value,
@@ -121,7 +122,7 @@ export function initialOf(
   return checked(parts, [parts]);
 }
 
-/** Keys that an error lists at most. */
+/** The maximum number of keys listed in an error. */
 const MOST_KEYS = 20;
 
 function keysOf({ f, key, input }: Operation, model: AnyModel): readonly string[] {
@@ -130,12 +131,13 @@ function keysOf({ f, key, input }: Operation, model: AnyModel): readonly string[
   return key === undefined ? [] : [key];
 }
 
-/** Keys of which each has a suggested value of its own, at most. */
+/** The maximum number of keys in a per-key suggestion. */
 const MOST_SUGGESTED = 8;
 
 /**
- * The initial value that reads suggest: of each key the only value that was read there and that nobody ever wrote there. One for all
- * where they agree, else an object as `initialOf` takes it. Undefined when there is none, or when a key has several.
+ * Infers an initial value from values that were read from a key but never written to it. Returns a single value if all
+ * keys agree, or else an object in the form that `initialOf` accepts. Returns undefined if there is no candidate or if
+ * a key has several.
  */
 export function suggestInitial(operations: readonly Operation[]): Value | undefined {
   const written = new Set<string>();

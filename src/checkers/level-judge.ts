@@ -4,15 +4,15 @@ import type { LevelsReport } from "./level-result.ts";
 import { findModel } from "./models/index.ts";
 
 /**
- * Judges one history in several questions, so that whoever asks can show each answer as it comes. It is made for a
- * thread of its own: a check blocks until it has a verdict or exhausts its step budget.
+ * Checks one history over several calls, so that the caller can display each verdict as it arrives. Run it on a
+ * dedicated thread: a check blocks until it reaches a verdict or exhausts its step budget.
  */
 export interface LevelJudge {
-  /** Begins anew with no entries. `callers` are the names of those who call, by process. */
+  /** Resets the checker to an empty history. `callers` maps process IDs to client names. */
   begin(model: string, callers: Readonly<Record<number, string>>): void;
-  /** The next entries of the history: long ones come in portions. */
+  /** Appends entries to the history. Long histories arrive in chunks. */
   add(entries: readonly HistoryEntry[]): void;
-  /** The verdicts under levels of the history's family; `unknown` where the default step budget did not suffice. */
+  /** Checks the named levels of the history's family. A level that exceeds the default step budget is `unknown`. */
   judge(names: readonly string[]): LevelsReport;
 }
 

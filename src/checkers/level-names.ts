@@ -1,6 +1,9 @@
 import type { Family } from "./consistency-levels.ts";
 
-/** The names of the levels, the strongest first: all that a document is read with. What they promise stands in `consistency-levels.ts`. */
+/**
+ * The level names, strongest first. Parsing a scenario needs only these; the definitions are in
+ * `consistency-levels.ts`.
+ */
 export const LEVEL_NAMES: Readonly<Record<Family, readonly string[]>> = {
   objects: [
     "linearizable",

@@ -6,27 +6,30 @@ import type { Occurrence } from "./transactions/occurrence.ts";
 /** The result of checking a history against one consistency level. */
 export interface LevelResult {
   readonly verdict: "valid" | "invalid" | "unknown";
-  /** One paragraph in whole sentences: why. For `valid` what was found, for `unknown` which budget ran out. */
+  /** A one-paragraph explanation. For `valid`, it states what was found; for `unknown`, which limit was exceeded. */
   readonly why: string;
   readonly budget?: BudgetExceeded;
   readonly witness?: LevelWitness;
-  /** The weaker level whose violation, or stronger one whose validity, decided it; absent when it was judged itself. */
+  /**
+   * The level that this verdict was inferred from: a violated weaker level or a satisfied stronger one. Absent if this
+   * level was checked directly.
+   */
   readonly follows?: string;
 }
 
-/** The evidence that a history violates a level: by themselves these operations violate it too. */
+/** Evidence that a history violates a level. These operations also violate the level on their own. */
 export interface LevelWitness {
-  /** The fewest operations found that show it, in order of invocation. */
+  /** The smallest set of operations found that shows the violation, in invocation order. */
   readonly operations: readonly Operation[];
-  /** Arrows between them, as indexes into `operations`: the cycle or the bad pattern. */
+  /** The edges of the cycle or bad pattern, as indexes into `operations`. */
   readonly relations: readonly Relation[];
-  /** Its name in the literature: `CyclicCO`, `WriteCORead`, `G-single`, … */
+  /** The pattern's name in the literature, such as `CyclicCO`, `WriteCORead` or `G-single`. */
   readonly pattern?: string;
 }
 
 /**
- * Why one operation comes before another. `kind` is one of "process order", "reads from", "real time", "write order",
- * "causal", and between transactions "ww", "wr", "rw".
+ * An ordering edge between two operations. `kind` is "process order", "reads from", "real time", "write order" or
+ * "causal", or, between transactions, "ww", "wr" or "rw".
  */
 export interface Relation {
   readonly from: number;
@@ -34,26 +37,26 @@ export interface Relation {
   readonly kind: string;
 }
 
-/** The verdicts of one history under several levels of its family. */
+/** The verdicts for one history at several levels of its family. */
 export interface LevelsReport {
   readonly family: Family;
-  /** By name, only the levels that were asked for. */
+  /** The results for the requested levels, by name. */
   readonly results: Readonly<Record<string, LevelResult>>;
-  /** Transactions: Adya's names of what was found, e.g. ["G-single", "lost-update"], sorted. */
+  /** Adya's names for the anomalies found, sorted, such as ["G-single", "lost-update"]. Transactions only. */
   readonly anomalies?: readonly string[];
-  /** How often each was found, as far as that was counted. */
+  /** The number of occurrences of each anomaly, where counted. */
   readonly occurrences?: readonly Occurrence[];
 }
 
-/** The budget is for each level; the wish to stop is for all. */
+/** Options for a check. The step and memory limits apply per level; `shouldStop` applies to all levels. */
 export interface LevelOptions extends BudgetOptions {
-  /** The family of a history without operations; otherwise they show it. */
+  /** The family to use for an empty history. Default: inferred from the operations. */
   readonly family?: Family;
-  /** The caller's name in the words of `why`; left out, `process 3`. */
+  /** Returns the client name to use in `why`. Default: the process number, as in `process 3`. */
   readonly callerOf?: (operation: Operation) => string;
 }
 
-/** The budget that ran out, as the end of a sentence. */
+/** Formats an exceeded limit as a clause that completes a sentence. */
 export function describeExceeded({ kind, limit }: BudgetExceeded): string {
   if (kind === "stopped") return "there was no time left";
   return `more than ${limit} ${kind === "memory" ? "bytes of memory" : "steps"} would have been needed`;

@@ -13,14 +13,15 @@ const FAMILY_TEXT: Readonly<Record<Family, string>> = {
   transactions: "transactions",
 };
 
-/** The levels of a family, the strongest first. */
+/** Returns the levels of a family, strongest first. */
 export function levelsOf(family: Family): readonly ConsistencyLevel[] {
   return family === "objects" ? OBJECT_LEVELS : TRANSACTION_LEVELS;
 }
 
 /**
- * The names in a list with commas between them, the strongest first; `all` stands for all of the family. A name that the family
- * does not have is an input error that lists those it has. Without a family the names of either will do.
+ * Parses a comma-separated list of level names and returns them strongest first. `all` selects the whole family. A name
+ * outside the family produces an input error that lists the valid names. If `family` is undefined, names from either
+ * family are accepted.
  */
 export function findLevels(
   list: string | undefined,

@@ -2,90 +2,115 @@ import type { Operation, Value } from "../history/index.ts";
 import type { TransactionStyle } from "./transactions/misfit.ts";
 
 /**
- * A model is a sequential specification: what one copy of the object, asked one thing at a time, would
- * answer. Operations on different keys are independent, so a model describes the object under one key.
+ * A sequential specification: the results that a single copy of an object returns when it executes one operation at a
+ * time. Operations on different keys are independent, so a model describes the object at one key.
  *
- * A model is asked about operations that are `ok` (their answer is known), about a `cas` that is `fail` without
- * an error (it found another value than it expected) and about `info` ones (the answer is not known, and
- * the question is what they do if they take effect now). States are immutable.
+ * A model receives three kinds of operations: `ok` operations, whose result is known; a `cas` that is `fail` without an
+ * error, which found a value other than the expected one; and `info` operations, whose result is unknown and for which
+ * the model computes the effect of executing them now. States are immutable.
  */
 export interface Model<State> {
   readonly name: string;
-  /** One line for people who choose a model. */
+  /** A one-line description for users choosing a model. */
   readonly about: string;
-  /** The object's name in a sentence when it has no key: "the register". */
+  /** The name used in messages for an object without a key, such as "the register". */
   readonly noun: string;
-  /** The names of operations it knows. */
+  /** The names of the supported operations. */
   readonly operations: readonly string[];
-  /** Why an operation is not one of this model's, or undefined. Asked before anything else, so that `step` may rely on it. */
+  /**
+   * Returns why an operation is invalid for this model, or undefined if it is valid. Called first, so `step` can assume
+   * valid input.
+   */
   misfit(operation: Operation): Misfit | undefined;
-  /** The style of transactions over several such objects; left out when there are none. */
+  /** The style of multi-object transactions. Omitted if the model has none. */
   readonly transactions?: TransactionStyle;
 
-  /** The same history in operations of which each does one thing. Asked before anything else is; doing it twice does nothing more. */
+  /** Splits compound operations into primitive ones. Called before the history is checked. Must be idempotent. */
   expand?(operations: readonly Operation[]): readonly Operation[];
   readonly init: State;
-  /** The same model over objects that hold `value` at first. Left out where an object always begins empty. */
+  /** Returns the same model with `value` as the initial value. Omitted if objects always start empty. */
   startingWith?(value: Value): Model<State>;
-  /** Returns the accepted forms if `value` cannot be an initial value. Default: every value can. */
+  /** Returns the accepted forms if `value` is not a valid initial value. Default: every value is valid. */
   rejectInitial?(value: Value): readonly string[] | undefined;
   /**
-   * The names that an operation mentions, for an object with named parts such as registers or accounts. `startingWith`
-   * then also takes an object with a value for each name.
+   * Returns the names of the parts that an operation accesses, for objects with named parts such as registers or
+   * accounts. If this is defined, `startingWith` also accepts an object with a value for each name.
    */
   partsOf?(operation: Operation): readonly string[];
-  /** The model of the object under one key, where not all hold the same at first. Left out: this one is that of every object. */
+  /** Returns the model for one key when initial values differ by key. Default: this model applies to every key. */
   under?(key: string | undefined): Model<State>;
-  /** The state after the operation took effect, or undefined when it cannot take effect (with this answer) here. */
+  /**
+   * Returns the state after the operation, or undefined if the operation cannot produce its recorded result in `state`.
+   */
   step(state: State, operation: Operation): State | undefined;
-  /** Law: equal states have equal keys, different states different ones. */
+  /** Returns a canonical key. Two states must have equal keys if and only if they are equal. */
   key(state: State): string;
-  /** The state as people read it. */
+  /** Formats a state for display. */
   describe(state: State): string;
   /**
-   * What is wrong with an answer whatever the order was, as the rest of a sentence that begins with the operation; undefined where only
-   * the order is. `operations` are all on its key.
+   * Describes a result that is wrong in every order, as the rest of a sentence that starts with the operation. Returns
+   * undefined if the problem depends on the order. `operations` contains all operations on the same key.
    */
   blame?(operation: Operation, operations: readonly Operation[]): string | undefined;
-  /** True when the operation leaves every state in which it can take effect as it was. */
+  /** Returns whether the operation never changes the state. */
   isObserver(operation: Operation): boolean;
 
   /**
-   * Of objects whose state is a text that can be seen: what levels weaker than linearizability, which ask who read from
-   * whom, need to know. Without it they cannot be judged, unless a stronger level holds. `init` is the text at first.
+   * Read and write accessors for objects whose state is an observable string, starting as `init`. Levels weaker than
+   * linearizability use them to derive the reads-from relation. Without them, those levels need a search or a stronger
+   * level that holds.
    */
   readonly texts?: TextAccess;
-  /** Of a set that only grows and is read as a whole: is the operation a read? Others add. Then every level can be judged. */
+  /**
+   * Returns whether an operation on a grow-only set reads the whole set; all other operations are adds. Defining this
+   * makes every level checkable.
+   */
   isSetRead?(operation: Operation): boolean;
 
-  /** Of a counter: how much the operation adds; undefined for a read. */
+  /** Returns the amount that an operation adds to a counter, or undefined for a read. */
   amountOf?(operation: Operation): number | undefined;
-  /** The same model over objects as these operations show them to have been at first, where they begin with something nobody named. */
+  /**
+   * Returns the same model with an initial state inferred from the operations, for objects whose initial value was not
+   * specified.
+   */
   learn?(operations: readonly Operation[]): Model<State>;
-  /** Of a queue the text of the element that an operation puts in or takes out: all operations on one can be left out together. */
+  /**
+   * Returns the text of the element that a queue operation enqueues or dequeues. Shrinking removes all operations on
+   * one element together.
+   */
   elementOf?(operation: Operation): string;
 
   /**
-   * For speed; none of these may change a verdict.
+   * Returns a model that gives the same verdict on exactly these operations with fewer states, by merging states that
+   * no operation can distinguish.
    *
-   * `narrow` answers a model with the same verdict on exactly these operations and fewer states: those that no
-   * operation can tell apart are made one.
+   * This member and those below are optimizations. They must not change any verdict.
    */
   narrow?(operations: readonly Operation[]): Model<unknown>;
   /**
-   * A quick decision, where the model has one for these operations (all of one key, in any state of completion):
-   * is what stands in the first `entries` entries of the history linearizable? Undefined when that must be searched for.
+   * Returns a fast decision procedure for the operations on one key, complete or not, if the model has one. The
+   * procedure returns whether the first `entries` entries of the history are linearizable, or undefined if a search is
+   * required.
    */
   decide?(operations: readonly Operation[]): ((entries: number) => boolean | undefined) | undefined;
-  /** The test by which unknown operations that can never help to explain what others saw are left out. */
+  /** Returns a predicate that rejects indeterminate operations that cannot help explain any observed result. */
   findUseful?(operations: readonly Operation[]): (info: Operation) => boolean;
-  /** Equal for operations that step alike from every state. Left out: name, type, input and output. */
+  /**
+   * Returns a key that is equal only for operations with the same effect in every state. Default: the name, type, input
+   * and output.
+   */
   action?(operation: Operation): string;
-  /** True when the state after the operation does not depend on the one before. */
+  /** Returns whether the resulting state is independent of the previous state. */
   overwrites?(operation: Operation): boolean;
-  /** False only when no row of operations that do not overwrite leads from `state` to what `observer` saw. */
+  /**
+   * Returns false only if no sequence of non-overwriting operations leads from `state` to the state that `observer`
+   * saw.
+   */
   canLeadTo?(state: State, observer: Operation): boolean;
-  /** For an object that holds one value at a time: what it holds, what must be held for an operation, what one leaves. */
+  /**
+   * Accessors for an object that holds one value at a time: the value in a state, the value that an operation requires,
+   * and the value that it writes.
+   */
   readonly holding?: {
     held(state: State): string;
     needs(operation: Operation): string | undefined;
@@ -93,23 +118,26 @@ export interface Model<State> {
   };
 }
 
-/** The texts that operations read and write, for an object that is one text. Asked about `ok` operations and unknown ones. */
+/**
+ * Accessors for the strings that operations read and write, for an object whose state is one string. Called for `ok`
+ * and indeterminate operations.
+ */
 export interface TextAccess {
-  /** The text that the operation found; undefined for one that only writes. */
+  /** Returns the string that the operation observed, or undefined if it only writes. */
   seen(operation: Operation): string | undefined;
-  /** The text that it writes, in place of what there was or after it; undefined for one that only reads. */
+  /** Returns the string that the operation stores or appends, or undefined if it only reads. */
   written(operation: Operation): string | undefined;
   appends(operation: Operation): boolean;
 }
 
-/** A model whose states nobody outside it looks into. */
+/** A model with an opaque state type. */
 export type AnyModel = Model<unknown>;
 
-/** The value of an operation that has the wrong form, and the accepted forms. */
+/** A malformed part of an operation, with the accepted forms. */
 export interface Misfit {
   readonly part: "f" | "input" | "output";
   readonly problem: string;
   readonly accepted: readonly string[];
-  /** The part of that value which is wrong; left out, all of it. */
+  /** The offending part of the value. Default: the whole value. */
   readonly found?: Value;
 }

@@ -2,25 +2,35 @@ import { countLeading } from "../base/index.ts";
 import { initialUnder, type Initial } from "./initial-value.ts";
 import { valueText, type Operation, type Value } from "../history/index.ts";
 
-/** The certain age of a read's value. Both measures are lower bounds: writes that may have been concurrent do not count. */
+/**
+ * The provable staleness of a read. Both measures are lower bounds, because possibly concurrent writes are not counted.
+ */
 export interface Staleness {
   readonly read: Operation;
-  /** Versions behind: writes that began after the value's own write was answered, and were answered before the read. */
+  /**
+   * The number of writes that began after the value's own write was acknowledged and were acknowledged before the read
+   * began.
+   */
   readonly versions: number;
   /**
-   * µs from the first of their answers to the read's invocation: a lower bound of how long the value had been stale. 0 when there
-   * are none, and where a history has no times.
+   * The time from the first of those acknowledgments to the read's invocation, in microseconds. It is 0 if there are no
+   * such writes or the history has no timestamps.
    */
   readonly us: number;
-  /** The entry with which the value's write was answered: −1 for the initial value, Infinity for an unknown write. */
+  /**
+   * The entry that acknowledged the value's write: -1 for the initial value, or Infinity for an indeterminate write.
+   */
   readonly since: number;
 }
 
 /**
- * The staleness of every read that returned a value: the k and t in "at most k versions or t seconds old". A value names its write.
- * If several wrote it before the read completed, the one that makes the read freshest counts. An unknown write may take effect at any time, so its
- * value is never certainly stale. Reads of values that had not been written are left out, and keys that are appended to: there a
- * value does not name its write. `initial` is the value at first; left out, it is nil, or the empty text.
+ * Measures the staleness of each successful read: the k and t in "at most k versions or t seconds old". A value
+ * identifies its write. If several writes produced the value before the read completed, the one that makes the read
+ * freshest is used. An indeterminate write may take effect at any time, so its value is never provably stale.
+ *
+ * Omits reads of unwritten values, and keys with appends, where a value does not identify its write.
+ *
+ * @param initial - The initial value. Default: nil or the empty string.
  */
 export function measureStaleness(operations: readonly Operation[], initial: Initial = null): Staleness[] {
   const keys = new Map<string | undefined, Operation[]>();
@@ -60,13 +70,14 @@ function measureKey(operations: readonly Operation[], initial: Value): Staleness
 }
 
 /**
- * The writes of one key that were answered, by when they began. Questions must come in order of time: each write is counted when
- * the first read after its answer asks, in a Fenwick tree (1994), so an answer takes log n steps however old the read is.
+ * The acknowledged writes to one key, indexed by invocation. Queries must arrive in time order. Each write is inserted
+ * into a Fenwick tree (1994) at the first query after its acknowledgment, so a query takes O(log n) time regardless of
+ * how stale the read is.
  */
 class Overwrites {
   readonly #answered: readonly Operation[];
   readonly #invoked: readonly number[];
-  /** By place in `#invoked`: of the writes from there on the one that was answered first. */
+  /** For each index in `#invoked`, the earliest acknowledged write at or after that index. */
   readonly #firstAnswered: readonly Operation[];
   readonly #tree: Int32Array;
   #counted = 0;
@@ -82,7 +93,7 @@ class Overwrites {
     this.#tree = new Int32Array(writes.length + 1);
   }
 
-  /** Writes that began after the entry `since` and were answered before the read began. */
+  /** Measures the writes that began after entry `since` and were acknowledged before the read began. */
   between(since: number, { invokeEntry, invokeUs }: Operation): { versions: number; us: number } {
     for (; this.#counted < this.#answered.length; this.#counted++) {
       const write = this.#answered[this.#counted]!;
@@ -103,7 +114,7 @@ class Overwrites {
     for (let at = place + 1; at < this.#tree.length; at += at & -at) this.#tree[at]!++;
   }
 
-  /** Counted writes at places below this one. */
+  /** Returns the number of inserted writes below the given index. */
   #sum(place: number): number {
     let sum = 0;
     for (let at = place; at > 0; at -= at & -at) sum += this.#tree[at]!;
@@ -111,7 +122,7 @@ class Overwrites {
   }
 }
 
-/** The writes that had overwritten what a read returned, in order of invocation; before them the one that it had returned. */
+/** Returns the write that a read observed and the writes that had already overwritten it, in invocation order. */
 export function writesBehind({ read, since }: Staleness, operations: readonly Operation[]): Operation[] {
   return operations.filter(
     (one) =>
@@ -126,7 +137,7 @@ export function isRead({ f, type }: Operation): boolean {
   return type === "ok" && (f === "read" || f === "get");
 }
 
-/** The value after a write or a cas, as text; undefined for other operations. */
+/** Returns the canonical text of the value that a write or cas stores, or undefined for other operations. */
 function writtenText({ f, input }: Operation): string | undefined {
   if (f === "cas") return valueText((input as readonly Operation["input"][])[1]!);
   return f === "write" || f === "put" ? valueText(input) : undefined;

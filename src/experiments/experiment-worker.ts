@@ -28,39 +28,42 @@ import {
 import { withMetrics } from "./sweep/with-metrics.ts";
 
 /**
- * Experiments that a page runs in a worker of their own. Every answer is plain data.
+ * The experiments that the web app runs in a dedicated worker. All results are plain data.
  *
- *   page ──▶ comlink ── postMessage ──▶ workers/laboratory.worker.ts ──▶ createLaboratory
+ *   UI ──▶ comlink ── postMessage ──▶ Web Worker ──▶ `createLaboratory`
  */
 export interface Laboratory {
-  /** A cell of the matrix, by the ids of its row and column. */
+  /** Runs the matrix cell with the given row and column IDs. */
   cell(store: string, fault: string, seed: string): MatrixCell;
-  /** Searches for at most `budgetMs` of wall time. */
+  /** Searches for a distinguishing history for at most `budgetMs` of wall-clock time. */
   find(wanted: Wanted, budgetMs: number, onProgress: (progress: SearchProgress) => void): Found;
-  /** What to ask of a document whose load is to be varied; see `readLoadQuestion`. */
+  /** Prepares a search for the recovery threshold. See `readLoadQuestion`. */
   loadQuestion(source: SweepSource, range?: string): Result<LoadQuestion, string>;
   sweepable(source: SweepSource): Result<Sweepable, readonly InputError[]>;
-  /** `metrics`: to be measured beside those that the document names. */
+  /** Prepares a sweep that measures `metrics` in addition to the scenario's own. */
   prepareSweep(
     source: SweepSource,
     vary: Variations,
     metrics: readonly string[],
   ): Result<PreparedSweep, RefusedSweep>;
-  /** Settings whose effects are to be compared, as the document takes them. */
+  /** Validates the factors of a sensitivity analysis and adapts them to the values that the scenario accepts. */
   settleFactors(
     source: SweepSource,
     factors: readonly Factor[],
   ): Result<readonly Factor[], readonly InputError[]>;
-  /** The first jobs, at least one, that are done within `budgetMs`. Throws as `row` does. */
+  /** Runs as many leading jobs as fit in `budgetMs`, and at least one. Throws like `row`. */
   rows(source: SweepSource, jobs: readonly SweepJob[], budgetMs: number): SweepRow[];
-  /** Where to open a run that was looked at for one of its metrics, check or claims. */
+  /** Returns the time at which to open a run that was selected for one of its metrics, checks or claims. */
   moment(source: SweepSource, job: SweepJob, about: string): RunMoment;
-  /** What a search for failures knows of a document, with its title and the engine that makes its runs. */
+  /** Returns the fuzz target of a scenario, with its title and the engine version. */
   subject(source: SweepSource): Result<SearchedDocument, readonly InputError[]>;
   fuzz(job: FuzzJob): FuzzAnswer;
-  /** One run of an experiment. Throws where its settings cannot be read: whoever plans runs has tried them. */
+  /**
+   * Executes one run of an experiment. Throws if its settings are invalid, because the planner must validate them
+   * first.
+   */
   row(source: SweepSource, job: SweepJob): SweepRow;
-  /** What a lesson, or the one after it, tries on a run that does not come back. */
+  /** Returns the mitigations that a lesson, or the next one, applies to a run that does not recover. */
   remedies(source: SweepSource, next: SweepSource | undefined): Remedies | undefined;
   remedyRun(source: SweepSource, remedy: Remedy, seed: string): RemedyRun;
 }
@@ -71,7 +74,7 @@ export interface SearchedDocument {
   readonly subject: Subject;
 }
 
-/** `now` is a clock of wall time, ms. */
+/** Creates the worker API. `now` returns wall-clock time in milliseconds. */
 export function createLaboratory(now: () => number): Laboratory {
   const runner = new JobRunner();
   const trials = new TrialRunner();
@@ -115,7 +118,7 @@ export function createLaboratory(now: () => number): Laboratory {
   };
 }
 
-/** Between two reports of progress. */
+/** Minimum interval between progress reports. */
 const PROGRESS_MS = 100;
 
 function byId<T extends { readonly id: string }>(list: readonly T[], id: string): T {

@@ -1,15 +1,16 @@
 import type { SweepJob, SweepRow } from "./sweep/sweep.ts";
 
 /**
- * An experiment whose next runs depend on the results of earlier ones. Whoever holds it carries the runs out: on threads, in a
- * worker, or one after another. Its course depends on the rows alone, not on who computed them or how fast.
+ * An adaptive experiment, whose next runs depend on earlier results. The caller executes the runs: on threads, in a
+ * worker or sequentially. The experiment depends only on the resulting rows, not on where or how fast they were
+ * computed.
  */
 export interface Experiment {
-  /** The next runs, in order; none when the experiment has ended. */
+  /** Returns the next runs in order, or an empty list when the experiment is finished. */
   next(): readonly SweepJob[];
-  /** Takes the rows of those runs in their order: all, or the first ones when it was ended early. */
+  /** Accepts the rows of those runs in order. If the experiment was stopped early, this may be only a prefix. */
   take(rows: readonly SweepRow[]): void;
-  /** The number of runs that are done, and an estimate of how many there will be. */
+  /** The number of completed runs, and an estimate of the total. */
   readonly progress: { readonly runs: number; readonly expected: number };
 }
 

@@ -2,7 +2,7 @@
 import { counted, formatPercent } from "../base/index.ts";
 import type { SweepRow } from "./sweep/sweep.ts";
 
-/** The requests of all runs at one setting, without those that were in flight at the end. */
+/** Request counts over all runs at one setting, excluding requests in flight at the end. */
 export interface RequestCounts {
   readonly completed: number;
   readonly failed: number;
@@ -10,11 +10,14 @@ export interface RequestCounts {
   readonly losses?: readonly Loss[];
 }
 
-/** What one system accepted and then lost: the messages of a queue or stream, or the writes of a write-behind cache. */
+/**
+ * Items that one system accepted and then lost: the messages of a queue or stream, or the writes of a write-behind
+ * cache.
+ */
 interface Loss {
   readonly system: string;
   readonly kind: "message" | "write";
-  /** What happened to them, such as "dropped". */
+  /** The outcomes of the lost items, such as "dropped". */
   readonly fates: readonly string[];
   readonly count: number;
   readonly isLowerBound: boolean;
@@ -46,7 +49,10 @@ export function addRequests(
   };
 }
 
-/** Describes the failed requests and the losses at a setting; undefined if few requests failed and nothing was lost. */
+/**
+ * Describes the failed requests and the losses at a setting. Returns undefined if few requests failed and nothing was
+ * lost.
+ */
 export function formatFailedRequests(setting: string, counts: RequestCounts | undefined): string | undefined {
   if (counts === undefined) return undefined;
   const { completed, failed, losses } = counts;

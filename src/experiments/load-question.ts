@@ -4,31 +4,36 @@ import { conditionSettings, readCondition } from "./threshold/condition.ts";
 import { parseRange, type ValueRange } from "./threshold/range.ts";
 import { heldSettings, readCombination, type SweepSet, type SweepSource } from "./sweep/sweep.ts";
 
-/** "Up to which load does it come back by itself?", put to one document. Rates are requests a second. */
+/**
+ * A search for the highest load at which a scenario recovers without intervention. Rates are in requests per second.
+ */
 export interface LoadQuestion {
   readonly title: string;
   readonly engine: string;
-  /** The parameter or document path of the load, and the values among which the answer is searched. */
+  /** The parameter name or path of the load, and the range to search. */
   readonly vary: readonly [parameter: string, range: ValueRange];
   /** The source's settings, without those that the varied load replaces. */
   readonly set: SweepSet;
-  /** What the document itself asks for. */
+  /** The scenario's own load. */
   readonly load: number;
-  /** What is the same in every run, in words. */
+  /** Descriptions of the settings that are constant across runs. */
   readonly held: readonly (readonly [name: string, value: string])[];
   readonly untilUs: number;
-  /** Settings under which none of the faults strikes; undefined where some are drawn at random. */
+  /** Settings that disable all faults. Undefined if some faults are random. */
   readonly unharmed?: SweepSet;
 }
 
 export const COMES_BACK = readCondition("recovered");
 
-/** Without a range of its own, a load is searched from a quarter of the document's up to twice as much. */
+/** The default search range, as multiples of the scenario's load. */
 const USUAL_SPAN = [0.25, 2] as const;
 
-/** Reads what to ask of a document. A sentence where the question has no meaning for it. `range`: as in `100/s..900/s`. */
+/**
+ * Builds the recovery threshold search for a scenario, or returns a sentence that explains why it does not apply.
+ * `range` has the form `100/s..900/s`.
+ */
 export function readLoadQuestion(source: SweepSource, range?: string): Result<LoadQuestion, string> {
-  // Metrics and claims of the lesson may not fit other settings, and nobody asks for them here.
+  // The lesson's metrics and claims may be invalid with other settings, and they are not needed here.
   const read = readCombination(source, conditionSettings(COMES_BACK));
   if (!read.ok) return err(read.error.map(formatInputError).join("\n"));
   const scenario = read.value;
@@ -62,14 +67,14 @@ export function readLoadQuestion(source: SweepSource, range?: string): Result<Lo
 }
 
 interface VariedLoad {
-  /** A parameter's name, or else the path. */
+  /** The parameter name, or the path if there is no parameter. */
   readonly parameter: string;
   readonly path: string;
   readonly load: number;
   readonly param?: Param;
 }
 
-/** The rate of those clients that have a parameter for it, or else of those that ask most. */
+/** Returns the load to vary: the rate that has a parameter, or else the highest rate. */
 export function variedLoad({ document, params }: Scenario): Result<VariedLoad, string> {
   const rates = clientGroupsOf(document).flatMap(({ path, workload }) =>
     "rate" in workload ? [{ path: `${path.join(".")}.rate`, rate: workload.rate }] : [],

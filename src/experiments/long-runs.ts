@@ -1,28 +1,34 @@
 /**
- * The conclusion of a search covers runs of the scenario's duration. These checks repeat the settings that it rests on with much longer
- * runs. They need no detector for a particular cause, so they also find a slight overload, a slowly draining reserve or a warm-up.
+ * A search's conclusion covers only runs of the scenario's duration. These checks repeat its decisive settings with
+ * much longer runs. They need no detector for a particular cause, so they also find a slight overload, a slowly
+ * draining reserve or a warm-up.
  */
 import { counted, formatDuration, parseDuration } from "../base/index.ts";
 import { shareInterval } from "./statistics/share.ts";
 import type { LongRun, SweepRow } from "./sweep/sweep.ts";
 
-/** What the long runs at one setting showed. */
+/** The outcome of the long runs at one setting. */
 export interface LongRunResult {
   readonly untilUs: number;
-  /** The runs in which the condition held over the whole run, and did not fail in its last span. */
+  /** Number of runs in which the condition held over the whole run and did not fail in the last time span. */
   readonly passed: number;
-  /** All runs, including the `undecided` ones. */
+  /** Total number of runs, including `undecided` ones. */
   readonly runs: number;
   readonly undecided: number;
-  /** How they disagree with the runs of the scenario's duration: a success does not last, or a failure does not. */
+  /**
+   * How the long runs contradict the runs of the scenario's duration: either a success or a failure is only temporary.
+   */
   readonly contradiction?: "fails-later" | "fails-early";
-  /** What the first run that disagreed showed. */
+  /** Evidence from the first contradicting run. */
   readonly evidence?: string;
 }
 
 /**
- * `reliable`: the condition holds in at least `probability` of the runs; contradicted if the confidence interval of the long runs is below it.
- * `holds`, `fails`: that is the outcome of most runs; contradicted only if no long run has it.
+ * The expected outcome of long runs.
+ *
+ * - `reliable`: the condition holds in at least `probability` of the runs. Contradicted if the confidence interval of
+ *   the long runs is below that.
+ * - `holds`, `fails`: most runs have this outcome. Contradicted only if no long run has it.
  */
 export type Expectation =
   | { readonly kind: "reliable"; readonly probability: number; readonly confidence: number }
@@ -46,7 +52,7 @@ export class LongRunCheck {
     this.#expectation = expectation;
   }
 
-  /** The number of runs to take next; 0 when the check is over. */
+  /** The number of runs to execute next, or 0 when the check is finished. */
   get wantedRuns(): number {
     const { length } = this.#runs;
     if (!this.#isApplicable || this.#contradicts()) return 0;
@@ -59,7 +65,7 @@ export class LongRunCheck {
     return Math.min(BATCH - (length % BATCH), maxRuns - length);
   }
 
-  /** Undefined until the check is over, and if the condition cannot be evaluated in a long run. */
+  /** The result. Undefined until the check is finished, or if the condition cannot be evaluated in a long run. */
   get result(): LongRunResult | undefined {
     if (!this.#isApplicable || this.wantedRuns > 0) return undefined;
     const evidence = this.#contrary()[0]?.evidence;
@@ -75,14 +81,14 @@ export class LongRunCheck {
     };
   }
 
-  /** Why the check could not run, if its first run was skipped. */
+  /** The reason that the check could not run, if its first run was skipped. */
   get skipped(): string | undefined {
     return this.#skipped;
   }
 
-  /** Takes the row of a job with `isLong`. */
+  /** Records the row of a job with `isLong`. */
   take({ longRun, longRunSkipped, evidence }: SweepRow): void {
-    // If other long runs fit the budget, this one may have collapsed.
+    // Other long runs stayed within the limits, so this one may have collapsed.
     if (longRunSkipped !== undefined && this.#runs.length > 0) {
       this.#runs.push({ passed: undefined, evidence: longRunSkipped });
       return;
@@ -116,15 +122,16 @@ export class LongRunCheck {
 }
 
 /**
- * The whole run decides. It can dilute a late failure, so a success that its last span contradicts is undecided. If a failure is expected,
- * one in the last span repeats it: the whole run may hold only because it has more requests, as with a lower limit on a count.
+ * Returns the outcome of a long run, based on the whole run. That can dilute a late failure, so a success is undecided
+ * if the last time span fails. If a failure is expected, a failing last span confirms it: the whole run may pass only
+ * because it has more requests, as with a lower bound on a count.
  */
 function outcomeOf({ whole, last }: LongRun, { kind }: Expectation): boolean | undefined {
   if (whole === "invalid" || (kind === "fails" && last === "invalid")) return false;
   return whole === "valid" && last !== "invalid" ? true : undefined;
 }
 
-/** The durations of the runs that the conclusion of a search rests on. */
+/** The durations of the runs that a search's conclusion is based on. */
 export interface Scope {
   /** The scenario's duration; absent if it is varied. */
   readonly untilUs?: number;
@@ -161,7 +168,7 @@ export function formatLongRuns({ passed, runs, undecided, untilUs }: LongRunResu
   return `${passed} of ${counted(runs, "run")} of ${formatDuration(untilUs)}${open}`;
 }
 
-/** Returns a sentence on the long runs that checked a recommended setting. */
+/** Describes the long runs that checked a recommended setting. */
 export function formatConfirmation(longRuns: LongRunResult | undefined, skipped?: string): string {
   if (longRuns === undefined)
     return `Longer runs were not checked${skipped === undefined ? "" : `: ${skipped}`}.`;

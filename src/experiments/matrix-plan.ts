@@ -1,17 +1,17 @@
 import { OBJECT_LEVELS } from "../checkers/index.ts";
 
-/** A row of the matrix: a store as a scenario configures it. */
+/** A row of the matrix: a store configuration. */
 export interface MatrixStore {
   readonly id: string;
   readonly title: string;
-  /** A few words: which replicas answer, and when. */
+  /** A short description of which replicas respond, and when. */
   readonly about: string;
-  /** Of the document's `cluster`, in one line. */
+  /** The scenario's `cluster.program`. `options` is its `cluster.options` as one line of YAML. */
   readonly program: string;
   readonly options: string;
-  /** The initial leader, or the first replica where none leads: the target of faults of one node. */
+  /** The target of single-node faults: the initial leader, or the first replica of a leaderless store. */
   readonly lead: string;
-  /** The target of clients: the leader, or in a store without one a replica of their own. */
+  /** How clients choose a replica: the leader, or a fixed replica each in a leaderless store. */
   readonly target: "leader-hint" | "sticky";
 }
 
@@ -20,12 +20,15 @@ export interface MatrixFault {
   readonly id: string;
   readonly title: string;
   readonly about: string;
-  /** Entries of `faults`, one a line, given the replica that leads; clocks are those of the document's `cluster`. */
+  /**
+   * Returns the entries of `faults` for the given leader, each as one line of YAML. `clocks` is the scenario's
+   * `cluster.clocks`.
+   */
   faults(lead: string): readonly string[];
   readonly clocks?: string;
 }
 
-/** The stores that are compared, each of five replicas unless it says otherwise. */
+/** The stores to compare. Each runs on five nodes. */
 export const MATRIX_STORES: readonly MatrixStore[] = [
   row("single-node", "Single node", "one copy, no backup", "single-node", "{}", "leader-hint"),
   row(
@@ -154,13 +157,13 @@ function row(
   return { id, title, about, program, options, target, lead };
 }
 
-/** The time of the fault, µs: operations begun in it are counted separately. */
+/** The fault window. Operations that start within it are counted separately. */
 export const FAULT_SPAN_US: readonly [from: number, until: number] = [3_000_000, 7_000_000];
 
 /** Clients stop early enough for the replicas to converge before the end of the run. */
 const CLIENTS_UNTIL = "8500ms";
 
-/** The scenario of one cell, as a document that can be opened. */
+/** Returns the scenario of one cell as YAML. */
 export function cellDocument(store: MatrixStore, fault: MatrixFault): string {
   const clocks = fault.clocks === undefined ? "" : `, clocks: ${fault.clocks}`;
   const faults = fault

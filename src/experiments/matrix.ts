@@ -4,34 +4,36 @@ import { createRun, parseScenario, type CheckResult, type Run } from "../scenari
 import { assert, formatInputError, formatPercent, valueAt, valuesOf } from "../base/index.ts";
 import { cellDocument, FAULT_SPAN_US, type MatrixFault, type MatrixStore } from "./matrix-plan.ts";
 
-/** The behaviour of one store under one fault. */
+/** The behavior of one store under one fault. */
 export interface MatrixCell {
   readonly store: string;
   readonly fault: string;
-  /** The scenario, to open the run. */
+  /** The scenario text, for opening the run. */
   readonly text: string;
   readonly seed: string;
   readonly engine: string;
   readonly fingerprint: string;
-  /** By level: valid, invalid, unknown. */
+  /** The verdict for each consistency model: `valid`, `invalid` or `unknown`. */
   readonly verdicts: Readonly<Record<string, string>>;
-  /** The levels that held and are implied by no other that held; none when not even the weakest did. */
+  /** The satisfied models that no other satisfied model implies. Empty if even the weakest is violated. */
   readonly strongest: readonly string[];
-  /** Shares of the operations begun that ended ok, 0 to 1: in the whole run, and of those begun while the fault was there. */
+  /**
+   * The fraction of all operations that succeeded. `answeredDuring` covers only those that started during the fault.
+   */
   readonly answered: number;
   readonly answeredDuring: number;
   readonly latencyP99Ms: number | null;
   /** The fraction of the run's requests that `latencyP99Ms` covers. */
   readonly latencyCoverage: number;
-  /** The median of writes: how long a store waits for others before it answers. */
+  /** Median write latency, which shows how long a store waits for other replicas. */
   readonly writeP50Ms: number | null;
-  /** Acknowledged writes that are certainly lost at the end; null when that cannot be decided. */
+  /** Number of acknowledged writes that are definitely lost at the end, or null if unknown. */
   readonly lost: number | null;
-  /** The moment to show first, µs: the violation of linearizability, or without one the beginning of the fault. */
+  /** The time to show first: the linearizability violation, or else the start of the fault. */
   readonly momentUs: number;
 }
 
-/** Runs one cell to its end. The scenarios are ours: one that cannot be read is a bug. */
+/** Runs one cell to completion. The scenarios are built in, so a parse error is a bug. */
 export function runCell(store: MatrixStore, fault: MatrixFault, seed = "1"): MatrixCell {
   const text = cellDocument(store, fault);
   const parsed = parseScenario(text, `${store.id}-${fault.id}.yaml`);
@@ -65,7 +67,7 @@ function describeRun(run: Run): Omit<MatrixCell, "store" | "fault" | "text" | "s
   };
 }
 
-/** The completion time of the last operation in the linearizability violation. */
+/** Returns the completion time of the last operation in the linearizability violation. */
 function violationUs(run: Run, checks: readonly CheckResult[]): number | undefined {
   const { witness = [] } = checks.find(({ name }) => name === "linearizable") ?? {};
   const last = witness.at(-1);
@@ -81,30 +83,33 @@ function shareAnswered(operations: readonly Operation[]): number {
   return operations.length === 0 ? 0 : answered / operations.length;
 }
 
-/** The maximal elements of what held. */
+/** Returns the strongest satisfied consistency models. */
 export function strongestOf(verdicts: Readonly<Record<string, string>>): readonly string[] {
   const held = OBJECT_LEVELS.map(({ name }) => name).filter((name) => verdicts[name] === "valid");
   const implied = new Set(held.flatMap((name) => weakerThan(OBJECT_LEVELS, name)));
   return held.filter((name) => !implied.has(name));
 }
 
-/** The choice of a store by CAP and PACELC, derived from the cells of its row. */
+/** A store's CAP and PACELC classification, derived from its row. */
 export interface Choice {
-  /** Under the partitions: kept one register (C), or went on answering everybody (A), or neither. */
+  /** During a partition: whether the store stayed linearizable (C), stayed available (A), or neither. */
   readonly partitioned: "C" | "A" | "neither";
-  /** Without faults: a write waits for other replicas (consistency, C), or is answered at once (latency, L). */
+  /**
+   * Without faults: whether a write waits for other replicas (consistency, C) or completes immediately (latency, L).
+   */
   readonly otherwise: "C" | "L";
   readonly why: string;
 }
 
-/** The share of operations answered during a partition from which a store counts as available. */
+/** Minimum fraction of successful operations during a partition for a store to count as available. */
 const AVAILABLE = 0.95;
-/** A write that takes at most this many times as long as a single node's waited for no other replica. */
+/** A write with at most this multiple of the single-node latency is assumed not to wait for other replicas. */
 const ALONE = 1.5;
 
 /**
- * CAP (Gilbert & Lynch 2002) and PACELC (Abadi 2012), measured: a row's cells, in any order, beside the run of a single node
- * without faults. Undefined while cells are missing, and for the single node, which has no other replica to wait for.
+ * Classifies a store by CAP (Gilbert & Lynch 2002) and PACELC (Abadi 2012), from its row's cells in any order and the
+ * fault-free single-node cell. Returns undefined while cells are missing, and for the single node, which has no other
+ * replica to wait for.
  */
 export function choiceOf(cells: readonly MatrixCell[], alone: MatrixCell | undefined): Choice | undefined {
   const calm = cells.find(({ fault }) => fault === "none");

@@ -11,46 +11,46 @@ import {
 import { variedLoad } from "./load-question.ts";
 import { readCombination, type SweepSet, type SweepSource } from "./sweep/sweep.ts";
 
-/** A change that a lesson says something of: whether a system comes back with it. */
+/** A change of settings for which a lesson claims that the system does or does not recover. */
 export interface Remedy {
   readonly description: string;
   readonly set: SweepSet;
-  /** When the change is made; for one that is there from the start, when the last fault begins. */
+  /** The time of the change. For a setting that applies from the start, the time at which the last fault begins. */
   readonly atUs: number;
-  /** True for a setting that applies to the whole run. */
+  /** Whether the setting applies to the whole run. */
   readonly isFromStart?: boolean;
 }
 
 export interface Remedies {
-  /** The document that they are changes of: the asked one, or that of the next lesson. */
+  /** The scenario that the mitigations modify: the requested one or the next lesson's. */
   readonly source: SweepSource;
   readonly isNext: boolean;
-  /** Of the document. */
+  /** The scenario's seed. */
   readonly seed: string;
-  /** Requests a second. */
+  /** Requests per second. */
   readonly load: number;
   readonly list: readonly Remedy[];
 }
 
-/** One run with a remedy, or without. */
+/** The result of one run, with or without a mitigation. */
 export interface RemedyRun {
   /** The same verdict as in a single run with these settings. */
   readonly recovery: RunResult["recovery"];
   readonly untilUs: number;
   readonly answered: SuccessesOverTime;
-  /** Since the remedy: operations, those that were not answered, and attempts after the first. */
+  /** Number of operations started since the mitigation. `errors` and `retries` cover the same period. */
   readonly asked: number;
   readonly errors: number;
   readonly retries: number;
 }
 
 /**
- * The remedies among a document's claims; where it has none, those of the next lesson, if that is about the same systems under the
- * same load. Undefined where there are none.
+ * Returns the mitigations among a scenario's claims. If it has none, uses those of the next lesson, provided that it
+ * has the same systems and clients at the same load. Returns undefined if there are none.
  */
 export function readRemedies(source: SweepSource, next?: SweepSource): Remedies | undefined {
   const asked = readCombination(source, []);
-  // With settings that the lesson was not written for.
+  // The settings may not be valid for this lesson.
   if (!asked.ok) return undefined;
   const scenario = asked.value;
   const load = variedLoad(scenario);
@@ -66,7 +66,7 @@ export function readRemedies(source: SweepSource, next?: SweepSource): Remedies 
   return list.length === 0 ? undefined : { ...common, source: same, isNext: true, list };
 }
 
-/** Runs it to its end. `seed`: the same for all that are compared. */
+/** Runs a mitigation to completion. Use the same `seed` for all runs that are compared. */
 export function runRemedy(source: SweepSource, { set, atUs }: Remedy, seed: string): RemedyRun {
   const counts = ["operations", "operations-ok", "attempts", "operations-in-flight"].map(
     (name) => `${name} from ${atUs / 1e6}s`,
@@ -102,7 +102,7 @@ export function runRemedy(source: SweepSource, { set, atUs }: Remedy, seed: stri
   };
 }
 
-/** Claims on coming back with other settings than the load. */
+/** Returns the recovery claims whose settings do not change the load. */
 function remediesOf(source: SweepSource, scenario: Scenario, load: string): Remedy[] {
   const usual = strikes(scenario);
   const known = new Set(usual.map(signOf));
@@ -132,7 +132,7 @@ const signOf = ({ atUs, text }: MarkedFault): string => `${atUs} ${text}`;
 
 const systemsOf = ({ document }: Scenario): string => JSON.stringify([document.services, document.clients]);
 
-/** Settings that a checked document names itself can be read. */
+/** Parses a scenario with settings from its own validated claims, so a failure is a bug. */
 function read(source: SweepSource): Scenario {
   const scenario = readCombination(source, []);
   assert(scenario.ok, scenario.ok ? "" : scenario.error.map(formatInputError).join("\n"));

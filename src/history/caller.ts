@@ -2,7 +2,7 @@ import type { LocatedEntry } from "./entry.ts";
 import { changeEntry } from "./normalize/transaction-entry.ts";
 import { TRANSACTION } from "./transaction.ts";
 
-/** The caller as people read it: its name where the source gives one, otherwise `process 3`. */
+/** Returns a client's display name: its recorded name if it has one, or else its number, as in `process 3`. */
 export function callerName({
   process,
   processName,
@@ -13,27 +13,27 @@ export function callerName({
   return processName ?? `process ${process}`;
 }
 
-/** Entries of a process that is no client. They are left out of the history. */
+/** A process that is not a client. Its entries are omitted from the history. */
 export interface SkippedProcess {
   readonly name: string;
   readonly entries: number;
-  /** The line of the first one. */
+  /** The line of its first entry. */
   readonly line: number;
 }
 
-/** Jepsen's fault injector. Its entries are never operations on the store. */
+/** Returns whether a process is Jepsen's fault injector, whose entries are never operations on the store. */
 export function isNemesis(name: string): boolean {
   return /^nemesis\b/i.test(name);
 }
 
 /**
- * Gives each named process a number that no other process has, in order of appearance.
+ * Assigns an unused number to each named process, in order of appearance.
  *
- * Decision: a name is a client's, as a number is. Two kinds are not: the nemesis, and a process that writes nothing but
- * `info` entries, which is how Jepsen records whoever only reports. Counter-example to leaving out all names, which is
- * enough for Jepsen's own files: many recorders call their clients `alice` or `worker-1`, and a history without
- * them has nothing left that could be wrong. An `info` of an operation that clients invoke is a client's too: left
- * out, a write of unknown outcome would be missing.
+ * A named process is treated as a client, with two exceptions: the nemesis, and a process with only `info` entries,
+ * which is how Jepsen records processes that only report events. Dropping all named processes would work for Jepsen's
+ * own files, but many recorders name their clients `alice` or `worker-1`, and the resulting empty history would
+ * trivially pass. An `info` entry for an operation that clients invoke also marks a client, because dropping it would
+ * lose an indeterminate write.
  */
 export function numberProcesses(entries: readonly LocatedEntry[]): {
   entries: LocatedEntry[];
@@ -66,7 +66,7 @@ export function numberProcesses(entries: readonly LocatedEntry[]): {
   return { entries: kept, skipped: [...skipped.values()] };
 }
 
-/** Counts one more entry of a process that is no client. */
+/** Counts an entry of a process that is not a client. */
 export function addSkipped(skipped: Map<string, SkippedProcess>, name: string, line: number): void {
   const known = skipped.get(name);
   skipped.set(

@@ -1,44 +1,46 @@
 import type { Value } from "./value.ts";
 
 /**
- * A history is the list of what clients saw: `invoke`, then `ok`, `fail` or `info`, by process.
+ * The type of a history entry. Each operation of a process is an `invoke` followed by `ok`, `fail` or `info`.
  *
- * - `ok`: it happened, and `value` is what the client was told.
- * - `fail`: it certainly did not take effect. A `cas` that failed **without** an `error` is the answer "the
- *   register did not hold the expected value", which a checker holds against the store; any other
- *   `fail` constrains nothing.
- * - `info`: nobody knows; it may take effect at any later moment, or never. Its process is never used again.
+ * - `ok`: the operation took effect, and `value` is its result.
+ * - `fail`: the operation definitely did not take effect. A `cas` that fails without an `error` observed that the
+ *   register did not hold the expected value, and checkers verify this. Any other `fail` imposes no constraint.
+ * - `info`: the outcome is indeterminate. The operation may take effect at any later time, or never. Its process is
+ *   never reused.
  */
 export type EntryType = "invoke" | "ok" | "fail" | "info";
 
 export const ENTRY_TYPES: readonly EntryType[] = ["invoke", "ok", "fail", "info"];
 
-/** One line of a history. `timeUs` is virtual time in µs, or absent where a source gives only an order. */
+/**
+ * One entry of a history. `timeUs` is virtual time in microseconds, and is absent if the source records only an order.
+ */
 export interface HistoryEntry {
   readonly type: EntryType;
   readonly process: number;
-  /** The process's name, where the source has names instead of numbers. */
+  /** The process name, if the source uses names instead of numbers. */
   readonly processName?: string;
-  /** The operation's name: `read`, `write`, `cas`, `get`, `put`, `append`, … */
+  /** The operation name, such as `read`, `write`, `cas`, `get`, `put` or `append`. */
   readonly f: string;
-  /** The independent object it concerns; absent when there is only one. */
+  /** The independent object that the operation accesses. Absent if there is only one. */
   readonly key?: string;
   /** Input on `invoke`; result on `ok`. `cas` takes `[expected, new]`. */
   readonly value: Value;
   readonly timeUs?: number;
-  /** Why, on `fail` and `info`: `timed-out`, `not-leader`, … */
+  /** The reason for a `fail` or `info`, such as `timed-out` or `not-leader`. */
   readonly error?: string;
 }
 
-/** An entry read from a file, with its place there: `line` and `column` count from 1. */
+/** An entry with its source location. `line` and `column` start at 1. */
 export interface LocatedEntry extends HistoryEntry {
   readonly line: number;
   readonly column: number;
-  /** Its number in the file, where entries have one (`:index`). */
+  /** The entry's `:index` in the file, if it has one. */
   readonly index?: number;
 }
 
-/** Whether a client got an answer: also a `cas` that found another value did. */
+/** Returns whether the client received a result. This includes a `cas` that found a different value. */
 export function isAnswer({
   type,
   error,

@@ -5,11 +5,11 @@ import { TransactionOperation } from "./transaction-operation.ts";
 import type { Value } from "./value.ts";
 
 /**
- * One client call: its invocation joined with its completion. A call whose completion never came is `info`,
- * as is one that completed as `info`: both are open to the end of the history.
+ * A client call: an invocation paired with its completion. A call without a completion has type `info`. Every `info`
+ * operation remains open until the end of the history.
  */
 export interface Operation {
-  /** Its place among the operations, in order of invocation. */
+  /** Index among all operations, in invocation order. */
   readonly index: number;
   readonly process: number;
   readonly processName?: string;
@@ -17,20 +17,21 @@ export interface Operation {
   readonly key?: string;
   readonly type: "ok" | "fail" | "info";
   readonly input: Value;
-  /** The answer to the client; null unless `ok`. */
+  /** The value returned to the client, or null unless the type is `ok`. */
   readonly output: Value;
   readonly error?: string;
   /** Index of the `invoke` entry in the history. */
   readonly invokeEntry: number;
-  /** Index of the completing entry, `invokeEntry < completeEntry`; −1 when the history ends before it. */
+  /** Index of the completion entry, which is greater than `invokeEntry`, or -1 if the operation never completed. */
   readonly completeEntry: number;
   readonly invokeUs?: number;
   readonly completeUs?: number;
 }
 
 /**
- * Joins every invocation with its completion. Entries that come from a file have been checked by
- * `readHistory`; a completion without an invocation, or a second invocation, is a bug here and throws.
+ * Pairs each invocation with its completion. `readHistory` has already validated entries that come from a file.
+ *
+ * @throws BugError if a completion has no invocation or a process has two open invocations.
  */
 export function toOperations(entries: readonly HistoryEntry[]): Operation[] {
   if (entries.length === 0) return [];
@@ -44,11 +45,11 @@ export function toOperations(entries: readonly HistoryEntry[]): Operation[] {
   return operations;
 }
 
-/** For the index of each invocation the index of its completion, or −1. */
+/** Maps the index of each invocation to the index of its completion, or -1. */
 function findCompletions(entries: readonly HistoryEntry[]): Int32Array {
   if (isWithoutClock(entries)) return Int32Array.from(entries, (_, index) => index + entries.length / 2);
   const completions = new Int32Array(entries.length).fill(-1);
-  // The open invocation of each process, or −1: a Map whose entries come and go would be copied again and again.
+  // The open invocation of each process, or -1. Deleting and reinserting keys would make the Map rehash repeatedly.
   const open = new Map<number, number>();
   for (let index = 0; index < entries.length; index++) {
     const { process, type } = entries[index]!;
@@ -66,7 +67,10 @@ function findCompletions(entries: readonly HistoryEntry[]): Int32Array {
   return completions;
 }
 
-/** All invocations, then all completions in the same order: see `toEntries` in sessions/session-history.ts. */
+/**
+ * Returns whether the history is all invocations followed by all completions in the same order, as produced by
+ * `toEntries`.
+ */
 function isWithoutClock(entries: readonly HistoryEntry[]): boolean {
   const half = entries.length / 2;
   for (let index = 0; index < half; index++) {
@@ -93,7 +97,7 @@ function join(
   const { process, processName, f, key, value: input, timeUs: invokeUs } = invoke;
   const completeUs = complete?.timeUs;
   const isUsual = processName === undefined && complete?.error === undefined;
-  // Written out for the usual operation: a spread costs many times as much as all fields together.
+  // Use plain literals for the common case. A spread costs many times more than setting all the fields.
   if (isUsual && invokeUs !== undefined && completeUs !== undefined) {
     return key === undefined
       ? { index, process, f, type, input, output, invokeEntry, completeEntry, invokeUs, completeUs }
@@ -116,7 +120,10 @@ function join(
   };
 }
 
-/** A `cas` that failed without an error: the client was told that the register did not hold what it expected. */
+/**
+ * Returns whether the operation is a `cas` that failed without an error, which means that the register did not hold the
+ * expected value.
+ */
 export function isObservedMismatch(operation: Operation): boolean {
   return operation.type === "fail" && operation.f === "cas" && operation.error === undefined;
 }

@@ -14,7 +14,7 @@ import { StepColumns } from "./formats/step-columns.ts";
 import { inColumns } from "./normalize/transaction-entry.ts";
 import { UsualNames } from "./normalize/aliases.ts";
 
-/** Errors reported at most. */
+/** Maximum number of errors to report. */
 export const MAX_ERRORS = 20;
 
 export const READERS: Readonly<
@@ -34,13 +34,16 @@ export interface Entries {
   readonly errors: InputError[];
   readonly skipped: readonly SkippedProcess[];
   readonly faults: readonly FaultEntry[];
-  /** Some `time` has a fraction: nanoseconds, which Jepsen writes, never have one. */
+  /**
+   * Whether the unit of any timestamp is unclear. For example, a fractional `time` cannot be Jepsen's integer
+   * nanoseconds.
+   */
   readonly hasUnitlessTimes: boolean;
-  /** Sentences on the fields that were not read, or under other names, and on keys in two forms. */
+  /** Notes on ignored fields, applied aliases, and keys that appear as both numbers and strings. */
   readonly unread: readonly string[];
 }
 
-/** Reads a text that is given whole, or in pieces that end where an entry ends. The first piece that cannot be read is the last. */
+/** Parses entries from text chunks, each of which must end at an entry boundary. Stops at the first syntax error. */
 export function readEntries(pieces: Iterable<string>, file: string, format: EntryFormat): Entries {
   let places = createPlaces(file, "");
   const entries: LocatedEntry[] = [];

@@ -5,7 +5,7 @@ import { decodeText, fromPorcupine, fromSessions, readRecording } from "./read-h
 import type { ReadHistoryOptions, Recording } from "./read-history.ts";
 import { findSessionBinary, readSessionBinaries } from "./formats/sessions/read-sessions.ts";
 
-/** Files that hold a history by themselves, the best first. */
+/** Names of files that contain a complete history, in order of preference. */
 const WHOLE = [
   "history.edn",
   "history.bincode",
@@ -14,12 +14,13 @@ const WHOLE = [
   "history.json",
   "history.jsonl",
 ];
-/** Files of which each client has one. */
+/** Patterns for per-client history files. */
 const PARTS = [/(?:^|\/)operations\.json$/, /^[^/]*\.log$/];
 
 /**
- * The files of a folder that make its one history, by their paths in it: those of a test in Jepsen's store, of dbcop, of etcd's robustness
- * tests (`client-1/operations.json`, …) or of Cobra (`T0.log`, …). Empty when there are none.
+ * Selects the files that make up a directory's history from their relative paths. Recognizes a test in Jepsen's store,
+ * dbcop, etcd's robustness tests (`client-1/operations.json`, …) and Cobra (`T0.log`, …). Returns an empty array if
+ * nothing matches.
  */
 export function historyFilesOf(paths: readonly string[]): string[] {
   const whole = WHOLE.find((name) => paths.includes(name));
@@ -36,7 +37,7 @@ export interface HistoryFile {
   readonly bytes: Uint8Array;
 }
 
-/** Reads files that make one history together: one of them, or one for each client. */
+/** Reads one history from a single file or from one file per client. */
 export function readRecordingOf(
   files: readonly HistoryFile[],
   options: ReadHistoryOptions = {},

@@ -37,31 +37,31 @@ import type { Value } from "./value.ts";
 import { isWrappedList, unwrapList } from "./normalize/wrapped-list.ts";
 
 export interface ReadHistoryOptions {
-  /** Left out: found by the content, and by the file's extension where the content could be two. */
+  /** The file format. Default: detected from the content, or from the extension if the content is ambiguous. */
   readonly format?: HistoryFormat;
-  /** Whether values are pairs `[key value]` (`jepsen.independent`). Left out: see `hasIndependentKeys`. */
+  /** Whether values are `[key value]` pairs (`jepsen.independent`). Default: detected by `hasIndependentKeys`. */
   readonly independent?: boolean;
-  /** Larger texts and binary files are refused; left out, 500 MB. Text in pieces may have any length. */
+  /** Maximum input size. Does not apply to text that is read in chunks. Default: 500 MB. */
   readonly maxBytes?: number;
 }
 
-/** A history as a file has it, and notes on how it was read. */
+/** A parsed history file, with notes on how it was interpreted. */
 export interface Recording {
   readonly entries: LocatedEntry[];
   readonly format: HistoryFormat;
-  /** Whole sentences on all that was left out, reordered or taken in one of two possible ways. */
+  /** Complete sentences describing anything that was skipped, reordered or ambiguous. */
   readonly notes: readonly string[];
-  /** False where the file tells the order of each process's transactions and nothing else of time. */
+  /** Whether the file records real-time order. If false, only the order of each process's transactions is known. */
   readonly hasClock: boolean;
-  /** The value of every key at first, where the format says it. */
+  /** The initial value of every key, if the format defines one. */
   readonly initial?: Value;
-  /** Entries of the nemesis, which are no part of the history. */
+  /** Nemesis entries, which are not part of the history. */
   readonly faults: readonly FaultEntry[];
 }
 
 /**
- * Reads a history in any of its text formats. The answer is either a history in which every completion has its
- * invocation, or each mistake with its place; never a throw. A file without clients' entries is an empty history.
+ * Parses a history in any supported format. Returns either entries in which every completion has an invocation, or
+ * errors with source locations. Never throws. A file without client entries is an empty history.
  */
 export function readHistory(
   source: string | Uint8Array,
@@ -72,7 +72,7 @@ export function readHistory(
   return recording.ok ? ok(recording.value.entries) : recording;
 }
 
-/** The same, with notes on how the file was read. */
+/** Parses a history like `readHistory`, and also returns notes on how the file was interpreted. */
 export function readRecording(
   source: string | Uint8Array | TextPieces,
   fileName: string,
@@ -105,7 +105,7 @@ const EMPTY: Recording = {
   faults: [],
 };
 
-/** A history without a clock, as its readers answer it. */
+/** Converts the result of a session format parser to a recording without real-time order. */
 export function fromSessions(read: Result<ReadSessions, InputError[]>): Result<Recording, InputError[]> {
   if (!read.ok) return read;
   return ok({ ...read.value, notes: [NO_CLOCK, ...read.value.notes], hasClock: false, faults: [] });
@@ -119,8 +119,8 @@ const NO_CLOCK =
   "There are no times, only the order of each session's transactions: levels that count real time are judged by that order.";
 
 /**
- * Reads piece by piece where each line is an entry, as in all long histories that we know. Any other text is read whole, if it is
- * short enough for that.
+ * Parses chunk by chunk if the text has one entry per line, as all known long histories do. Any other text is parsed as
+ * a single string if it fits in one.
  */
 function readInPieces(
   source: TextPieces,
@@ -144,24 +144,24 @@ function readInPieces(
   ]);
 }
 
-/** Of an entry over several lines a piece may hold the beginning alone. */
+/** Returns whether the error may be caused by a chunk that ends in the middle of a multiline entry. */
 function isCutShort({ problem }: InputError): boolean {
   return /\b(?:ends|closed)\b/.test(problem);
 }
 
 /**
- * True when a file that begins so cannot be a history, whatever follows: its very first line is none. For what comes through a pipe,
- * which may never end.
+ * Returns whether the first line of `head` already rules out a valid history. Used to fail early on piped input, which
+ * may never end.
  */
 export function isNoHistory(head: Uint8Array): boolean {
   if (findSessionBinary(head) !== undefined) return false;
-  // The last character may have been cut.
+  // Drop the tail, which may end in the middle of a UTF-8 sequence.
   const text = decodeText(head.subarray(0, head.lastIndexOf(0x0a) + 1 || head.length - 4), "");
   if (!text.ok) return text.error.line === 1;
   return findHopeless(text.value, "") !== undefined;
 }
 
-/** The mistake in the first line of a text that is no history, however it goes on. */
+/** Returns an error in the first line that no further input could fix, if there is one. */
 function findHopeless(head: string, fileName: string): InputError | undefined {
   if (isWrappedList(head) || findSessionText(head) !== undefined || findPorcupine(head) !== undefined)
     return undefined;
@@ -171,7 +171,10 @@ function findHopeless(head: string, fileName: string): InputError | undefined {
   return mayBeCut ? undefined : error;
 }
 
-/** Where a text was cut it may end within a name, a number or an escape, which is then a mistake: `ni` of `nil`. */
+/**
+ * Errors within this many characters of the end of truncated text may come from a partial token, such as `ni` for
+ * `nil`.
+ */
 const LONGEST_WORD = 40;
 
 function readEntryFile(
@@ -244,7 +247,7 @@ function describeDoubt({ f, line }: LocatedEntry): string {
   return `Each cas that failed counts as one that had no effect, not as an answer about the value: in line ${line} a ${f} failed without an error too.`;
 }
 
-/** Completions without invocations and the like; in a file that was sorted, rather the times that make them so. */
+/** Reports pairing errors. If the entries were sorted by time, prefers the timestamp errors that caused them. */
 function findContradictions(file: string, lines: readonly LocatedEntry[], ordered: TimeOrder): InputError[] {
   const wrong = checkPairing(file, ordered.entries);
   if (wrong.length === 0 || !ordered.isReordered) return wrong;
@@ -252,7 +255,7 @@ function findContradictions(file: string, lines: readonly LocatedEntry[], ordere
   return backward.length > 0 ? backward : wrong;
 }
 
-/** The text of a file, or why it is none. */
+/** Decodes a file as UTF-8 text, rejecting NUL bytes and removing any JSON wrapper object around the history. */
 export function decodeText(source: string | Uint8Array, file: string): Result<string, InputError> {
   const text = typeof source === "string" ? ok(source.replace(/^\ufeff/, "")) : decode(source, file);
   if (!text.ok) return text;
@@ -293,7 +296,7 @@ function withKeys(
   return { entries: withinObjects(keyed.entries), errors: keyed.errors };
 }
 
-/** The error for `independent: true` with a file that names its keys in another way. */
+/** Creates the error for `independent: true` on a file that already specifies its keys. */
 export function keysAlreadyNamed(file: string): InputError {
   const problem = `${file} already has keys, so its values are not read as [key value] pairs`;
   return { file: "--independent", line: 0, column: 0, problem };

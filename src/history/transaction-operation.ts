@@ -6,7 +6,7 @@ import type { Value } from "./value.ts";
 
 type Place = Pick<Operation, "index" | "invokeEntry" | "completeEntry" | "type">;
 
-/** An operation that asks its entries for input and output when it is asked for them: see `TransactionEntry`. */
+/** An operation that reads its input and output lazily from its entries. See `TransactionEntry`. */
 export class TransactionOperation implements Operation {
   static readonly #input: PropertyDescriptor & ThisType<TransactionOperation> = {
     get(): Value {
@@ -46,7 +46,7 @@ export class TransactionOperation implements Operation {
     this.type = place.type;
     this.invokeEntry = place.invokeEntry;
     this.completeEntry = place.completeEntry;
-    // Twice as fast as both at once.
+    // Two calls are twice as fast as one `defineProperties` call.
     Object.defineProperty(this, "input", TransactionOperation.#input);
     Object.defineProperty(this, "output", TransactionOperation.#output);
     this.#invoke = invoke;

@@ -1,15 +1,18 @@
 import { keyText, valueText, type Value } from "./value.ts";
 
 /**
- * One step of a transaction, as Elle writes it: `["r", key, null]` reads, and its last part is filled in when it was
- * answered; `["w", key, value]` writes a register; `["append", key, element]` adds to the end of a list. The value of an
- * operation `txn` is a list of them (Kingsbury & Alvaro, "Elle", VLDB 2020, §6).
+ * One step of a transaction in Elle's notation. The value of a `txn` operation is a list of steps (Kingsbury & Alvaro,
+ * "Elle", VLDB 2020, §6).
+ *
+ * - `["r", key, null]` reads a key. The completion fills in the value.
+ * - `["w", key, value]` writes a register.
+ * - `["append", key, element]` appends to a list.
  */
 export type MicroOperation = readonly [f: "r" | "w" | "append", key: Value, value: Value];
 
 /**
- * Called for each step of a transaction. Of a list that was read the first `length` elements count, for `value` may be a longer one that
- * begins with it; of anything else `length` is 0.
+ * Callback for each step of a transaction. For a list read, only the first `length` elements of `value` were read, and
+ * the array may be longer. For other values, `length` is 0.
  */
 export type StepVisitor = (f: MicroOperation[0], key: Value, value: Value, length: number) => void;
 
@@ -19,10 +22,10 @@ export function visitValue(value: Value, visit: StepVisitor): void {
     visit(f, key, part, Array.isArray(part) ? part.length : 0);
 }
 
-/** The operation that is a transaction. It has no key of its own. */
+/** The operation name of a transaction. A transaction has no `key` of its own. */
 export const TRANSACTION = "txn";
 
-/** The micro-operations of a transaction's value; undefined when it is none. */
+/** Returns `value` as a list of micro-operations, or undefined if it is not one. */
 export function microOperationsOf(value: Value): readonly MicroOperation[] | undefined {
   return Array.isArray(value) && value.every(isMicroOperation) ? value : undefined;
 }
@@ -31,15 +34,15 @@ function isMicroOperation(value: unknown): value is MicroOperation {
   return Array.isArray(value) && value.length === 3 && ["r", "w", "append"].includes(value[0] as string);
 }
 
-/** Of a long list the end is shown: what was appended last is what matters. */
+/** Maximum number of list elements to show. The last ones are shown, because the latest appends matter most. */
 const MOST_SHOWN = 6;
 
-/** True for a transaction that changes nothing. */
+/** Returns whether `value` is a transaction that contains only reads. */
 export function isReadOnlyTransaction(value: Value): boolean {
   return microOperationsOf(value)?.every(([f]) => f === "r") ?? false;
 }
 
-/** `r x = 1 2, append y 3`; reads without what they read unless `isAnswered`. */
+/** Formats a transaction, such as `r x = 1 2, append y 3`. Read results appear only if `includeResults` is true. */
 export function transactionText(value: Value, isAnswered: boolean): string {
   const steps = microOperationsOf(value);
   if (steps === undefined) return valueText(value);

@@ -1,9 +1,9 @@
-/** Plain data as JSON has it: what an operation carries and returns. */
+/** A JSON value: the input or output of an operation. */
 export type Value = null | boolean | number | string | readonly Value[] | { readonly [key: string]: Value };
 
 /**
- * A value as canonical JSON text: two values are equal exactly when their texts are. Keys of objects are
- * sorted, and −0 is 0, so the text can serve as a key of a Map or as a state of a model.
+ * Serializes a value as canonical JSON, so that two values are equal if and only if their strings are. Object keys are
+ * sorted and -0 becomes 0. The result can serve as a Map key or a model state.
  */
 export function valueText(value: Value): string {
   if (typeof value === "number") return value === 0 ? "0" : String(value);
@@ -14,7 +14,7 @@ export function valueText(value: Value): string {
   return `{${fields.map((name) => `${JSON.stringify(name)}:${valueText(record[name]!)}`).join(",")}}`;
 }
 
-/** A value as the name of a key: text as it stands, anything else as its JSON. */
+/** Converts a value to a key name. Strings are unchanged, and other values become canonical JSON. */
 export function keyText(value: Value): string {
   return typeof value === "string" ? value : valueText(value);
 }

@@ -3,8 +3,8 @@ import { visitValue, type StepVisitor } from "./transaction.ts";
 import { TransactionOperation } from "./transaction-operation.ts";
 
 /**
- * Visits the steps of a transaction, with what it read where it is `ok`. Nothing is copied, so this is the way to go over all of a long
- * history.
+ * Visits the steps of a transaction, including read results if it is `ok`. Copies nothing, so prefer it for scanning
+ * long histories.
  */
 export function visitSteps(operation: Operation, visit: StepVisitor): void {
   if (operation instanceof TransactionOperation) operation.visitSteps(visit);

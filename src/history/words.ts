@@ -6,12 +6,12 @@ const KNOWN = new Map(WORDS.map((word) => [word, word]));
 const BARE = new Map(WORDS.map((word) => [`:${word}`, word]));
 const LONGEST = 8;
 
-/** The same text; of a word that histories are full of the one copy that there is, which saves memory and is quick to compare. */
+/** Interns words that are common in histories, which saves memory and speeds up comparisons. */
 export function shared(text: string): string {
   return text.length <= LONGEST ? (KNOWN.get(text) ?? text) : text;
 }
 
-/** A name without the colon that EDN's keywords begin with. */
+/** Strips the leading colon of an EDN keyword. */
 export function withoutColon(name: string): string {
   if (!name.startsWith(":")) return name;
   return BARE.get(name) ?? name.slice(1);

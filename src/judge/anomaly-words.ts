@@ -1,4 +1,4 @@
-/** Adya's names of anomalies (Weak Consistency, MIT 1999) in words. */
+/** Descriptions of Adya's anomalies (Weak Consistency, MIT 1999). */
 const WORDS: Readonly<Record<string, string>> = {
   G0: "a write cycle: transactions overwrote each other",
   G1a: "an aborted read: what was read was never committed",
@@ -11,7 +11,7 @@ const WORDS: Readonly<Record<string, string>> = {
   "lost-update": "two transactions read the same version of a key, and both wrote that key",
 };
 
-/** The name of a violation's pattern, with words for those who do not know it. */
+/** Formats the name of an anomaly, followed by its description if there is one. */
 export function patternText(pattern: string): string {
   const words = WORDS[pattern];
   return words === undefined ? pattern : `${pattern}, ${words}`;

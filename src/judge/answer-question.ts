@@ -20,7 +20,10 @@ import { callerName, type Operation } from "../history/index.ts";
 import { findHints, findVacuity } from "./hints.ts";
 import type { Expectation, Question } from "./question.ts";
 
-/** Wall time in ms from any moment on: this room has no clock. It is asked every few thousand steps. */
+/**
+ * Returns wall-clock time in milliseconds from an arbitrary origin. The caller supplies it because this module has no
+ * clock access. It is polled every few thousand steps.
+ */
 export type Clock = () => number;
 
 const USUAL_TIME_US = 60_000_000;
@@ -29,7 +32,7 @@ interface Case extends Expectation {
   readonly operations: readonly Operation[];
   readonly names: readonly string[];
   readonly question: Question;
-  /** Without one, steps are the limit: the answer is the same on every machine. */
+  /** Without a clock, the check is limited by step count and gives the same result on every machine. */
   readonly clock: Clock | undefined;
 }
 
@@ -37,11 +40,11 @@ export interface Answer {
   readonly levels: LevelsReport;
   readonly linearization?: LinearizableResult;
   readonly hints: readonly string[];
-  /** What is left of the time. */
+  /** The remaining budget. */
   readonly limits: BudgetOptions;
 }
 
-/** Holds a history that fits its model against the levels of these names. */
+/** Checks a history against the named consistency levels. The history must already be validated against its model. */
 export function answerQuestion({ operations, model, initial, names, question, clock }: Case): Answer {
   const family = familyOf(operations, model);
   const time = clock === undefined ? undefined : limitOf(question, clock);

@@ -5,32 +5,38 @@ import { judgeFile } from "./judge-file.ts";
 import type { Judgement } from "./judgement.ts";
 import type { Question } from "./question.ts";
 
-/** What a test recorded: one entry when a client asks, and one when it knows the outcome. */
+/** An entry recorded by a test. Each operation has one entry for its invocation and one for its completion. */
 export interface RecordedEntry {
-  /** `fail`: it certainly did not take effect; `info`: nobody knows, a time-out for one. */
+  /**
+   * `fail` means that the operation definitely did not take effect. `info` means that the outcome is indeterminate, as
+   * after a timeout.
+   */
   readonly type: "invoke" | "ok" | "fail" | "info";
-  /** One sequential caller, by number or name: it has one operation open at a time. */
+  /** The number or name of a sequential client, which has at most one open operation. */
   readonly process: number | string;
-  /** `read`, `write`, `cas`, `add`, `txn`, …: see the models. */
+  /** The operation name, such as `read`, `write`, `cas`, `add` or `txn`. Valid names depend on the model. */
   readonly f: string;
-  /** The object, where there are several. */
+  /** The object's key, if the history has several objects. */
   readonly key?: string | number;
-  /** Input on `invoke`, the answer on `ok`: plain data, a `Set` or a `Map`. Undefined is nothing, as null is. */
+  /** The input for `invoke` or the result for `ok`: a JSON value, a `Set` or a `Map`. Undefined is treated as null. */
   readonly value?: unknown;
-  /** When it happened, µs from any moment on; left out, the order of the entries counts alone. */
+  /** Timestamp in microseconds from an arbitrary origin. Without timestamps, only the order of entries is used. */
   readonly timeUs?: number;
-  /** Why, on `fail` and `info`. */
+  /** The cause of a `fail` or `info`. */
   readonly error?: unknown;
 }
 
 export interface CheckOptions extends Omit<Question, "model" | "level"> {
-  /** Wall time in ms, required with `timeUs`. Left out, steps are counted: then the same history has the same verdict on any machine. */
+  /**
+   * Wall clock in milliseconds. Required with `timeUs`. Without it, the check is limited by step count and gives the
+   * same verdict on every machine.
+   */
   readonly clock?: Clock;
 }
 
 /**
- * Is this history what the model promises at this consistency level? For tests: what they recorded goes in, a judgement comes out,
- * whose `verdict` is to be `valid` and whose `why` says what is wrong.
+ * Checks a history against a model at a consistency level. Intended for tests: assert that the report's `verdict` is
+ * `valid`, and use `why` as the failure message.
  *
  * `history` is an array of entries, or a file's text or bytes in any format that is read. `model` and `level` are as in
  * {@link Question}. Throws an {@link InvalidInputError} when there is nothing to judge by; never for what a history shows.
@@ -80,7 +86,10 @@ function malformed(line: number, problem: string): InvalidInputError {
   return new InvalidInputError([{ file: "history", line, column: Math.min(line, 1), problem }]);
 }
 
-/** JSON has no word for these, refuses them, or makes `{}` or null of them, so that different answers would be the same. */
+/**
+ * Converts values that `JSON.stringify` rejects or turns into `{}` or null, which would make distinct results look
+ * equal.
+ */
 function toPlain(_name: string, value: unknown): unknown {
   if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
   if (typeof value === "number" && !Number.isFinite(value)) return String(value);

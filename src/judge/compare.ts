@@ -1,19 +1,19 @@
 import type { Judgement, Verdict } from "./judgement.ts";
 
-/** Whether two histories violate the same. */
+/** A comparison of the violations in two histories. */
 export interface Comparison {
-  /** `unknown` where nothing differs, but some level was not decided for one of them, or does not exist for it. */
+  /** `unknown` if no difference was found but some level is undecided or not applicable for one of the histories. */
   readonly verdict: "same" | "different" | "unknown";
-  /** Levels with different verdicts. Undefined: not one of that history's family. */
+  /** Levels whose verdicts differ. A verdict is undefined if the level does not belong to that history's family. */
   readonly levels: readonly {
     readonly name: string;
     readonly verdicts: readonly [Verdict | undefined, Verdict | undefined];
   }[];
-  /** Anomalies that only one of them has. */
+  /** For each history, the anomalies that the other lacks. */
   readonly anomalies: readonly [readonly string[], readonly string[]];
 }
 
-/** Two histories violate the same when the same levels hold for both and they have the same anomalies. */
+/** Compares two reports. They are the same if they have the same verdict for every level and the same anomalies. */
 export function compareJudgements(a: Judgement, b: Judgement): Comparison {
   const names = Array.from(new Set([...Object.keys(a.verdicts), ...Object.keys(b.verdicts)]));
   const all = names.map((name) => ({ name, verdicts: [a.verdicts[name], b.verdicts[name]] as const }));

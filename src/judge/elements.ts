@@ -8,41 +8,41 @@ import {
 import type { Operation } from "../history/index.ts";
 import type { JudgedOperation } from "./judgement.ts";
 
-/** What became of the elements of sets: counts, and the stories of those that went wrong. */
+/** The outcomes of set elements: counts, plus details for the anomalous elements. */
 export interface JudgedElements extends Omit<ElementsReport, "elements"> {
-  /** Lost ones first, then unexpected, duplicated, returned, stale and never read; bounded. */
+  /** A bounded list, ordered by outcome: lost, unexpected, duplicated, resurrected, stale, never read. */
   readonly elements: readonly JudgedElement[];
 }
 
 export interface JudgedElement extends Pick<ElementStory, "key" | "outcome" | "isStale" | "latencyUs"> {
-  /** As people read it, shortened. */
+  /** The element, formatted and truncated for display. */
   readonly text: string;
   readonly add?: JudgedOperation;
-  /** The first and the last read with it, and the last one without it. */
+  /** The first and last reads that contained the element, and the last read that did not. */
   readonly firstRead?: JudgedOperation;
   readonly lastRead?: JudgedOperation;
   readonly lastMissing?: JudgedOperation;
-  /** The read with which it came back. */
+  /** The read in which the element reappeared. */
   readonly returned?: JudgedOperation;
-  /** A read that returned it more than once. */
+  /** A read that returned the element more than once. */
   readonly duplicated?: JudgedOperation;
 }
 
-/** A key whose last reads, made after all writes to it had ended, do not agree. */
+/** A key whose final reads disagree, although they started after all writes to it had completed. */
 export interface Disagreement {
   readonly key?: string;
   readonly answers: readonly { readonly text: string; readonly reads: readonly JudgedOperation[] }[];
 }
 
 export interface ConvergenceReport {
-  /** Keys that at least two processes read after the last write. */
+  /** Number of keys that at least two processes read after the last write. */
   readonly keys: number;
   readonly agreeing: number;
-  /** The first of those that do not. */
+  /** The first few keys whose reads disagree. */
   readonly disagreements: readonly Disagreement[];
 }
 
-/** Told one by one at most: elements, keys, and reads of each answer. */
+/** Maximum numbers of elements, keys, and reads per distinct result to list in a report. */
 const MOST_ELEMENTS = 100;
 const MOST_KEYS = 20;
 const MOST_READS = 5;
@@ -81,7 +81,7 @@ function rankOf({ outcome, duplicated, returned, isStale }: ElementStory): strin
   return isStale ? "stale" : outcome;
 }
 
-/** Undefined where nobody read after the last write. */
+/** Summarizes whether the final reads agree. Returns undefined if no key has enough reads after its last write. */
 export function reportConvergence(
   operations: readonly Operation[],
   place: Place,

@@ -20,21 +20,24 @@ import {
 import { sharedObjects } from "./objects-of.ts";
 import { findVersions, type Version } from "./versions.ts";
 
-/** An answer with which a read would have been no part of a violation. */
+/** A result with which a read would not have been part of a violation. */
 export interface FoundAnswer extends Version {
   /** In a transaction, the key that was read. */
   readonly key?: string;
-  /** What the answer should have been like, where that is not one value. */
+  /** A description of the expected result, if it is not a single value. */
   readonly text?: string;
-  /** The read did return it: it is not what was wrong. */
+  /** Whether the read actually returned this result, and so is not the cause of the violation. */
   readonly isGiven?: true;
-  /** `text` is what every right answer is like. */
+  /** Whether `text` is a condition that every correct result satisfies. */
   readonly isRule?: true;
 }
 
-/** Answers of one read at most. */
+/** Maximum number of expected results per read. */
 const MOST_ANSWERS = 8;
-/** Reads of a witness that are looked at: the last ones of objects that others in it are on, too. */
+/**
+ * Maximum number of witness reads to examine. These are the last reads of objects that other witness operations also
+ * access.
+ */
 const MOST_READS = 12;
 /** The maximum number of search steps for checking one alternative result. */
 const TRY_STEPS = 20_000;
@@ -47,14 +50,17 @@ export interface Violated {
   readonly operations: readonly Operation[];
   readonly model: AnyModel;
   readonly initial: Initial;
-  /** Once this returns true, the remaining reads get no answers. */
+  /** Once this returns true, the remaining reads are skipped. */
   readonly shouldStop: (() => boolean) | undefined;
 }
 
 /**
- * For reads of a witness, the answers that they could have given: what the object held last when the read began, or what was being
- * written meanwhile (a regular register: Lamport, "On interprocess communication", 1986), as long as nothing contradicts it. For single
- * operations that is all that had happened when the read ended; for transactions the rest of the witness.
+ * Finds the results that each read in a witness could have returned. The candidates are the object's latest value when
+ * the read began and the values of concurrent writes (a regular register: Lamport, "On interprocess communication",
+ * 1986).
+ *
+ * A candidate must be consistent with the history up to the read's completion or, for transactions, with the rest of
+ * the witness.
  */
 export function findRightAnswers(violated: Violated): ReadonlyMap<Operation, readonly FoundAnswer[]> {
   const found = new Map<Operation, readonly FoundAnswer[]>();
@@ -73,16 +79,16 @@ export function findRightAnswers(violated: Violated): ReadonlyMap<Operation, rea
   return found;
 }
 
-/** Models of single operations whose reads return what one write left, or a list up to it. */
+/** Non-transactional models in which a read returns the value of a single write, or a list that ends with it. */
 const KEEPS_WHAT_IS_WRITTEN = ["register", "cas-register", "key-value", "kv", "list-append"];
 
 interface Read {
-  /** Undefined in a history of one object without a name. */
+  /** Undefined if the history has a single unnamed object. */
   readonly key: string | undefined;
   readonly value: Value;
 }
 
-/** What an operation read from others: in a transaction only before it wrote the key itself. */
+/** Returns an operation's external reads. In a transaction, a read is external if it is the first access to its key. */
 function readsOf({ f, key, type, output }: Operation): readonly Read[] {
   if (type !== "ok") return [];
   if (f !== TRANSACTION) return f === "read" || f === "get" ? [{ key, value: output }] : [];
@@ -151,7 +157,7 @@ function possibleIn(versions: readonly Version[], read: Operation, violated: Vio
     return versions
       .filter((_, index) => verdicts[index] === "valid")
       .map((version) => (isGiven(version) ? { ...version, isGiven: true } : version));
-  // Texts that are appended to are none of the values that were written.
+  // A string built by appends does not equal any single written value.
   if (model.name === "kv") return [];
   const isValidBefore = verdictOf(past.filter(({ index }) => index !== read.index)) === "valid";
   return versions.filter(
@@ -162,21 +168,21 @@ function possibleIn(versions: readonly Version[], read: Operation, violated: Vio
   );
 }
 
-/** Whether the witness has no violation if a single read returns this version instead. */
+/** Returns whether the witness has no violation if the read returns this version instead. */
 function repairsWitness(
   { value, after }: Version,
   read: Operation,
   { level, witness, model }: Violated,
 ): boolean {
   const changed = witness.operations.map((one) => (one === read ? { ...read, output: value } : one));
-  // The value that a compare-and-set expects need not be in the witness.
+  // Add the writer, replacing a cas with a write because its expected value may not be in the witness.
   if (after !== undefined && !changed.some(({ index }) => index === after.index))
     changed.push(after.f === "cas" ? { ...after, f: "write", input: value, output: value } : after);
   changed.sort((a, b) => a.index - b.index);
   return worstOf(checkLevels(changed, model, [level], { maxSteps: TRY_STEPS })) === "valid";
 }
 
-/** Elements whose adds were answered before the read began, and which it did not return. */
+/** Returns the elements that the read omitted although their adds completed before it began. */
 function missingIn(read: Operation, operations: readonly Operation[]): FoundAnswer[] {
   const returned = new Set(((read.output ?? []) as readonly Value[]).map(valueText));
   const answers: FoundAnswer[] = [];
@@ -194,7 +200,7 @@ function missingIn(read: Operation, operations: readonly Operation[]): FoundAnsw
   return answers;
 }
 
-/** Of objects that stay as they were at first, such as the sum of a bank: that. */
+/** Returns the invariant that a read must satisfy, such as a bank's constant total balance. */
 function learnedAnswer(read: Operation, model: AnyModel): FoundAnswer {
   const isGiven = model.step(model.init, read) !== undefined;
   return {
@@ -207,7 +213,10 @@ function learnedAnswer(read: Operation, model: AnyModel): FoundAnswer {
   };
 }
 
-/** A list names all its writers, of which a witness has but some, so there the version alone decides. */
+/**
+ * Returns whether the witness has no violation if the transaction reads this version instead. Not applicable to lists:
+ * a list refers to all its writers, and a witness contains only some.
+ */
 function isRight(
   { value, after }: Version,
   { key }: Read,
@@ -222,8 +231,8 @@ function isRight(
 }
 
 /**
- * The transactions with what others wrote that they read: each such value by a transaction of its own, before all of them.
- * Without these the reads would be of values that nobody wrote.
+ * Prepends a synthetic writer for each value that the transactions read but did not write. Otherwise those reads would
+ * be reported as reads of unwritten values.
  */
 function withStrangers(history: readonly Operation[]): readonly Operation[] {
   const steps = history.flatMap(({ f, type, input, output }) =>
@@ -270,7 +279,7 @@ function withAnswer(read: Operation, key: string | undefined, value: Value): Ope
   return { ...read, output };
 }
 
-/** A transaction's writes to one object, without all else that it did. */
+/** Returns a copy of the transaction that contains only its writes to `key`. */
 export function onlyWriting(writer: Operation, key: string | undefined): Operation {
   const steps = microOperationsOf(writer.input)!.filter(([f, name]) => f !== "r" && keyText(name) === key);
   return { ...writer, input: steps, output: writer.type === "ok" ? steps : null };

@@ -15,7 +15,9 @@ interface Judged {
   readonly initial: Initial;
 }
 
-/** What a history shows besides the verdicts of its levels. */
+/**
+ * Computes the parts of a report other than the verdicts: violation counts, staleness, set elements and convergence.
+ */
 export function findFacts(
   { levels, linearization, limits }: Answer,
   { operations, entries, model, initial }: Judged,

@@ -1,20 +1,20 @@
 import { addToGroup, shorten } from "../base/index.ts";
 import { keyText, type FaultEntry } from "../history/index.ts";
 
-/** One injected fault, from the step that began it to the one that ended it. */
+/** An injected fault, from the nemesis step that started it to the step that ended it. */
 export interface Fault {
-  /** `partition`, `kill`, `bump-clock`, … as the file calls it; `fault` where the file says `start` and no more. */
+  /** The name used in the file, such as `partition`, `kill` or `bump-clock`. A bare `start` is named `fault`. */
   readonly name: string;
-  /** Whom it concerned, or what the injector said of it, shortened. */
+  /** The fault's targets or other details from the nemesis, truncated. */
   readonly text?: string;
   readonly fromLine: number;
   readonly fromUs?: number;
-  /** Absent for a fault that was never ended. */
+  /** Absent if the fault never ended. */
   readonly toLine?: number;
   readonly toUs?: number;
 }
 
-/** Steps that end what others began. `stop-x` and `x-stop` end `x` without being named here. */
+/** Maps a nemesis step to the faults that it ends. `stop-x` and `x-stop` implicitly end `x`. */
 const ENDS: Readonly<Record<string, readonly string[]>> = {
   stop: ["fault"],
   heal: ["partition", "cut", "isolate", "split", "drop", "fault"],
@@ -25,7 +25,7 @@ const ENDS: Readonly<Record<string, readonly string[]>> = {
   "reset-clock": ["bump-clock", "strobe-clock", "skew-clock"],
 };
 
-/** The entries of the nemesis as faults, in order of their beginnings. */
+/** Converts nemesis entries to faults, ordered by start. */
 export function toFaults(entries: readonly FaultEntry[]): Fault[] {
   const faults: Fault[] = [];
   const open = new Map<string, number[]>();
@@ -49,7 +49,7 @@ interface Step {
   readonly last: FaultEntry;
 }
 
-/** Jepsen writes every step twice: when the nemesis begins with it and when it is done. */
+/** Pairs up nemesis entries. Jepsen logs each step twice: when it starts and when it completes. */
 function toSteps(entries: readonly FaultEntry[]): Step[] {
   const steps: Step[] = [];
   for (let at = 0; at < entries.length; at++) {

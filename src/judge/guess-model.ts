@@ -1,9 +1,9 @@
 import { microOperationsOf, TRANSACTION, type Operation } from "../history/index.ts";
 
-/** Operations that are looked at. The first ones show the rest: a history has one kind of client. */
+/** Number of leading operations to sample. A history has only one kind of client, so a prefix is representative. */
 const MOST_SEEN = 10_000;
 
-/** The model that the names of the operations and the form of their answers suggest, and one sentence that says so. */
+/** Infers the model from the operation names and result types. Returns its name and a one-sentence explanation. */
 export function guessModel(operations: readonly Operation[]): {
   readonly name: string;
   readonly why: string;
@@ -21,7 +21,7 @@ function modelOfTransactions(operations: readonly Operation[]): string {
   return isList ? "list-append" : "rw-register";
 }
 
-/** Operations that only one model has, or two of which the first is the usual one. */
+/** Operations that identify a model. If two models have the operation, the more common model is used. */
 const OWN: Readonly<Record<string, string>> = {
   drain: "unordered-queue",
   enqueue: "queue",

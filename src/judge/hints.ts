@@ -11,8 +11,8 @@ import {
 type Verdict = "valid" | "invalid" | "unknown";
 
 /**
- * Assumptions on which an invalid verdict rests, each tried the other way: the initial value, and refused compare-and-sets as
- * answers. Whole sentences; none where the verdict stays.
+ * Returns hints about assumptions that an invalid verdict depends on. Rechecks the history with a different initial
+ * value, and without the failed compare-and-sets. Each change that makes the history valid produces a hint.
  */
 export function findHints(
   operations: readonly Operation[],
@@ -72,7 +72,7 @@ function observesState(operation: Operation): boolean {
   return microOperationsOf(output)?.some(([step]) => step === "r") ?? true;
 }
 
-/** `x=1,y=2`, as `--initial` takes it. */
+/** Formats per-key initial values in the syntax of `--initial`, such as `x=1,y=2`. */
 function eachText(initial: Value): string {
   return Object.entries(initial as { readonly [key: string]: Value })
     .map(([key, value]) => `${key}=${keyText(value)}`)

@@ -20,9 +20,12 @@ import { expectationOf, findMistakes, levelsFor, type Question } from "./questio
 import { reportReading } from "./reading.ts";
 
 /**
- * Reads a recorded history in any format, holds it against the levels that the question names, and says why and where. An input error is a
- * mistake in the question (`file` is then the name of a flag) or in the file. Never throws for what a file holds.
- * Without a clock steps are the limit instead of time. Several files are one history where each client has its own, see `historyFilesOf`.
+ * Parses a recorded history in any format, checks it against the requested levels, and reports the cause and location
+ * of each violation. Never throws because of a file's contents.
+ *
+ * An input error refers either to the file or to an option, in which case its `file` is the flag's name. Without a
+ * clock, the check is limited by step count instead of time. Per-client files are merged into one history (see
+ * `historyFilesOf`).
  */
 export function judgeFile(
   source: OneFile | readonly HistoryFile[],
@@ -80,7 +83,7 @@ const MAY_BE_TRUNCATED =
 const DEPENDS_ON_CUT_LINE =
   "The last line has no final newline, so its last value may be truncated, and no violation was found without that line. If the line is complete, end the file with a newline.";
 
-/** A file that ends in such a character, rather than in a delimiter, may be cut inside a value. */
+/** Matches characters other than delimiters. A file that ends in one may be truncated inside a value. */
 const VALUE_CHARACTER = /[^\s)\]}"]/;
 
 function lastCharacter(source: OneFile): string {
@@ -111,7 +114,10 @@ function withoutCutLine(source: OneFile): OneFile {
   };
 }
 
-/** Withdraws the violations of a judgement, and their evidence, because they depend on a line that may be truncated. */
+/**
+ * Changes a report's violations to `unknown` and drops their evidence, because they depend on a line that may be
+ * truncated.
+ */
 function toUnknown({ file, model, guess, family, levels, read, faults, operations }: Judgement): Judgement {
   const unknown = { verdict: "unknown", why: DEPENDS_ON_CUT_LINE } as const;
   const results = Object.entries(levels).map(
@@ -177,7 +183,7 @@ function judgeRecording(
   });
 }
 
-/** The reason of a level that was judged itself, if there is one. */
+/** Returns the explanation for a verdict, preferring a level that was checked directly. */
 function whyOf(verdict: LevelResult["verdict"], { results }: LevelsReport): string {
   const like = Object.values(results).filter((result) => result.verdict === verdict);
   return (like.find(({ follows }) => follows === undefined) ?? like[0])?.why ?? "";

@@ -8,128 +8,138 @@ import type { StalenessReport } from "./staleness.ts";
 export type Verdict = LevelResult["verdict"];
 
 /**
- * The answer to one question about one recorded history: the verdict, why, and where. Plain data that JSON and `structuredClone`
- * keep whole, of bounded size save for the values in witnesses. Times are µs on the clock of the history; lines count from 1.
+ * The result of checking a recorded history: the verdict, its explanation and its evidence. It survives JSON
+ * serialization and `structuredClone`, and its size is bounded except for the values in witnesses. Times are in
+ * microseconds on the history's clock. Line numbers are one-based.
  */
 export interface Judgement {
-  /** The name under which the history was given. */
+  /** The history's file name. */
   readonly file: string;
-  /** The worst verdict of all levels asked for: invalid, then unknown. */
+  /** The worst verdict among the requested levels. `invalid` is worse than `unknown`. */
   readonly verdict: Verdict;
-  /** One paragraph in whole sentences: that of the first level with this verdict. */
+  /** A one-paragraph explanation, taken from the first level with this verdict. */
   readonly why: string;
-  /** What the store was taken to promise. */
+  /** Name of the model that the history was checked against. */
   readonly model: string;
-  /** One sentence on how the model was guessed; absent where the question named it. */
+  /** A sentence explaining how the model was inferred. Absent if the model was specified. */
   readonly guess?: string;
   readonly family: Family;
-  /** The verdicts of `levels` alone, by name, the strongest level first. */
+  /** The verdict of each level by name, strongest level first. */
   readonly verdicts: Readonly<Record<string, Verdict>>;
   readonly levels: Readonly<Record<string, JudgedLevel>>;
-  /** Transactions: Adya's names of what was found, sorted. */
+  /** For transactions, the sorted names of the anomalies found, in Adya's terminology. */
   readonly anomalies?: readonly string[];
-  /** With `invalid`: what went wrong how often, and since when, as far as that can be counted without a search for each. */
+  /**
+   * For an invalid history, the count and first occurrence of each kind of violation that can be counted without a
+   * search per instance.
+   */
   readonly occurrences: readonly JudgedOccurrence[];
-  /** Assumptions that decide an invalid verdict, or a warning about what was not checked. Whole sentences. */
+  /** Sentences describing assumptions that an invalid verdict depends on, or warning about what was not checked. */
   readonly hints: readonly string[];
-  /** The contents of the file as they were understood. */
+  /** A summary of the parsed file. */
   readonly read: ReadingReport;
   /** Faults that were injected while the history was recorded, in order of their start. */
   readonly faults: readonly Fault[];
-  /** Where the question asks for them: the first operations of the history, in order of invocation. */
+  /** The first operations of the history in invocation order, if requested. */
   readonly operations?: readonly JudgedOperation[];
-  /** Single operations whose reads tell how old they were. */
+  /** Read staleness, for non-transactional histories in which it can be measured. */
   readonly staleness?: StalenessReport;
-  /** Sets: what became of each element. */
+  /** For sets, the outcome of each element. */
   readonly elements?: JudgedElements;
-  /** Single operations: whether the last reads of all processes agree, where they were made after the last write. */
+  /** For non-transactional histories, the agreement among reads made after the last write. */
   readonly convergence?: ConvergenceReport;
-  /** With linearizability asked for alone: the shortest beginning that violates it, and an order of everything before. */
+  /**
+   * The shortest non-linearizable prefix and a linearization of the operations before the violation. Present only if
+   * linearizability is the only requested level.
+   */
   readonly linearization?: LinearizableResult;
 }
 
-/** How often something went wrong. */
+/** The number of occurrences of one kind of violation. */
 export interface JudgedOccurrence {
   /** An anomaly's name, or `stale read`, `unwritten value`, `key not linearizable`. */
   readonly name: string;
-  /** Those that stand for themselves: reads, keys, or cycles that share no transaction. At least so many. */
+  /** A lower bound on the number of independent instances: reads, keys, or cycles with no transaction in common. */
   readonly count: number;
-  /** The number of those that could have been wrong, where it is known. */
+  /** The total number of candidates, if known. */
   readonly of?: number;
-  /** The first operation that shows it, and the last one where there are several. */
+  /** The first operation that exhibits the violation, and the last if there are several. */
   readonly first: JudgedOperation;
   readonly last?: JudgedOperation;
 }
 
-/** One consistency level. */
+/** The result for one consistency level. */
 export interface JudgedLevel {
   readonly verdict: Verdict;
-  /** One paragraph in whole sentences. */
+  /** A one-paragraph explanation. */
   readonly why: string;
-  /** With `unknown`: the budget that ran out. */
+  /** The exhausted budget, if the verdict is `unknown`. */
   readonly budget?: BudgetExceeded;
-  /** With `invalid`. */
+  /** The counterexample, if the verdict is `invalid`. */
   readonly witness?: JudgedWitness;
-  /** The other level whose verdict decided it; absent when it was judged itself. */
+  /** The level from which this verdict was derived. Absent if this level was checked directly. */
   readonly follows?: string;
 }
 
-/** The fewest operations found that violate a level by themselves. */
+/** The smallest set of operations found that violates a level on its own. */
 export interface JudgedWitness {
-  /** In order of invocation. */
+  /** The operations in invocation order. */
   readonly operations: readonly WitnessOperation[];
-  /** Why one comes before another: indexes into `operations`. */
+  /** Ordering constraints between operations, which are identified by their indexes in `operations`. */
   readonly relations: readonly Relation[];
-  /** Its name in the literature. */
+  /** The anomaly's name in the literature. */
   readonly pattern?: string;
   /**
-   * Other operations near those of the witness, in order of invocation, to draw beside them. Absent in a level that `follows`
-   * another one of the same judgement: there they stand.
+   * Nearby operations to display as context, in invocation order. Absent if the level `follows` another level in the
+   * same report, whose witness includes them.
    */
   readonly around?: readonly JudgedOperation[];
 }
 
-/** One operation, and its places in the file. */
+/** An operation with its source locations. */
 export interface JudgedOperation {
-  /** Its place among all operations of the history, in order of invocation. */
+  /** Index among all operations, in invocation order. */
   readonly index: number;
   readonly process: number;
-  /** The caller as people read it: its name in the file, or `process 3`. */
+  /** The client's display name: its name in the file, or a label such as `process 3`. */
   readonly caller: string;
   readonly f: string;
   readonly key?: string;
-  /** `fail`: it certainly did not take effect; `info`: nobody knows. */
+  /** `fail` means that the operation definitely did not take effect. `info` means that the outcome is indeterminate. */
   readonly type: Operation["type"];
-  /** What was asked and answered, shortened: `read x = 3`. */
+  /** A short description of the call and its result, such as `read x = 3`. */
   readonly text: string;
-  /** Order in the history, which times may leave open: places of its two entries. `completeEntry` is −1 when it never ended. */
+  /**
+   * Indexes of the operation's two entries, which order operations even when timestamps do not. `completeEntry` is -1
+   * if the operation never completed.
+   */
   readonly invokeEntry: number;
   readonly completeEntry: number;
   readonly invokeLine: number;
   readonly completeLine?: number;
-  /** `:index` of the entries, where a file numbers them. */
+  /** The `:index` fields of the entries, if the file has them. */
   readonly invokeIndex?: number;
   readonly completeIndex?: number;
   readonly invokeUs?: number;
   readonly completeUs?: number;
 }
 
-/** An operation of a witness, with all that was asked and answered. */
+/** A witness operation, including its full input and output. */
 export interface WitnessOperation extends Operation, JudgedOperation {
-  /** For a read: the answers that it could have given, as far as they were found. */
+  /** For a read, results that it could have returned. The list may be incomplete. */
   readonly expected?: readonly RightAnswer[];
 }
 
-/** An answer that a read could have given. */
+/** A result that a read could have returned. */
 export interface RightAnswer {
   /** In a transaction, the key that was read. */
   readonly key?: string;
-  /** The answer as people read it, shortened. */
+  /** The result, formatted and truncated for display. */
   readonly text: string;
-  /** The operation right after which it would have been the answer; absent for the value at first. */
+  /** The operation that produced this value. Absent for the initial value. */
   readonly after?: JudgedOperation;
-  /** The read did return it: another operation is what is wrong. */
+  /** Whether the read actually returned this result, in which case another operation causes the violation. */
   readonly isGiven?: true;
-  /** Not one answer, but what every right one is like, such as the sum of a bank. */
+  /** Whether `text` is a condition that every correct result satisfies, such as a bank's total balance. */
   readonly isRule?: true;
 }

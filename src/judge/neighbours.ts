@@ -1,14 +1,14 @@
 import type { Operation } from "../history/index.ts";
 import { objectsOf } from "./objects-of.ts";
 
-/** Operations drawn beside a witness at most, … */
+/** Maximum number of context operations to display with a witness. */
 const MOST_SHOWN = 60;
-/** … and operations looked at from each of its own, in either direction. */
+/** Number of operations to scan in each direction from a witness operation. */
 const REACH = 2_000;
 
 /**
- * Operations on the objects of a witness that were made near those in it, in order of invocation: from each one outwards, by turns,
- * until there are enough.
+ * Returns nearby operations on the same objects as a witness, in invocation order. Scans outward from each witness
+ * operation in turn until it has found enough.
  */
 export function findNeighbours(
   witness: readonly Operation[],

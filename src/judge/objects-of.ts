@@ -1,11 +1,13 @@
 import { keyText, microOperationsOf, type Operation } from "../history/index.ts";
 
-/** The keys of the objects that an operation is on, by the steps of a transaction; undefined for the only object without a name. */
+/**
+ * Returns the keys that an operation or its transaction steps access. The key of a single unnamed object is undefined.
+ */
 export function objectsOf({ key, input }: Operation): readonly (string | undefined)[] {
   return key === undefined ? (microOperationsOf(input)?.map(([, name]) => keyText(name)) ?? [key]) : [key];
 }
 
-/** Objects that at least two of these operations are on. */
+/** Returns the keys that at least two of the operations access. */
 export function sharedObjects(operations: readonly Operation[]): ReadonlySet<string | undefined> {
   const seen = new Set<string | undefined>();
   const shared = new Set<string | undefined>();

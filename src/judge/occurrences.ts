@@ -9,22 +9,22 @@ import {
 } from "../checkers/index.ts";
 import { valueText, type Operation, type Value } from "../history/index.ts";
 
-/** How often something went wrong in a history. */
+/** The number of occurrences of one kind of violation in a history. */
 export interface FoundOccurrence {
   /** An anomaly's name, or `stale read`, `unwritten value`, `key not linearizable`. */
   readonly name: string;
-  /** Those that stand for themselves: reads, keys, or cycles that share no transaction. At least so many. */
+  /** A lower bound on the number of independent instances: reads, keys, or cycles with no transaction in common. */
   readonly count: number;
-  /** The number of those that could have been wrong, where it is known. */
+  /** The total number of candidates, if known. */
   readonly of?: number;
-  /** The first operation that shows it, in order of invocation, and the last one where there are several. */
+  /** The first operation in invocation order that exhibits the violation, and the last if there are several. */
   readonly first: Operation;
   readonly last?: Operation;
 }
 
 interface Violated {
   readonly operations: readonly Operation[];
-  /** Of reads that tell how old they were. */
+  /** The staleness of each read for which it can be measured. */
   readonly measured: readonly Staleness[];
   readonly model: AnyModel;
   readonly initial: Initial;
@@ -32,10 +32,10 @@ interface Violated {
   readonly limits: BudgetOptions;
 }
 
-/** Counting bad keys is worth no more steps. */
+/** Step budget for counting non-linearizable keys. */
 const KEYS_STEPS = 5_000_000;
 
-/** The violations of a history of single operations that can be told apart without a search for each. */
+/** Counts the violations in a non-transactional history that can be distinguished without a search per instance. */
 export function countInObjects(violated: Violated): FoundOccurrence[] {
   const { operations, measured, model, initial, linearization, limits } = violated;
   const stale = measured.filter(({ versions }) => versions > 0).map(({ read }) => read);
@@ -58,7 +58,7 @@ function countReads(name: string, reads: readonly Operation[], of: number): Foun
   return [{ name, count: reads.length, of, first, last }];
 }
 
-/** Reads of values that no operation on the key ever wrote, or tried to write. */
+/** Counts reads of values that no operation attempted to write to that key. */
 function countUnwritten(operations: readonly Operation[], initial: Initial): FoundOccurrence[] {
   if (operations.some(({ f }) => f === "append")) return [];
   const written = new Map<string | undefined, Set<string>>();

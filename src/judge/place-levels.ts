@@ -20,9 +20,9 @@ interface Judged {
   readonly shouldStop: (() => boolean) | undefined;
 }
 
-/** The results of all levels with the places of their witnesses in the file, and what the reads in these should have returned. */
+/** Adds source locations and expected read results to the witness of each level. */
 export function placeLevels({ results }: LevelsReport, judged: Judged): Record<string, JudgedLevel> {
-  // A level that follows from another has the same witness.
+  // Cache by witness, because a derived level reuses the witness of the level that it follows.
   const placed = new Map<LevelWitness, readonly WitnessOperation[]>();
   const placeWitness = (level: string, witness: LevelWitness, isToldElsewhere: boolean): JudgedWitness => {
     const operations = placed.get(witness) ?? placeOperations(level, witness, judged);
@@ -72,7 +72,7 @@ function placeAnswer(answer: FoundAnswer, entries: readonly LocatedEntry[]): Rig
   };
 }
 
-/** Elements of a list that are told: the last ones, for what was appended last is what matters. */
+/** Maximum number of list elements to show. The last ones are shown, because the latest appends matter most. */
 const MOST_ELEMENTS = 6;
 
 function tellAnswer({ value, isList, text }: FoundAnswer): string {

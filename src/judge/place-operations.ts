@@ -4,7 +4,10 @@ import { tellOperation } from "./tell-operation.ts";
 
 const NOTHING: ReadonlySet<string | undefined> = new Set();
 
-/** An operation with its places in the file. A long transaction is told by what it did to `objects`. */
+/**
+ * Adds source locations and display text to an operation. The text of a long transaction shows only its steps on
+ * `objects`.
+ */
 export function placeOperation(
   operation: Operation,
   entries: readonly LocatedEntry[],

@@ -13,27 +13,26 @@ import {
 import type { Operation, Value } from "../history/index.ts";
 import { guessModel } from "./guess-model.ts";
 
-/** A question about a recorded history. Plain data; all may be left out. */
+/** Serializable options for checking a recorded history. */
 export interface Question {
-  /** The name of what the store promises to be; left out, it is guessed from the operations. */
+  /** Name of the model to check against. Default: inferred from the operations. */
   readonly model?: string;
   /**
-   * Names of consistency levels with commas between them, or `all`. Left out: linearizable, and for transactions
-   * strict-serializable.
+   * Comma-separated consistency levels, or `all`. Default: `linearizable`, or `strict-serializable` for transactions.
    */
   readonly level?: string;
-  /** The greatest age that reads may have; adds the level `bounded-staleness`. */
+  /** Maximum staleness of reads. Setting it adds the `bounded-staleness` level. */
   readonly staleBy?: StalenessBound;
   /**
-   * The value of every object before the first operation; left out, nothing. An object whose names are keys of the history gives each key
-   * its own, and `*` is that of the others.
+   * The initial value of every object. An object whose property names are keys of the history sets a value per key,
+   * with `*` for all other keys. Default: null.
    */
   readonly initial?: Value;
-  /** Whether values are pairs `[key value]`, as jepsen.independent writes them; left out, the values show it. */
+  /** Whether values are `[key value]` pairs, as written by `jepsen.independent`. Default: detected from the values. */
   readonly independent?: boolean;
-  /** Wall time until the verdict is unknown, µs; left out, one minute. */
+  /** Wall-clock limit in microseconds, after which the verdict is `unknown`. Default: one minute. */
   readonly timeUs?: number;
-  /** The number of operations that the judgement lists at most, from the first on, to draw the history; left out, none. */
+  /** Maximum number of leading operations to include in the report for display. Default: none. */
   readonly operations?: number;
 }
 
@@ -42,7 +41,7 @@ const UNLESS_NAMED: Readonly<Record<Family, string>> = {
   transactions: "strict-serializable",
 };
 
-/** Mistakes in a question that are mistakes whatever the history holds. */
+/** Returns the errors in the options that do not depend on the history. */
 export function findMistakes({ model, level, initial }: Question): InputError[] {
   const errors: InputError[] = [];
   const named = model === undefined ? undefined : findModel(model);
@@ -53,16 +52,16 @@ export function findMistakes({ model, level, initial }: Question): InputError[] 
   return errors;
 }
 
-/** What a history is held against. */
+/** The model and initial state to check a history against. */
 export interface Expectation {
   readonly model: AnyModel;
-  /** One sentence that says how the model was guessed. */
+  /** A sentence explaining how the model was inferred. */
   readonly guess?: string;
-  /** The value of every object at first: asked for, or told by the file's format. */
+  /** The initial value of every object, from the options or the file format. */
   readonly initial: Initial | undefined;
 }
 
-/** The model that was asked for, or the guessed one, with its initial value. */
+/** Resolves the specified or inferred model and its initial value. */
 export function expectationOf(
   { model: name, initial }: Question,
   operations: readonly Operation[],
@@ -80,7 +79,7 @@ export function expectationOf(
   return initial === undefined ? ok({ model: model.value, ...guess, initial }) : err([started.error]);
 }
 
-/** The names of the levels that were asked for, the strongest first. */
+/** Returns the names of the requested levels, strongest first. */
 export function levelsFor(
   { level, staleBy }: Question,
   family: Family,
@@ -101,7 +100,10 @@ const BOUND_OF_NOTHING: InputError = {
   problem: "the staleness of reads is measured for single operations only, and these are transactions",
 };
 
-/** Registers and stores of texts: there a read names the write that it saw. */
+/**
+ * Returns whether the model is a register or a string key-value store, in which a read identifies the write that it
+ * observed.
+ */
 export function holdsOneValue({ holding, name }: AnyModel): boolean {
   return holding !== undefined || name === "kv";
 }

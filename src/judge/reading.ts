@@ -1,7 +1,7 @@
 import type { AnyModel } from "../checkers/index.ts";
 import type { Operation, Recording } from "../history/index.ts";
 
-/** The contents of a history file as they were understood. */
+/** A summary of a parsed history file. */
 export interface ReadingReport {
   readonly format: Recording["format"];
   readonly model: string;
@@ -11,9 +11,9 @@ export interface ReadingReport {
   readonly unknown: number;
   readonly processes: number;
   readonly keys: number;
-  /** Whole sentences on all that was left out, reordered or taken in one of two possible ways. */
+  /** Complete sentences describing anything that was skipped, reordered or ambiguous. */
   readonly notes: readonly string[];
-  /** The times of the first entry and of the last one, where they have any. */
+  /** Timestamps of the first and last entries, if present. */
   readonly startUs?: number;
   readonly endUs?: number;
 }

@@ -8,16 +8,19 @@ interface Spread {
   readonly max: number;
 }
 
-/** Lower bounds of the staleness of reads, over all reads that have one. */
+/** Lower bounds on read staleness, over all reads for which it can be measured. */
 export interface StalenessReport {
   readonly reads: number;
   readonly stale: number;
   readonly versions: Spread;
-  /** Left out where a history has no times. */
+  /** Staleness in microseconds. Absent if the history has no timestamps. */
   readonly us?: Spread;
 }
 
-/** Undefined when no read tells it. `isTimed`: all operations have times. */
+/**
+ * Summarizes read staleness, or returns undefined if there are no measurements. `isTimed` is whether all operations
+ * have timestamps.
+ */
 export function reportStaleness(all: readonly Staleness[], isTimed: boolean): StalenessReport | undefined {
   if (all.length === 0) return undefined;
   return {

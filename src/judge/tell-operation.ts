@@ -1,12 +1,12 @@
 import { describeOperation } from "../checkers/index.ts";
 import { keyText, microOperationsOf, type Operation, type Value } from "../history/index.ts";
 
-/** Transactions with more steps are told by those on certain objects. */
+/** Longer transactions are abbreviated to their steps on the relevant objects. */
 const MOST_STEPS = 4;
-/** Characters of an operation at most. */
+/** Maximum length of a formatted operation, in characters. */
 const MOST_CHARACTERS = 160;
 
-/** An operation in few words. Of a long transaction its steps on `objects` are told and the others counted. */
+/** Formats an operation briefly. For a long transaction, shows the steps on `objects` and counts the rest. */
 export function tellOperation(operation: Operation, objects: ReadonlySet<string | undefined>): string {
   const steps = microOperationsOf(operation.input) ?? [];
   const isOn = (step: readonly Value[]): boolean => objects.has(keyText(step[1]!));

@@ -10,13 +10,13 @@ import {
 /** A value that an object may have held. */
 export interface Version {
   readonly value: Value;
-  /** The operation that left it so; undefined for the value at first. */
+  /** The operation that produced the value, or undefined for the initial value. */
   readonly after: Operation | undefined;
-  /** Elements were appended to it one by one. */
+  /** Whether the value is a list built by appends. */
   readonly isList: boolean;
 }
 
-/** Operations looked at from a read, in either direction. */
+/** Number of operations to scan in each direction from a read. */
 const REACH = 10_000;
 
 interface Write {
@@ -26,8 +26,9 @@ interface Write {
 }
 
 /**
- * What an object may have held while a read was made, the latest first: values that nobody had certainly overwritten before it began.
- * Empty where the last write was made too long before, or where operations on the object are of other kinds.
+ * Returns the values that an object may have held during a read, newest first. These are the values that were not
+ * definitely overwritten before the read began. The result is empty if the last write is outside the scanned range or
+ * the object uses other kinds of operations.
  */
 export function findVersions(
   read: Operation,
@@ -60,7 +61,7 @@ function isBefore(one: Operation, other: Operation): boolean {
   return one.type === "ok" && one.completeEntry < other.invokeEntry;
 }
 
-/** The last thing that an operation wrote to an object. */
+/** Returns the operation's last write to `key`, if any. */
 function writeOf(writer: Operation, key: string | undefined): Write | undefined {
   const { f, type, input } = writer;
   if (type === "fail") return undefined;
@@ -74,7 +75,7 @@ function writeOf(writer: Operation, key: string | undefined): Write | undefined 
   return isAppend || f === "write" || f === "put" ? { value: input, isAppend, writer } : undefined;
 }
 
-/** The longest list that was read, and where in it each element stands. */
+/** The longest list that was read, with the index of each element. */
 interface Longest {
   readonly list: readonly Value[];
   readonly places: ReadonlyMap<string, number>;
@@ -95,7 +96,10 @@ function findLongest(operations: readonly Operation[], key: string | undefined):
   return { list: longest, places: new Map(longest.map((element, at) => [valueText(element), at])) };
 }
 
-/** An append that nobody read comes after all others when it is the only one; of several the order is not known. */
+/**
+ * Returns the version that a write produced. An append that was never read goes at the end of the list if it is the
+ * only one. If there are several, their order is unknown and the result is undefined.
+ */
 function toVersion(
   { value, isAppend, writer }: Write,
   longest: Longest | undefined,

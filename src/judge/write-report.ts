@@ -1,11 +1,11 @@
 import type { Judgement } from "./judgement.ts";
 
-/** Where the judgements stand in the report's page. */
+/** Matches the script element that holds the reports in the HTML template. */
 const EMPTY = /(<script id="judgements" type="application\/json">)[^<]*/;
 
-/** Judged histories as one HTML page that needs nothing else. `template` is that page without judgements. */
+/** Renders check reports as a self-contained HTML page by embedding them in `template`. */
 export function writeReport(template: string, judgements: readonly Judgement[]): string {
-  // Whatever a history holds, it must not end the script that it stands in.
+  // Escape `<` so that history data cannot close the script element.
   const json = JSON.stringify(judgements).replaceAll("<", "\\u003c");
   return template.replace(EMPTY, (_, begin: string) => begin + json);
 }

@@ -15,19 +15,19 @@ import type { RandomStream } from "./random-streams.ts";
 import { drawExponential, drawNormal } from "./ziggurat.ts";
 
 /**
- * A distribution of durations, in µs before rounding.
+ * A distribution of durations, in microseconds before rounding.
  *
- * | text | drawn |
+ * | Syntax | Meaning |
  * |---|---|
- * | `5ms` | always 5 ms |
- * | `uniform(3ms, 7ms)`, `3ms..7ms` | uniform between the two |
- * | `exponential(5ms)` | mean 5 ms |
- * | `normal(5ms, 1ms)` | mean and standard deviation; a negative draw counts as 0 |
- * | `lognormal(5ms, 0.4)` | median 5 ms, standard deviation 0.4 of the logarithm |
- * | `pareto(1ms, 1.5)` | scale (smallest value) and shape |
- * | `percentiles(p0=1ms, p50=2ms, p99=20ms, p100=80ms)` | linear between the given percentiles |
- * | `mix(90% 1ms, 10% exponential(5ms))` | one of them, by weight |
- * | `1ms + exponential(1ms)` | the sum of independent draws |
+ * | `5ms` | constant |
+ * | `uniform(3ms, 7ms)`, `3ms..7ms` | uniform between the bounds |
+ * | `exponential(5ms)` | exponential with mean 5 ms |
+ * | `normal(5ms, 1ms)` | mean and standard deviation; negative samples become 0 |
+ * | `lognormal(5ms, 0.4)` | median, and standard deviation of the logarithm |
+ * | `pareto(1ms, 1.5)` | scale (minimum) and shape |
+ * | `percentiles(p0=1ms, p50=2ms, p99=20ms, p100=80ms)` | linear interpolation between percentiles |
+ * | `mix(90% 1ms, 10% exponential(5ms))` | weighted mixture |
+ * | `1ms + exponential(1ms)` | sum of independent samples |
  */
 export type Distribution =
   | { readonly kind: "constant"; readonly us: number }
@@ -40,19 +40,19 @@ export type Distribution =
   | { readonly kind: "mix"; readonly parts: readonly (readonly [weight: number, part: Distribution])[] }
   | { readonly kind: "sum"; readonly parts: readonly Distribution[] };
 
-/** One delay in whole µs, never negative. Rounding to µs happens here and nowhere else. */
+/** Samples a nonnegative delay in whole microseconds. This is the only point where samples are rounded. */
 export function drawUs(distribution: Distribution, random: RandomStream): number {
   if (distribution.kind === "constant") return Math.round(distribution.us);
   return wholeUs(draw(distribution, random));
 }
 
-/** A drawn duration in whole µs, never negative. */
+/** Rounds a sample to whole microseconds and clamps it between 0 and `LONGEST_US`. */
 function wholeUs(us: number): number {
-  // As Math.round does for these numbers, without its branch, which for random ones is taken half of the time.
+  // Equivalent to Math.round here, but avoids its branch, which is unpredictable for random inputs.
   return us >= 0.5 ? Math.min(Math.floor(us + 0.5), LONGEST_US) : 0;
 }
 
-/** A heavy tail may be cut here: 11 days, in µs. */
+/** Cap on samples from heavy tails, in microseconds (about 11 days). */
 const LONGEST_US = 1e12;
 
 function draw(distribution: Distribution, random: RandomStream): number {
@@ -82,7 +82,7 @@ function drawSum(parts: readonly Distribution[], random: RandomStream): number {
   let total = 0;
   for (let index = 0; index < parts.length; index++) {
     const part = parts[index]!;
-    // The parts of most sums at hand: `draw` calls this function, so engines do not inline it here.
+    // Handle the common cases inline. JavaScript engines do not inline `draw` here because the call is recursive.
     if (part.kind === "constant") total += part.us;
     else if (part.kind === "exponential") total += part.meanUs * drawExponential(random);
     else total += Math.max(0, draw(part, random));
@@ -90,7 +90,7 @@ function drawSum(parts: readonly Distribution[], random: RandomStream): number {
   return total;
 }
 
-/** The smallest value that can be drawn, µs. */
+/** Returns the smallest possible sample, in microseconds. */
 export function leastUs(distribution: Distribution): number {
   switch (distribution.kind) {
     case "constant":
@@ -110,7 +110,7 @@ export function leastUs(distribution: Distribution): number {
   }
 }
 
-/** The mean in µs; Infinity where there is none (a Pareto tail of shape ≤ 1). */
+/** Returns the mean in microseconds. It is Infinity for a Pareto distribution with shape ≤ 1. */
 export function meanUs(distribution: Distribution): number {
   switch (distribution.kind) {
     case "constant":
@@ -169,7 +169,7 @@ function meanOfPercentiles(points: readonly (readonly [number, number])[]): numb
 
 type Parsed = Result<Distribution, QuantityError>;
 
-/** The forms in the table above, for error messages. */
+/** Examples of each distribution syntax, for error messages. */
 export const DISTRIBUTION_FORMS: readonly string[] = [
   "5ms",
   "3ms..7ms",
@@ -186,7 +186,7 @@ export const DISTRIBUTION_FORMS: readonly string[] = [
 const LONGEST_TEXT = 20_000;
 const DEEPEST = 8;
 
-/** By name; `depth` is that of the call, for forms with distributions inside. */
+/** Parsers by distribution name. `depth` is the current nesting depth. */
 const PARSERS: Readonly<Record<string, (args: readonly string[], depth: number) => Parsed>> = {
   constant: (args) => withDurations(args, 1, ([us]) => ({ kind: "constant", us: us! })),
   uniform: (args) =>
@@ -207,7 +207,7 @@ const PARSERS: Readonly<Record<string, (args: readonly string[], depth: number) 
   mix: parseMix,
 };
 
-/** Reads one of the forms in the table above. The error says what is accepted. */
+/** Parses a distribution in the syntax described on {@link Distribution}. Errors list the accepted forms. */
 export function parseDistribution(text: string | number): Parsed {
   const trimmed = String(text).trim();
   if (trimmed.length > LONGEST_TEXT)
@@ -308,7 +308,7 @@ function collect(
   return ok(build(parts));
 }
 
-/** Splits at a separator that stands outside parentheses. */
+/** Splits `text` at each separator that is outside parentheses. */
 function splitOutside(text: string, separator: string): string[] {
   const parts: string[] = [];
   let depth = 0;

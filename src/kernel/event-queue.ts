@@ -1,16 +1,17 @@
 import { assert } from "../base/index.ts";
 
 /**
- * The event queue: what is scheduled, in the order (time, sequence number).
+ * The queue of pending events, ordered by (time, sequence number).
  *
- * A monotone radix queue over hexadecimal digits of the time. An event is in the bucket (level, digit) when
- * its time differs from `floor` first in the digit of that level, and has that digit there; the earliest events
- * are sorted in a short run. Nothing may be scheduled before the last event popped, so a bucket is only ever
- * split into lower ones, and each event moves at most once a digit.
- * Slots are typed arrays: no object an event. A cancelled event leaves at once, so timers that are re-armed on
- * every heartbeat cost no memory until they would have fired.
+ * It is a monotone radix heap over the hexadecimal digits of the time. An event is in bucket (level, digit), where
+ * `level` is the most significant position at which its time differs from `floor`, and `digit` is its digit there. The
+ * earliest events are held in a short sorted array, the run. No event may be scheduled before the last popped event, so
+ * buckets only split into lower ones and each event moves at most once per digit.
  *
- * Read a popped slot's fields from the public arrays, then `release` it.
+ * Events occupy slots in typed arrays, which avoids allocating an object per event. A canceled event is removed
+ * immediately, so timers that are reset on every heartbeat do not accumulate.
+ *
+ * After `pop`, read the slot's fields from the public arrays and then call `release`.
  */
 export interface QueueSnapshot {
   readonly count: number;
@@ -23,7 +24,7 @@ export interface QueueSnapshot {
   readonly payload: readonly unknown[];
 }
 
-/** An event's data besides its time: small integers whose meaning is the cluster's, and a payload. */
+/** An event's data other than its time: small integers that the cluster interprets, and a payload. */
 export interface EventFields {
   kind: number;
   node: number;
@@ -37,10 +38,10 @@ export interface EventFields {
 const IN_RUN = 255;
 const FREE = 254;
 const NONE = -1;
-/** A run that grows longer goes back into buckets; a bucket that is no larger becomes a run. */
+/** A run that reaches RUN_LIMIT spills back into buckets. A bucket with at most DRAIN_LIMIT events becomes the run. */
 const RUN_LIMIT = 48;
 const DRAIN_LIMIT = 24;
-/** Times have 53 bits: 14 levels of 4. Levels from 8 on lie in the upper word. */
+/** Times have 53 bits, split into 14 levels of 4 bits. Levels 8 and above are in the high 32-bit word. */
 const DIGIT_BITS = 4;
 const DIGIT_MASK = 15;
 const LEVELS = 14;
@@ -52,7 +53,10 @@ const STALE_SLOT = "no event waits in the slot that was to be cancelled or moved
 export class EventQueue {
   time: Float64Array;
   sequence: Float64Array;
-  /** When each was scheduled, µs. A caller that schedules an event again may carry the earlier time over. */
+  /**
+   * The time at which each event was scheduled, in microseconds. A caller that reschedules an event may restore the
+   * original value.
+   */
   since: Float64Array;
   kind: Uint8Array;
   node: Uint16Array;
@@ -62,9 +66,9 @@ export class EventQueue {
   cause: Uint32Array;
   payload: unknown[] = [];
 
-  /** Events waiting. */
+  /** Number of pending events. */
   count = 0;
-  /** Time of the last event popped, µs. */
+  /** Time of the last popped event, in microseconds. */
   nowUs = 0;
 
   #bucketOf: Uint8Array;
@@ -72,15 +76,15 @@ export class EventQueue {
   #previous: Int32Array;
   #capacity: number;
   #free = NONE;
-  /** Slots from here on have never been taken. */
+  /** Index of the first slot that has never been used. */
   #fresh = 0;
   #nextSequence = 0;
 
   #heads = new Int32Array(LEVELS << DIGIT_BITS).fill(NONE);
   #sizes = new Int32Array(LEVELS << DIGIT_BITS);
-  /** Bit `level`: some bucket of that level holds something. */
+  /** Bit `level` is set if any bucket at that level is non-empty. */
   #levelMask = 0;
-  /** By level, bit `digit`: that bucket holds something. */
+  /** For each level, bit `digit` is set if that bucket is non-empty. */
   #digitMasks = new Int32Array(LEVELS);
   #floorHigh = 0;
   #floorLow = 0;
@@ -108,12 +112,12 @@ export class EventQueue {
     this.#previous = new Int32Array(capacity);
   }
 
-  /** Events that it has room for; it grows as needed. */
+  /** Number of allocated slots. The queue grows as needed. */
   get capacity(): number {
     return this.#capacity;
   }
 
-  /** Forgets all events and goes back to time 0, for another run. */
+  /** Removes all events and resets the time to 0, so that the queue can be reused. */
   clear(firstSequence: number): void {
     this.count = this.nowUs = 0;
     this.payload.fill(undefined, 0, this.#fresh);
@@ -131,8 +135,8 @@ export class EventQueue {
   }
 
   /**
-   * Schedules an event at `timeUs` (an integer, not before `nowUs`), behind all others of that time, and
-   * returns its slot. The slot is the handle for `cancel` until the event is popped.
+   * Schedules an event after all others with the same time, and returns its slot. `timeUs` must be an integer no
+   * earlier than `nowUs`. The slot is a valid handle for `cancel` until the event is popped.
    */
   schedule(
     timeUs: number,
@@ -159,7 +163,7 @@ export class EventQueue {
     return slot;
   }
 
-  /** As `schedule`, with a sequence number of the caller's: for events whose rank among ties is fixed beforehand. */
+  /** Like `schedule`, but with an explicit sequence number, for events whose tie-breaking order is predetermined. */
   scheduleRanked(timeUs: number, sequence: number, fields: EventFields): number {
     const slot = this.#take();
     this.time[slot] = timeUs;
@@ -176,7 +180,10 @@ export class EventQueue {
     return slot;
   }
 
-  /** Removes and returns the earliest slot, unless it is later than `untilUs` or there is none: then −1. */
+  /**
+   * Removes the earliest event and returns its slot. Returns -1 if the queue is empty or the event is later than
+   * `untilUs`.
+   */
   pop(untilUs: number): number {
     if (this.#runHead === this.#runTail && !this.#refill()) return NONE;
     const slot = this.#run[this.#runHead]!;
@@ -188,7 +195,7 @@ export class EventQueue {
     return slot;
   }
 
-  /** Makes a popped slot free for another event. */
+  /** Frees a popped slot for reuse. */
   release(slot: number): void {
     this.payload[slot] = undefined;
     this.#bucketOf[slot] = FREE;
@@ -196,26 +203,26 @@ export class EventQueue {
     this.#free = slot;
   }
 
-  /** Removes a waiting event. The caller guarantees that `slot` still holds it. */
+  /** Cancels a pending event. The caller must ensure that `slot` still holds it. */
   cancel(slot: number): void {
     this.#withdraw(slot);
     this.release(slot);
   }
 
-  /** Moves a waiting event to another time, not before `nowUs`. It stays in its slot and keeps its sequence number. */
+  /** Moves a pending event to another time, no earlier than `nowUs`. Its slot and sequence number are unchanged. */
   postpone(slot: number, timeUs: number): void {
     this.#withdraw(slot);
     this.time[slot] = timeUs;
     this.#insert(slot, timeUs);
   }
 
-  /** Time of the earliest event, µs; Infinity when none waits. */
+  /** Returns the time of the earliest event in microseconds, or Infinity if the queue is empty. */
   earliestUs(): number {
     if (this.#runHead === this.#runTail && !this.#refill()) return Infinity;
     return this.time[this.#run[this.#runHead]!]!;
   }
 
-  /** Visits every waiting slot, in no particular order. The queue must not change meanwhile. */
+  /** Visits every pending slot in unspecified order. The visitor must not modify the queue. */
   forEachWaiting(visit: (slot: number) => void): void {
     for (let index = this.#runHead; index < this.#runTail; index++) visit(this.#run[index]!);
     for (const head of this.#heads) {
@@ -223,7 +230,7 @@ export class EventQueue {
     }
   }
 
-  /** The waiting slots for which `isWanted` holds, in the order in which they would be popped. */
+  /** Returns the pending slots that satisfy `isWanted`, in pop order. */
   waiting(isWanted: (slot: number) => boolean = () => true): number[] {
     const slots: number[] = [];
     this.forEachWaiting((slot) => {
@@ -232,9 +239,9 @@ export class EventQueue {
     return slots.sort((a, b) => this.time[a]! - this.time[b]! || this.sequence[a]! - this.sequence[b]!);
   }
 
-  /** A copy of the waiting events, in O(count). Payloads are shared: they are immutable. */
+  /** Copies the pending events in O(count). Payloads are immutable and are not copied. */
   snapshot(): QueueSnapshot {
-    // Unsorted is enough: the events due at `nowUs` are in the run, which comes first and has its order.
+    // No sort is needed. The events due at `nowUs` are in the run, which is visited first and is already sorted.
     const slots: number[] = [];
     this.forEachWaiting((slot) => slots.push(slot));
     const words = new Int32Array(slots.length * WORDS);
@@ -258,7 +265,7 @@ export class EventQueue {
     };
   }
 
-  /** A queue that goes on where `snapshot` was taken. */
+  /** Creates a queue from a snapshot. */
   static restore(snapshot: QueueSnapshot): EventQueue {
     const queue = new EventQueue(Math.max(256, snapshot.count), snapshot.nextSequence);
     queue.#setFloor(snapshot.nowUs);
@@ -317,7 +324,7 @@ export class EventQueue {
     this.#bucketOf[slot] = IN_RUN;
   }
 
-  /** Cancelled events are mostly timers far ahead: the search begins at the run's end. */
+  /** Searches from the end of the run, because most canceled events are timers far in the future. */
   #removeFromRun(slot: number): void {
     const run = this.#run;
     const last = --this.#runTail;
@@ -331,8 +338,9 @@ export class EventQueue {
   }
 
   /**
-   * Moves a run that grew long back into buckets under a floor of `nowUs`. False when all of it is due now, or when
-   * the run was filled ahead of `nowUs`: then `nowUs` lies below the floor that the buckets were chosen under.
+   * Moves an oversized run back into buckets, with `nowUs` as the new floor. Returns false if all its events are due
+   * now, or if the run was filled ahead of `nowUs`. In the latter case, `nowUs` is below the floor that the existing
+   * buckets are relative to.
    */
   #spill(): boolean {
     const lastUs = this.time[this.#run[this.#runTail - 1]!]!;
@@ -358,7 +366,7 @@ export class EventQueue {
     this.#runTail = length;
   }
 
-  /** Fills the empty run from the lowest bucket that holds anything. False when nothing waits. */
+  /** Refills the empty run from the lowest non-empty bucket. Returns false if the queue is empty. */
   #refill(): boolean {
     this.#runHead = this.#runTail = 0;
     while (this.#levelMask !== 0) {
@@ -378,11 +386,14 @@ export class EventQueue {
     return false;
   }
 
-  /** Moves what was a bucket into the run, sorted. At level 0 all have one time: they may be many. */
+  /**
+   * Moves a detached bucket list into the run in sorted order. A level 0 bucket can be large, but its events all have
+   * the same time.
+   */
   #drain(first: number, size: number): void {
     if (size > this.#run.length) this.#run = new Int32Array(size * 2);
     const run = this.#run;
-    // A long list is all of one time: it is sorted by sequence at the end.
+    // Skip the insertion sort for a long list. Its times are all equal, so it is sorted by sequence number below.
     const sortedFrom = size <= DRAIN_LIMIT ? 0 : Infinity;
     let tail = 0;
     for (let slot = first; slot !== NONE; slot = this.#next[slot]!) {
@@ -402,7 +413,7 @@ export class EventQueue {
     if (size > DRAIN_LIMIT) run.subarray(0, tail).sort((a, b) => this.sequence[a]! - this.sequence[b]!);
   }
 
-  /** Redistributes what was a large bucket under its own first time as the floor. */
+  /** Redistributes a large detached bucket list into lower buckets, relative to the raised floor. */
   #split(first: number): void {
     for (let slot = first; slot !== NONE;) {
       const next = this.#next[slot]!;
@@ -411,7 +422,7 @@ export class EventQueue {
     }
   }
 
-  /** Sets the floor to the first time of a bucket, and the run's end to the first time past it. */
+  /** Sets the floor to the start of a bucket's time range, and the run's end to the exclusive end of that range. */
   #raiseFloor(level: number, digit: number): void {
     if (level < LOW_LEVELS) {
       const shift = level * DIGIT_BITS;
@@ -500,7 +511,7 @@ export class EventQueue {
   }
 }
 
-/** Level and digit, within one word, of the first digit in which a time differs from the floor. */
+/** Returns the bucket for the most significant digit in which a 32-bit word differs from the floor. */
 function bucketIn(word: number, floor: number): number {
   const level = (31 - Math.clz32((word ^ floor) | 1)) >> 2;
   return (level << DIGIT_BITS) | ((word >>> (level << 2)) & DIGIT_MASK);

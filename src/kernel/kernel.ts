@@ -3,7 +3,7 @@ import { EventQueue, type QueueSnapshot } from "./event-queue.ts";
 import { RandomStreams, type StreamsSnapshot } from "./random-streams.ts";
 import { NO_CAUSE, Trace, type TraceLevel } from "./trace.ts";
 
-/** Everything the kernel needs to go on from a moment; immutable, shareable, O(pending events). */
+/** The state needed to resume a kernel. It is immutable and shareable, and its size is O(pending events). */
 export interface KernelCheckpoint {
   readonly events: number;
   readonly digest: Digest;
@@ -11,23 +11,25 @@ export interface KernelCheckpoint {
   readonly streams: StreamsSnapshot;
 }
 
-/** Events that a queue has room for at first. One that grew is not used again: clearing it costs what it has room for. */
+/**
+ * Initial queue capacity. A queue that has grown is not reused, because the cost of clearing it grows with its size.
+ */
 const QUEUE_CAPACITY = 1024;
 
 /**
- * Virtual time, the event queue, the random streams, the trace and the fingerprint of one run.
+ * The virtual time, event queue, random streams, trace and fingerprint of one run.
  *
- * Virtual time is an integer count of µs and moves only when an event is popped. An event becomes part of the
- * run when it is recorded: that numbers it, mixes it into the digest and appends it to the trace.
+ * Virtual time is an integer number of microseconds and advances only when an event is popped. Recording an event
+ * assigns it an index, mixes it into the digest and appends it to the trace.
  */
 export class Kernel {
   readonly seed: string;
   readonly queue: EventQueue;
   readonly streams: RandomStreams;
   readonly trace: Trace;
-  /** Events recorded so far. */
+  /** Number of events recorded so far. */
   events = 0;
-  /** Number of the event being handled: the cause of whatever its handler schedules. */
+  /** Index of the event being handled, which is the cause of any events that its handler schedules. */
   current: number = NO_CAUSE;
   readonly digest: Digest;
 
@@ -40,8 +42,8 @@ export class Kernel {
   }
 
   /**
-   * `used`: the kernel of a run that is over and that nobody goes on with; its memory is used again. `isAlike`: the next run will
-   * draw from about the same streams.
+   * Creates a kernel. `used` is the kernel of a finished run that will not be resumed, and its memory is reused.
+   * `isAlike` indicates that the new run will use mostly the same random streams.
    */
   static create(
     seed: string,
@@ -58,7 +60,7 @@ export class Kernel {
     return new Kernel(seed, queue, streams, new Trace(level), createDigest());
   }
 
-  /** A kernel that goes on where `checkpoint` was taken, recording into `trace`. */
+  /** Creates a kernel that resumes from `checkpoint` and records into `trace`. */
   static restore(seed: string, checkpoint: KernelCheckpoint, trace: Trace): Kernel {
     const streams = RandomStreams.restore(checkpoint.streams);
     const kernel = new Kernel(
@@ -76,11 +78,11 @@ export class Kernel {
     return this.queue.nowUs;
   }
 
-  /** Makes the popped event part of the run. Every event goes through here once, before it is handled. */
+  /** Records the popped event. Must be called once for every event, before it is handled. */
   record(kind: number, node: number, peer: number, tag: number, cause: number, payload: unknown): void {
     const timeUs = this.queue.nowUs;
     const highUs = timeUs < 4294967296 ? 0 : timeUs / 4294967296;
-    // The tag is left out: it depends on the order of declarations and on the wording of faults.
+    // Exclude the tag, which depends on declaration order and on the wording of faults.
     mixFour(this.digest, timeUs | 0, node | (peer << 16), highUs | (kind << 24), cause);
     if (this.trace.level !== "off") this.trace.append(timeUs, kind, node, peer, tag, cause, payload);
     this.current = this.events++;

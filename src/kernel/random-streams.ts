@@ -9,7 +9,7 @@ export type RandomStream = () => number;
 export interface StreamsSnapshot {
   /** The seed for streams that are first used after the snapshot. */
   readonly seed: string;
-  /** In order of first use. */
+  /** Stream names in order of first use. */
   readonly names: readonly string[];
   /** Four numbers per stream: c, s0, s1 and s2. A typed array keeps checkpoints small. */
   readonly states: Float64Array;
@@ -45,7 +45,7 @@ export class RandomStreams {
     return this.#entries.size <= MAX_REUSED_STREAMS;
   }
 
-  /** Returns the stream with the given name, and creates it on first use. */
+  /** Returns the stream with the given name, creating it on first use. */
   get(name: string): RandomStream {
     return (this.#entries.get(name) ?? this.#add(name, createGenerator(this.#seed, name))).stream;
   }

@@ -1,54 +1,57 @@
 import { countLeading } from "../base/index.ts";
 
 /**
- * The trace: one record an event, in typed arrays.
+ * The trace holds one record per event in typed arrays.
  *
- * `cause` is the record whose handler scheduled this one, so happens-before, the causal past and future of an
- * event and the lines of a space-time diagram need nothing else: a message left its sender at the
- * time of its cause. Chunks of 4,096 records; a fork shares the full ones.
+ * `cause` is the record whose handler scheduled the event. It is enough to derive happens-before, an event's causal
+ * past and future, and the lines of a space-time diagram, because a message is sent at the time of its cause. Records
+ * are stored in chunks of 4,096, and forks share full chunks.
  *
- * Levels: `full` keeps columns and payloads, `summary` columns only, `off` nothing. The level changes
- * neither the run nor its fingerprint.
+ * Level `full` records columns and payloads, `summary` records only columns, and `off` records nothing. The level
+ * affects neither the run nor its fingerprint.
  */
 export type TraceLevel = "full" | "summary" | "off";
 
-/** Columns of records `from` ≤ index < `from + count`, copied: may be transferred to another thread. */
+/** A copy of the columns for records in [from, from + count). It can be transferred to another thread. */
 export interface TraceColumns {
   readonly from: number;
   readonly count: number;
-  /** Virtual time, µs. */
+  /** Virtual time in microseconds. */
   readonly timeUs: Float64Array;
-  /** The event's kind: an `EventKind`. */
+  /** The `EventKind`. */
   readonly kind: Uint8Array;
-  /** The node at which it happened. */
+  /** The node on which the event occurred. */
   readonly node: Uint16Array;
-  /** The other node concerned: a message's sender. */
+  /** The other node involved, such as a message's sender. */
   readonly peer: Uint16Array;
-  /** The name of the message or timer: index into the run's table of names. */
+  /** The message or timer name, as an index into the run's name table. */
   readonly tag: Uint16Array;
-  /** Index of the record that caused this one; NO_CAUSE where it came from outside the run. */
+  /** Index of the record that caused this one, or NO_CAUSE for external events. */
   readonly cause: Uint32Array;
-  /** How long a message waited at its busy or paused receiver before this record, µs. 0 for other events. */
+  /** Microseconds that a message waited at its busy or paused receiver before this record. It is 0 for other events. */
   readonly waitUs: Float64Array;
 }
 
 export const NO_CAUSE = 0xffffffff;
 export const NO_NODE = 0xffff;
 
-/** Small enough for the payloads to lie in ordinary heap pages: an array of 16,384 has pages of its own, and took 20 times as long. */
+/**
+ * Small enough for a payload array to fit in regular heap pages. An array of 16,384 elements needs its own pages and
+ * was 20 times slower.
+ */
 const CHUNK_BITS = 12;
 const CHUNK_SIZE = 1 << CHUNK_BITS;
 const CHUNK_MASK = CHUNK_SIZE - 1;
 
-/** A record's numbers besides its time lie together: written at once, in one place of memory. */
+/** Number of 32-bit words per record. All fields except the time are packed together for cache locality. */
 const WORDS = 3;
 
 interface Chunk {
   readonly timeUs: Float64Array;
-  /** By record: node and peer; cause; kind and tag. */
+  /** Three words per record: node and peer, cause, and kind and tag. */
   readonly words: Int32Array;
   readonly payload: unknown[];
-  /** Allocated by the first message that waits. */
+  /** Allocated lazily when the first wait is recorded. */
   waitUs?: Float64Array | undefined;
 }
 
@@ -108,17 +111,17 @@ export class Trace {
   cause(index: number): number {
     return this.#word(index, 1) >>> 0;
   }
-  /** The event's payload; undefined below level `full`. */
+  /** Returns the event's payload, or undefined unless the level is `full`. */
   payload(index: number): unknown {
     return this.#chunk(index).payload[index & CHUNK_MASK];
   }
 
-  /** The index of the first record later than `timeUs`, in O(log length). */
+  /** Returns the index of the first record later than `timeUs`, using binary search. */
   firstAfter(timeUs: number): number {
     return countLeading(this.length, (index) => this.timeUs(index) <= timeUs);
   }
 
-  /** Copies of the columns from record `from` up to, not including, `end`. */
+  /** Copies the columns for records in [from, end). */
   columns(from: number, end = this.length): TraceColumns {
     const count = Math.max(0, Math.min(end, this.length) - from);
     const columns = {
@@ -151,7 +154,7 @@ export class Trace {
     return columns;
   }
 
-  /** A trace that holds the first `length` records and goes on by itself; copies at most one chunk. */
+  /** Returns an independent trace with the first `length` records. Copies at most one chunk. */
   fork(length = this.length): Trace {
     const trace = new Trace(this.level);
     const full = length >> CHUNK_BITS;
@@ -164,14 +167,14 @@ export class Trace {
     return trace;
   }
 
-  /** The number of records shared with another trace, when one was forked from the other: both begin with them. */
+  /** Returns the number of leading records in chunks that this trace shares with another as a result of forking. */
   sharedWith(other: Trace): number {
     let chunk = 0;
     while (chunk < this.#chunks.length && this.#chunks[chunk] === other.#chunks[chunk]) chunk++;
     return Math.min(chunk << CHUNK_BITS, this.length, other.length);
   }
 
-  /** Bytes held in columns; payloads are counted at `payloadBytes` each. */
+  /** Estimates memory use in bytes, assuming `payloadBytes` per payload. */
   sizeBytes(payloadBytes = 120): number {
     return (
       this.#chunks.length * CHUNK_SIZE * (8 + WORDS * 4) +
@@ -188,7 +191,10 @@ export class Trace {
   }
 }
 
-/** Payloads have their room from the start where they are kept: growing cost a tenth of the fastest models' time. */
+/**
+ * Preallocates the payload array if payloads are recorded. Growing it took a tenth of the run time of the fastest
+ * models.
+ */
 function createChunk(keepsPayloads: boolean): Chunk {
   return {
     timeUs: new Float64Array(CHUNK_SIZE),

@@ -2,10 +2,10 @@ import { exp, ln } from "../base/index.ts";
 import type { RandomStream } from "./random-streams.ts";
 
 /**
- * Exponential and normal draws by the ziggurat method (Marsaglia & Tsang 2000, with Doornik's separate
- * uniforms for layer and position): about one multiplication and one comparison a draw, where the
- * inverse would cost a logarithm. Tables come from deterministic `ln` and `exp`, so draws are
- * equal to the bit on every engine.
+ * Samples exponential and normal distributions with the ziggurat method (Marsaglia & Tsang 2000, with Doornik's
+ * separate uniforms for layer and position). A sample costs about one multiplication and one comparison, whereas
+ * inversion needs a logarithm. The tables use the deterministic `ln` and `exp`, so samples are bit-identical in every
+ * JavaScript engine.
  */
 const LAYERS = 256;
 
@@ -28,7 +28,7 @@ const normalX = layers(
 );
 const normalY = Float64Array.from(normalX, (x) => exp(-0.5 * x * x));
 
-/** A draw of the exponential distribution with mean 1. */
+/** Samples the exponential distribution with mean 1. */
 export function drawExponential(random: RandomStream): number {
   let beyond = 0;
   for (;;) {
@@ -44,7 +44,7 @@ export function drawExponential(random: RandomStream): number {
   }
 }
 
-/** A draw of the normal distribution with mean 0 and standard deviation 1. */
+/** Samples the standard normal distribution. */
 export function drawNormal(random: RandomStream): number {
   for (;;) {
     const scaled = random() * LAYERS;
@@ -56,7 +56,7 @@ export function drawNormal(random: RandomStream): number {
   }
 }
 
-/** Beyond the last layer (Marsaglia 1964). */
+/** Samples the tail of the normal distribution (Marsaglia 1964). */
 function drawNormalTail(random: RandomStream, negative: boolean): number {
   for (;;) {
     const x = -ln(1 - random()) / NORMAL.tail;
@@ -70,7 +70,10 @@ function isUnder(heights: Float64Array, layer: number, uniform: number, density:
   return lower + uniform * (heights[layer + 1]! - lower) < density;
 }
 
-/** Right edges of the layers, widest first: x[0] is the base strip's virtual width, x[1] = tail, x[256] = 0. */
+/**
+ * Computes the right edges of the layers, widest first. x[0] is the base strip's virtual width, x[1] is `tail`, and
+ * x[256] is 0.
+ */
 function layers(
   tail: number,
   area: number,

@@ -2,35 +2,42 @@ import { countLeading, rateAt, type RateCurve } from "../base/index.ts";
 import { REQUEST_BIN_US } from "./request-log.ts";
 import { MIN_BASELINE_US, settlingTimeUs, type ClientLoadPlan } from "./warm-up.ts";
 
-/** How fast an error budget is used: 1 uses it up exactly at the end of its period. */
+/**
+ * An alert on the rate at which an error budget is consumed. A burn rate of 1 exhausts it exactly at the end of the SLO
+ * period.
+ */
 export interface BurnAlert {
   readonly name: string;
   readonly burnRate: number;
   readonly longUs: number;
-  /** The same must hold over this shorter time: the alert ends soon after the failures. */
+  /**
+   * The short window. The burn rate must be reached here too, so that the alert resolves soon after the failures stop.
+   */
   readonly shortUs: number;
 }
 
 const MINUTE_US = 60_000_000;
 
-/** Alerts on several burn rates over several windows: Beyer et al., The Site Reliability Workbook (2018), chapter 5, table 5-8. */
+/**
+ * Multiwindow, multi-burn-rate alerts from Beyer et al., The Site Reliability Workbook (2018), chapter 5, table 5-8.
+ */
 export const BURN_ALERTS: readonly BurnAlert[] = [
   { name: "1h", burnRate: 14.4, longUs: 60 * MINUTE_US, shortUs: 5 * MINUTE_US },
   { name: "6h", burnRate: 6, longUs: 360 * MINUTE_US, shortUs: 30 * MINUTE_US },
   { name: "3d", burnRate: 1, longUs: 4_320 * MINUTE_US, shortUs: 360 * MINUTE_US },
 ];
 
-/** Where clients name no objective. */
+/** The availability target for clients that do not set `slo`. */
 const USUAL_OBJECTIVE = 0.999;
 
-/** The strictest objective of some clients, as the share of their operations that must be answered. */
+/** Returns the strictest of the clients' SLOs, as the fraction of operations that must succeed. */
 export function strictestObjective(named: readonly (number | undefined)[]): number {
   return named.length === 0
     ? USUAL_OBJECTIVE
     : Math.max(...named.map((objective) => objective ?? USUAL_OBJECTIVE));
 }
 
-/** Requests answered and not answered from the run's beginning up to some times, in their order. */
+/** Cumulative counts of successful and failed requests since the start of the run, in time order. */
 export interface Answers {
   readonly timesUs: readonly number[];
   readonly good: readonly number[];
@@ -134,7 +141,7 @@ export function priorRateOf(group: readonly ClientLoadPlan[], all: readonly Clie
       if (isConfigured) perUs = configured(healthyUs);
       if (healthyUs - fromUs < Math.min(fromUs, MAX_SETTLING_US)) maxPerUs = earlierPerUs() || Infinity;
     }
-    // Without a success, only the run so far is left.
+    // If no request has succeeded, fall back to the mean rate of the run so far.
     return Math.min(
       maxPerUs,
       perUs ?? (timesUs[at]! > fromUs ? (good[at]! + bad[at]!) / (timesUs[at]! - fromUs) : 0),
@@ -161,14 +168,14 @@ function changeTimesUs({ untilUs = Infinity, rate = [] }: ClientLoadPlan): numbe
   return [untilUs, ...ramps.map(([us]) => us)];
 }
 
-/** A time for which an alert is on; `toUs` is Infinity as long as it is. */
+/** An interval during which an alert fires. `toUs` is Infinity while it is still firing. */
 export interface Firing {
   readonly alert: BurnAlert;
   readonly fromUs: number;
   readonly toUs: number;
 }
 
-/** The alerts of an objective, 0.999 for 99.9%, in order of time. */
+/** Returns the alert firings for an SLO (0.999 for 99.9%), in time order. */
 export function firingsOf(answers: Answers, objective: number, priorRate: PriorRate): readonly Firing[] {
   const watch = new BurnWatch(answers, objective, priorRate);
   watch.extend();
@@ -176,16 +183,18 @@ export function firingsOf(answers: Answers, objective: number, priorRate: PriorR
 }
 
 /**
- * The alerts of an objective over answers that grow in place: each time costs a few searches. A run is shorter than the windows:
- * before it, requests arrived at the prior rate, and all succeeded.
+ * Evaluates burn-rate alerts incrementally as the series grows. Each new row costs a few binary searches.
+ *
+ * A run is shorter than the alert windows, so requests are assumed to have arrived at the prior rate before it, and all
+ * to have succeeded.
  */
 export class BurnWatch {
-  /** In order of time. */
+  /** The firings so far, in time order. */
   readonly firings: Firing[] = [];
   readonly #answers: Answers;
   readonly #objective: number;
   readonly #priorRate: PriorRate;
-  /** Of alerts that are on, the place in `firings`. */
+  /** The index in `firings` of each alert that is currently firing. */
   readonly #on = new Map<BurnAlert, number>();
   #seen = 0;
 
@@ -195,7 +204,7 @@ export class BurnWatch {
     this.#objective = objective;
   }
 
-  /** Takes in the times that are new. */
+  /** Processes the rows added since the last call. */
   extend(): void {
     for (; this.#seen < this.#answers.timesUs.length; this.#seen++)
       for (const alert of BURN_ALERTS) this.#look(alert, this.#seen);
@@ -219,7 +228,7 @@ export class BurnWatch {
   }
 }
 
-/** Of the requests in the `spanUs` before the time with the index `at`. */
+/** Returns the fraction of requests that failed in the `spanUs` before row `at`. */
 function failedShare(
   { timesUs, good, bad }: Answers,
   at: number,

@@ -23,7 +23,7 @@ export function formatCoverage(coverage: Coverage | undefined): string {
 
 /** A healthy run also ends with a few requests in flight, so a fraction up to this is not reported. */
 export const MAX_NORMAL_IN_FLIGHT = 0.05;
-/** A younger request in flight is never overdue, µs. */
+/** The minimum age of an overdue request, in microseconds. */
 export const MIN_OVERDUE_US = 500_000;
 
 /** Returns true if requests were overdue, or so many were still in flight that a value computed from the others may be far off. */

@@ -2,7 +2,7 @@ import { addHistogram, createHistogram, recordValue, type Histogram } from "../b
 import type { RecordedEntry } from "../runtime/index.ts";
 import { isAnswer } from "../history/index.ts";
 
-/** Operations by outcome: `ok + fail + info ≤ begun`, and what is missing is still under way. Plain data. */
+/** Operation counts by outcome, as plain data. `ok + fail + info ≤ begun`, and the difference is still in flight. */
 export interface OperationCounts {
   begun: number;
   ok: number;
@@ -12,7 +12,7 @@ export interface OperationCounts {
   latency: Histogram;
 }
 
-/** By the operation's name: `read`, `write`, … */
+/** Counts by operation name, such as `read` or `write`. */
 export type CountsByKind = Map<string, OperationCounts>;
 
 type Entry = Pick<RecordedEntry, "type" | "f" | "error">;
@@ -21,7 +21,7 @@ function createCounts(): OperationCounts {
   return { begun: 0, ok: 0, fail: 0, info: 0, latency: createHistogram() };
 }
 
-/** Counts an entry of a history; `latencyUs` since its invocation, 0 for an invocation itself. */
+/** Counts a history entry. `latencyUs` is the time since the invocation, or 0 for the invocation itself. */
 export function countEntry(counts: CountsByKind, entry: Entry, latencyUs: number): void {
   const { type, f } = entry;
   let kind = counts.get(f);
@@ -33,14 +33,14 @@ export function countEntry(counts: CountsByKind, entry: Entry, latencyUs: number
   if (isAnswer(entry)) recordValue(kind.latency, latencyUs);
 }
 
-/** The operations of one kind, or of all kinds together. */
+/** Returns the counts for the operation `f`, or the total over all operations if `f` is omitted. */
 export function sumCounts(counts: ReadonlyMap<string, OperationCounts>, f?: string): OperationCounts {
   const sum = createCounts();
   for (const [kind, one] of counts) if (f === undefined || kind === f) addTo(sum, one);
   return sum;
 }
 
-/** Adds all that `from` holds to `to`, kind by kind. */
+/** Adds the counts in `from` to those of the same operation in `to`. */
 export function addCounts(to: CountsByKind, from: ReadonlyMap<string, OperationCounts>): void {
   for (const [kind, counts] of from) {
     const known = to.get(kind) ?? createCounts();

@@ -1,14 +1,14 @@
 import type { NodeId } from "../runtime/index.ts";
 import { FLOW_COLUMNS, NODE_COLUMNS, type Series } from "./run-series.ts";
 
-/** Messages on a link, or to a node, in one bin. */
+/** Message counts for a link or a destination node in one bin. */
 export interface Flow {
   readonly startUs: number;
   readonly sent: number;
   readonly delivered: number;
   /**
-   * By chance, across a partition or cut, at a node that was down, for want of buffer space, by a fault meant for it, with its
-   * connection.
+   * Dropped messages by cause: random loss, a partition or cut link, a node that was down, buffer overflow, a fault
+   * that targeted the message, or a closed connection.
    */
   readonly dropped: {
     readonly lost: number;
@@ -18,11 +18,14 @@ export interface Flow {
     readonly byFault: number;
     readonly closed: number;
   };
-  /** Messages under way at the end of the bin: sent, and neither handled nor dropped. */
+  /** Messages in flight at the end of the bin: sent, but neither handled nor dropped. */
   readonly inFlight: number;
 }
 
-/** Messages to a node, or on the link from another one, over time. Undefined for a link that is not in the series. */
+/**
+ * Returns the message counts per bin for a destination node, or for a link if `from` is set. Returns undefined if the
+ * link is not in the series.
+ */
 export function flowOf({ bins, links }: Series, to: NodeId, from?: NodeId): readonly Flow[] | undefined {
   const nodes = bins[0]!.nodes.length / NODE_COLUMNS;
   const link = links.findIndex(([sender, receiver]) => sender === from && receiver === to);
@@ -45,12 +48,12 @@ export function flowOf({ bins, links }: Series, to: NodeId, from?: NodeId): read
   });
 }
 
-/** Messages and operations of one node in one bin. */
+/** Message and operation counts of one node in one bin. */
 export interface NodeCounts {
   readonly startUs: number;
-  /** Messages that it sent. */
+  /** Messages that the node sent. */
   readonly sent: number;
-  /** Operations that it began as a client, and those that ended in this time. */
+  /** Operations that the node invoked as a client. `ok`, `fail` and `info` count those that completed in this bin. */
   readonly begun: number;
   readonly ok: number;
   readonly fail: number;

@@ -137,7 +137,10 @@ export function latencySamples(
   return samples;
 }
 
-/** Returns a copy of the series without the bins from `toUs` on. `byDuration` is shared, because later requests reach back in time. */
+/**
+ * Returns a copy of the series without the bins from `toUs` on. `byDuration` is shared, because requests that complete
+ * later may have started before `toUs`.
+ */
 export function truncateSeries({ byStart, byEnd, byDuration }: RequestSeries, toUs: number): RequestSeries {
   const truncate = (bins: RequestBins): RequestBins => {
     const rows = countLeading(bins.timesUs.length, (row) => bins.timesUs[row]! < toUs);

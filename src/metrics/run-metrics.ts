@@ -5,14 +5,17 @@ import { countEntry, type CountsByKind } from "./operation-counts.ts";
 import { recordEnd, recordStart, seriesOf, type RequestLog } from "./request-log.ts";
 import { RunSeries, type SavedSeries, type Series } from "./run-series.ts";
 
-/** Operations that were begun in a span of time, fromUs ≤ t < toUs, by some clients; by all unless they are given. */
+/**
+ * Selects the operations invoked in `fromUs` ≤ t < `toUs` by the given clients, or by all clients if `clients` is
+ * omitted.
+ */
 export interface Part {
   readonly fromUs: number;
   readonly toUs: number;
   readonly clients?: ReadonlySet<NodeId>;
 }
 
-/** The operations of a part of a run, whenever they were completed. */
+/** The counts for the operations that a scope selects, regardless of when they completed. */
 export interface Tally {
   readonly part: Part;
   readonly counts: CountsByKind;
@@ -29,7 +32,7 @@ interface RequestCounts {
   readonly spentUs: number[];
   /** Sum of the latencies of those without a breakdown, µs. */
   storeOnlyUs: number;
-  /** Requests that succeeded within the part's time span, whenever they started. */
+  /** Requests that succeeded within the scope's time span, regardless of when they started. */
   completed: number;
 }
 
@@ -56,14 +59,14 @@ interface Saved {
 }
 
 /**
- * The numbers of a run that keeps no history, counted while it goes. Its memory follows the nodes, the links in use, the
- * operations in flight and the time bins of the request log, not the number of operations.
+ * Computes metrics incrementally for a run that records no history. Memory use depends on the nodes, the links in use,
+ * the operations in flight and the time bins of the request log, not on the number of operations.
  *
- * A span of time that is asked for afterwards could only be answered to the width of a bin. The parts that a scenario asks
- * for are known before it runs, so each has a tally of its own, and is exact.
+ * A time span chosen after the run could be resolved only to the width of a bin. The scopes that a scenario's metrics
+ * use are known before the run, so each gets its own exact tally.
  */
 export class RunMetrics implements Observer {
-  /** Of the whole run, then of each part. */
+  /** The tally of the whole run, followed by one for each scope. */
   readonly tallies: readonly Tally[];
   /** All requests over time. */
   log: RequestLog = new Map();
@@ -73,7 +76,7 @@ export class RunMetrics implements Observer {
   /** Start time of each update in flight, µs, by `UpdateStep.id`. */
   #updateStarts = new Map<number, number>();
   readonly #series: RunSeries | undefined;
-  /** Begin of each operation under way, µs, by process. */
+  /** Start time of each operation in flight, in microseconds, by process. */
   #reads = new DenseMap<number>();
   #updates = new DenseMap<number>();
   #lastUpdateUs = 0;
@@ -81,7 +84,7 @@ export class RunMetrics implements Observer {
   #lastStartUs = Infinity;
 
   /**
-   * @param nodes - Number of nodes, for a series over time; 0 for no series.
+   * @param nodes - Number of nodes for the time series, or 0 to record no series.
    * @param groups - Client group of each node, for the request log. Nodes without an entry form the group "".
    */
   constructor(nodes: number, parts: readonly Part[] = [], groups: readonly string[] = []) {
@@ -112,7 +115,7 @@ export class RunMetrics implements Observer {
     return metrics;
   }
 
-  /** The operations of a part; undefined for one that was not asked for before the run. */
+  /** Returns the tally for a scope, or undefined if the scope was not registered before the run. */
   tallyOf(wanted: Part): Tally | undefined {
     return this.tallies.find(({ part }) => isSame(part, wanted));
   }
@@ -141,7 +144,7 @@ export class RunMetrics implements Observer {
     }
     const latencyUs = timeUs - beganUs;
     this.#series?.onEntry(timeUs, client, entry, latencyUs);
-    // An iterator would cost as much as the counting.
+    // An indexed loop, because an iterator would cost as much as the counting itself.
     for (let index = 0; index < this.tallies.length; index++) {
       const { part, counts } = this.tallies[index]!;
       if (beganUs <= this.#lastStartUs && includes(part, client, beganUs))
@@ -180,12 +183,15 @@ export class RunMetrics implements Observer {
     }
   }
 
-  /** Messages and operations over time; undefined where they were not asked for. */
+  /** The time series of messages and operations, or undefined if it is not recorded. */
   get series(): Series | undefined {
     return this.#series?.read();
   }
 
-  /** The last time at which an operation that may have changed something was begun or completed, µs; 0 for none. */
+  /**
+   * The last time at which an operation that may have modified state was invoked or completed, in microseconds, or 0 if
+   * there is none.
+   */
   get lastUpdateUs(): number {
     let lastUs = this.#lastUpdateUs;
     for (const beganUs of this.#updates.values()) lastUs = Math.max(lastUs, beganUs);
@@ -206,7 +212,7 @@ export class RunMetrics implements Observer {
     };
   }
 
-  /** The parts must be those of the run that was saved. */
+  /** Restores a checkpoint. The scopes must be the same as in the saved run. */
   restore(saved: unknown): void {
     const { series, tallies, requests, log, updateStarts, reads, updates, lastUpdateUs, writers } =
       saved as Saved;

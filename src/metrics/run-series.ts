@@ -3,50 +3,53 @@ import { addCounts, countEntry, type CountsByKind } from "./operation-counts.ts"
 import { TimeBins, type SavedBins, type TimeBin } from "./time-bins.ts";
 import type { RecordedEntry } from "../runtime/index.ts";
 
-/** The counters of a stretch of time. Plain data; `flowOf` and `nodeCountsOf` read it. */
+/** The counters for one time bin, as plain data. Read them with `flowOf` and `nodeCountsOf`. */
 export interface Bin extends TimeBin {
-  /** `FLOW_COLUMNS` for each row: the nodes as receivers, then the links of `Series.links`. */
+  /** `FLOW_COLUMNS` counters per row. The rows are the nodes as receivers, followed by the links of `Series.links`. */
   flows: Uint32Array;
-  /** `NODE_COLUMNS` for each node. */
+  /** `NODE_COLUMNS` counters per node. */
   readonly nodes: Uint32Array;
-  /** Operations that were begun or completed in this time. */
+  /** Operations that were invoked or completed in this bin. */
   readonly operations: CountsByKind;
 }
 
-/** A run over time. */
+/** The time series of a run's messages and operations. */
 export interface Series {
   readonly widthUs: number;
-  /** Bins without any message or operation are left out. */
+  /** The bins in time order. Bins without any message or operation are omitted. */
   readonly bins: readonly Bin[];
-  /** Directed links in the order of their first message, `MOST_LINKS` at most; nodes are counted whatever the number. */
+  /**
+   * Directed links in the order of their first message, up to `MOST_LINKS`. This limit does not affect the per-node
+   * counts.
+   */
   readonly links: readonly (readonly [from: NodeId, to: NodeId])[];
 }
 
-/** Messages sent, delivered, and dropped: the columns follow the order of `EventKind`. */
+/** The columns are messages sent, delivered, and dropped by each cause, in the order of `EventKind`. */
 export const FLOW_COLUMNS = 8;
-/** Messages sent by a node; operations that it began and that ended ok, fail, info. */
+/** The columns are messages sent by a node, operations invoked, and operations completed as `ok`, `fail` and `info`. */
 export const NODE_COLUMNS = 5;
-/** Columns of `nodes`, by an entry's type. */
+/** The column of `Bin.nodes` for each entry type. */
 const COLUMN_OF = { invoke: 1, ok: 2, fail: 3, info: 4 } as const;
 
 const MOST_LINKS = 2_048;
 const MOST_BINS = 512;
-/** Rows of all bins together: with many links there are fewer bins. */
+/** The limit on rows across all bins. With many links, there are fewer bins. */
 const MOST_ROWS = 262_144;
 const FIRST_WIDTH_US = 5_000;
 
-/** The part of a series that a checkpoint keeps. */
+/** The checkpointed state of a series. */
 export interface SavedSeries {
   readonly bins: SavedBins<Bin>;
   readonly links: Series["links"];
 }
 
-/** Fills the series of a run as it goes. */
+/** Builds the time series of a run incrementally. */
 export class RunSeries {
   readonly #nodes: number;
   readonly #bins: TimeBins<Bin>;
   #links: (readonly [from: NodeId, to: NodeId])[] = [];
-  /** Rows of links, by from · nodes + to. */
+  /** The row of each link, keyed by `from * nodes + to`. */
   readonly #rowOf = new Map<number, number>();
   #mostBins = MOST_BINS;
 
@@ -114,7 +117,7 @@ export class RunSeries {
     bin.flows[at]!++;
   }
 
-  /** The row of a link that is used for the first time; −1 when there are too many. */
+  /** Allocates a row for a new link and returns it, or -1 if there are too many links. */
   #addLink(from: NodeId, to: NodeId): number {
     if (this.#links.length === MOST_LINKS) return -1;
     const row = this.#rows;

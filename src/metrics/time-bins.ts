@@ -1,32 +1,31 @@
 import { clone, createAppendList, forkList, pushTo, valuesOf, type AppendList } from "../base/index.ts";
 
-/** The state of some bins at a moment; immutable. It shares the closed bins. */
+/** An immutable snapshot of a `TimeBins`. It shares the closed bins with the original. */
 export interface SavedBins<B> {
   readonly widthUs: number;
   readonly closed: AppendList<B>;
   readonly current: B;
 }
 
-/** A stretch of time: startUs ≤ time < startUs + width. */
+/** A bin that covers `startUs` ≤ t < `startUs` + width. */
 export interface TimeBin {
   readonly startUs: number;
 }
 
-/** The content of a bin: plain data, made empty and joined. */
+/** Creates and merges bins, which must be plain data. */
 interface Content<B> {
   create(startUs: number): B;
-  /** A new bin with what both hold; the arguments stay as they are. */
+  /** Returns a new bin with the contents of both. Does not modify the arguments. */
   join(earlier: B, later: B): B;
 }
 
 /**
- * Bins of equal width over a run's time, for a run of any length. The width doubles whenever there would be more bins than
- * allowed. Bins without content are left out. Only the newest bin changes, so a checkpoint copies that one and shares the
- * others.
+ * Equal-width time bins for a run of any length. The width doubles whenever the number of bins would exceed the limit.
+ * Empty bins are omitted. Only the newest bin is mutable, so a checkpoint copies that one and shares the others.
  */
 export class TimeBins<B extends TimeBin> {
   widthUs: number;
-  /** The bin of the latest time asked for. */
+  /** The bin for the latest time passed to `at`. */
   current: B;
   #endUs: number;
   #closed: AppendList<B> = createAppendList();
@@ -39,13 +38,13 @@ export class TimeBins<B extends TimeBin> {
     this.current = content.create(0);
   }
 
-  /** The bin of a time that is not before the last one asked for. `most` bins are allowed, 2 or more. */
+  /** Returns the bin for `timeUs`, which must not decrease between calls. The bin limit must be at least 2. */
   at(timeUs: number, most: number): B {
     if (timeUs >= this.#endUs) this.#open(timeUs, most);
     return this.current;
   }
 
-  /** All bins, the newest last. */
+  /** Returns all bins in time order. */
   all(): B[] {
     return [...valuesOf(this.#closed), this.current];
   }

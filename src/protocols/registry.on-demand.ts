@@ -3,7 +3,10 @@ import { ping, pingOptions } from "./ping/ping.ts";
 import { raft, raftOptions, raftProblems } from "./raft/index.ts";
 import type * as whole from "./registry.ts";
 
-/** As in `registry.ts`, which the page's engine has instead of this as soon as a document needs another program. */
+/**
+ * A minimal version of `protocols` from `registry.ts`. The web app's engine loads the full registry when a scenario
+ * needs another program.
+ */
 export let protocols: typeof whole.protocols = {
   ping: createProgramEntry(ping, pingOptions),
   raft: createProgramEntry(raft, raftOptions, raftProblems),

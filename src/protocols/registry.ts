@@ -26,8 +26,8 @@ import { twoPhaseOptions } from "./two-phase/options.ts";
 import { twoPhase } from "./two-phase/two-phase.ts";
 
 /**
- * Every protocol, by the name that a scenario writes under `program`. The page's engine begins with
- * `registry.on-demand.ts` in its place.
+ * All protocols, by the value of `program` in a scenario. The web app's engine starts with `registry.on-demand.ts`
+ * instead.
  */
 export const protocols: Readonly<Record<string, ProgramEntry>> = {
   abd: createProgramEntry(abd, abdOptions),
@@ -48,5 +48,5 @@ export const protocols: Readonly<Record<string, ProgramEntry>> = {
   "two-phase-commit": createProgramEntry(twoPhase, twoPhaseOptions),
 };
 
-/** Has all protocols loaded; false when none was missing, as here. */
+/** Loads any missing protocols and resolves to whether there were any. This registry is always complete. */
 export const loadProtocols = (): Promise<boolean> => Promise.resolve(false);

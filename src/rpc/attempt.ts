@@ -3,7 +3,7 @@ import type { Call, EndedCall } from "./call.ts";
 import type { Caller, Route } from "./caller.ts";
 import { createRequest } from "./request.ts";
 
-/** Sends the request of a call to its node, and waits for the answer. Gives the call's session. */
+/** Sends the next attempt of a call to its current node and starts the timeout. Returns the call's session. */
 export function attempt(caller: Caller, place: number, call: Call, route: Route, nowUs: number): number {
   const { ctx } = route;
   const { timeoutUs, deadlineUs, hasToken } = caller.options;
@@ -27,14 +27,14 @@ export function attempt(caller: Caller, place: number, call: Call, route: Route,
   return session;
 }
 
-/** Returns true for a response without an error, which includes a `cas` that found another value. */
+/** Returns true for a response without an error, including a `cas` whose comparison failed. */
 export function isSuccess({ outcome, error }: ClientResponse): boolean {
   return outcome === "ok" || (outcome === "fail" && error === undefined);
 }
 
 /**
- * Records a response, and attributes it to an attempt. A store does not name the attempt, so its response counts for the latest
- * one that was sent before the response arrived.
+ * Records a response and attributes it to an attempt. A store does not echo the attempt number, so its response is
+ * attributed to the latest attempt sent before the response arrived.
  */
 export function tellAnswered(call: Call, response: ClientResponse, nowUs: number): void {
   const { attempt: number = 1, spent, isStateless } = response;
@@ -49,12 +49,18 @@ export function tellAnswered(call: Call, response: ClientResponse, nowUs: number
   }
 }
 
-/** Returns when a response reached the caller's node, µs. It is before `nowUs` if the node was paused or its CPU was busy. */
+/**
+ * Returns the time at which a response reached the caller's node, in microseconds. This is before `nowUs` if the node
+ * was paused or its CPU was busy.
+ */
 export function arrivalUs({ queuedUs = 0, cpuUs = 0 }: ClientResponse, nowUs: number): number {
   return nowUs - queuedUs - cpuUs;
 }
 
-/** No node is known that would take the call now: it is repeated after a while. Gives the call if there are no repeats. */
+/**
+ * Schedules a retry with backoff when no known node can accept the call. If retries are disabled, ends the call and
+ * returns its result.
+ */
 export function backOff(caller: Caller, place: number, call: Call, route: Route): EndedCall | undefined {
   const { retry, backoffUs } = caller.options;
   caller.hasNeededRetry = true;
@@ -69,12 +75,15 @@ export function backOff(caller: Caller, place: number, call: Call, route: Route)
   return undefined;
 }
 
-/** A redirect speaks for one copy of one attempt; another copy may be in a log already. Only a read is harmless. */
+/**
+ * Ends a call without a definite response. A redirect covers only one copy of one attempt, and another copy may already
+ * be in a log, so only a read is known to have had no effect.
+ */
 export function giveUp(caller: Caller, place: number, call: Call, error: string, route: Route): EndedCall {
   return endCall(caller, place, call, call.isReadOnly ? "fail" : "info", call.value, error, route);
 }
 
-/** Forgets a call; its session is free for the next one unless the outcome is unknown. */
+/** Removes a call and returns its result. Frees its session for reuse unless the outcome is indeterminate. */
 export function endCall(
   caller: Caller,
   place: number,

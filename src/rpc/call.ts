@@ -1,72 +1,86 @@
 import type { ClientResponse, NodeId, Operation, Value } from "../runtime/index.ts";
 
-/** The manner in which an operation is asked for. */
+/** Per-call options. */
 export interface Manner {
-  /** It changes nothing: without an answer it certainly did not happen. */
+  /** Whether the operation has no side effects, so that a missing response counts as a definite failure. */
   readonly isReadOnly: boolean;
-  /** The program draws its operations, and this is one of them; false for what a script or an operator asks. */
+  /** Whether the program generated the operation randomly. False for scripted and operator calls. */
   readonly isDrawn: boolean;
-  /** 0 ≤ node < 1, drawn with the operation: the first node, where the target leaves it open. */
+  /**
+   * A random number in [0, 1), drawn with the operation. Selects the first node if the target does not determine it.
+   */
   readonly node: number;
-  /** 0 ≤ jitter < 1, drawn with the operation: spreads the call's backoffs. */
+  /** A random number in [0, 1), drawn with the operation. Determines the call's backoff jitter. */
   readonly jitter: number;
-  /** Given where a service calls another one for a request. */
+  /** The upstream request's context, if a service makes this call on behalf of a request. */
   readonly origin?: Origin | undefined;
 }
 
-/** What a call takes over from the request that it is made for. */
+/** The context that a downstream call inherits from its upstream request. */
 export interface Origin {
   readonly tenant?: string | undefined;
   readonly priority?: number | undefined;
-  /** The deadline of that request on the monotonic clock, µs. Only policies that propagate deadlines use it. */
+  /** The upstream deadline on the monotonic clock, in microseconds. Used only by policies that propagate deadlines. */
   readonly untilUs: number;
-  /** The call repeats one that failed, so even its first attempt is a retry. */
+  /** Whether the call replaces a failed call, so that even its first attempt is a retry. */
   readonly isResent?: true;
 }
 
-/** The origin of a background call, such as a flush, that repeats a failed one. */
+/** The context of a background call, such as a flush, that retries a failed call. */
 export const RESENT: Origin = { untilUs: Infinity, isResent: true };
 
-/** An operation under way. */
+/** An operation in flight. */
 export interface Call extends Operation, Omit<Manner, "node"> {
   readonly id: number;
-  /** On the monotonic clock, µs. */
+  /** The start time on the monotonic clock, in microseconds. */
   readonly sinceUs: number;
-  /** The node asked last. */
+  /** The node that the latest attempt was sent to. */
   node: NodeId;
-  /** Requests sent. Links may duplicate each, so even one may be carried out after a node has turned a copy away. */
+  /**
+   * The number of requests sent. The network may duplicate each, so even a single attempt may execute after a node has
+   * rejected a copy.
+   */
   attempts: number;
-  /** Redirects followed since the last wait, and nodes passed over because they were not there. */
+  /** The number of redirects followed and unreachable nodes skipped since the last backoff. */
   hops: number;
   waits: number;
-  /** When the newest attempt was sent; once the call is answered, the attempt that was. On the monotonic clock, µs. */
+  /**
+   * The send time of the latest attempt or, after a response, of the attempt that received it. Microseconds on the
+   * monotonic clock.
+   */
   sentUs: number;
-  /** Time between attempts before that, and since when it waits for the next one, µs. */
+  /** The total backoff time before that attempt, and the start of the current backoff, in microseconds. */
   pausedUs: number;
   pausedSinceUs: number;
-  /** Time for which its policy's room was full, µs. */
+  /** The time spent queued for the bulkhead, in microseconds. */
   pooledUs: number;
-  /** The attempts before the newest one, oldest first; with a policy, those that failed. They may still get a response. */
+  /**
+   * Earlier attempts, oldest first. With a policy, these are the failed attempts. They may still receive a response.
+   */
   earlier: Sent[] | undefined;
-  /** The timing data that the response carried. */
+  /** The timing data from the response. */
   timing: Pick<ClientResponse, "spent" | "queuedUs" | "cpuUs"> | undefined;
   /** See `ClientResponse.isStateless`. */
   isStateless: boolean;
 }
 
-/** An attempt that was repeated. */
+/** The timing of an attempt that was retried. */
 type Sent = Pick<Call, "sentUs" | "pausedUs">;
 
 /**
- * A call that is over. `ok`: done, and `value` is the result. `fail`: certainly not done. `info`: unknown, for the caller
- * gave up a call that changes something, whether nobody answered or every node redirected.
+ * The result of a finished call.
+ *
+ * - `ok`: the operation took effect, and `value` is its result.
+ * - `fail`: the operation definitely did not take effect.
+ * - `info`: the outcome is indeterminate. The caller abandoned a write because no node responded or every node
+ *   redirected it.
  */
 export interface EndedCall {
-  /** Free for another call, unless the outcome is unknown. */
+  /** The call's session. It is free for reuse unless the outcome is indeterminate. */
   readonly session: number;
   readonly call: Call;
   readonly type: "ok" | "fail" | "info";
   readonly value: Value;
-  /** Undefined for `ok`, and for a `cas` that found another value. */
+  /** Undefined for `ok`, and for a `cas` whose comparison failed. */
   readonly error: string | undefined;
 }

@@ -16,86 +16,92 @@ import type { Layers } from "./policy/layers.ts";
 import { firstNode, forgetNode, learn, nextNode, type Target } from "./target.ts";
 
 export interface CallerOptions {
-  /** Its place among the callers: 0 ≤ index < callers. */
+  /** The index among the system's callers, in [0, callers). */
   readonly index: number;
-  /** Varies its jitter and its home replica. Unlike `index`, it does not change when unrelated systems or clients are added. */
+  /**
+   * Varies the jitter and the home replica between callers. Unlike `index`, it does not change when unrelated systems
+   * or clients are added.
+   */
   readonly ordinal: number;
   readonly target: Target;
-  /** First node of reads, when it is not `target`. */
+  /** The target for reads, if it differs from `target`. */
   readonly reads?: Target;
-  /** The nodes that name the one to ask: of target `named`. */
+  /** The discovery nodes, for target `named`. */
   readonly directory?: readonly NodeId[];
-  /** Each request carries the newest token that its session was given (see `ClientRequest`). */
+  /** Whether each request carries the latest token that its session received. See `ClientRequest`. */
   readonly hasToken?: boolean;
-  /** An attempt that is not answered within this is repeated elsewhere, µs. */
+  /** The timeout of one attempt, in microseconds. The call is then retried on another node. */
   readonly timeoutUs: number;
-  /** After this the caller gives up, µs after the call began. */
+  /** The timeout of the whole call, in microseconds from its start. */
   readonly deadlineUs: number;
-  /** Wait before asking again when a node knew no better one, µs; doubles up to 16 times. */
+  /** The initial backoff when a node has no usable redirect, in microseconds. It doubles up to 16 times this value. */
   readonly backoffUs: number;
-  /** Without it, one attempt is all. */
+  /** Whether failed attempts are retried. */
   readonly retry: boolean;
-  /** Written into each request, for servers that tell tenants apart or take urgent ones first. */
+  /** The tenant and priority sent with each request, for servers that schedule by them. */
   readonly tenant?: string;
   readonly priority?: number;
-  /** Given, it decides all that the last four would. */
+  /** If set, replaces `timeoutUs`, `deadlineUs`, `backoffUs` and `retry`. */
   readonly policy?: CallPolicy;
-  /** The nodes that it calls take `Cancel`. */
+  /** Whether the target nodes accept `Cancel` messages. */
   readonly canCancel?: boolean;
 }
 
 /**
- * The calls of a program to another system: plain data, a part of the program's state.
+ * The client side of a program's calls to another system. Plain data, stored in the program's state.
  *
- * The session and the id of a call name it for ever, and all its attempts carry the same pair: a store that remembers them
- * carries it out once. A session has one call at a time, and none after a call whose outcome is unknown.
+ * A session and an id uniquely identify a call, and all of its attempts carry the same pair, so a store that remembers
+ * the pairs executes it at most once. A session has one call in flight at a time and is retired after an indeterminate
+ * outcome.
  */
 export interface Caller {
   options: CallerOptions;
-  /** Calls begun so far; also the id of the last one, so that ids rise in every session. */
+  /** The number of calls started. It is also the id of the latest call, so ids increase within every session. */
   begun: number;
-  /** Attempts after the first of each call, including those that follow a redirect. Counted when they are sent. */
+  /** The number of attempts after the first of each call, including those that follow a redirect. Counted when sent. */
   resent: number;
-  /** Attempts of reads that were sent. */
+  /** The number of read attempts sent. */
   readsSent: number;
-  /** Successful responses that ended a call, and those to attempts that it no longer waited for. */
+  /** Counts of successful responses: those that completed a call, and those that arrived for an abandoned attempt. */
   timely: number;
   late: number;
-  /** A call or an update has waited for `backoffUs`. */
+  /** Whether a call or an update has waited for `backoffUs`. */
   hasBackedOff: boolean;
-  /** `CallerOptions.retry` has decided whether to repeat a call or an update. */
+  /** Whether `CallerOptions.retry` has been consulted for a call or an update. */
   hasNeededRetry: boolean;
-  /** Sessions used so far, each a process in a history; the k-th has number index + k · callers. */
+  /**
+   * The number of sessions used. Each is a process in the history, and the k-th has the number `index + k * callers`.
+   */
   processes: number;
-  /** Places of sessions that may be used again, last one first. */
+  /** A stack of session slots that are free for reuse. */
   idle: number[];
-  /** Calls under way, by place of their session. */
+  /** Calls in flight, by session slot. */
   calls: DenseMap<Call>;
-  /** The node that answered last, or was named as the leader. */
+  /** The node that last responded or was reported as the leader. */
   hint: NodeId | undefined;
-  /** Number of the configuration in which a directory named `hint`; only a caller with a directory has it. */
+  /** The configuration number with which discovery announced `hint`. Set only if the caller uses discovery. */
   configuration?: number;
-  /** Its own replica, by place among the replicas; moves on when that one does not answer. */
+  /** The index of the home replica. It advances when that replica does not respond. */
   home: number;
-  /** The newest token of each session, by its place. */
+  /** The latest token of each session, by slot. */
   readonly tokens: PersistentMap<number, Value>;
-  /** The state of its policy; only a caller with a policy has it. */
+  /** The policy state. Set only if the caller has a policy. */
   layers?: Layers;
 }
 
-/** The part of a context that a caller needs: a program with several callers gives each timers of its own. */
+/** The subset of `Context` that a caller needs. A program with several callers gives each its own timers. */
 export type CallContext = Pick<Context, "send" | "setTimer" | "cancelTimer" | "monotonicTime" | "random">;
 
-/** The way from a handler to the system that it calls. */
+/** The context and topology that a handler needs to call a system. */
 export interface Route {
   readonly ctx: CallContext;
-  /** The replicas of that system, in order; at least one. */
+  /** The replicas of the target system, in order. Never empty. */
   readonly replicas: readonly NodeId[];
-  /** The number of its callers, who share the numbers of sessions. */
+  /** The number of callers of the target system. They partition the session numbers among themselves. */
   readonly callers: number;
 }
 
-/** The timers of a caller: its program declares them and hands them to `onCallTimer`. */
+/** The timers that a caller uses. Its program must declare them and forward them to `onCallTimer`. */
 export const CALLER_TIMERS: readonly string[] = ["timeout", "backoff"];
 
 export function createCaller(options: CallerOptions, replicas: Route["replicas"], nowUs = 0): Caller {
@@ -120,7 +126,7 @@ export function createCaller(options: CallerOptions, replicas: Route["replicas"]
     : { ...caller, layers: guarded.createLayers(options.policy, nowUs) };
 }
 
-/** Sends the first request of a call, and gives its session. */
+/** Starts a call and returns its session. */
 export function beginCall(caller: Caller, operation: Operation, manner: Manner, route: Route): number {
   const place = caller.idle.pop() ?? caller.processes++;
   if (caller.layers !== undefined) {
@@ -130,7 +136,7 @@ export function beginCall(caller: Caller, operation: Operation, manner: Manner, 
   const { f, key, value, operationId } = operation;
   const { isReadOnly, isDrawn, jitter, origin } = manner;
   const nowUs = route.ctx.monotonicTime();
-  // Every object costs time here, and a spread a hundred times as much as fields that are written out.
+  // This is a hot path. Listing the fields is about 100 times faster than an object spread.
   const call: Call = {
     id: ++caller.begun,
     f,
@@ -158,7 +164,10 @@ export function beginCall(caller: Caller, operation: Operation, manner: Manner, 
   return attempt(caller, place, call, route, nowUs);
 }
 
-/** A node has answered. Gives the call if it ends by that; late and repeated answers end nothing. */
+/**
+ * Handles a response. Returns the call's result if the response ends it. Late and duplicate responses do not end a
+ * call.
+ */
 export function onResponse(
   caller: Caller,
   from: NodeId,
@@ -179,7 +188,8 @@ export function onResponse(
   if (outcome === "info") return giveUp(caller, place, call, error ?? "unknown", route);
   if (outcome === "ok" || error === undefined) {
     learn(caller, from);
-    // Most stores deduplicate attempts. A service does not, so a failed `cas` may have seen the effect of its own other attempt.
+    // Most stores deduplicate attempts, but a service does not, so a failed `cas` may have observed another of its own
+    // attempts.
     if (
       outcome === "fail" &&
       call.attempts > 1 &&
@@ -196,8 +206,8 @@ export function onResponse(
 }
 
 /**
- * A hint is followed at once, and so is a node that asks to be asked again with the token that it gives; but two nodes
- * that name each other are not asked for ever.
+ * Follows a leader hint immediately, as well as a redirect to the same node with a new token. A hop limit breaks
+ * redirect loops.
  */
 function onRedirect(
   caller: Caller,
@@ -218,7 +228,7 @@ function onRedirect(
   return undefined;
 }
 
-/** One of `CALLER_TIMERS` fired; `place` is its key. Gives the call if its time is over. */
+/** Handles one of `CALLER_TIMERS`, whose key is the session slot. Returns the call's result if the timer ends it. */
 export function onCallTimer(
   caller: Caller,
   name: string,
@@ -241,22 +251,25 @@ export function onCallTimer(
     call.hops = 0;
   }
   attempt(caller, place, call, route, nowUs);
-  // Added after `attempt` has saved the previous attempt: if that one is answered late, this backoff did not delay its response.
+  // Add the backoff only after the previous attempt has been saved. If that attempt gets a late response, this backoff
+  // did not delay it.
   if (name === "backoff") call.pausedUs += nowUs - call.pausedSinceUs;
   return undefined;
 }
 
 /**
- * The connection to a node is no more: it was not there, was killed, or fell silent. Calls that wait for its answer ask the next
- * node at once, as they would after a time-out; a call that no node was there for backs off. Gives the calls that end by
- * it: those that are not repeated. The request may have arrived before, so the outcome of a write is unknown.
+ * Handles a lost connection to a node that was unreachable, was killed or went silent. Calls waiting for that node move
+ * to the next node immediately, as after a timeout, and back off once they have tried every node.
+ *
+ * Returns the calls that end because retries are disabled. The request may have arrived before the disconnect, so the
+ * outcome of a write is indeterminate.
  */
 export function onDisconnect(caller: Caller, node: NodeId, route: Route): readonly EndedCall[] {
   if (caller.layers !== undefined) return guarded.onDisconnect(caller, node, route);
   forgetNode(caller, route, node);
   const ended: EndedCall[] = [];
   for (const [place, call] of caller.calls) {
-    // A call that backs off has no time-out: it waits for nobody's answer.
+    // A call in backoff has no timeout timer and is not waiting for a response.
     if (call.node !== node || !route.ctx.cancelTimer("timeout", place)) continue;
     const next = nextNode(caller, route, call);
     caller.hasNeededRetry = true;

@@ -34,12 +34,15 @@ export function limitReactions(limits: Iterable<Limit>, policy: LimitPolicy | un
   return [{ name: "a rate limit block", count, outageUs: policy.blockDurationUs }];
 }
 
-/** Returns the start time of each call in flight, µs. */
+/** Returns the start time of each call in flight, in microseconds. */
 export function outstandingOf({ calls }: Caller): number[] {
   return Array.from(calls.values(), ({ sinceUs }) => sinceUs);
 }
 
-/** Returns the name of a reserve that a caller has partly spent: a retry budget that is neither nearly full nor exhausted. */
+/**
+ * Returns the name of a reserve that a caller has partly spent: a retry budget that is neither nearly full nor
+ * exhausted.
+ */
 export function spentReserveOf({ layers, options: { policy } }: Caller): string | undefined {
   if (layers === undefined || policy?.retryBudget === undefined) return undefined;
   const { maxTokens: maxTokens, retryCost, threshold } = policy.retryBudget;
@@ -49,15 +52,21 @@ export function spentReserveOf({ layers, options: { policy } }: Caller): string 
   return tokens < maxTokens - margin && tokens > threshold * maxTokens + margin ? "retry budget" : undefined;
 }
 
-/** Returns the calls that a caller has sent in excess of the sustained rate of its own rate limit. */
+/** Returns the number of calls that a caller has sent in excess of the sustained rate of its rate limit. */
 export function callerBurst({ layers, options: { policy } }: Caller, nowUs: number): number {
   return layers?.limit === undefined ? 0 : borrowedRequests(layers.limit, policy!.rateLimit!, nowUs);
 }
 
-/** A window that is ahead of its sustained rate by more than this many requests, or a tenth of its quota, may run out. */
+/**
+ * A window may run out if it is ahead of its sustained rate by more than this many requests, or by a tenth of its
+ * quota.
+ */
 const MAX_BORROWED_REQUESTS = 10;
 
-/** Returns a cooldown for each rate limit that is blocking its caller at `nowUs`, or whose quota for this window is or may soon be used up. */
+/**
+ * Returns the cooldowns of rate limits that are blocking at `nowUs`, or whose quota for the current window is exhausted
+ * or may soon be.
+ */
 export function limitCooldowns(
   limits: Iterable<Limit>,
   policy: LimitPolicy | undefined,

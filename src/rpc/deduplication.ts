@@ -9,10 +9,10 @@ import {
 } from "../base/index.ts";
 import type { ClientRequest, Disk, Durable } from "../runtime/index.ts";
 
-/** The idempotency keys that a server has accepted and that have not expired yet. Plain data. */
+/** The unexpired idempotency keys that a server has accepted. Plain data. */
 export interface DeduplicationWindow {
   readonly lifetimeUs: number;
-  /** In order of arrival. A durable window has the same list in a file. */
+  /** Entries in arrival order. A durable window also stores this list in a file. */
   readonly entries: AppendList<Entry>;
   /** The index of the oldest entry that has not expired. */
   oldest: number;
@@ -28,7 +28,7 @@ const FILE = "idempotency keys";
 /** Expired entries are released in batches of this size. */
 const BATCH = 1_024;
 
-/** Creates a window. After a restart, it has the keys on `durable`, with their original expiry. */
+/** Creates a window. After a restart, restores the keys from `durable` with their original expiration times. */
 export function createWindow(lifetimeUs: number, durable?: Durable): DeduplicationWindow {
   const stored = durable?.files[FILE] as AppendList<Entry> | undefined;
   const entries = stored === undefined ? createAppendList<Entry>() : forkList(stored);
@@ -37,7 +37,7 @@ export function createWindow(lifetimeUs: number, durable?: Durable): Deduplicati
   return { lifetimeUs, entries, oldest, byOperation };
 }
 
-/** Returns the request that first carried the same operation; undefined if there was none, or its key has expired. */
+/** Returns the request that first carried the same operation, or undefined if there was none or its key has expired. */
 export function findOriginal(
   window: DeduplicationWindow,
   { operationId }: ClientRequest,
@@ -46,7 +46,7 @@ export function findOriginal(
   const { entries, byOperation } = window;
   for (; (valueAt(entries, window.oldest)?.expiresUs ?? Infinity) <= nowUs; window.oldest++) {
     const expired = valueAt(entries, window.oldest)!;
-    // The list can have an expired and a current entry for one operation.
+    // The list can contain both an expired and a current entry for the same operation.
     if (byOperation.get(expired.operationId)?.expiresUs === expired.expiresUs)
       byOperation.delete(expired.operationId);
   }

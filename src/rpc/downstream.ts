@@ -13,20 +13,20 @@ import {
 import type { CallPolicy } from "./policy/call-policy.ts";
 import { callsBefore, firstSession, MOST_SYSTEMS, SESSION_STEP } from "./sessions.ts";
 
-/** One of the systems that a node calls for its own callers. */
+/** The configuration of a downstream system that a node calls. */
 export interface Called {
-  /** Its key under `services`. */
+  /** The system's key under `services`. */
   readonly to: string;
-  /** Its place among all that the node calls, 0 ≤ index < MOST_SYSTEMS. */
+  /** The index among the node's downstream systems, in [0, `MOST_SYSTEMS`). */
   readonly index: number;
   readonly policy?: CallPolicy | undefined;
 }
 
-/** A system that a node calls, and its calls to it. */
+/** A downstream system and the node's calls to it. */
 export interface Downstream {
   readonly to: string;
   readonly caller: Caller;
-  /** The place of the request that a call is made for, by the place of the call's session. */
+  /** Maps the session slot of each call to the handle of its upstream request. */
   readonly madeFor: number[];
 }
 
@@ -51,7 +51,7 @@ export function createDownstream(
   return { to, caller, madeFor: [] };
 }
 
-/** Calls a system for the request at `place`, which may have an origin to go on. */
+/** Calls a downstream system on behalf of an upstream request, passing on the request's context if it has one. */
 export function callFor(
   all: readonly Downstream[],
   { index }: Pick<Called, "index">,
@@ -67,7 +67,7 @@ export function callFor(
   madeFor[placeOf(caller, session)] = place;
 }
 
-/** An answer to one of the calls; undefined when it ends none. */
+/** Handles a downstream response. Returns undefined if it does not end a call. */
 export function onDownstreamAnswer(
   all: readonly Downstream[],
   from: NodeId,
@@ -81,7 +81,7 @@ export function onDownstreamAnswer(
     : answered(one, onResponse(one.caller, from, reply, routeTo(all, index, ctx)));
 }
 
-/** A timer of the calls; `key` is the timer's. */
+/** Handles a timer of a downstream call. The timer's `key` encodes both the system and the session slot. */
 export function onDownstreamTimer(
   all: readonly Downstream[],
   name: string,
@@ -93,7 +93,7 @@ export function onDownstreamTimer(
   return answered(one, onCallTimer(one.caller, name, (key - index) / all.length, routeTo(all, index, ctx)));
 }
 
-/** The connection to a node has ended, and with it perhaps some calls. */
+/** Handles a lost connection to a node and returns the calls that end as a result. */
 export function onDownstreamDisconnect(
   all: readonly Downstream[],
   node: NodeId,
@@ -106,7 +106,7 @@ export function onDownstreamDisconnect(
   });
 }
 
-/** Returns the operation of each call that has not ended, and may therefore be sent again. */
+/** Returns the operation of each call in flight, which may still be retried. */
 export function callsInProgress(all: readonly Downstream[]): PendingUpdate[] {
   return all.flatMap(({ to, caller }) =>
     Array.from(caller.calls.values(), ({ f, key, value, operationId }) => ({
@@ -119,7 +119,7 @@ export function callsInProgress(all: readonly Downstream[]): PendingUpdate[] {
   );
 }
 
-/** A call that is over, and the place of the request that it was made for. */
+/** A finished call and the handle of its upstream request. */
 export interface Answered {
   readonly place: number;
   readonly call: EndedCall;
@@ -133,7 +133,10 @@ function placeOf({ options }: Caller, session: number): number {
   return (session - options.index) / SESSION_STEP;
 }
 
-/** By node, for the cluster that ran last: new ones for each event would cost more than the call. */
+/**
+ * Routes by node, cached for the cluster that ran last. Creating them on every event would cost more than the call
+ * itself.
+ */
 const routes: (readonly Route[] | undefined)[] = [];
 const contexts: (Context | undefined)[] = [];
 
@@ -153,7 +156,7 @@ function createRoutes(all: readonly Downstream[], ctx: Context): readonly Route[
   }));
 }
 
-/** The context of one of several callers in a node, whose timers have keys of their own. */
+/** A context that gives each of a node's callers its own timer keys. */
 class CallsContext implements CallContext {
   readonly #ctx: Context;
   readonly #callers: number;

@@ -3,7 +3,7 @@ import type * as whole from "./policies.ts";
 
 let policies: typeof whole | undefined;
 
-/** As in `policies.ts`, which the page's engine has behind this as soon as a document has a policy. */
+/** See `policies.ts`. The web app's engine loads that module when a scenario has a policy. */
 export let guarded: typeof whole.guarded;
 
 export const callPolicy = z
@@ -11,11 +11,11 @@ export const callPolicy = z
   .transform((written, context) => {
     const read = policies?.callPolicy.safeParse(written);
     if (read?.success === true) return read.data;
-    // Before `loadPolicies` nobody reads what is wrong.
+    // The placeholder issue is never displayed, because it occurs only before `loadPolicies` has run.
     context.issues.push(...((read?.error.issues ?? [{ code: "custom", path: [] }]) as never[]));
     return z.NEVER;
   })
-  // For the document's JSON Schema, which is made when everything is there.
+  // Used for the scenario's JSON Schema, which is generated after all modules have loaded.
   .meta({
     get variants() {
       return policies && { policy: policies.callPolicy };

@@ -10,10 +10,10 @@ import { layerCooldowns, layerCountdowns } from "./policy/layer-cooldowns.ts";
 import { createLayers } from "./policy/layers.ts";
 import { untriggeredLayers } from "./policy/untriggered-layers.ts";
 
-/** Policies of calls, as a caller uses them. The page's engine begins with `policies.on-demand.ts` in place of this file. */
+/** The entry point for call policies. The web app's engine replaces this module with `policies.on-demand.ts`. */
 export { callPolicy } from "./policy/schema.ts";
 
-/** Functions that take over from those of `caller.ts` where a caller has a policy. */
+/** The functions that handle calls when a caller has a policy. */
 export const guarded = {
   createLayers,
   begin: beginGuarded,
@@ -27,5 +27,5 @@ export const guarded = {
   untriggered: untriggeredLayers,
 };
 
-/** Has all this loaded; false when it was, as here. */
+/** Loads the policy code. Resolves to false if it was already loaded, which is always the case in this module. */
 export const loadPolicies = (): Promise<boolean> => Promise.resolve(false);

@@ -1,17 +1,20 @@
-/** The settings of a program that exists, by name and version. */
+/** A preset that models specific versions of real software. */
 export interface Versioned {
-  /** Versions that behave so; the first one is meant when none is named. */
+  /** The versions that have this behavior. The first is the default. */
   readonly versions: readonly string[];
 }
 
-/** A name after `like` that means no preset. */
+/** The error for a `preset` value that matches no preset. */
 export interface UnknownPreset {
   readonly found: string;
   readonly problem: string;
   readonly accepted: readonly string[];
 }
 
-/** The preset that `aws-sdk` or `aws-sdk@3.43` names: a version stands for all that begin with it. */
+/**
+ * Looks up a preset by a name such as `aws-sdk` or `aws-sdk@3.43`. A version matches every version that it is a prefix
+ * of.
+ */
 export function findPreset<P extends Versioned>(
   presets: Readonly<Record<string, P>>,
   wanted: string,
@@ -26,7 +29,7 @@ export function findPreset<P extends Versioned>(
   return { found: wanted, problem: `version ${version} of ${name} is not known here`, accepted };
 }
 
-/** Settings on top of others: groups of them are joined key by key. */
+/** Merges two sets of settings, with the second taking precedence. Nested objects are merged one level deep. */
 export function override<T extends object>(under: T, over: T): T {
   const joined = { ...under } as Record<string, unknown>;
   for (const [key, value] of Object.entries(over)) {

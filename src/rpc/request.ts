@@ -1,11 +1,13 @@
 import type { ClientRequest, Operation } from "../runtime/index.ts";
 
-/** A request that is being made up. */
+/** A request under construction. */
 export type NewRequest = { -readonly [field in keyof ClientRequest]: ClientRequest[field] };
 
 /**
- * A request with the fields that most have; rarer ones are set afterwards. All are made here, written out: a spread is slow, and
- * gives its objects a hidden class of their own, which makes every handler of requests slower.
+ * Creates a request with the common fields. Callers set rarer fields afterward.
+ *
+ * All requests are created here with explicit fields. An object spread is slow and produces a different hidden class,
+ * which slows down every request handler.
  */
 export function createRequest(
   session: number,

@@ -1,8 +1,10 @@
 import type { NodeId } from "../runtime/index.ts";
 
 /**
- * Sessions of services, which call other systems as clients do. They count downwards from −1, so that no client has them: one for each
- * node, for each of the systems that it calls, and for each of its calls that are under way at once.
+ * The maximum number of downstream systems per node.
+ *
+ * Services call other systems through sessions, as clients do. Their session ids count down from -1 to avoid those of
+ * clients. There is one for each combination of node, downstream system and concurrent call.
  */
 export const MOST_SYSTEMS = 16;
 
@@ -10,14 +12,14 @@ export const MOST_SYSTEMS = 16;
 export const SESSION_STEP = -65_536;
 
 /**
- * The number of the last call before a node's start. A store remembers the calls from before a restart, and drops what does not come after
- * them; each took longer than a microsecond.
+ * Returns the initial value of a node's call counter. A store remembers call ids across the node's restarts and drops
+ * any that are not higher. The current time is high enough, because each call takes more than a microsecond.
  */
 export function callsBefore(nowUs: number): number {
   return Math.max(0, nowUs);
 }
 
-/** The session of the first place, for a node's calls to its `index`-th system. */
+/** Returns the session id of slot 0 for a node's calls to its `index`-th system. */
 export function firstSession(node: NodeId, index: number): number {
   return -1 - (node * MOST_SYSTEMS + index);
 }
@@ -26,7 +28,7 @@ export function sessionAt(node: NodeId, index: number, place: number): number {
   return firstSession(node, index) + place * SESSION_STEP;
 }
 
-/** The place of a session that belongs to a node's `index`-th system. */
+/** Returns the slot of a session that belongs to a node's `index`-th system. */
 export function placeOf(session: number, node: NodeId, index: number): number {
   return (session - firstSession(node, index)) / SESSION_STEP;
 }

@@ -3,13 +3,17 @@ import type { Call } from "./call.ts";
 import type { Caller, Route } from "./caller.ts";
 
 /**
- * The node that a call asks first. `leader-hint`: the node that answered last or was named as leader; `random`: any
- * replica; `sticky`: the caller's own replica, the next one after a time-out; `named`: the one that a directory named last, the
- * first replica before that; a node: always that one.
+ * The strategy for choosing the first node of a call.
+ *
+ * - `leader-hint`: the node that last responded or was reported as the leader.
+ * - `random`: any replica.
+ * - `sticky`: the caller's home replica, which advances after a timeout.
+ * - `named`: the node that discovery last announced, initially the first replica.
+ * - A node id: always that node.
  */
 export type Target = "leader-hint" | "random" | "sticky" | "named" | NodeId;
 
-/** The node to ask first; 0 ≤ random < 1 chooses where the target leaves it open. */
+/** Returns the node for the first attempt. `random`, in [0, 1), selects one if the target does not determine it. */
 export function firstNode(caller: Caller, { replicas }: Route, isReadOnly: boolean, random: number): NodeId {
   const target = targetOf(caller, isReadOnly);
   if (typeof target === "number") return target;
@@ -20,8 +24,8 @@ export function firstNode(caller: Caller, { replicas }: Route, isReadOnly: boole
 }
 
 /**
- * Returns the node for another attempt: the next replica, or any other one if the target is `random` and 0 ≤ random < 1 is given.
- * Replicas in `excluded` are skipped unless there are no others.
+ * Returns the node for the next attempt: the next replica or, for target `random`, another replica selected by `random`
+ * in [0, 1). Skips replicas in `excluded` unless there are no others.
  */
 export function nextNode(
   caller: Caller,
@@ -44,12 +48,12 @@ export function nextNode(
   return replicas[(replicas.indexOf(node) + step) % replicas.length]!;
 }
 
-/** A node has answered, or was named as the leader; only a directory changes what it has named. */
+/** Updates the leader hint. With target `named`, only discovery can change it. */
 export function learn(caller: Caller, node: NodeId | undefined): void {
   if (caller.options.target !== "named") caller.hint = node;
 }
 
-/** A node that does not answer is neither the leader nor a home. */
+/** Stops using an unresponsive node as the leader hint or the home replica. */
 export function forgetNode(caller: Caller, { replicas }: Route, node: NodeId): void {
   if (caller.hint === node) learn(caller, undefined);
   if (replicas[caller.home] === node) caller.home = (caller.home + 1) % replicas.length;

@@ -2,8 +2,8 @@ import type { ClientRequest } from "../runtime/index.ts";
 import type { Call } from "./call.ts";
 
 /**
- * The parts of the time that an answered request took, by their place in a list of µs. They follow each other, so that they add up to the
- * whole: of requests sent side by side only the one counts that the answer waited for.
+ * The index of each component in a latency breakdown. The components are sequential and add up to the total latency. Of
+ * parallel calls, only the one on the critical path counts.
  */
 export const TIME_PART = {
   queue: 0,
@@ -15,14 +15,14 @@ export const TIME_PART = {
   retry: 6,
 } as const;
 
-/** Sums by part, µs. */
+/** The latency by component, in microseconds. */
 export type TimeParts = number[];
 
 export function createTimeParts(queueUs = 0): TimeParts {
   return [queueUs, 0, 0, 0, 0, 0, 0];
 }
 
-/** Adds the time of a call that was answered at `nowUs`. */
+/** Adds the latency of a call that completed at `nowUs`. */
 export function addCall(
   sum: TimeParts,
   { sinceUs, sentUs, pausedUs, pooledUs, timing }: Call,
@@ -35,8 +35,8 @@ export function addCall(
 }
 
 /**
- * Adds the time from a request to its answer. A server says what it spent, and the rest is the network's. A store does not: its time has
- * the ways there and back in it.
+ * Adds the round-trip time of one request. A service reports its own breakdown, and the remainder is network time. A
+ * store does not, so its time includes the network.
  */
 export function addAnswer(sum: TimeParts, tookUs: number, timing: Call["timing"]): void {
   const { spent, queuedUs = 0, cpuUs = 0 } = timing ?? {};
@@ -54,7 +54,10 @@ export function addAnswer(sum: TimeParts, tookUs: number, timing: Call["timing"]
   sum[TIME_PART.network]! += wayUs;
 }
 
-/** Returns a server's time for a request, extended by the time from the request's arrival at the node until the program saw it. */
+/**
+ * Returns a server's latency breakdown plus the time between the request's arrival at the node and its delivery to the
+ * program.
+ */
 export function withReceiverTime(
   time: readonly number[],
   { queuedUs, cpuUs = 0 }: ClientRequest,

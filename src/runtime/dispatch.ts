@@ -23,7 +23,10 @@ import { flushInterval } from "./node/syncs.ts";
 import { register, unregister } from "./node/timers.ts";
 import { markUsed } from "./faults/unused-faults.ts";
 
-/** Pops and handles one event due by `untilUs`; false when there is none. An event that must wait counts as handled. */
+/**
+ * Pops and handles one event that is due by `untilUs`. Returns false if there is none. An event that is deferred counts
+ * as handled.
+ */
 export function next(cluster: Cluster, untilUs: number): boolean {
   const queue = cluster.kernel.queue;
   const slot = queue.pop(untilUs);
@@ -42,7 +45,8 @@ export function next(cluster: Cluster, untilUs: number): boolean {
     applyFault(cluster, payload as FaultPayload);
     return true;
   }
-  // Most events are messages with nothing in their way. Written out here, each takes a tenth less than by the questions below.
+  // Fast path for the most common event, a message that can be delivered immediately. It is about 10% faster than the
+  // general path below.
   const context = cluster.contexts[nodeId]!;
   if (
     kind === EventKind.deliver &&
@@ -130,7 +134,10 @@ function deliverHeld(node: Node, from: NodeId, message: Message, { contexts, now
   withoutRecounting(node, nowUs, () => node.program.onMessage(node.state, from, message, contexts[node.id]!));
 }
 
-/** The outcome of a message that arrives now, or did before: the event kind under which it is recorded. */
+/**
+ * Returns the outcome of a message that arrives now or has already arrived, as the event kind under which it is
+ * recorded.
+ */
 function fateOf(
   { network }: Cluster,
   queued: number,
@@ -148,7 +155,7 @@ function fateOf(
   return node.status === "down" ? EventKind.dropDown : EventKind.deliver;
 }
 
-/** Puts the event aside when its node is paused or its processor busy. */
+/** Defers the event if its node is paused or it needs CPU time. Returns true if it was deferred. */
 function hasToWait(
   cluster: Cluster,
   node: Node,
@@ -169,7 +176,8 @@ function hasToWait(
   } else if (kind === EventKind.disconnect) {
     queued |= ARRIVED;
   } else if (kind === EventKind.disk) {
-    // A disk works on while its node does not: the writes are durable now, the program hears of it later.
+    // The disk keeps working while the node is paused or busy. The writes are durable now, and the program is notified
+    // later.
     completeSync(node.disk, flushInterval(cluster, node));
     queued |= ARRIVED;
   }

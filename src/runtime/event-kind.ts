@@ -1,40 +1,46 @@
-/** Kinds of events. The numbers stand in traces and fingerprints and never change. */
+/** The kinds of events. The values appear in traces and fingerprints and must never change. */
 export const EventKind = {
-  /** A node starts with its first state. */
+  /** A node starts with its initial state. */
   start: 1,
-  /** A message arrives and is handled. `peer` sent it. */
+  /** A message from `peer` arrives and is handled. */
   deliver: 2,
   timer: 3,
   /** A sync of the node's disk completed. */
   disk: 4,
-  /** A fault of the plan takes effect. */
+  /** A scheduled fault starts or ends. */
   fault: 5,
-  /** A message is lost: by chance, */
+  /** A message is dropped by random packet loss. */
   dropLoss: 6,
-  /** across a partition or cut, */
+  /** A message is dropped by a partition or a cut link. */
   dropCut: 7,
-  /** at a node that is down, */
+  /** A message is dropped because its destination is down. */
   dropDown: 8,
-  /** for want of buffer space, */
+  /** A message is dropped because the link's buffer is full. */
   dropOverflow: 9,
-  /** by a fault that was meant for it. */
+  /** A message is dropped by a fault that targets it. */
   dropFault: 10,
-  /** A message is lost with its connection. */
+  /** A message is dropped because its connection is closed. */
   dropClosed: 11,
-  /** A node hears that its connection to `peer` has ended; the record's tag names the reason. */
+  /** A node is notified that its connection to `peer` has closed. The record's tag names the reason. */
   disconnect: 12,
-  /** No event: a moment of a run that only counts (`session`). It stands in no fingerprint. */
+  /**
+   * A time marker that `session` adds to a run that records only counts. It is not a real event and is not part of any
+   * fingerprint.
+   */
   moment: 13,
 } as const;
 
 export type EventKind = (typeof EventKind)[keyof typeof EventKind];
 
-/** Set on a queued event that has already waited for its node's processor, */
+/** Flag on a queued event that has already been scheduled on its node's CPU. */
 export const PROCESSED = 128;
-/** and on a queued message that has reached its node and waits there, out of reach of network faults. Its `since` is its arrival time. */
+/**
+ * Flag on a queued message that has reached its node and waits there, unaffected by network faults. Its `since` is its
+ * arrival time.
+ */
 export const ARRIVED = 64;
 
-/** The kind of a queued event, without such marks. */
+/** Returns the kind of a queued event without the `PROCESSED` and `ARRIVED` flags. */
 export function kindOf(queued: number): number {
   return queued & (ARRIVED - 1);
 }

@@ -1,12 +1,12 @@
 import type { NodeSpec } from "./node/node.ts";
 import type { NodeId } from "./program/program.ts";
 
-/** A replica's group: the one that it names, or all replicas of its program. */
+/** Returns the key of a replica's group: its explicit group name, or else its program. */
 function groupOf({ group, program }: NodeSpec): unknown {
   return group ?? program;
 }
 
-/** The replicas of each group, groups and replicas in the nodes' order. */
+/** Returns the replicas of each group. Groups and replicas are in node order. */
 export function replicasByGroup(nodes: readonly NodeSpec[]): ReadonlyMap<unknown, readonly NodeId[]> {
   const groups = new Map<unknown, NodeId[]>();
   nodes.forEach((node, id) => {
@@ -18,7 +18,7 @@ export function replicasByGroup(nodes: readonly NodeSpec[]): ReadonlyMap<unknown
   return groups;
 }
 
-/** The systems of a run, for their nodes. */
+/** Maps the nodes of a run to their systems (replica groups). */
 export class Groups {
   readonly #replicas: readonly NodeId[];
   readonly #members: ReadonlyMap<unknown, readonly NodeId[]>;
@@ -36,13 +36,16 @@ export class Groups {
     return this.#indexes[id]!;
   }
 
-  /** For a replica those of its own group; for a client those of the group that it calls, all unless it names one. */
+  /**
+   * Returns the replicas of a replica's own group, or of the group that a client calls. A client that names no group
+   * gets all replicas.
+   */
   replicasOf(node: NodeSpec): readonly NodeId[] {
     if (node.kind === "replica") return this.#members.get(groupOf(node))!;
     return node.calls === undefined ? this.#replicas : this.named(node.calls);
   }
 
-  /** The replicas of the group with this name, in order; none when there is no such group. */
+  /** Returns the replicas of the named group in order, or an empty list if there is no such group. */
   named(name: string): readonly NodeId[] {
     return this.#members.get(name) ?? [];
   }

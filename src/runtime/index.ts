@@ -1,4 +1,4 @@
-// Types of operations and options, so that programs need no other room.
+// Re-exports the types of operations and options, so that programs need to import only this module.
 export {
   keyText,
   microOperationsOf,

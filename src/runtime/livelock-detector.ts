@@ -1,20 +1,24 @@
-/** Events at one instant beyond which time will not move again. A thousand nodes that all write to each other make a million. */
+/**
+ * The number of events at one virtual time that indicates a livelock. For scale, an all-to-all exchange among 1,000
+ * nodes is a million events.
+ */
 const MOST_AT_ONCE = 2_200_000;
 
 const LOOK_EVERY = 65_536;
 
-/** What has been seen of the present instant. */
+/** The checkpointed state of the livelock detector. */
 export interface SavedStandstill {
   readonly atUs: number;
   readonly eventsBefore: number;
 }
 
 /**
- * Notices a run whose virtual time has stopped: a client that asks again at once, over a network without latency, or nodes that
- * answer each other without any delay. It would go on for ever, since no event is later than the end.
+ * Detects a run whose virtual time has stopped advancing, such as a client that immediately sends its next request over
+ * a zero-latency network, or nodes that respond to each other without delay. Such a run would never terminate, because
+ * no event is later than its end time.
  */
 export class Standstill {
-  /** Number of events at which to look again; the same however the run is advanced. */
+  /** The event count at which the next check is due. It does not depend on how the run is advanced. */
   nextLook = LOOK_EVERY;
   /** The number of events at the current virtual time, as of the last check. */
   atOnce = 0;
@@ -28,7 +32,7 @@ export class Standstill {
       this.#eventsBefore = events;
     }
     this.atOnce = events - this.#eventsBefore;
-    // Whoever runs scenarios ends them long before: see `findExceeded`.
+    // A last resort. The scenario runner stops such a run much earlier (see `findExceeded`).
     if (this.atOnce >= MOST_AT_ONCE)
       throw new Error(`virtual time stands still: ${this.atOnce} events at ${nowUs} µs`);
   }

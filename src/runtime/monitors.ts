@@ -5,14 +5,17 @@ import type { Node, NodeSpec } from "./node/node.ts";
 import type { Invariant, NodeId, Program } from "./program/program.ts";
 import type { NodeNames } from "./program/program-view.ts";
 
-/** An invariant that an event broke. Each is reported once a run: what follows a violation is its consequence. */
+/**
+ * An invariant violation. Each invariant is reported at most once per run, because later violations follow from the
+ * first.
+ */
 export interface Violation {
-  /** `raft/election-safety` */
+  /** The qualified name, such as `raft/election-safety`. */
   readonly invariant: string;
   readonly event: number;
   readonly timeUs: number;
   readonly node: NodeId;
-  /** The violation, in one sentence. */
+  /** A one-sentence description of the violation. */
   readonly message: string;
 }
 
@@ -25,12 +28,15 @@ interface Watch {
 
 interface WatchedGroup {
   readonly replicas: readonly NodeId[];
-  /** Where all of the program's invariants are watched. */
+  /** Set only if all of the program's invariants are checked. */
   readonly checkAll: Program["checkAll"];
   readonly invariants: readonly Pick<Watch, "name" | "invariant">[];
 }
 
-/** Why the program of these nodes does not promise an invariant (see `doesNotApply`); undefined where it does. */
+/**
+ * Returns the reason why the program of these nodes does not guarantee an invariant (see `doesNotApply`), or undefined
+ * if it does.
+ */
 export function unmetCondition(name: string, nodes: readonly NodeSpec[]): string | undefined {
   const known = conditions.get(nodes) ?? new Map<string, string | undefined>();
   if (known.has(name)) return known.get(name);
@@ -39,7 +45,7 @@ export function unmetCondition(name: string, nodes: readonly NodeSpec[]): string
   return unmet;
 }
 
-/** Of nodes asked about before: each run of a sweep asks again. */
+/** Caches the results of `unmetCondition`, because every run of a sweep repeats the same queries. */
 const conditions = new WeakMap<readonly NodeSpec[], Map<string, string | undefined>>();
 
 function findUnmet(name: string, nodes: readonly NodeSpec[]): string | undefined {
@@ -55,18 +61,21 @@ function findUnmet(name: string, nodes: readonly NodeSpec[]): string | undefined
   return undefined;
 }
 
-/** Watches a run's invariants: after each event at a replica, those of its own group look at that replica. */
+/**
+ * Checks the invariants of a run. After each event at a replica, the invariants of its group are checked against that
+ * replica.
+ */
 export class Monitors {
   violations: Violation[] = [];
   readonly #groups: readonly WatchedGroup[];
   readonly #watches: readonly Watch[];
-  /** By node; none at clients. */
+  /** Indexed by node ID. Empty for clients. */
   readonly #watchesAt: readonly (readonly Watch[])[];
-  /** By node. */
+  /** Indexed by node ID. */
   readonly #checkAllAt: readonly Program["checkAll"][];
   readonly #names: NodeNames;
 
-  /** `like`: monitors of another run, of the same nodes and invariants. */
+  /** @param template - The monitors of another run with the same nodes and invariants. */
   constructor(
     spec: { readonly nodes: readonly NodeSpec[]; readonly invariants: readonly string[] },
     names: NodeNames,
@@ -93,16 +102,16 @@ export class Monitors {
     this.#checkAllAt = checkAllAt;
   }
 
-  /** Number of invariants watched. */
+  /** The number of invariants being checked. */
   get count(): number {
     return this.#watches.length;
   }
 
-  /** Looks at a node after the event that the kernel is at. */
+  /** Checks a node's invariants after the kernel's current event. */
   check({ id, state }: Node, kernel: Kernel): void {
     const watches = this.#watchesAt[id]!;
     const checkAll = this.#checkAllAt[id];
-    // What is broken already is not to be checked again.
+    // `checkAll` cannot skip an invariant that is already violated, so it is used only until the first violation.
     if (checkAll !== undefined && this.violations.length === 0) {
       const messages = checkAll(watches, state, id, this.#names);
       messages?.forEach((message, index) => this.#report(watches[index]!, message, id, kernel));
@@ -120,7 +129,7 @@ export class Monitors {
     this.violations.push({ invariant: watch.name, event, timeUs: queue.nowUs, node, message });
   }
 
-  /** A node has lost its volatile state; what follows is said of a new one. */
+  /** Notifies the invariants that a node has lost its volatile state, so later checks refer to a new process. */
   onRestart(node: NodeId): void {
     for (const watch of this.#watchesAt[node]!) watch.invariant.onRestart?.(watch.ghost, node);
   }
@@ -145,7 +154,7 @@ export class Monitors {
   }
 }
 
-/** The invariants to watch, by group: all replicas of one run the same program. */
+/** Returns the invariants to check for each group. All replicas of a group run the same program. */
 function watchedGroups({
   nodes,
   invariants: wanted,

@@ -6,8 +6,8 @@ import type { Message } from "./program/program.ts";
 import { resolveNodes } from "./faults/select-nodes.ts";
 
 /**
- * Has a waiting event happen now: a message arrives, a timer fires, a sync completes. Undefined where none waits. With
- * `isCopy` the message arrives and stays under way.
+ * Triggers a pending event now: a message arrives, a timer fires, or a sync completes. With `isCopy`, the message
+ * arrives and also stays in flight. Returns the name of the event's tag, or undefined if no such event is pending.
  */
 export function takeStep(cluster: Cluster, fault: StepFault): string | undefined {
   const { queue } = cluster.kernel;
@@ -30,7 +30,7 @@ export function takeStep(cluster: Cluster, fault: StepFault): string | undefined
   return cluster.tagNames[tag[slot]!] ?? "";
 }
 
-/** The oldest event of that kind, or the one whose turn it is by `nth`. */
+/** Returns the slot of the oldest matching event, or of the one that `nth` selects. */
 function findSlot(cluster: Cluster, fault: StepFault): number | undefined {
   const { queue } = cluster.kernel;
   const idsOf = (selector: readonly string[]): ReadonlySet<number> =>

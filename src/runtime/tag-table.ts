@@ -1,13 +1,16 @@
 import type { NodeSpec } from "./node/node.ts";
 import { DISCONNECT_REASONS, type DisconnectReason } from "./program/program.ts";
 
-/** Numbers for the names of messages, timers and ends of connections: what a record's `tag` indexes. 0 is no name. */
+/**
+ * Maps the names of messages, timers and disconnect reasons to the numeric `tag` of a trace record. Tag 0 means no
+ * name.
+ */
 export class TagTable {
   readonly names: readonly string[];
-  /** The first tag of each node's timers, by node. */
+  /** The tag of each node's first timer, indexed by node ID. */
   readonly timerTags: readonly number[];
   readonly #tagOf = new Map<string, number>();
-  /** The kind asked for last and its tag: a broadcast looks it up once. */
+  /** Caches the last lookup, so that a broadcast looks up its kind only once. */
   #lastKind = "";
   #lastTag = 0;
   readonly #firstReason: number;
@@ -36,7 +39,7 @@ export class TagTable {
     return this.#firstReason + DISCONNECT_REASONS.indexOf(reason);
   }
 
-  /** The tag of a kind of message; 0 for one that no program declares. */
+  /** Returns the tag of a message kind, or 0 if no program declares it. */
   ofMessage(kind: string): number {
     if (kind !== this.#lastKind) {
       this.#lastKind = kind;

@@ -1,2 +1,2 @@
-/** The engine by which a run is computed; another version may give another fingerprint. Stands in every result. */
+/** The engine version, which is included in every result. Another version may produce a different fingerprint. */
 export const ENGINE = "lightcone/0.7.0";

@@ -1,7 +1,10 @@
 import { loadProtocols, protocols } from "../protocols/index.ts";
 import type * as whole from "./programs.ts";
 
-/** As in `programs.ts`: the protocols that are there at first, and everything as soon as a document needs another program. */
+/**
+ * Lazy version of `programs.ts`. It starts with the preloaded protocols and has all programs once a scenario needs
+ * another one.
+ */
 export let programs: typeof whole.programs = protocols;
 
 export const loadPrograms: typeof whole.loadPrograms = async () => {

@@ -2,11 +2,8 @@ import type { ProgramEntry } from "../runtime/index.ts";
 import { protocols } from "../protocols/index.ts";
 import { services } from "../services/index.ts";
 
-/**
- * All programs of replicas, by the name that a scenario writes under `program`. The page's engine begins with
- * `programs.on-demand.ts` in its place.
- */
+/** All replica programs, by their `program` name in a scenario. The web app uses `programs.on-demand.ts` instead. */
 export const programs: Readonly<Record<string, ProgramEntry>> = { ...protocols, ...services };
 
-/** Has all programs loaded; false when none was missing, as here. */
+/** Loads all programs. Resolves to false if none was missing, which is always the case in this module. */
 export const loadPrograms = (): Promise<boolean> => Promise.resolve(false);

@@ -3,11 +3,11 @@ import type { ScenarioDocument } from "./schema/scenario-schema.ts";
 import type { MetricRequest } from "./metrics/metric-request.ts";
 import type { SettingText } from "./settings/settings.ts";
 
-/** A scenario that was read and checked: plain data, from which with a seed everything follows. */
+/** A parsed and validated scenario, as plain data. Together with a seed, it determines a run. */
 export interface Scenario {
-  /** For messages and replay commands: the path as it was given. */
+  /** The path as the user gave it, for messages and replay commands. */
   readonly file: string;
-  /** The document as it runs, settings applied. */
+  /** The source text with settings applied. */
   readonly text: string;
   /** Settings that were applied. */
   readonly set: readonly SettingText[];
@@ -16,45 +16,45 @@ export interface Scenario {
   readonly written: unknown;
   /** The scenario as plain data, without settings and edits. Its claims were written for this version. */
   readonly original: unknown;
-  /** The entries of `faults` in the words of the document. */
+  /** The entries of `faults` as written. */
   readonly writtenFaults: readonly Readonly<Record<string, unknown>>[];
   readonly title: string;
   readonly concept: string;
   readonly summary: string;
-  /** The seed of the document; a run may be given another. */
+  /** The default seed. A run may override it. */
   readonly seed: string;
   readonly untilUs: number;
   readonly limits: {
     readonly events: number;
     readonly memoryBytes: number;
-    /** Events under way at once for each operation begun. */
+    /** Maximum number of pending events per operation started. */
     readonly pendingEventsPerOperation: number;
   };
-  /** Names of replicas, then of clients: a node's id is its place in the two together. */
+  /** Replica names. A node's ID is its index in `replicas` followed by `clients`. */
   readonly replicas: readonly string[];
   readonly clients: readonly string[];
-  /** The program's options, one a replica. */
+  /** The program options of each replica. */
   readonly replicaOptions: readonly unknown[];
-  /** Aliases such as `raft/*` spelt out. */
+  /** Check names, with wildcards such as `raft/*` expanded. */
   readonly checks: readonly string[];
-  /** Of the checks, those that are expected to find a violation. */
+  /** The checks that are expected to find a violation. */
   readonly violations: readonly string[];
   readonly metrics: readonly RequestedMetric[];
-  /** Those that speak of a run with the settings that this one has. */
+  /** The claims that apply to the current settings. */
   readonly claims: readonly Claim[];
-  /** The others. */
+  /** The claims that apply to other settings. */
   readonly claimsElsewhere: readonly ClaimElsewhere[];
   readonly params: readonly Param[];
-  /** The lesson's text, if a reader for it was given. */
+  /** The lesson text. Present only if the caller supplied a function to read it. */
   readonly lesson?: string;
 }
 
-/** A metric to report, under the name that the document gives it. */
+/** A metric to report, with its name as written in the scenario. */
 export interface RequestedMetric extends MetricRequest {
   readonly text: string;
 }
 
-/** A parameter that a reader can change; values as they are written in a document. */
+/** A parameter that the user can change. Values use scenario syntax. */
 export interface Param {
   readonly name: string;
   readonly path: string;
@@ -64,13 +64,13 @@ export interface Param {
   readonly label?: string;
 }
 
-/** A checker's answer. */
+/** The result of a checker. */
 export type Verdict = "valid" | "invalid" | "unknown";
 
-/** A check's verdict; `inapplicable` for a property that the program does not promise with its options. */
+/** The verdict of a check. `inapplicable` means that the program does not guarantee the property with its options. */
 export type CheckVerdict = Verdict | "inapplicable";
 
-/** Invalid beats unknown beats valid. */
+/** Returns the worst verdict: `invalid`, then `unknown`, then `valid`. */
 export function worstVerdict(verdicts: Iterable<Verdict>): Verdict {
   let worst: Verdict = "valid";
   for (const verdict of verdicts) {

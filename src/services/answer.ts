@@ -8,10 +8,13 @@ import {
   type NodeId,
 } from "../runtime/index.ts";
 
-/** What a service says to a request; the rest of the answer follows from the request. */
+/** The fields of a response that a service chooses. The rest are copied from the request. */
 export type Answer = Pick<ClientResponse, "outcome" | "value" | "error" | "retryAfterUs" | "isStateless">;
 
-/** As `Context.respond`, with where the time went, and without the response as an object of its own: services answer many requests. */
+/**
+ * Sends a response with a latency breakdown. Unlike `Context.respond`, it allocates no intermediate object, because it
+ * is on the hot path.
+ */
 export function answer(
   client: NodeId,
   request: ClientRequest,
@@ -39,10 +42,10 @@ export function answer(
 }
 
 /**
- * Records a response to an at-most-once delivery. Returns whether it settles the delivery: it is a success, or no other copy of the
- * request can still succeed.
+ * Records a response to an at-most-once delivery. Returns whether it settles the delivery, which is the case if it is a
+ * success or no other copy of the request can still succeed.
  *
- * @param failedCopies - For each duplicated request of which one copy has failed, that copy, by id.
+ * @param failedCopies - The copy that has failed so far, by the id of each duplicated request.
  */
 export function isFinalAnswer(failedCopies: Map<number, number>, { id, copy }: ClientReply): boolean {
   if (copy !== undefined && (failedCopies.get(id) ?? copy) === copy) {

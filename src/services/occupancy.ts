@@ -1,8 +1,9 @@
 /**
- * The number of calls in a system over time: the area under N(t), exact. Plain data; times in µs, never decreasing.
+ * The exact integral of N(t), the number of requests in a system. Plain data. Times are in microseconds and must not
+ * decrease.
  *
- * Little's law then holds exactly: the area up to now is the sum of the times that all spent in the system, those who
- * are still there counted up to now.
+ * Little's law holds exactly: the area equals the total time that all requests have spent in the system, including
+ * those still in it.
  */
 export interface Occupancy {
   present: number;
@@ -22,7 +23,7 @@ export function changeOccupancy(occupancy: Occupancy, by: number, nowUs: number)
   occupancy.present += by;
 }
 
-/** The area up to now. */
+/** Returns the integral up to `nowUs`. */
 export function areaUntil({ areaUs, present, sinceUs }: Occupancy, nowUs: number): number {
   return areaUs + present * (nowUs - sinceUs);
 }

@@ -9,10 +9,13 @@ import {
 import type { ClientRequest, NodeId } from "../runtime/index.ts";
 import { tenantOf } from "./tenant.ts";
 
-/** By tenant; by "" where all have one. */
+/** Rate limit state by tenant. A global limit uses the empty string as its key. */
 export type RateLimiter = Map<string, Limit>;
 
-/** Undefined when the request may pass. Otherwise the time after which it is worth asking again, µs. */
+/**
+ * Applies a rate limit to a request. Returns undefined if it is admitted, and otherwise its Retry-After in
+ * microseconds.
+ */
 export function checkRate(
   limiter: RateLimiter,
   limit: RateLimit,

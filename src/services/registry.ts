@@ -10,7 +10,7 @@ import { service } from "./service/service.ts";
 import { streamCalls, streamOptions, streamProblems } from "./stream/options.ts";
 import { stream } from "./stream/stream.ts";
 
-/** Every service, by the name that a scenario writes under `program`. */
+/** The service programs, by their `program` name in a scenario. */
 export const services: Readonly<Record<string, ProgramEntry>> = {
   "load-balancer": {
     ...createProgramEntry(balancer, balancerOptions, balancerProblems, balancerCalls),

@@ -1,8 +1,11 @@
-/** A slab: items are addressed by an index, which timers and calls refer to and which is reused after removal. Plain data. */
+/**
+ * A slab allocator. Items are addressed by integer handles, which timers and calls can refer to and which are reused
+ * after removal. Plain data.
+ */
 export interface Places<T> {
-  /** Undefined where the place is free. */
+  /** Items by handle. Undefined for a free handle. */
   readonly at: (T | undefined)[];
-  /** Free places, the one that was used last at the end. */
+  /** A stack of free handles. */
   readonly free: number[];
 }
 
@@ -10,7 +13,7 @@ export function createPlaces<T>(): Places<T> {
   return { at: [], free: [] };
 }
 
-/** Gives the place. */
+/** Inserts an item and returns its handle. */
 export function putIn<T>(places: Places<T>, thing: T): number {
   const place = places.free.pop() ?? places.at.length;
   places.at[place] = thing;
@@ -24,7 +27,7 @@ export function takeOut<T>(places: Places<T>, place: number): T {
   return thing;
 }
 
-/** Returns the number of places in use. */
+/** Returns the number of items. */
 export function sizeOf({ at, free }: Places<unknown>): number {
   return at.length - free.length;
 }

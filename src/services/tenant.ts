@@ -1,11 +1,11 @@
 import type { ClientRequest, NodeId } from "../runtime/index.ts";
 
-/** For whom a request is: each client for itself unless it names a tenant. */
+/** Returns a request's tenant. A client that names none is its own tenant. */
 export function tenantOf(client: NodeId, { tenant }: Pick<ClientRequest, "tenant">): string {
   return tenant ?? String(client);
 }
 
-/** Shares of tenants, by name. */
+/** Tenant weights by name. */
 export type Weights = Readonly<Record<string, number>>;
 
 export function weightOf(weights: Weights, tenant: string): number {

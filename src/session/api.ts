@@ -5,95 +5,110 @@ import type { TraceColumns } from "../kernel/index.ts";
 import type { ExportedFile, ExportFormat } from "./exports/format.ts";
 
 /**
- * The questions that a face (the page, a test) can ask a session. The engine behind it runs in a worker; every answer is plain
- * data or transferable typed arrays, every call is asynchronous there.
+ * The interface through which a front end (the web app or a test) drives a simulation session. The engine runs in a
+ * worker, so every call is asynchronous and returns plain data or transferable typed arrays.
  *
- *   page                         worker
- *     open(source) ───────────▶  parse, check, build; error → Result, nothing changes
- *     advance(ms)  ───────────▶  runs ahead for that long, answers with what is new since the last answer
- *     frame({ event }) ───────▶  exact state after that event: nearest checkpoint, re-executed
- *     edit(change) ───────────▶  another branch, same prefix: goes on from the last checkpoint before the change
+ * - `open(source)` parses, validates and builds a scenario. On error, nothing changes.
+ * - `advance(ms)` simulates for that much wall-clock time and returns what is new since the last call.
+ * - `frame({ event })` returns the exact state after an event by replaying from the nearest checkpoint.
+ * - `edit(change)` creates a branch that resumes from the last checkpoint before the change.
  *
- * The run is computed ahead of the playhead; the playhead itself is the page's.
+ * The run is computed ahead of the playhead, which the front end owns.
  */
 export interface SessionApi {
-  /** Has loaded what reads and changes documents' texts, which the first question that needs it waits for otherwise. */
+  /**
+   * Preloads the code that parses and edits scenario text. Otherwise the first call that needs it waits for it to load.
+   */
   prepare(): Promise<void>;
-  /** Opens a scenario at time 0, as the only branch, `main`. What was open before stays when this fails. */
+  /** Opens a scenario at time 0 with a single branch, `main`. On failure, the previous scenario stays open. */
   open(source: ScenarioSource): Promise<Result<RunInfo, readonly InputError[]>>;
-  /** Opens what a link, a file or the browser's storage holds: the whole tree, its shown branch computed anew. */
+  /** Restores a branch tree from a link, a file or browser storage. The active branch is recomputed. */
   restore(saved: SavedRun): Promise<Result<RunInfo, readonly InputError[]>>;
-  /** The tree of branches as plain JSON data; `restore` gives it back. */
+  /** Returns the branch tree as JSON data for `restore`. */
   save(): Promise<SavedRun>;
-  /** Runs a branch (the shown one unless named) ahead for about `wallMs` (≤ 200) and returns what is new of it. */
+  /**
+   * Simulates a branch for about `wallMs` (at most 200) and returns the new results. `branch` defaults to the active
+   * branch.
+   */
   advance(wallMs: number, branch?: number): Promise<Progress>;
-  /** The exact state of everything right after event `event` (−1: before the first); with `hash`, its digest too. */
+  /**
+   * Returns the exact state immediately after `event`, or the initial state for -1. With `hash`, includes the state's
+   * digest.
+   */
   frame(at: { readonly event: number; readonly hash?: boolean; readonly branch?: number }): Promise<Frame>;
-  /** All that is known of one event. Undefined for an event that is not computed. */
+  /** Returns the details of an event, or undefined if it has not been computed. */
   event(index: number, branch?: number): Promise<EventDetail | undefined>;
   /**
-   * Changes the shown branch's scenario: makes another branch and shows it, and amends the branch when the same
-   * thing made it. Nothing is lost: the run before the change stays a branch of its own.
+   * Edits the active branch's scenario by creating and activating a new branch. The run before the edit remains as its
+   * own branch. Repeated edits of the same setting or fault amend the branch instead.
    */
   edit(change: Change): Promise<Result<RunInfo, readonly InputError[]>>;
-  /** Shows the run before the last edit, or after the one that was undone. */
+  /** Activates the branch before the last edit. `redo` reverses this. */
   undo(): Promise<RunInfo>;
   redo(): Promise<RunInfo>;
-  /** Makes another branch the shown one. `fresh`: the caller has nothing of it any more, all is sent again. */
+  /**
+   * Activates a branch. Set `fresh` if the caller has discarded its data for the branch, so that everything is sent
+   * again.
+   */
   show(branch: number, fresh?: boolean): Promise<RunInfo>;
-  /** The answer that `show` would give, for a branch that is compared with the shown one. */
+  /** Returns the same result as `show` without activating the branch, for comparing it with the active one. */
   info(branch: number, fresh?: boolean): Promise<RunInfo>;
   rename(branch: number, name: string): Promise<RunInfo>;
-  /** Forgets a branch and those that sprang from it; `main` stays. */
+  /** Deletes a branch and its descendants. `main` cannot be deleted. */
   remove(branch: number): Promise<RunInfo>;
-  /** The nodes' numbers over time (`RunInfo.measures`), from the sample with index `from` on, as far as they are computed. */
+  /** Returns the time series (`RunInfo.measures`) computed so far, starting at sample index `from`. */
   samples(from: number, branch?: number): Promise<SampleRows>;
-  /** Verdicts, claims and metrics over what is computed so far; final once the run is done. */
+  /** Evaluates checks, claims and metrics on the run so far. The results are final once the run is done. */
   judge(branch?: number): Promise<Judgement>;
-  /** The causes of a check's violation, in order of time; empty where no event shows it. */
+  /** Returns the causes of a check's violation in chronological order, or an empty list if no event exhibits it. */
   story(of: Pick<CheckView, "event" | "witness">, branch?: number): Promise<readonly StoryLine[]>;
-  /** The requests that a client sent for an operation, in order. */
+  /** Returns the requests that a client sent for an operation, in order. */
   attempts(of: AttemptsOf, branch?: number): Promise<readonly AttemptInfo[]>;
-  /** The way of one update through all systems, or the newest requests for a key. */
+  /** Traces an update through all systems, or returns the latest requests for a key. */
   follow(of: FollowOf, branch?: number): Promise<Followed>;
-  /** The first event at which two branches differ, within what both have computed; undefined when there is none. */
+  /** Returns the first event at which two branches differ, or undefined if their computed parts match. */
   divergence(a: number, b: number): Promise<Divergence | undefined>;
-  /** Errors of a document, without opening it; also while nothing is open. */
+  /** Validates a scenario without opening it. Works even if no scenario is open. */
   check(text: string): Promise<readonly InputError[]>;
   exportRun(format: ExportFormat, branch?: number): Promise<ExportedFile>;
 }
 
-/** One edit. `fault` is the index of an entry in the document's `faults:` as it stands in the shown branch. */
+/** An edit. `fault` is an index into the `faults:` list of the active branch's scenario. */
 export type Change =
   | { readonly do: "inject"; readonly atUs: number; readonly yaml: string }
-  /** The entry without its `at`. */
+  /** `yaml` is the fault entry without its `at`. */
   | { readonly do: "fault-text"; readonly fault: number; readonly yaml: string }
   | { readonly do: "fault-time"; readonly fault: number; readonly atUs: number }
   | { readonly do: "fault-mute"; readonly fault: number; readonly muted: boolean }
   | { readonly do: "fault-delete"; readonly fault: number }
-  /** A parameter's name or a document path, and its new value as text. */
+  /** A parameter name or scenario path, and its new value as text. */
   | { readonly do: "set"; readonly path: string; readonly value: string }
   | { readonly do: "seed"; readonly seed: string }
-  /** With `usesFileSeed`, the run takes the seed of the text if that seed changed or the text is a different scenario. */
+  /**
+   * With `usesFileSeed`, the run uses the seed in the text if that seed changed or the text is a different scenario.
+   */
   | { readonly do: "text"; readonly text: string; readonly usesFileSeed?: boolean | undefined };
 
-/** One line of the tree: a scenario and a seed, and how they came from another branch's. */
+/** A branch in the tree: a scenario and seed, and how they were derived from the parent's. */
 export interface BranchInfo {
-  /** 0 is `main`. */
+  /** Branch ID. `main` has ID 0. */
   readonly id: number;
   readonly name: string;
   readonly parent?: number;
-  /** Until then it is its parent's run, µs; Infinity when it is to the end. */
+  /** The time at which the run diverges from its parent, in microseconds, or Infinity if it never does. */
   readonly divergeUs: number;
   readonly seed: string;
-  /** The edit in words: `crash n3 at 2.1 s`, `loss: 0.1`. */
+  /** A description of the edit, such as `crash n3 at 2.1 s` or `loss: 0.1`. */
   readonly what: string;
   readonly computedUs: number;
   readonly done: boolean;
   readonly fingerprint?: string;
 }
 
-/** The first difference of two branches, with the event of each there, in words; "the run is over" for one that has ended. */
+/**
+ * The first difference between two branches. `a` and `b` describe each branch's event, or are "the run is over" for a
+ * branch that has ended.
+ */
 export interface Divergence {
   readonly event: number;
   readonly timeUs: number;
@@ -101,23 +116,23 @@ export interface Divergence {
   readonly b: string;
 }
 
-/** A tree of branches as data: what run files, links and the browser's storage hold. */
+/** A serialized branch tree, as stored in run files, links and browser storage. */
 export interface SavedRun {
   readonly lightcone: "run";
   readonly version: 1;
-  /** The engine that made it: another one may compute other runs from it. */
+  /** The engine version that saved the run. Other versions may produce different results. */
   readonly engine: string;
   readonly file: string;
-  /** The document as opened, before `set`. */
+  /** The scenario text as opened, before `set` is applied. */
   readonly text: string;
-  /** Of `main`. */
+  /** The seed of `main`. */
   readonly seed: string;
   readonly set: readonly (readonly [path: string, value: string])[];
-  /** Without `main`, parents first; `parent` counts as `shown` does. */
+  /** All branches except `main`, with parents before children. `parent` uses the same numbering as `shown`. */
   readonly branches: readonly SavedBranch[];
-  /** 0 is `main`, i is `branches[i - 1]`. */
+  /** The active branch: 0 for `main`, or i for `branches[i - 1]`. */
   readonly shown: number;
-  /** Of the shown branch, where it was computed to its end. */
+  /** The active branch's fingerprint, if it ran to completion. */
   readonly fingerprint?: string;
 }
 
@@ -128,17 +143,17 @@ export interface SavedBranch {
 }
 
 export interface ScenarioSource {
-  /** For messages: `scenarios/consensus/first-election.yaml`. */
+  /** The file name to use in messages, such as `scenarios/consensus/first-election.yaml`. */
   readonly file: string;
   readonly text: string;
-  /** The plain data of the text, where the page's build has read it: the run then opens without the parser. */
+  /** The parsed form of `text`, if it was parsed at build time. It lets the scenario open without the YAML parser. */
   readonly data?: unknown;
   readonly seed?: string;
-  /** Parameter name or document path, and its new value as text. */
+  /** Overrides, each a parameter name or scenario path with its new value as text. */
   readonly set?: readonly (readonly [path: string, value: string])[];
 }
 
-/** The facts of one run that do not change. */
+/** Static information about a run. */
 export interface RunInfo {
   readonly title: string;
   readonly file: string;
@@ -147,57 +162,67 @@ export interface RunInfo {
   readonly engine: string;
   readonly untilUs: number;
   readonly nodes: readonly NodeInfo[];
-  /** Calls between systems and groups of clients, by name; none where a run has one system. */
+  /** The call graph between systems and client groups, by name. Empty if the run has only one system. */
   readonly calls: readonly { readonly from: string; readonly to: string }[];
-  /** The run only counts (`run.record: metrics`): its records are moments, ten a second, and it has no history. */
+  /**
+   * Whether the run records only metrics (`run.record: metrics`). It then has ten periodic records per second and no
+   * history.
+   */
   readonly isCounted: boolean;
-  /** The nodes' numbers over time; none where no system is a service. */
+  /** The per-node time series. Empty if no system is a service. */
   readonly measures: readonly MeasureInfo[];
-  /** Positions of nodes on the stage that the document asks for, by name: shares of its width and height. */
+  /** Node positions from the scenario, by name, as fractions of the topology view's width and height. */
   readonly positions: Readonly<Record<string, readonly [x: number, y: number]>>;
-  /** Names of messages and timers: `TraceColumns.tag` indexes it for deliveries, drops and timers. */
+  /** Message and timer names, indexed by `TraceColumns.tag` for deliveries, drops and timers. */
   readonly tags: readonly TagInfo[];
-  /** The fault plan: entries of the document in order, those of a nemesis behind. */
+  /** The fault plan: the scenario's entries in order, followed by those that a nemesis generated. */
   readonly faults: readonly FaultInfo[];
   readonly params: readonly ParamInfo[];
-  /** True if edits removed the reference to the lesson that the run was opened with, or replaced the whole scenario. */
+  /** Whether edits removed the reference to the original lesson or replaced the whole scenario. */
   readonly isLessonDetached?: boolean;
-  /** `predict` was written for this branch rather than inherited from the scenario that was opened. */
+  /** Whether `predict` was written for this branch instead of inherited from the original scenario. */
   readonly hasOwnQuestion?: boolean;
-  /** The run that `predict` was written for, if its settings or seed differ from this run's. The answer may then not hold. */
+  /**
+   * The run that `predict` was written for, if its settings or seed differ from this run's. The correct choice may then
+   * be different.
+   */
   readonly questionWrittenFor?:
     | { readonly branch: number; readonly text: string; readonly seed: string }
     | undefined;
-  /** What the lesson says of runs with other settings, by parameter or path. */
+  /** The lesson's claims about variants, each with its overrides by parameter name or path. */
   readonly claimsElsewhere: readonly {
     readonly description: string;
     readonly set: readonly (readonly [path: string, value: string])[];
   }[];
-  /** The document's question; times as text, `1200us`. */
+  /** The scenario's prediction question. Times are strings, such as `1200us`. */
   readonly predict?: {
     readonly question: string;
     readonly choices: readonly string[];
-    /** Number of the right choice, from 1. */
+    /** One-based index of the correct choice. */
     readonly answer: number;
     readonly at?: string;
     readonly revealAt?: string;
     readonly explanation?: string;
   };
-  /** The checkers' model that the clients' history is held against; absent unless they call one system that stores data. */
+  /**
+   * The model that the client history is checked against. Absent unless the clients call a single system that stores
+   * data.
+   */
   readonly historyModel?: string;
   /** The system that those clients call, if it is not the store itself. */
   readonly historyFront?: string;
   readonly assumptions: readonly string[];
-  /** Kinds of notes that are moments, besides those that every program may make. */
+  /** Annotation kinds that count as key events, in addition to those common to all programs. */
   readonly moments: readonly string[];
-  /** The branch that this run is, among all of them; those that an amendment replaced are left out. */
+  /** This run's branch ID, and all branches except those replaced by an amendment. */
   readonly branch: number;
   readonly branches: readonly BranchInfo[];
-  /** A remark on how this run was opened: that another engine version made the link, say. */
+  /** A notice about how the run was opened, such as that the link came from another engine version. */
   readonly notice?: string;
   /**
-   * The first so many records, notes and entries of this run are those of branch `keepFrom` (of this run itself when
-   * it was shown before): they are not sent again. 0 after `open`.
+   * The branch whose first `keepRecords` records, `keepNotes` annotations and `keepHistory` history entries this run
+   * reuses, so that they are not sent again. It is this branch itself if it was active before. The counts are 0 after
+   * `open`.
    */
   readonly keepFrom: number;
   readonly keepRecords: number;
@@ -205,15 +230,20 @@ export interface RunInfo {
   readonly keepHistory: number;
   readonly canUndo: boolean;
   readonly canRedo: boolean;
-  /** The scenario as it runs now, edits included. */
+  /** The current scenario text, including edits. */
   readonly text: string;
-  /** More was changed than values: `file` and `set` do not give this run, `text` does. */
+  /**
+   * Whether the edits go beyond overriding values. If so, reproducing the run requires `text` instead of `file` and
+   * `set`.
+   */
   readonly isEdited: boolean;
-  /** Parameters and paths with other values than the document's, those of the source first. */
+  /** Parameters and paths whose values differ from the scenario's, starting with the overrides from the source. */
   readonly set: readonly (readonly [path: string, value: string])[];
-  /** The name under which `text` is to be saved, so that `command` finds it: `a-leader-is-cut-off.crash-n3-at-2-s.yaml`. */
+  /**
+   * The file name under which `command` expects `text` to be saved, such as `a-leader-is-cut-off.crash-n3-at-2-s.yaml`.
+   */
   readonly fileName: string;
-  /** Reproduces this run: `npx lightcone run … --seed …`. */
+  /** The command that reproduces this run: `npx lightcone run … --seed …`. */
   readonly command: string;
 }
 
@@ -221,31 +251,34 @@ export interface NodeInfo {
   readonly name: string;
   readonly kind: "replica" | "client";
   readonly program: string;
-  /** Its system or group of clients, where a run has several. */
+  /** The node's system or client group, if the run has several. */
   readonly group?: string;
-  /** Of a client: the system that it calls, where a run has several. */
+  /** For a client, the system that it calls, if the run has several. */
   readonly calls?: string;
-  /** Of a client: the kind of its workload. */
+  /** For a client, its workload kind. */
   readonly workload?: string;
-  /** Of a client: it begins operations at a rate, which the fault `load` changes. */
+  /** Whether the client is open-loop, with a rate that the `load` fault can change. */
   readonly hasRate?: true;
-  /** Of a client: the share of its operations that must be answered, where it names one. */
+  /** For a client, its availability SLO as a fraction of operations, if it has one. */
   readonly slo?: number;
-  /** Of a client: its configured load. */
+  /** For a client, its configured load. */
   readonly load?: ClientLoadPlan;
-  /** Of a client: it has no timeout or deadline, from the start or after a `change`. */
+  /** Whether the client has no timeout or deadline, initially or after a `change`. */
   readonly hasNoTimeout?: true;
-  /** It matters to its system that one side of a partition is a majority. */
+  /** Whether the node's system needs a majority on one side of a partition. */
   readonly needsMajority?: true;
-  /** Its CPU, a caller's limit, or a limit other than its slots may bound its throughput. */
+  /**
+   * Whether the node's throughput may be bounded by its CPU, a caller's limit, or another limit besides its
+   * concurrency.
+   */
   readonly hasOtherBottleneck?: true;
-  /** The protocol's name for a leadership period, such as "epoch". Defaults to "term". */
+  /** The protocol's name for a leadership period, such as "epoch". Default: "term". */
   readonly termWord?: string;
 }
 
 /**
- * A number of one node over time: a `SampleColumn`, or the result of a `TrackedLevel` since the previous sample. `peak queued`, for
- * example, is the exact maximum of `queued`.
+ * A time series of one node: a `SampleColumn`, or the result of a `TrackedLevel` since the previous sample. For
+ * example, `peak queued` is the exact maximum of `queued`.
  */
 export interface MeasureInfo {
   readonly node: number;
@@ -261,13 +294,13 @@ export interface TagInfo {
 export interface FaultInfo {
   readonly atUs: number;
   readonly text: string;
-  /** Not in the scenario as it was opened. */
+  /** Whether the fault was added after the scenario was opened. */
   readonly byHand: boolean;
-  /** It does not strike; its mark stays. */
+  /** Whether the fault is disabled. Its marker is still displayed. */
   readonly disabled: boolean;
-  /** Index in the document's `faults:`; absent for what a nemesis draws and for nodes that start down. */
+  /** Index in the scenario's `faults:` list. Absent for nemesis faults and for nodes that are initially down. */
   readonly entry?: number;
-  /** The entry without its time, in one line of YAML. */
+  /** The entry without its time, as one line of YAML. */
   readonly yaml?: string;
 }
 
@@ -278,54 +311,65 @@ export interface ParamInfo {
   /** The accepted values: a numeric or duration range, or a list. */
   readonly range?: readonly [low: string, high: string];
   readonly choices?: readonly string[];
-  /** Its label in the document; its name unless given. */
+  /** The label from the scenario. Default: the name. */
   readonly label?: string;
 }
 
-/** News since the last answer. Typed arrays are transferred. */
+/** Results that are new since the previous response. Typed arrays are transferred. */
 export interface Progress {
   readonly columns: TraceColumns;
   readonly notes: readonly Note[];
   readonly history: readonly RecordedEntry[];
   readonly violations: readonly ViolationInfo[];
-  /** All faults so far; it replaces the earlier list. Always given once a run with faults has stopped, and usually before. */
+  /**
+   * All faults so far, replacing the previous list. Always present once a run with faults has stopped, and usually
+   * before.
+   */
   readonly faults?: readonly FaultSpan[];
-  /** Once a traced run has stopped: the messages that have no record because they were neither handled nor dropped. */
+  /**
+   * Messages that have no record because they were neither handled nor dropped. Present once a traced run has stopped.
+   */
   readonly pending?: readonly Pick<PendingMessage, "from" | "to" | "tag" | "cause" | "dueUs" | "arrivalUs">[];
   readonly computedUs: number;
   readonly events: number;
   readonly done: boolean;
-  /** Named when the run stopped for want of budget. */
+  /** The name of the limit that stopped the run early, if any. */
   readonly budget?: string;
-  /** 16 hexadecimal digits once the run is done. */
+  /** The fingerprint as 16 hexadecimal digits, once the run is done. */
   readonly fingerprint?: string;
 }
 
-/** The time for which a fault is in force. It has no end while it still is, and ends at its start if it has no duration. */
+/**
+ * The interval during which a fault is active. An ongoing fault has no end, and an instantaneous fault ends at its
+ * start.
+ */
 export interface FaultSpan {
   readonly id: number;
   readonly event: number;
   readonly startUs: number;
   readonly endUs?: number;
   readonly endEvent?: number;
-  /** `partition n1 n2 | n3 n4 n5` */
+  /** A description, such as `partition n1 n2 | n3 n4 n5`. */
   readonly text: string;
-  /** Its first word: `partition`, `crash`, `heal`, … */
+  /** The first word of `text`, such as `partition`, `crash` or `heal`. */
   readonly kind: string;
-  /** The nodes that it affects. */
+  /** The affected nodes. */
   readonly nodes: readonly number[];
   /** The sides of a partition. */
   readonly groups?: readonly (readonly number[])[];
 }
 
-/** Samples in order of time. A node that is down has zeros. */
+/** Samples in chronological order. Values are 0 while a node is down. */
 export interface SampleRows {
   readonly timesUs: Float64Array;
-  /** Row by row, one value for each entry of `RunInfo.measures`. */
+  /** Values in row-major order, with one column per entry of `RunInfo.measures`. */
   readonly values: Float64Array;
 }
 
-/** An operation of a client: the event that began it, and when it was over (or the end of what is known). */
+/**
+ * Identifies a client operation by the event that started it. `untilUs` is its completion time, or the end of the
+ * computed run.
+ */
 export interface AttemptsOf {
   readonly event: number;
   readonly process: number;
@@ -334,17 +378,17 @@ export interface AttemptsOf {
 }
 
 export interface AttemptInfo {
-  /** From 1. */
+  /** One-based attempt number. */
   readonly number: number;
-  /** Its arrival or loss; the event that sent it if it is still pending. */
+  /** The event that delivered or dropped the request, or the event that sent it if it is still pending. */
   readonly event: number;
   readonly sentUs: number;
-  /** The node that it was for: of several behind a balancer, the chosen one. */
+  /** The destination node. For a request through a load balancer, this is the selected backend. */
   readonly to: string;
   readonly isLost: boolean;
-  /** Left out where no answer came. */
+  /** Absent if no response arrived. */
   readonly answeredUs?: number;
-  /** `ok`, or why not, in a word. */
+  /** `ok` or a short error code. */
   readonly answer?: string;
 }
 
@@ -352,35 +396,35 @@ export interface FollowOf {
   readonly key: string;
   /** The update to follow. Default: all requests for the key. */
   readonly operationId?: number;
-  /** An update is looked for from this event on, requests for a key up to it. */
+  /** The event at which the search for an update starts, or at which the search for a key's requests ends. */
   readonly event: number;
-  /** Of an update: the answer so far, which is gone on with. */
+  /** When following an update, the previous result to continue from. */
   readonly before?: Followed;
 }
 
 export interface Followed {
-  /** In the order in which they were sent: a node that stands still hears of them later. */
+  /** The requests in send order. A stalled node may receive them later. */
   readonly hops: readonly HopInfo[];
-  /** Later events were not looked at yet; Infinity where none has to be. */
+  /** The event up to which the trace has been searched, or Infinity if the search is complete. */
   readonly untilEvent: number;
 }
 
 /** A request from one node to another. */
 export interface HopInfo {
-  /** The record that sent it. */
+  /** Index of the record that sent the request. */
   readonly event: number;
   readonly sentUs: number;
   readonly from: number;
   readonly to: number;
-  /** The request's session and number there. */
+  /** The request's session, and its ID within that session. */
   readonly session: number;
   readonly id: number;
-  /** `write 7`, `read` */
+  /** A description of the request, such as `write 7` or `read`. */
   readonly asks: string;
   readonly isLost: boolean;
-  /** Left out where no answer came. */
+  /** Absent if no response arrived. */
   readonly answeredUs?: number;
-  /** The value that was read, `= 7`; `ok`, or why not, in a word. */
+  /** The value read (such as `= 7`), `ok`, or a short error code. */
   readonly answer?: string;
 }
 
@@ -392,17 +436,17 @@ export interface ViolationInfo {
   readonly message: string;
 }
 
-/** Everything at one moment. Node ids index `RunInfo.nodes`. */
+/** The complete simulation state at one point in time. Node IDs index `RunInfo.nodes`. */
 export interface Frame {
   readonly event: number;
   readonly timeUs: number;
   readonly nodes: readonly NodeFrame[];
   readonly messages: readonly InFlight[];
-  /** Sides of each partition in force. */
+  /** The sides of each active partition. */
   readonly partitions: readonly (readonly (readonly number[])[])[];
-  /** Directed links over which nothing passes, and links that are slow, lossy, … */
+  /** Directed links that are cut or degraded. */
   readonly links: readonly LinkFrame[];
-  /** 16 hexadecimal digits over every node's state, when it was asked for. */
+  /** A hash of all node states as 16 hexadecimal digits, if requested. */
   readonly stateHash?: string;
 }
 
@@ -411,13 +455,13 @@ export interface NodeFrame {
   readonly role?: string;
   readonly term?: number;
   readonly rows: readonly (readonly [label: string, value: string])[];
-  /** Two or three words that stand beside a node without a role. */
+  /** A status of two or three words, displayed next to a node that has no role. */
   readonly brief?: string;
-  /** Messages that have arrived and wait because the node is busy or paused, by sender. Absent if there are none. */
+  /** Number of messages per sender that are queued because the node is busy or paused. Absent if there are none. */
   readonly queuedFrom?: Readonly<Record<number, number>>;
-  /** Of a stream. */
+  /** For a stream, its partitions. */
   readonly partitions?: readonly PartitionView[];
-  /** The newest entries of its log. */
+  /** The latest entries of the node's log. */
   readonly log?: readonly {
     readonly index: number;
     readonly term: number;
@@ -441,11 +485,11 @@ export interface InFlight {
   readonly tag: number;
   readonly sentUs: number;
   readonly arrivesUs: number;
-  /** The record that sent it. */
+  /** Index of the record that sent the message. */
   readonly cause: number;
-  /** Already condemned: it will be dropped where it would have arrived. */
+  /** Whether the message is already marked to be dropped at its arrival time. */
   readonly willDrop: boolean;
-  /** Its link is cut now: it is dropped if that is still so when it would arrive. */
+  /** Whether the link is currently cut. The message is dropped if the link is still cut at its arrival time. */
   readonly blocked: boolean;
   readonly text: string;
 }
@@ -460,21 +504,21 @@ export interface EventDetail {
   readonly index: number;
   readonly timeUs: number;
   readonly node: number;
-  /** In words: `n4 hears RequestVoteReply from n5: granted, term 4`. */
+  /** A description, such as `n4 hears RequestVoteReply from n5: granted, term 4`. */
   readonly text: string;
   readonly notes: readonly string[];
-  /** Back along the causes to a client's request, a timer of the start, or a fault; this event first. */
+  /** The causal chain from this event back to a client request, an initial timer or a fault. */
   readonly why: readonly {
     readonly index: number;
     readonly timeUs: number;
     readonly node: number;
     readonly text: string;
-    /** The number of successive events that this line stands for: a timer that fires repeatedly has one line. */
+    /** Number of consecutive events that this line represents. A repeating timer is collapsed into one line. */
     readonly times: number;
   }[];
 }
 
-/** One cause of a violation; `state` has the contents of the replicas when the answer was given. */
+/** One cause of a violation. A `state` line shows the replicas' contents at the time of the response. */
 export interface StoryLine {
   readonly kind: "fault" | "leader" | "call" | "state";
   readonly timeUs: number;
@@ -483,47 +527,51 @@ export interface StoryLine {
 }
 
 export interface Judgement {
-  /** The main result in words. */
+  /** A summary of the main result. */
   readonly summary: Summary;
   readonly done: boolean;
   readonly operations: {
     readonly invoke: number;
     readonly ok: number;
     readonly fail: number;
-    /** Includes the operations in flight. */
+    /** Includes in-flight operations. */
     readonly info: number;
     readonly inFlight: number;
   };
   readonly checks: readonly CheckView[];
   readonly claims: readonly {
-    /** The scenario has been changed, so the verdict is about `expect` and not about `say`. */
+    /** Whether the scenario was changed, in which case the verdict applies to `expect` but not to `say`. */
     readonly isForOtherSettings?: true;
     readonly description: string;
     readonly expect: string;
     readonly verdict: Verdict;
     readonly found: string;
-    /** Why a false claim is false: the failed comparisons and their values. */
+    /** For a false claim, the failed comparisons and their values. */
     readonly failed?: string;
   }[];
-  /** `unit` is empty where things are counted. */
+  /** Metric values. `unit` is empty for counts. */
   readonly metrics: readonly (readonly [name: string, value: number | null, unit: "ms" | "per s" | ""])[];
-  /** For each metric without a value, the reason, if there is one. */
+  /** For each metric without a value, the reason, if known. */
   readonly whyUnknown?: Readonly<Record<string, string>>;
-  /** For each metric whose value needs a qualification, such as "an upper bound", that text. */
+  /** Caveats by metric name, such as "an upper bound". */
   readonly metricNotes?: Readonly<Record<string, string>>;
-  /** For each latency and availability among `metrics`, the requests that it is computed from. */
+  /** For each latency and availability metric, the requests that it is computed from. */
   readonly coverage: Readonly<Record<string, Coverage>>;
-  /** Whether the system recovers after its last fault; left out for a run without faults or without load. */
+  /** Whether the system recovers after its last fault. Absent for a run without faults or load. */
   readonly recovery?: Recovery;
-  /** Warnings about the scenario, and faults that had no effect in this run; omitted if there are none. */
+  /** Warnings about the scenario and about faults that had no effect. Absent if there are none. */
   readonly warnings?: readonly string[];
-  /** Given with a recovery verdict: the start of the first fault or load change after the warm-up, µs. */
+  /**
+   * The start of the first fault or load change after the warm-up, in microseconds. Present with a recovery verdict.
+   */
   readonly baselineEndUs?: number;
-  /** The IDs of the faults that had no effect in this run; omitted if there are none. */
+  /** IDs of the faults that had no effect in this run. Absent if there are none. */
   readonly missedFaultIds?: readonly number[];
-  /** Settings that never acted in this run, each with what was measured; omitted if there are none. */
+  /** Settings that were never triggered in this run, with supporting measurements. Absent if there are none. */
   readonly untriggered?: readonly { readonly setting: string; readonly evidence: string }[];
-  /** Acknowledged updates that the store threw away, where there are some and no metric says it. */
+  /**
+   * Number of acknowledged updates that the store discarded. Absent if there are none or a metric already reports them.
+   */
   readonly discarded?: number;
 }
 
@@ -533,15 +581,15 @@ export interface CheckView {
   readonly name: string;
   /** Shown instead of a name that would overstate the verdict. */
   readonly label?: string | undefined;
-  /** The property in one sentence, with its source. */
+  /** A one-sentence statement of the property, with its source. */
   readonly says: string;
-  /** `inapplicable`: the program does not promise it with these options. */
+  /** `inapplicable` means that the program does not guarantee the property with these options. */
   readonly verdict: Verdict | "inapplicable";
-  /** Given where the document expects a violation: then `invalid` is as it should be. */
+  /** Present if the scenario expects a violation, in which case `invalid` is the passing result. */
   readonly expected?: "invalid";
-  /** One sentence: why, or which budget ran out. */
+  /** A one-sentence explanation of the verdict, or of which budget ran out. */
   readonly why: string;
-  /** The event that shows it. */
+  /** The event that exhibits the violation. */
   readonly event?: number;
   /** Indexes of history entries that make up the witness. */
   readonly witness?: readonly number[];

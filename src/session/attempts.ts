@@ -9,14 +9,14 @@ import {
 import type { Trace } from "../kernel/index.ts";
 import type { AttemptInfo, AttemptsOf } from "./api.ts";
 
-/** Answers that come later than this after the call is over are not looked for, µs. */
+/** How long after a call completes to search for late responses, in microseconds. */
 const LATE_US = 10_000_000;
-/** Hops from a balancer's receipt of a request to its receipt behind the balancer. */
+/** Maximum number of causal steps from a request's arrival at a load balancer to its arrival at the backend. */
 const HOPS = 3;
 
 /**
- * The requests that a client sent for one operation, in order, each with its answer, also one that came when the operation was over.
- * They are told apart by what the trace keeps of them: the client's session and the number of the call.
+ * Returns the requests that a client sent for one operation, in order, with their responses. Includes responses that
+ * arrived after the operation completed. Requests are matched in the trace by session and call ID.
  */
 export function attemptsOf(
   { event, process, node, untilUs }: AttemptsOf,
@@ -33,7 +33,7 @@ export function attemptsOf(
     const message = trace.payload(at) as Partial<ClientRequest & ClientResponse> | undefined;
     if (message?.session !== process || (id !== undefined && message.id !== id)) continue;
     if (isRequest && message.f !== undefined) {
-      // Another call's request of the same session was sent earlier.
+      // Skip a request sent earlier for another call in the same session.
       if (trace.cause(at) < event) continue;
       id = message.id;
       const number = message.attempt ?? 1;
@@ -66,7 +66,7 @@ export function attemptsOf(
   return attempts;
 }
 
-/** The node that works on a request: the one behind a balancer. */
+/** Returns the node that handles a request, following it through a load balancer if there is one. */
 function takerOf(cluster: Cluster, trace: Trace, at: number): number {
   const first = trace.node(at);
   if (cluster.nodes[first]!.program.name !== "load-balancer") return first;
@@ -81,5 +81,5 @@ function takerOf(cluster: Cluster, trace: Trace, at: number): number {
   return first;
 }
 
-/** Records in which a balancer has passed a request on. */
+/** Number of records to search for the request that a load balancer forwarded. */
 const SOON = 5_000;

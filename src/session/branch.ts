@@ -2,14 +2,16 @@ import type { BranchInfo, Change, RunInfo } from "./api.ts";
 import type { Recipe } from "./change.ts";
 import type { Timeline } from "./timeline.ts";
 
-/** A branch of the tree: its recipe, the changes from its parent's, and the part of its run that is computed and sent. */
+/**
+ * A branch in the tree: its recipe, the changes from its parent, and how much of its run has been computed and sent.
+ */
 export interface Branch extends Recipe {
   readonly id: number;
   name: string;
-  /** Its name was given by the reader: an amendment keeps it. */
+  /** Whether the user named the branch. An amendment preserves such a name. */
   isNamed: boolean;
   readonly parent: number | undefined;
-  /** From the parent's recipe to this one. */
+  /** The changes from the parent's recipe to this one. */
   readonly changes: readonly Change[];
   /** The recipe as it was opened or last typed in the editor, without later changes. */
   readonly written: Recipe;
@@ -19,19 +21,21 @@ export interface Branch extends Recipe {
   /** The targets of undo and redo. */
   readonly before: number | undefined;
   after: number | undefined;
-  /** Amended by a later branch: not in the tree, unless it is shown. */
+  /** Whether a later branch amended this one. A replaced branch is hidden from the tree unless it is active. */
   isReplaced: boolean;
-  /** Values in force that a command line can set. */
+  /** The current overrides that can be expressed on the command line. */
   readonly set: RunInfo["set"];
   readonly isEdited: boolean;
   timeline: Timeline | undefined;
-  /** Events that were computed when the timeline was let go: `timelineOf` computes as many again. */
+  /**
+   * Number of events that had been computed when the timeline was evicted. `timelineOf` recomputes up to this point.
+   */
   reached: number;
   done: boolean;
   fingerprint: string | undefined;
   /** The part of the run that was already sent to the caller. */
   sent: { records: number; notes: number; history: number; violations: number };
-  /** When it was last used, in turns. */
+  /** Logical time of the last use. */
   usedAt: number;
 }
 
@@ -66,7 +70,10 @@ export function newBranch(
   };
 }
 
-/** The part of a branch that the caller has already, since it begins like `from`. Violations are few, and sent again. */
+/**
+ * Returns the part of a new branch that the caller has already received as the common prefix with another branch.
+ * Violations are few and are always sent again.
+ */
 export function sharedWith(
   { sent }: Branch,
   { trace, frontier: { notes, history } }: Timeline,

@@ -7,35 +7,34 @@ import type { Recipe } from "./change.ts";
 import { infoOf, isSameRecipe, newBranch, sharedWith, withValue, type Branch } from "./branch.ts";
 import { Timeline, type TimelineOptions } from "./timeline.ts";
 
-/** Events that are kept of branches not in use: about 250 MB. */
+/** Maximum total number of cached events for inactive branches (about 250 MB). */
 const MOST_KEPT_EVENTS = 2_000_000;
-/** A tree is for people to look at, and a link to one must open soon. */
+/** Keeps the tree readable and links quick to open. */
 const MOST_BRANCHES = 100;
 /**
- * The effort of opening a saved tree again: each of its changes is applied anew, and a link of a few kB can hold
- * thousands. A change of a scenario of a few lines counts 30 and takes 1 to 3 ms; see `effortOf`.
+ * Maximum cost of restoring a saved tree. Restoring reapplies every change, and a link of a few kB can contain
+ * thousands. A change to a short scenario costs 30 and takes 1 to 3 ms. See `effortOf`.
  */
 const MOST_EFFORT = 30_000;
-/** Versions that only undo leads back to. */
+/** Maximum number of replaced branches, which are reachable only through undo. */
 const MOST_REPLACED = 300;
 
-/** The functions that apply and name changes: loaded with the first change, and handed in. */
+/** The functions that apply and describe changes. They are loaded lazily on the first change and passed in. */
 export type Changing = typeof changes;
 
-/** Limits on the computed runs that a session keeps; tests set them low. */
+/** Limits on the computed runs that a session caches. Tests lower them. */
 export interface Keeping {
-  /** Events between two checkpoints, at first. */
+  /** Initial number of events between checkpoints. */
   readonly interval?: number;
   readonly mostKeptEvents?: number;
 }
 
 /**
- * The tree of branches. Nothing in it is ever changed by an edit: an edit adds a branch. What is computed of a branch
- * is kept as long as there is room, and computed anew when it is wanted again.
+ * The tree of branches. An edit never modifies a branch and always adds a new one. Computed runs are cached up to a
+ * limit and recomputed on demand after eviction.
  *
- *   main ────────●────────────▶
- *                └ crash n3 at 2.1s ──▶          amended: the same fault at 2.4s, a branch of its own;
- *                └ crash n3 at 2.4s ──▶          the first is replaced, and only undo leads back to it
+ * Editing the same subject again amends a branch. For example, moving `crash n3 at 2.1s` to 2.4s adds a sibling branch
+ * that replaces the first, which is then reachable only through undo.
  */
 export class Branches {
   readonly all = new Map<number, Branch>();
@@ -73,8 +72,8 @@ export class Branches {
   }
 
   /**
-   * Shows the branch that `change` makes of the shown one; what is sent of it begins like branch `keepFrom`. A change that
-   * changes nothing makes none, and one that takes back what made the branch leads to its parent.
+   * Applies `change` to the active branch and activates the result. The caller can reuse a prefix of its data from
+   * branch `keepFrom`. A no-op change creates no branch, and a change that reverts the branch activates its parent.
    */
   edit(
     change: Change,
@@ -89,7 +88,7 @@ export class Branches {
       !this.#hasChildren(from.id) &&
       !keepsOwnQuestion(change, from, this.get(from.parent)!);
     const parent = amends ? this.get(from.parent)! : from;
-    // A text replaces the branch's earlier changes, so it applies to the parent, as it does when a saved run is restored.
+    // A text change replaces the branch's earlier changes, so apply it to the parent, as restoring a saved run does.
     const changed = applyChange(change.do === "text" ? parent : from, change);
     if (!changed.ok) return changed;
     if (!amends && this.listed(this.shown).length >= MOST_BRANCHES) return err([tooMany]);
@@ -120,7 +119,7 @@ export class Branches {
     return ok({ branch, keepFrom: from.id });
   }
 
-  /** A branch as it was saved: computed when it is shown. */
+  /** Adds a saved branch. Its run is computed when it is activated. */
   addSaved(
     parent: Branch,
     { name, changes }: Pick<SavedBranch, "name" | "changes">,
@@ -160,7 +159,7 @@ export class Branches {
     branch.isNamed = true;
   }
 
-  /** The computed run of a branch. One that was released is computed again, as far as it had come. */
+  /** Returns a branch's timeline. An evicted timeline is recomputed up to the point that it had reached. */
   timelineOf(branch: Branch): Timeline {
     this.#touch(branch);
     if (branch.timeline !== undefined) return branch.timeline;
@@ -175,11 +174,14 @@ export class Branches {
     return timeline;
   }
 
-  /** Forgets a branch, its amended versions and all that sprang from it; the shown one is then its parent. */
+  /**
+   * Deletes a branch, the versions that it amended, and its descendants. If the active branch is among them, activates
+   * the parent of `branch`.
+   */
   remove(branch: Branch): void {
     if (branch.parent === undefined) return;
     const gone = new Set([branch.id]);
-    // Children come after their parents.
+    // One pass is enough, because children come after their parents.
     for (const other of this.all.values()) {
       if (other.parent !== undefined && gone.has(other.parent)) gone.add(other.id);
     }
@@ -195,14 +197,14 @@ export class Branches {
     return this.listed(this.shown).map((branch) => infoOf(branch));
   }
 
-  /** The tree as a reader sees it; `also` is in it in any case, and so is the shown branch. */
+  /** Returns the branches that are visible to the user, always including the active branch and `also`. */
   listed(also: Branch): Branch[] {
     return Array.from(this.all.values()).filter(
       (branch) => !branch.isReplaced || branch === this.shown || branch === also,
     );
   }
 
-  /** The target of undo: the last version that still exists. */
+  /** Returns the undo target: the previous version if it still exists, and otherwise the parent. */
   before(branch: Branch): Branch | undefined {
     const before = branch.before === undefined ? undefined : this.get(branch.before);
     return before ?? (branch.parent === undefined ? undefined : this.get(branch.parent));
@@ -212,7 +214,10 @@ export class Branches {
     return branch.after === undefined ? undefined : this.get(branch.after);
   }
 
-  /** An amendment led back to where the branch had begun: there is nothing left of it but what undo finds. */
+  /**
+   * Handles an amendment that restores the parent's recipe. The branch is hidden and remains reachable only through the
+   * undo history.
+   */
   #takeBack(from: Branch, parent: Branch): void {
     from.isReplaced = true;
     parent.isReplaced = false;
@@ -220,7 +225,7 @@ export class Branches {
     this.show(parent);
   }
 
-  /** `branch` takes the place of `from` in the tree. The oldest of very many versions go. */
+  /** Replaces `from` with `branch` in the tree, and deletes the oldest replaced branches beyond the limit. */
   #replace(from: Branch, branch: Branch): void {
     from.isReplaced = true;
     if (from.isNamed) this.rename(branch, from.name);
@@ -229,7 +234,7 @@ export class Branches {
       this.all.delete(old.id);
   }
 
-  /** The versions that a branch amended, newest first. */
+  /** Returns the versions that a branch amended, newest first. */
   #versionsBefore(branch: Branch): Branch[] {
     const versions: Branch[] = [];
     let at = branch.before === undefined ? undefined : this.get(branch.before);
@@ -265,7 +270,7 @@ export class Branches {
     return branch;
   }
 
-  /** The effort of opening these branches; `replaced` is to be none of them. */
+  /** Returns the cost of restoring `branches`, excluding `replaced`. */
   #effortOf(branches: readonly Branch[], replaced?: Branch): number {
     return branches
       .filter((branch) => branch !== replaced)
@@ -280,8 +285,8 @@ export class Branches {
   }
 
   /**
-   * Marks a branch as used, and lets go what was computed of those that were not used for longest. The one used last
-   * beside the shown one stays: it is being compared.
+   * Marks a branch as used and evicts the least recently used timelines beyond the limit. The most recently used
+   * inactive branch is exempt, because it may be under comparison with the active one.
    */
   #touch(branch: Branch): void {
     branch.usedAt = ++this.#turn;
@@ -299,17 +304,17 @@ export class Branches {
   }
 }
 
-/** What a run counts that is not to be recorded event by event. */
+/** Returns the recording factory for a metrics-only scenario, or undefined if every event is traced. */
 function countingFor(scenario: Scenario): TimelineOptions["counting"] {
   return scenario.document.run.record === "metrics"
     ? (spec) => countingOnly(scenario, spec, false)
     : undefined;
 }
 
-/** Events that are computed again at a time. */
+/** Number of events per step when recomputing an evicted run. */
 const AGAIN = 100_000;
 
-/** One change reads the document anew and compares its fault plan with the one before. */
+/** Estimates the cost of one change, which reparses the scenario and compares its fault plan with the previous one. */
 function effortOf({ scenario }: Recipe): number {
   return 30 + scenario.document.faults.length + scenario.text.length / 1_000;
 }
@@ -328,7 +333,7 @@ const tooMany: InputError = {
   problem: `there are ${MOST_BRANCHES} branches already: delete a branch, or open the scenario anew`,
 };
 
-/** Compiles a branch, and also tracks the peaks of the levels that the charts show. Tracking does not change the run. */
+/** Compiles a branch, adding peak tracking for the gauges that the charts show. Tracking does not affect the run. */
 function specOf({ scenario, seed }: Branch): ClusterSpec {
   const spec = compile(scenario, seed);
   const charted = ["queued", "consumer-lag", "age", "entries"].map((measure) => ({

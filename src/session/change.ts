@@ -13,13 +13,13 @@ import type { Change } from "./api.ts";
 import { hasOwnQuestion, isReplacement } from "./replaced-scenario.ts";
 import { seedError } from "./seed-error.ts";
 
-/** The recipe of a run: a scenario and a seed. */
+/** The inputs that determine a run: a scenario and a seed. */
 export interface Recipe {
   readonly scenario: Scenario;
   readonly seed: string;
 }
 
-/** A recipe after a change. The change itself is checked by reading the text that it gives. */
+/** Applies a change to a recipe. The change is validated by parsing the resulting scenario. */
 export function applyChange(
   { scenario, seed }: Recipe,
   change: Change,
@@ -67,8 +67,8 @@ function changedText({ text, file }: Scenario, change: TextChange): Result<strin
 }
 
 /**
- * The subject of a change. A second change of the same subject amends the branch that the first one made; a deletion, after
- * which other faults have the numbers, has no subject that can be changed again.
+ * Returns a key for the setting or fault that a change affects. A second change with the same subject amends the branch
+ * that the first one created. A deletion has no subject, because it renumbers the remaining faults.
  */
 export function subjectOf(change: Change, before: Scenario): string | undefined {
   switch (change.do) {
@@ -87,8 +87,8 @@ export function subjectOf(change: Change, before: Scenario): string | undefined 
 }
 
 /**
- * Whether an edited scenario still has the prediction question that its branch (`recipe`) added to `parent`. Such a change needs a branch of its own,
- * because the question is graded only with the settings of the branch that added it.
+ * Returns whether an edit preserves the prediction question that its branch (`recipe`) added to `parent`. Such an edit
+ * needs its own branch, because the question is graded only with the settings of the branch that added it.
  */
 export function keepsOwnQuestion(change: Change, recipe: Recipe, parent: Recipe): boolean {
   if (change.do !== "text" || !hasOwnQuestion(parent.scenario, recipe.scenario)) return false;
@@ -96,7 +96,10 @@ export function keepsOwnQuestion(change: Change, recipe: Recipe, parent: Recipe)
   return changed.ok && !hasOwnQuestion(recipe.scenario, changed.value.scenario);
 }
 
-/** `change` after `changes`, without what it makes needless: who drags a slider leaves one value behind. */
+/**
+ * Appends `change` to `changes`, dropping the changes that it supersedes. For example, dragging a slider leaves only
+ * the last value.
+ */
 export function compose(changes: readonly Change[], change: Change): readonly Change[] {
   if (change.do === "text") return [change];
   const last = changes.at(-1);
@@ -104,7 +107,7 @@ export function compose(changes: readonly Change[], change: Change): readonly Ch
   return [...(isReplaced ? changes.slice(0, -1) : changes), change];
 }
 
-/** A change in a few words: `crash n3 at 2.1 s`, `loss: 0.1`. `before` and `after` it. */
+/** Describes a change briefly, such as `crash n3 at 2.1 s` or `loss: 0.1`, given the recipes before and after it. */
 export function changeText(change: Change, before: Recipe, after: Recipe): string {
   switch (change.do) {
     case "inject":
@@ -117,7 +120,7 @@ export function changeText(change: Change, before: Recipe, after: Recipe): strin
     case "fault-delete":
       return `without ${entryText(before, change.fault)}`;
     case "set":
-      // A whole question is no name for a branch.
+      // The question's text is too long for a branch name.
       return change.path === "predict" ? "another question" : settingWords(change.path, change.value);
     case "seed":
       return `seed ${change.seed}`;

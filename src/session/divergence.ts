@@ -5,14 +5,14 @@ import type { Divergence } from "./api.ts";
 import type { Timeline } from "./timeline.ts";
 import { eventText } from "./words.ts";
 
-/** The length of the prefix in which two runs were found to be equal, so that a later question goes on from there. */
+/** The prefix in which two runs are known to be equal. Later comparisons resume from its end. */
 export interface Equal {
   records: number;
-  /** Entries of the history. */
+  /** Number of history entries. */
   entries: number;
 }
 
-/** The first event at which two runs differ, within what both have computed. */
+/** Returns the first event at which two runs differ within their computed parts, and advances `equal`. */
 export function divergenceOf(a: Timeline, b: Timeline, equal: Equal): Divergence | undefined {
   const left = a.trace;
   const right = b.trace;
@@ -22,14 +22,17 @@ export function divergenceOf(a: Timeline, b: Timeline, equal: Equal): Divergence
   equal.records = at;
   const earlier = historyDivergence(a, b, equal);
   if (earlier !== undefined) return earlier;
-  // One is over, or where it is: the other's next event is the first difference only if there is no more to come.
+  // If one trace is a prefix of the other, they differ only if the shorter run has finished.
   const isOpen = at === end && !(left.length > at ? b.isOver : right.length > at ? a.isOver : false);
   if (isOpen) return undefined;
   const timeUs = Math.min(timeAt(a, at), timeAt(b, at));
   return { event: at, timeUs, a: textAt(a, at), b: textAt(b, at) };
 }
 
-/** Finds an event that is the same in both runs but has different outcomes, such as a timeout that one client retries. */
+/**
+ * Finds an event that is the same in both runs but has different outcomes, such as a timeout that only one client
+ * retries.
+ */
 function historyDivergence(a: Timeline, b: Timeline, equal: Equal): Divergence | undefined {
   for (; ; equal.entries++) {
     const [left, right] = [a, b].map(({ frontier }) => valueAt(frontier.history, equal.entries));

@@ -1,4 +1,7 @@
-/** Functions of the page on a document's text, without a run: loaded on demand, so not in `api.ts`. */
+/**
+ * Functions that the web app uses on scenario text without a run. They are separate from `api.ts` so that they can be
+ * loaded on demand.
+ */
 export {
   addNode,
   dataOf,

@@ -1,4 +1,7 @@
-/** The time spans of a run's faults, for the timeline, the exports and the stories. The recovery analysis joins those that overlap on a target. */
+/**
+ * Computes the time spans of a run's faults for the timeline, exports and violation explanations. The recovery analysis
+ * merges spans that overlap on the same target.
+ */
 import { valuesOf } from "../base/index.ts";
 import type { Cluster, Note } from "../runtime/index.ts";
 import type { Trace } from "../kernel/index.ts";
@@ -7,7 +10,7 @@ import type { FaultSpan } from "./api.ts";
 import type { Branch } from "./branch.ts";
 import type { Timeline } from "./timeline.ts";
 
-/** Unless they are undone, these set a new state instead of starting a span. */
+/** Fault kinds that set a new state instead of starting a span, unless they are later undone. */
 const SETTINGS: readonly string[] = ["load", "reconfigure", "clock-step", "restart"];
 
 /**
@@ -30,7 +33,7 @@ export function faultSpansOf(
   }
   for (const { note, toUs } of sparePeriodsOf(cluster)) extend(note.value, toUs);
   const starts: Note[] = [];
-  // The last event at each time that can end a fault, and the event of each fault's own end.
+  // Maps each time to the last event that can end a fault, and each (time, fault ID) to that fault's own end event.
   const events = new Map<string, number>();
   for (const note of valuesOf(cluster.notes)) {
     const { kind, timeUs, value, event } = note;
@@ -52,16 +55,18 @@ export function faultSpansOf(
     const endUs = endsUs.get(id) ?? startUs;
     if (endUs > cluster.nowUs) return span;
     const end = endUs === startUs ? event : (events.get(`${endUs} ${id}`) ?? events.get(`${endUs}`));
-    // No event ends a disk stall or a ramp.
+    // A disk stall or a ramp has no end event.
     return { ...span, endUs, endEvent: end === undefined ? trace.firstAfter(endUs - 1) : recordOf(end) };
   });
 }
 
-/** The spans take a pass over the notes. Beyond this many notes, they are updated only when the notes have grown by a tenth. */
+/**
+ * Computing spans scans all annotations. Above this count, spans are recomputed only after the count has grown by 10%.
+ */
 const CHEAP_NOTES = 20_000;
 const notesAtUpdate = new WeakMap<Branch["sent"], number>();
 
-/** Returns the spans for the next answer about a branch, or undefined if the earlier ones must do. */
+/** Returns updated spans for a branch's next progress response, or undefined if the update is throttled. */
 export function updatedSpans(
   timeline: Timeline,
   sent: Branch["sent"],

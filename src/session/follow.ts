@@ -3,9 +3,9 @@ import type { Trace } from "../kernel/index.ts";
 import type { Followed, FollowOf, HopInfo } from "./api.ts";
 import { shortText } from "./short-text.ts";
 
-/** Records that one question looks at: some hundredths of a second. */
+/** Maximum number of records to scan per call, which takes a few tens of milliseconds. */
 const MOST_RECORDS = 100_000;
-/** The newest requests for a key that are told. */
+/** Maximum number of recent requests to return for a key. */
 const MOST_OF_KEY = 16;
 
 type Payload = Partial<ClientRequest & ClientResponse> | undefined;
@@ -32,7 +32,7 @@ export function follow({ event, key, operationId, before }: FollowOf, trace: Tra
   };
 }
 
-/** The record with which the newest requests up to an event begin. */
+/** Returns the record of the oldest among the most recent matching requests up to `event`. */
 function firstOfNewest(trace: Trace, event: number, isMeant: (message: Payload) => boolean): number {
   let first = event;
   let found = 0;
@@ -63,7 +63,7 @@ function hopOf(trace: Trace, at: number, { session, id, f, value }: NonNullable<
   };
 }
 
-/** The oldest request that waits for this answer has it: a server answers its attempts in turn. */
+/** Attaches a response to the oldest matching request that has none, because a server responds to attempts in order. */
 function answer(hops: readonly Hop[], trace: Trace, at: number, message: NonNullable<Payload>): void {
   const { session, id, outcome, error, value } = message;
   const [from, to] = [trace.node(at), trace.peer(at)];

@@ -17,8 +17,8 @@ import type { Frame, InFlight, LinkFrame, NodeFrame } from "./api.ts";
 import { cellText, messageText } from "./words.ts";
 
 /**
- * The view of a cluster at its present moment. `trace` is the run's own: it has the times at which messages were sent. Without it
- * there are no messages.
+ * Builds a frame from the cluster's current state. `trace` is the run's trace, which supplies the send times of
+ * messages. Without it, the frame has no messages.
  */
 export function frameOf(cluster: Cluster, trace: Trace | undefined, hash: boolean): Frame {
   const event = cluster.events - 1;
@@ -71,7 +71,10 @@ function nodeFrame(
   };
 }
 
-/** Adds the requests that wait for a paused node, or that it is about to receive after a pause. Its program has not seen them yet. */
+/**
+ * Adds the requests that are queued at a paused node or about to be delivered after a pause. The node's program has not
+ * seen them yet.
+ */
 function withHeldRequests(
   description: NodeDescription,
   node: Node,
@@ -100,7 +103,7 @@ function withHeldRequests(
   };
 }
 
-/** Counts, by node, the requests that the end of a pause has released at this instant and that are not yet delivered. */
+/** Counts, per node, the requests that were released by a pause ending at this instant but are not yet delivered. */
 function releasedRequests({ kernel: { queue }, nowUs }: Cluster): ReadonlyMap<number, number> {
   const counts = new Map<number, number>();
   for (const slot of queue.waiting(
@@ -113,7 +116,7 @@ function releasedRequests({ kernel: { queue }, nowUs }: Cluster): ReadonlyMap<nu
   return counts;
 }
 
-/** Cells of a disk in one frame: a store of many keys has a cell for each. */
+/** Maximum number of disk cells per node in a frame. A store has one cell per key. */
 const MOST_CELLS = 200;
 
 function diskCells(cluster: Cluster, id: number): NodeFrame["disk"]["cells"] {
@@ -122,7 +125,7 @@ function diskCells(cluster: Cluster, id: number): NodeFrame["disk"]["cells"] {
   return cells.size > MOST_CELLS ? [...shown, ["…", `${cells.size} cells in all`]] : shown;
 }
 
-/** Armed timers by node, earliest first. */
+/** Returns the pending timers of each node, earliest first. */
 function armedTimers(cluster: Cluster): ReadonlyMap<number, NodeFrame["timers"]> {
   const { queue } = cluster.kernel;
   const timers = new Map<number, NodeFrame["timers"][number][]>();
@@ -135,7 +138,7 @@ function armedTimers(cluster: Cluster): ReadonlyMap<number, NodeFrame["timers"]>
   return timers;
 }
 
-/** Counts the messages that wait at a busy or paused node, by node and sender. */
+/** Counts the messages queued at busy or paused nodes, by receiver and sender. */
 function queuedMessages(cluster: Cluster): ReadonlyMap<number, NodeFrame["queuedFrom"]> {
   const queued = new Map<number, Record<number, number>>();
   for (const { from, to, isQueued } of pendingMessages(cluster)) {
@@ -150,7 +153,7 @@ function queuedMessages(cluster: Cluster): ReadonlyMap<number, NodeFrame["queued
 function messagesInFlight(cluster: Cluster, trace: Trace): InFlight[] {
   const { queue } = cluster.kernel;
   const messages: InFlight[] = [];
-  // A message that has arrived and waits for the processor has a mark on its kind: it is not in flight any more.
+  // A message that has arrived and is waiting for the CPU has a flag in its kind, so this comparison excludes it.
   for (const slot of queue.waiting((one) => queue.kind[one] === EventKind.deliver)) {
     const cause = queue.cause[slot]!;
     const from = queue.peer[slot]!;

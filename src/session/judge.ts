@@ -18,8 +18,8 @@ import type { Judgement } from "./api.ts";
 import type { Branch } from "./branch.ts";
 
 /**
- * The total number of events in the additional runs behind a verdict, during which the session handles no other call.
- * A wall-clock limit would make the verdict depend on the speed of the machine.
+ * Maximum total number of events in the additional runs that a verdict needs. The session handles no other calls during
+ * them. A wall-clock limit would make the verdict depend on the machine's speed.
  */
 const MAX_EXTRA_EVENTS = 10_000_000;
 

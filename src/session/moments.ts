@@ -2,19 +2,19 @@ import { countLeading } from "../base/index.ts";
 import { EventKind } from "../runtime/index.ts";
 import { NO_CAUSE, NO_NODE, Trace } from "../kernel/index.ts";
 
-/** Ten a second, and at most so many in a run. */
+/** Ticks occur ten times per second, or less often if a run would exceed the maximum count. */
 const MOMENT_US = 100_000;
 const MOST_MOMENTS = 20_000;
 
 /**
- * What stands in the place of the trace where a run only counts: a record at regular times, so that a run of millions of
- * events can be played and searched like any other. Each knows how many events had happened by then.
+ * A substitute trace for metrics-only runs. It records a tick at regular intervals, so that a run of millions of events
+ * still supports playback and seeking. Each tick stores the number of events so far.
  */
 export class Moments {
   readonly trace: Trace;
   readonly #untilUs: number;
   readonly #stepUs: number;
-  /** By record. */
+  /** Cumulative event count for each record. */
   readonly #events: number[];
 
   constructor(untilUs: number, trace = new Trace("full"), events: number[] = []) {
@@ -33,17 +33,17 @@ export class Moments {
     this.#events.push(events);
   }
 
-  /** Events before the end of the first so many moments. */
+  /** Returns the number of events covered by the first `records` ticks. */
   eventsAt(records: number): number {
     return records === 0 ? 0 : this.#events[Math.min(records, this.#events.length) - 1]!;
   }
 
-  /** The record that an event belongs to; the number of records for one that belongs to none yet. */
+  /** Returns the record that covers an event, or the record count if no tick covers it yet. */
   recordOf(event: number): number {
     return countLeading(this.#events.length, (index) => this.#events[index]! <= event);
   }
 
-  /** Those up to so many events, for a run of the same length that goes on from there. */
+  /** Copies the ticks within the first `events` events, for a branch of the same duration that resumes from there. */
   fork(events: number): Moments {
     const count = countLeading(this.#events.length, (index) => this.#events[index]! <= events);
     return new Moments(this.#untilUs, this.trace.fork(count), this.#events.slice(0, count));

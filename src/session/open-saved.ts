@@ -6,7 +6,7 @@ import type { Keeping } from "./branches.ts";
 import * as changing from "./change.ts";
 import { openSource, type Opened } from "./saved.ts";
 
-/** Opens a saved tree. One branch that cannot be read is an error of the whole: half a tree would say other things. */
+/** Restores a saved tree. Fails if any branch is invalid, because a partial tree would be misleading. */
 export function openSaved(saved: SavedRun, keeping: Keeping = {}): Result<Opened, readonly InputError[]> {
   const { file, text, seed, set } = saved;
   const opened = openSource({ file, text, seed, set }, keeping);

@@ -2,18 +2,21 @@ import { hasOtherSettings, type Scenario } from "../scenario/index.ts";
 import type { RunInfo } from "./api.ts";
 import type { Branch } from "./branch.ts";
 
-/** Whether `after` is a different scenario rather than an edit of `before`: both its title and its systems differ. */
+/**
+ * Returns whether `after` is a different scenario rather than an edit of `before`: its title and systems both differ,
+ * and it does not use the same lesson.
+ */
 export function isReplacement(before: Scenario, after: Scenario): boolean {
   const systems = ({ document }: Scenario): string => JSON.stringify([document.cluster, document.services]);
   return before.title !== after.title && !sharesLesson(before, after) && systems(before) !== systems(after);
 }
 
-/** Whether the lesson that was shown with `before` no longer applies to `after`. */
+/** Returns whether the lesson for `before` no longer applies to `after`. */
 export function isLessonDetached(before: Scenario, after: Scenario): boolean {
   return before.document.lesson === undefined ? isReplacement(before, after) : !sharesLesson(before, after);
 }
 
-/** Whether `after` asks a question that it did not inherit from `before`. */
+/** Returns whether `after` has a prediction question that it did not inherit from `before`. */
 export function hasOwnQuestion(before: Scenario, after: Scenario): boolean {
   const { predict } = after.document;
   if (predict === undefined) return false;

@@ -23,7 +23,7 @@ import type { Branch } from "./branch.ts";
 import { editedFileName } from "./run-name.ts";
 import { hasOwnQuestion, isLessonDetached } from "./replaced-scenario.ts";
 
-/** The session's facts of a run besides its branch and its cluster. */
+/** Session-level information about a run that its branch and cluster do not provide. */
 export interface RunFacts {
   readonly main: Branch;
   readonly questionWrittenFor: RunInfo["questionWrittenFor"];
@@ -36,14 +36,14 @@ export interface RunFacts {
   readonly notice?: string;
 }
 
-/** The facts of one run that do not change, in the page's form. */
+/** Builds the static information about a run for the web app. */
 export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunInfo {
   const { scenario, seed, set, isEdited, sent } = branch;
   const { main, ...rest } = facts;
   const groups = clientGroupsOf(scenario.document);
   const groupOf = new Map(groups.flatMap((group) => group.clients.map((name) => [name, group] as const)));
   const [clients, ...others] = groups;
-  // A history of several systems is no single object's.
+  // A history that spans several systems does not fit a single model.
   const isOneSystem = others.every(({ calls }) => calls === clients?.calls);
   const store = calledReplicas(cluster).find(({ program }) => program.contents !== undefined);
   const front = clients?.calls === store?.spec.group ? undefined : clients?.calls;
@@ -65,7 +65,7 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
       nodeInfo(node, groupOf.get(node.name), changesOf(node), loadPlansOf(cluster)[node.id]!, limited),
     ),
     calls,
-    // Client measures alone, sampled for a metric, do not make a run one of services.
+    // Omit the measures if there are no services, even if client measures were sampled for a metric.
     measures: hasServices(cluster.nodes)
       ? [
           ...cluster.samples.columns,
@@ -111,7 +111,7 @@ function predictOf({ predict }: Branch["scenario"]["document"]): Pick<RunInfo, "
   };
 }
 
-/** Returns a function that gives the new settings of the `change` faults that can select a node. */
+/** Returns a function that lists the new settings of all `change` faults that may select a given node. */
 function changesByNode(
   scenario: Branch["scenario"],
   { nodes }: Cluster,
@@ -127,7 +127,7 @@ function changesByNode(
     );
 }
 
-/** Returns the systems that limit their calls, and all that they call, directly or through others. */
+/** Returns the systems that limit their outgoing calls, plus everything that they call, directly or indirectly. */
 function limitedSystems(
   { nodes }: Cluster,
   calls: RunInfo["calls"],
@@ -142,13 +142,13 @@ function limitedSystems(
       )
       .map(({ spec }) => spec.group),
   );
-  // The iteration includes the systems that it adds.
+  // Set iteration also visits the systems added during the loop.
   for (const name of limited) for (const { from, to } of calls) if (from === name) limited.add(to);
   return limited;
 }
 
 function limitsCalls({ program, spec }: Cluster["nodes"][number], options: object): boolean {
-  // The options of a client have the `policy` of its only call.
+  // A client's options directly contain the `policy` of its only call.
   const calls: readonly Partial<SystemCall>[] =
     spec.kind === "client" ? [options] : programs[program.name]!.calls(options);
   return calls.some(({ concurrency, policy }) => {
@@ -169,7 +169,7 @@ function nodeInfo(
   const { name, spec, program, costUs } = node;
   const { kind, group, calls, options } = spec;
   const { termWord } = program;
-  // A bottleneck can take two changes: one of `room`, and one of `slots`.
+  // Try pairs of changes, because a bottleneck may need both a change to `room` and a change to `slots`.
   const variants = [{}, ...changes];
   const hasOtherBottleneck =
     costUs > 0 ||
@@ -213,7 +213,9 @@ function lookOf(program: Program, name: string): TagInfo | undefined {
   return look === undefined ? undefined : { name, family: look.family, reply: look.reply === true };
 }
 
-/** The plan with its marks. A fault that the scenario as written does not have at that time was added by hand. */
+/**
+ * Returns the fault plan. A fault that the written scenario does not have at the same time is marked as manually added.
+ */
 function faultsOf({ scenario, seed, written }: Branch): FaultInfo[] {
   const known = new Set(plannedFaults(written.scenario, written.seed).map(signOf));
   return plannedFaults(scenario, seed).map((fault) => ({
@@ -231,7 +233,7 @@ const LONE_MESSAGES = [
   "No routing, congestion control or connections: a link only delays, loses, duplicates or reorders.",
 ];
 
-/** Assumptions of all models, then those of each program. */
+/** Returns the general modeling assumptions, followed by those of each program. */
 function assumptionsOf(cluster: Cluster): string[] {
   const used = new Set(cluster.nodes.map((node) => node.program));
   return [
@@ -243,7 +245,10 @@ function assumptionsOf(cluster: Cluster): string[] {
   ];
 }
 
-/** Edits are in the edited text alone, which holds the settings too. */
+/**
+ * Returns the command that reproduces a branch. An edited scenario needs no `--set` flags, because its text includes
+ * the overrides.
+ */
 function commandFor(branch: Branch, { file, branches }: RunFacts): string {
   const { seed, set, isEdited } = branch;
   if (isEdited)
@@ -252,7 +257,7 @@ function commandFor(branch: Branch, { file, branches }: RunFacts): string {
   return `npx lightcone run ${shellWord(file)} --seed ${shellWord(seed)}${settings}`;
 }
 
-/** The name under which the run's scenario is saved. */
+/** Returns the file name for saving the run's scenario. */
 export function fileNameOf(
   { id, set, isEdited }: Branch,
   file: string,

@@ -4,7 +4,7 @@ import type { SavedRun, ScenarioSource } from "./api.ts";
 import { Branches, type Keeping } from "./branches.ts";
 import { seedError } from "./seed-error.ts";
 
-/** An opened run: the source of `main`, and its branches. */
+/** An open run: the source of `main`, and the branch tree. */
 export interface Opened {
   readonly source: ScenarioSource;
   readonly branches: Branches;
@@ -25,7 +25,7 @@ export function openSource(
   return ok({ source, branches: new Branches({ scenario, seed }, set, keeping) });
 }
 
-/** `shown` is the branch to be shown where this is opened. */
+/** Serializes the branch tree. `shown` is the branch to activate when it is restored. */
 export function saveTree({ source, branches }: Opened, shown = branches.shown): SavedRun {
   const tree = branches.listed(shown);
   const placeOf = new Map(tree.map(({ id }, place) => [id, place]));

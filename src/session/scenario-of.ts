@@ -3,7 +3,7 @@ import type { Scenario } from "../scenario/index.ts";
 import type { SavedRun } from "./api.ts";
 import { openSaved } from "./open-saved.ts";
 
-/** The branch that a saved run shows, as a scenario of its own with its seed: what the command line runs of it. */
+/** Returns the active branch of a saved run as a standalone scenario with its seed, for the CLI to run. */
 export function scenarioOf(
   saved: SavedRun,
 ): Result<{ readonly scenario: Scenario; readonly notice?: string }, readonly InputError[]> {

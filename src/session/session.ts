@@ -31,18 +31,18 @@ import { openSource, saveTree, type Opened } from "./saved.ts";
 import { eventDetail, noteText } from "./words.ts";
 
 interface Open extends Opened {
-  /** By pair of branches, the prefix that was found to be equal. */
+  /** The known common prefix of each compared pair of branches. */
   readonly equal: Map<string, Equal>;
 }
 
-/** Records in one answer: a few milliseconds to copy. */
+/** Maximum number of records per response. Copying them takes a few milliseconds. */
 const MOST_RECORDS = 40_000;
-/** Events between two looks at the clock. */
+/** Number of events between wall-clock checks. */
 const SLICE = 1_000;
 
 /**
- * Creates the controller behind the web app. `nowMs` is the wall clock. It only paces `advance`: no result depends on it or
- * on `keeping`.
+ * Creates the controller behind the web app. `nowMs` is the wall clock, which only paces `advance`. No result depends
+ * on it or on the retention limits.
  */
 export function createSession(nowMs: () => number, keeping: Keeping = {}): SessionApi {
   let open: Open | undefined;
@@ -56,10 +56,10 @@ export function createSession(nowMs: () => number, keeping: Keeping = {}): Sessi
     return ok(infoOf(open, open.branches.shown));
   };
   const shownBranch = (id: number | undefined): Branch => branchOf(current(), id);
-  /** Calls are answered in their order, also while a document waits for what it names. */
+  /** Serializes calls in arrival order, even while one of them waits for a scenario's modules to load. */
   let before: Promise<unknown> = Promise.resolve();
   const answer = <T>(compute: () => T): Promise<Awaited<T>> => before.then(compute) as Promise<Awaited<T>>;
-  /** Like `answer`, but later calls wait until it has finished. */
+  /** Enqueues a call and blocks later calls until it has finished. */
   const answerAlone = <T>(compute: () => Promise<T>): Promise<T> => {
     const answered = before.then(compute);
     before = answered.catch(() => undefined);
@@ -69,7 +69,7 @@ export function createSession(nowMs: () => number, keeping: Keeping = {}): Sessi
     answerAlone(() => readWithRest(read));
   return {
     async prepare() {
-      // Whoever needs it asks for it again.
+      // Ignore failures. Any call that needs the module imports it again.
       await withParser(import("./change.ts")).catch(() => undefined);
     },
     open: (source) =>
@@ -100,7 +100,8 @@ export function createSession(nowMs: () => number, keeping: Keeping = {}): Sessi
     follow: (of, branch) => answer(() => followed(current(), shownBranch(branch), of)),
     divergence: (a, b) => answer(() => divergence(current(), shownBranch(a), shownBranch(b))),
     async check(text) {
-      // Somebody is writing: the next text may name anything, and what is wrong with it is wanted at once.
+      // The user is editing, so load everything now. The next text may refer to any program and should be validated
+      // without delay.
       const parsed = await answerRead(async () => {
         await loadRest();
         return parseScenario(text, open?.source.file ?? "scenario.yaml");
@@ -115,7 +116,7 @@ export function createSession(nowMs: () => number, keeping: Keeping = {}): Sessi
   };
 }
 
-/** A part of the session that reads documents' texts, which the first picture does not wait for. */
+/** Loads a module together with the YAML parser. Neither is needed for the first paint. */
 async function withParser<T>(part: Promise<T>): Promise<T> {
   const [loaded] = await Promise.all([part, loadYamlParser()]);
   return loaded;
@@ -124,7 +125,10 @@ async function withParser<T>(part: Promise<T>): Promise<T> {
 type Read<T> = Result<T, readonly InputError[]>;
 type MaybeLater<T> = T | Promise<T>;
 
-/** A document that cannot be read may name a program that is not loaded: errors count only when everything is loaded. */
+/**
+ * Runs `read` and, if it fails, retries after loading the remaining modules. The scenario may refer to a program that
+ * was not loaded yet.
+ */
 async function readWithRest<T>(read: () => MaybeLater<Read<T>>): Promise<Read<T>> {
   const first = await read();
   return first.ok || !(await loadRest()) ? first : read();
@@ -161,7 +165,7 @@ async function advance(open: Open, branch: Branch, wallMs: number, nowMs: () => 
   const hasStopped = done || exceeded !== undefined;
   if (faultSpans === undefined) {
     const loading = import("./fault-spans.ts").then((module) => (faultSpans = module));
-    // Only the last answer waits for the module. It also reports a failure to load it.
+    // Only the final response waits for the module, and reports a failure to load it.
     await (hasStopped ? loading : void loading.catch(() => undefined));
   }
   const faults = faultSpans?.updatedSpans(timeline, branch.sent, hasStopped);
@@ -194,7 +198,7 @@ function progress(branch: Branch, done: boolean, budget: string | undefined): Pr
         }))
       : undefined;
   branch.done = isOver;
-  // A long log takes half a second to hash: once a branch.
+  // Compute the fingerprint once per branch, because hashing a long log takes half a second.
   branch.fingerprint = isOver ? (branch.fingerprint ?? frontier.fingerprint()) : undefined;
   return {
     columns,
@@ -210,7 +214,10 @@ function progress(branch: Branch, done: boolean, budget: string | undefined): Pr
   };
 }
 
-/** Of things in the order of their events those whose record is there, with that record in the place of the event. */
+/**
+ * In a metrics-only run, replaces each item's event index with its record index and drops the items that have no record
+ * yet.
+ */
 function placed<T extends { readonly event: number }>(
   timeline: Timeline,
   things: readonly T[],
@@ -256,7 +263,7 @@ function samplesFrom(open: Open, branch: Branch, from: number): SampleRows {
   return { timesUs: Float64Array.from(rows, ({ timeUs }) => timeUs), values };
 }
 
-/** Notes are in the order of their events. */
+/** Returns the index of the first annotation at or after `event`. Annotations are sorted by event. */
 function firstNote(notes: Notes, event: number): number {
   return countLeading(notes.length, (index) => valueAt(notes, index)!.event < event);
 }
@@ -296,7 +303,7 @@ function remove(open: Open, branch: Branch): RunInfo {
   return infoOf(open, open.branches.shown);
 }
 
-/** The causes of a violation: their code is loaded with the first question. */
+/** Returns the causes of a violation, loading the module on first use. */
 async function story(
   open: Open,
   branch: Branch,
@@ -304,7 +311,7 @@ async function story(
 ): Promise<readonly StoryLine[]> {
   const { storyOf } = await import("./story.ts");
   const timeline = open.branches.timelineOf(branch);
-  // Where a run only counts, no event is there to be told.
+  // A metrics-only run has no individual events to report.
   if (timeline.isCounted) return [];
   const { frontier: cluster, trace } = timeline;
   return storyOf(of, { cluster, trace, at: (events) => timeline.at(events) });
@@ -345,7 +352,7 @@ function infoOf(open: Open, branch: Branch, keepFrom = branch.id): RunInfo {
   });
 }
 
-/** The checkers are not needed until the first run has finished, so they are loaded then. */
+/** Evaluates a branch. The checkers are loaded lazily, because they are not needed until the first run finishes. */
 async function judgementOf(open: Open, branch: Branch): Promise<Judgement> {
   const { judgeBranch } = await withParser(import("./judge.ts"));
   return judgeBranch(branch, open.branches.timelineOf(branch).frontier);

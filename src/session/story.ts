@@ -8,32 +8,34 @@ import { lastingFaults } from "./exports/fault-spans.ts";
 import { faultSpansOf } from "./fault-spans.ts";
 import { shortText } from "./short-text.ts";
 
-/** The run that a violation was found in: what was recorded of it, and any of its states. */
+/** The run in which a violation was found: its recorded data, and access to any past state. */
 export interface ToldRun {
   readonly cluster: Cluster;
   readonly trace: Trace;
-  /** The cluster after `events` events. */
+  /** Returns the cluster after `events` events. */
   readonly at: (events: number) => Cluster;
 }
 
-/** A client's call, with the entry that answered it. */
+/** A client call: its invocation and, if there is one, its completion. */
 interface Call {
   readonly invoke: RecordedEntry;
   readonly answer: RecordedEntry | undefined;
 }
 
-/** Longest story: the newest lines of each kind stay. */
+/** Maximum number of lines of each kind. The most recent ones are shown. */
 const MOST_FAULTS = 5;
 const MOST_LEADERS = 4;
 const MOST_CALLS = 6;
 
-/** Faults of a moment whose effect stays: a clock that was set, a message that is gone or late. */
+/** Matches instantaneous faults with a lasting effect: a clock step, or a dropped or delayed message. */
 const LASTING_EFFECT = /^(clock-step|drop-message|delay-message) /;
 
 /**
- * The causes of a violation, in order of time: the calls of its witness and who answered them, the faults that could
- * matter, who led, and what the replicas held when the answer was given. Where no event shows the violation, the story ends
- * with the final state of the witness's key or, without a witness, of the first key on which replicas disagree.
+ * Returns the causes of a violation in chronological order: the witness's calls and the replicas that responded,
+ * relevant faults, the leaders, and the replicas' contents at the time of the response.
+ *
+ * If no event exhibits the violation, the result ends with the final state of the witness's key. Without a witness, it
+ * uses the first key on which replicas disagree.
  */
 export function storyOf(
   { event, witness = [] }: Pick<CheckView, "event" | "witness">,
@@ -69,7 +71,7 @@ function callsOf(entries: readonly RecordedEntry[]): Call[] {
   });
 }
 
-/** The first key that two replicas hold differently. */
+/** Returns the first key on which replicas disagree. */
 function differingKey(copies: readonly Copy[]): string | undefined {
   const keys = new Set(copies.flatMap(({ contents }) => Array.from(contents.keys())));
   return Array.from(keys).find((key) => {
@@ -78,7 +80,7 @@ function differingKey(copies: readonly Copy[]): string | undefined {
   });
 }
 
-/** The newest updates of a key. */
+/** Returns the most recent updates of a key. */
 function updatesOf(key: string | undefined, { history }: Cluster): Call[] {
   const entries = valuesOf(history).filter((entry) => entry.key === key && entry.f !== "read");
   return callsOf(entries.slice(-2 * MOST_CALLS));
@@ -97,7 +99,7 @@ function faultsBetween({ cluster, trace }: ToldRun, from: number, to: number): S
     .map(({ timeUs, event, text }) => ({ kind: "fault", timeUs, event, text: faultWords(text) }));
 }
 
-/** Each node that leads at an event, at the moment from which it does. */
+/** Returns a line for each node that is a leader at `event`, timed at the start of its leadership. */
 function leadersAt(cluster: Cluster, event: number): StoryLine[] {
   const leading = new Map<number, Note>();
   for (const note of valuesOf(cluster.notes)) {
@@ -141,7 +143,7 @@ function callLines({ invoke, answer }: Call, { cluster, trace }: ToldRun): Story
   ];
 }
 
-/** The replicas' contents when the last call was answered: at the replica's event, which the client's follows later. */
+/** Describes the replicas' contents when the response was sent, which is earlier than the client's completion event. */
 function stateWhenAnswered(calls: readonly Call[], event: number, { trace, at }: ToldRun): StoryLine[] {
   const key = calls.find(({ answer }) => answer?.event === event)?.invoke.key;
   const cause = trace.cause(event);
@@ -149,7 +151,7 @@ function stateWhenAnswered(calls: readonly Call[], event: number, { trace, at }:
   return key === undefined ? [] : stateLine(at(answered + 1), key, answered);
 }
 
-/** `x = 1 at n1; x = 2 at n2 n3` */
+/** Describes a key's value on each replica, such as `x = 1 at n1; x = 2 at n2 n3`. */
 function stateLine(
   cluster: Cluster,
   key: string | undefined,

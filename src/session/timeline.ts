@@ -4,18 +4,20 @@ import { Trace } from "../kernel/index.ts";
 import { Moments } from "./moments.ts";
 
 /**
- * One run with its past: the frontier that runs ahead, the trace, and checkpoints along the way, so that any
- * moment is at most one interval of re-execution away.
+ * A timeline holds one run: the frontier cluster that simulates ahead, the trace, and periodic checkpoints.
  *
- * Checkpoints are taken every `interval` events; when there are more than MOST_CHECKPOINTS, every other one is
- * let go and the interval doubles. Memory stays bounded, and a seek re-executes at most `interval` events.
+ * A checkpoint is taken every `interval` events. When there are more than `MOST_CHECKPOINTS`, every other one is
+ * discarded and the interval doubles. This bounds checkpoint memory, and a seek replays at most `interval` events.
  */
 const FIRST_INTERVAL = 2_048;
 const MOST_CHECKPOINTS = 512;
 
 export interface TimelineOptions {
   readonly interval?: number | undefined;
-  /** For a run that only counts: what it counts, made anew for each cluster. Its records are moments, not events. */
+  /**
+   * For a metrics-only run, creates a new recording for each cluster. The run's records are then periodic ticks instead
+   * of events.
+   */
   readonly counting?: ((spec: ClusterSpec) => Recording) | undefined;
 }
 
@@ -25,7 +27,10 @@ export class Timeline {
   readonly frontier: Cluster;
   #checkpoints: Checkpoint[];
   #interval: number;
-  /** Re-executes for `at`; left where the last seek ended, since the next is often a little later. */
+  /**
+   * The cluster that `at` uses for replay. It stays where the last seek ended, because the next seek is often slightly
+   * later.
+   */
   #cursor: Cluster | undefined;
   #isOver = false;
 
@@ -59,8 +64,8 @@ export class Timeline {
   }
 
   /**
-   * The run that `spec` gives when it differs from this one's only from `divergeUs` on: it shares the past up to the
-   * last checkpoint before that moment.
+   * Creates a timeline for a `spec` that differs from this one only from `divergeUs` onward. It shares this timeline's
+   * past up to the last checkpoint before that time.
    */
   branch(spec: ClusterSpec, seed: string, divergeUs: number): Timeline {
     const shared = this.#checkpoints.filter(
@@ -75,12 +80,12 @@ export class Timeline {
     return new Timeline(spec, seed, frontier, shared, options, moments);
   }
 
-  /** Events computed so far. */
+  /** Number of events computed so far. */
   get events(): number {
     return this.frontier.events;
   }
 
-  /** A record an event, or a record a moment where the run only counts. */
+  /** The trace, with one record per event, or one per tick in a metrics-only run. */
   get trace(): Trace {
     return this.#moments?.trace ?? this.frontier.kernel.trace;
   }
@@ -89,17 +94,17 @@ export class Timeline {
     return this.#moments !== undefined;
   }
 
-  /** The record of an event; `trace.length` or more for one that has none yet. */
+  /** Returns an event's record index, which is at least `trace.length` if the event has no record yet. */
   recordOf(event: number): number {
     return this.#moments?.recordOf(event) ?? event;
   }
 
-  /** The number of events within the first so many records. */
+  /** Returns the number of events covered by the first `records` records. */
   eventsAt(records: number): number {
     return this.#moments?.eventsAt(records) ?? records;
   }
 
-  /** Runs ahead by at most `events`; true when the run has reached its end. */
+  /** Simulates up to `events` more events. Returns true if the run has ended. */
   advance(events: number): boolean {
     const target = this.frontier.events + events;
     while (this.frontier.events < target) {
@@ -110,7 +115,7 @@ export class Timeline {
     return false;
   }
 
-  /** True when the run has reached its end. */
+  /** Simulates until the total event count reaches `maxEvents`. Returns true if the run has ended. */
   #run(maxEvents: number): boolean {
     const moments = this.#moments;
     if (moments === undefined) return this.frontier.run(Infinity, maxEvents);
@@ -122,15 +127,15 @@ export class Timeline {
     return false;
   }
 
-  /** True when there is nothing left to compute. */
+  /** Whether the run has ended. */
   get isOver(): boolean {
     return this.#isOver;
   }
 
-  /** The cluster exactly as it was after so many records; to be looked at, not run. */
+  /** Returns the cluster's exact state after `records` records. The caller must not run or modify it. */
   at(records: number): Cluster {
     const events = this.eventsAt(records);
-    // A frontier that is over has gone on past its last event, to the end of time.
+    // A finished frontier cannot be used, because its clock has advanced past the last event to the end of the run.
     if (events === this.frontier.events && !this.#isOver) return this.frontier;
     const start = this.#nearest(events);
     let cursor = this.#cursor;
@@ -142,7 +147,7 @@ export class Timeline {
     return cursor;
   }
 
-  /** The last checkpoint with at most `events` events. */
+  /** Returns the last checkpoint with at most `events` events. */
   #nearest(events: number): Checkpoint {
     const checkpoints = this.#checkpoints;
     return checkpoints[

@@ -3,17 +3,17 @@ import { EventKind, type Cluster, type FaultPayload, type Message, type Note } f
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
 import type { EventDetail } from "./api.ts";
 
-/** The source of event texts: names, and the programs that describe their messages. */
+/** The cluster data needed to describe events: names, and the programs that describe their messages. */
 type Names = Pick<Cluster, "nodes" | "tagNames" | "nameOf">;
 
-/** The longest chain of causes that is shown, in lines and in events. */
+/** Limits on the displayed causal chain, in lines and in events. */
 const MOST_LINES = 24;
 const MOST_CAUSES = 5_000;
 const TEXT_LIMIT = 200;
-/** A message's kind is shown separately, and the other fields are measurements. */
+/** Message fields to omit. The kind is shown separately, and the others are measurements. */
 const HIDDEN_FIELDS: ReadonlySet<string> = new Set(["kind", "spent", "queuedUs", "cpuUs", "pausedUs"]);
 
-/** One event in words, with the chain of causes that led to it, newest first. */
+/** Describes an event and its causal chain, newest first. */
 export function eventDetail(
   cluster: Cluster,
   trace: Trace,
@@ -24,7 +24,9 @@ export function eventDetail(
   return { index, timeUs: trace.timeUs(index), node: trace.node(index), text: why[0]!.text, notes, why };
 }
 
-/** A timer that was set again by its own firing is one line, at its newest event. */
+/**
+ * Returns an event's causal chain. Consecutive firings of a repeating timer collapse into one line at the newest event.
+ */
 function causesOf(cluster: Cluster, trace: Trace, index: number): EventDetail["why"] {
   const lines: (EventDetail["why"][number] & { times: number })[] = [];
   let at = index;
@@ -41,13 +43,13 @@ function causesOf(cluster: Cluster, trace: Trace, index: number): EventDetail["w
   return lines;
 }
 
-/** Exports have faults as the scenario calls them, readers have them in plain words. */
+/** Describes an event for the UI. Faults use display labels instead of the scenario syntax that exports use. */
 function toldText(cluster: Names, trace: Trace, index: number): string {
   const text = eventText(cluster, trace, index);
   return trace.kind(index) === EventKind.fault ? faultWords(text) : text;
 }
 
-/** An event in one sentence: `n4 hears RequestVote from n5, term 4`. */
+/** Describes an event in one sentence, such as `n4 hears RequestVote from n5, term 4`. */
 export function eventText(cluster: Names, trace: Trace, index: number): string {
   const node = cluster.nameOf(trace.node(index));
   const from = cluster.nameOf(trace.peer(index));
@@ -87,7 +89,10 @@ function detail(cluster: Names, trace: Trace, index: number): string {
   return text === "" ? "" : `: ${text}`;
 }
 
-/** The text of a message by its sender's program, otherwise its fields. Empty when the trace kept no payload. */
+/**
+ * Describes a message using its sender's program, falling back to its fields. Returns an empty string if the trace has
+ * no payload.
+ */
 export function messageText(cluster: Names, sender: number, payload: unknown): string {
   if (payload === undefined || payload === null) return "";
   const program = cluster.nodes[sender]?.program;
@@ -101,7 +106,7 @@ export function messageText(cluster: Names, sender: number, payload: unknown): s
   return fieldsText(Object.entries(message).filter(([name]) => !HIDDEN_FIELDS.has(name)));
 }
 
-/** The text of a cell of a node's disk by the node's program, otherwise its fields. */
+/** Describes a disk cell using the node's program, falling back to its fields. */
 export function cellText(cluster: Cluster, id: number, cell: string): string {
   const { disk, program } = cluster.nodes[id]!;
   const value = disk.cells.get(cell);
@@ -115,7 +120,7 @@ function fieldsText(fields: readonly (readonly [name: string, value: unknown])[]
   return shorten(fields.map(([name, value]) => `${name} ${plainText(value)}`).join(", "));
 }
 
-/** Any plain data in a few words. */
+/** Formats any plain data briefly. */
 function plainText(value: unknown): string {
   if (isAppendList(value)) return value.length === 1 ? "1 entry" : `${value.length} entries`;
   return shorten(typeof value === "string" ? value : (JSON.stringify(value) ?? String(value)));
@@ -125,10 +130,10 @@ function shorten(text: string): string {
   return text.length > TEXT_LIMIT ? `${text.slice(0, TEXT_LIMIT - 1)}…` : text;
 }
 
-/** Kinds of notes whose text is a bare word; every other text says what it is about by itself. */
+/** Annotation kinds whose text is a single word and needs the kind as a prefix. */
 const STATES: readonly string[] = ["role", "status"];
 
-/** `n4: commits 12`, `n4: role leader`. */
+/** Formats an annotation, such as `n4: commits 12` or `n4: role leader`. */
 export function noteText(node: string, { kind, text }: Pick<Note, "kind" | "text">): string {
   return STATES.includes(kind) ? `${node}: ${kind} ${text}` : `${node}: ${text}`;
 }

@@ -11,7 +11,7 @@ import { useVisit, type Visit } from "./shared/navigation/address.ts";
 import { useRefusal } from "./shared/navigation/refusal-store.ts";
 import { parseRoute, type Route } from "./shared/navigation/route.ts";
 
-// The gallery, embedded frames and wrong addresses load on demand: an opened run does not wait for them.
+// These pages load on demand so that they do not delay opening a run.
 const GalleryPage = onDemand(async () => (await import("./pages/gallery/gallery-page.tsx")).GalleryPage);
 const MatrixPage = onDemand(async () => (await import("./pages/matrix/matrix-page.tsx")).MatrixPage);
 const FindPage = onDemand(async () => (await import("./pages/find-history/find-page.tsx")).FindPage);
@@ -28,7 +28,7 @@ const UnknownPage = onDemand(async () => (await import("./pages/not-found/unknow
 const CopyByHand = onDemand(async () => (await import("./shared/components/copy-by-hand.tsx")).CopyByHand);
 const EmbedPage = onDemand(async () => (await import("./pages/embed/embed-page.tsx")).EmbedPage);
 
-/** The page for an address. Every address shows something: a wrong one says so. */
+/** Renders the page for the current URL, or an error page if the URL is invalid. */
 export function App(): ReactNode {
   const isCopyRefused = useRefusedCopy((state) => state.refused !== undefined);
   return (
@@ -51,8 +51,9 @@ function Page(): ReactNode {
   const refusal = useRefusal((state) => state.refusal);
   const route = parseRoute(visit.hash, firstScenario?.name ?? "");
   const page = refusal?.visit === visit.count ? <UnknownPage what={refusal.why} /> : pageOf(route, visit);
-  // Without the key, the previous page stays mounted while the next one loads. A run would keep playing there, and its updates would keep
-  // React from rendering the next page. All routes to a run share one key, so that the run stays if the next document is invalid.
+  // Without the key, the previous page stays mounted while the next one loads. A run would keep playing there, and its
+  // updates would keep React from rendering the next page. All run routes use the same key, so the current run stays
+  // open if the next scenario is invalid.
   return <Suspense key={page?.type === LabPage ? "run" : route.page}>{page}</Suspense>;
 }
 
@@ -74,7 +75,7 @@ function pageOf(route: Route, visit: Visit): ReactElement | null {
   return route.page === "unknown" ? null : <LabPage route={route} visit={visit.count} />;
 }
 
-/** The missing page or scenario of a route; undefined where the route leads somewhere. */
+/** Describes the missing page or scenario of a route. Returns undefined if the route is valid. */
 function whatIsMissing(route: Route): { readonly what: string; readonly name?: string } | undefined {
   if (route.page === "unknown") return { what: `There is no page "${route.path}"` };
   return route.page === "lab" && findScenario(route.name) === undefined

@@ -1,18 +1,18 @@
-/** The documents of `scenarios/`, as the build found them: what the page must know of all to open one. */
+/** Build-time index of `scenarios/`, with only the metadata needed to open a scenario. */
 declare module "virtual:gallery" {
-  /** A document's place and its name. Checked where it is opened. */
+  /** A scenario's path and basic metadata. The scenario is not validated until it is opened. */
   export interface GalleryHead {
-    /** `consensus/split-vote`: unique, and what `lightcone run` calls it. */
+    /** Unique name, as passed to `lightcone run`, such as `consensus/split-vote`. */
     readonly name: string;
-    /** `consensus/split-vote.yaml`, for `readGalleryDocument`. */
+    /** Path to pass to `readGalleryDocument`, such as `consensus/split-vote.yaml`. */
     readonly file: string;
     readonly title?: string;
     readonly concept?: string;
-    /** The lesson's path as the document gives it, relative to the document. */
+    /** Path of the lesson, relative to the scenario file. */
     readonly lesson?: string;
-    /** The document's seed, or the default seed if it specifies none. */
+    /** The scenario's seed, or the default seed if it specifies none. */
     readonly seed: string;
-    /** Hints of the document about what to show. */
+    /** The scenario's display hints. */
     readonly view?: {
       readonly selected?: string;
       readonly from?: string;
@@ -25,49 +25,52 @@ declare module "virtual:gallery" {
   export const gallery: readonly GalleryHead[];
 }
 
-/** Details for the gallery, the lessons' questions, and all texts: loaded with the gallery or the first run. */
+/** Gallery metadata, lesson questions, and file contents. Loaded with the gallery or the first run. */
 declare module "virtual:gallery-details" {
-  /** The rest of a document's head. */
+  /** Scenario metadata that is not part of `GalleryHead`. */
   export interface GalleryDetails {
     readonly summary?: string;
-    /** Other names of the subject, the plainest first: a card's second name, and words for the search. */
+    /** Search keywords, most common first. The first is also the subtitle of the scenario's card. */
     readonly keywords?: readonly string[];
     /** The name of the lesson to read after this one. */
     readonly next?: string;
     readonly program?: string;
     readonly nodes?: number;
-    /** Of a run with several systems, in the place of `nodes`. */
+    /** Number of systems. Replaces `nodes` if the scenario has more than one system. */
     readonly systems?: number;
     readonly until?: string;
-    /** When the first fault strikes: `2s`. */
+    /** Time of the first fault, such as `2s`. */
     readonly firstFault?: string;
     readonly predict?: Prediction;
   }
-  /** A question to answer before the run is shown, as the session gives it for documents from elsewhere. */
+  /** A question to answer before the run is shown. The session uses the same type for scenarios outside the gallery. */
   export type Prediction = NonNullable<import("../session/index.ts").RunInfo["predict"]>;
-  /** Lessons in an order that makes sense; one of a topic has all lessons of that folder. */
+  /** A course: an ordered list of lessons. The course for a topic contains every lesson in that topic's folder. */
   export interface LessonPath {
-    /** `start-here`, or the topic's: `consensus`. */
+    /** `start-here`, or a topic name such as `consensus`. */
     readonly name: string;
     readonly title: string;
     readonly says?: string;
     readonly steps: readonly PathStep[];
   }
   export interface PathStep {
-    /** The scenario's name; of a lesson from elsewhere, its address in this page: `#/x/…`. */
+    /** The scenario name, or the URL fragment (`#/x/…`) of a lesson outside the gallery. */
     readonly lesson: string;
-    /** Of a lesson from elsewhere. */
+    /** Title of a lesson outside the gallery. */
     readonly title?: string | undefined;
-    /** Why it comes after the one before. */
+    /** The reason this lesson follows the previous one. */
     readonly because?: string | undefined;
   }
   export const paths: readonly LessonPath[];
-  /** By name. */
+  /** Keyed by scenario name. */
   export const details: Readonly<Record<string, GalleryDetails>>;
-  /** A document by its path under `scenarios/`, its text and the plain data of it; undefined if there is none. */
+  /**
+   * Loads the text and parsed data of a scenario by its path under `scenarios/`. Returns undefined if there is no such
+   * file.
+   */
   export function readGalleryDocument(
     file: string,
   ): Promise<{ readonly text: string; readonly data: unknown }> | undefined;
-  /** The same for the text of a lesson. */
+  /** Loads the text of a lesson by its path under `scenarios/`. Returns undefined if there is no such file. */
   export function readGalleryLesson(file: string): Promise<string> | undefined;
 }

@@ -1,4 +1,4 @@
-/** The page of a report without judgements, for `writeReport`: one HTML file, built from `report/`. */
+/** Empty report template for `writeReport`: a single HTML file built from `report/`. */
 declare module "virtual:report" {
   const template: string;
   export default template;

@@ -1,7 +1,9 @@
 import * as z from "zod";
 import { name } from "./workload-fields.ts";
 
-/** One form for sets and counters, as a fault plan knows operations by their names only. */
+/**
+ * The argument of `add`. Sets and counters share one schema, because a fault plan identifies operations only by name.
+ */
 export const addedForm = z
   .tuple([name, z.union([z.number(), z.string()])])
-  .describe("key, and the element (set) or the amount (counter)");
+  .describe("Key, and the element to add to a set or the amount to add to a counter.");

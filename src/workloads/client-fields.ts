@@ -28,26 +28,26 @@ const TARGET_WORDS: readonly Target[] = ["leader-hint", "random", "sticky"];
 
 const targetWords = "leader-hint, random, sticky, or a node's name";
 
-/** Settings of one client. */
+/** Per-client settings. */
 const behaviour = {
-  target: z.string().describe(`where an operation is sent first: ${targetWords}`),
-  readTarget: z.string().describe(`where a read is sent first, when that is different: ${targetWords}`),
+  target: z.string().describe(`Target of an operation's first attempt: ${targetWords}.`),
+  readTarget: z.string().describe(`Target of a read's first attempt: ${targetWords}. Default: the same as for other operations.`),
   session: z
     .enum(["none", "token"])
-    .describe("token: a process shows with each request what the store told it last of its own session"),
-  timeout: positiveDuration.describe("an attempt that is not answered within this is repeated elsewhere"),
-  deadline: positiveDuration.describe("after this the client gives up"),
-  backoff: duration.describe("wait before asking again when no leader is known; doubles up to 16 times"),
-  retry: z.boolean().describe("false: one attempt is all"),
-  maxOperations: wholeNumber(0).describe("drawn operations a client, at most"),
+    .describe("Session tracking. With `token`, each request carries the latest token that the store returned for its session."),
+  timeout: positiveDuration.describe("Timeout of one attempt, after which the operation is retried on another target."),
+  deadline: positiveDuration.describe("Timeout of the whole operation, including retries."),
+  backoff: duration.describe("Initial backoff before a retry when no leader is known. It doubles up to 16 times this value."),
+  retry: z.boolean().describe("Whether failed attempts are retried."),
+  maxOperations: wholeNumber(0).describe("Maximum number of generated operations per client."),
 };
 
-/** Settings common to all kinds of workload; a kind adds its mix, its keys and its script. */
+/** Settings common to all workload kinds. Each kind adds its own mix, keys and script. */
 export const clientFields = {
   clients: z
     .union([wholeNumber(1, 2_000), z.array(name).min(1)])
     .prefault(1)
-    .describe("how many clients, c1 to cN; or their names"),
+    .describe("Number of clients, named c1 to cN, or a list of client names."),
   rate: z
     .union([
       rate,
@@ -59,12 +59,12 @@ export const clientFields = {
     ])
     .optional()
     .describe(
-      "open loop: operations that all clients together begin in a time; or that rate over time, in straight lines between points: `[[0s, 100/s], [60s, 500/s]]`",
+      "Open-loop arrival rate, in total over all clients. A list of times and rates, such as `[[0s, 100/s], [60s, 500/s]]`, is interpolated linearly.",
     ),
-  arrivals: z.enum(["poisson", "constant"]).default("poisson").describe("open loop: the gaps between them"),
-  thinkTime: distribution.optional().describe("closed loop: from an answer to the client's next operation"),
-  from: duration.prefault("0").describe("drawn operations begin no earlier"),
-  until: duration.optional().describe("drawn operations begin before this"),
+  arrivals: z.enum(["poisson", "constant"]).default("poisson").describe("Open-loop arrival process: `poisson` for exponential interarrival times, or `constant` for even spacing."),
+  thinkTime: distribution.optional().describe("Closed-loop delay between a response and the client's next operation."),
+  from: duration.prefault("0").describe("Time at which clients start generating operations."),
+  until: duration.optional().describe("Time at which clients stop generating operations."),
   maxOperations: behaviour.maxOperations.optional(),
   target: behaviour.target.default("leader-hint"),
   readTarget: behaviour.readTarget.optional(),
@@ -76,52 +76,52 @@ export const clientFields = {
   policy: callPolicy
     .optional()
     .describe(
-      "time-outs, retries, budgets, breakers, limits and hedges as real libraries have them; in place of timeout, deadline, backoff and retry",
+      "Timeouts, retries, retry budget, circuit breaker, limits and hedging, modeled on real libraries. Replaces `timeout`, `deadline`, `backoff` and `retry`.",
     ),
   tenant: name
     .optional()
     .describe(
-      "for whom they ask, where a service serves its tenants in turn; each client for itself unless given",
+      "Tenant sent with each request, for fair queueing, per-tenant rate limits and shuffle sharding. Default: each client is its own tenant.",
     ),
   priority: wholeNumber(0, 9)
     .optional()
-    .describe("where a service takes urgent requests first: 0 before 9; 5 unless given"),
+    .describe("Request priority, from 0 (highest) to 9 (lowest), for services that schedule by priority. Default: 5."),
   slo: probability
     .refine((share) => share < 1, "an objective of 100% leaves no error budget")
     .optional()
     .describe(
-      "share of its operations that must be answered, for error budgets and alerts; 99.9% unless given",
+      "Availability objective: the fraction of operations that must succeed. Used for error budgets and alerts. Default: 99.9%.",
     ),
   priorRate: rate
     .optional()
     .describe(
-      "request rate of the group before the run, for error budgets and alerts. Default: estimated from its load",
+      "Request rate of the group before the run, for error budgets and alerts. Default: estimated from its load.",
     ),
   overrides: z
     .record(name, z.strictObject(behaviour).partial())
     .default({})
-    .describe("what is different for one client, by its name"),
+    .describe("Overrides for individual clients, by client name."),
 };
 
 const shape = z.strictObject(clientFields);
 type ClientFields = z.output<typeof shape>;
 
-/** When and by whom an entry of a script is begun. */
+/** The start time and client of a script entry. */
 export const stepFields = {
-  at: duration.describe("when, from the start"),
-  client: name.describe("who"),
+  at: duration.describe("Start time of the operation, from the beginning of the run."),
+  client: name.describe("Client that issues the operation."),
 };
 
-/** A script's entry that was read. */
+/** A parsed script entry. */
 export interface ScriptEntry {
   readonly at: number;
   readonly client: string;
 }
 
-/** A workload's options as far as its clients go. */
+/** The workload options that concern clients. */
 type WithScript = ClientFields & { readonly script: readonly ScriptEntry[] };
 
-/** Problems of fields that were read but contradict each other. */
+/** Validates combinations of client options and the names that they refer to. */
 export function clientProblems(options: WithScript, { nodeIds, untilUs }: Surroundings): WorkloadProblem[] {
   const clients = clientNamesOf(options);
   const targets = [...TARGET_WORDS.map(String), ...nodeIds.keys()];
@@ -189,7 +189,7 @@ function unknown(
     : [{ path, problem: `unknown ${what} "${found}"`, found, accepted, names: accepted }];
 }
 
-/** The clients in order, given what drawn operations are and what the script's entries do. */
+/** Builds the clients in order, from an operation generator and a converter for script entries. */
 export function buildClients(
   options: WithScript,
   choices: Choices,
@@ -218,13 +218,13 @@ export function buildClients(
     options: {
       ...toClientOptions(options, client, before + index, surroundings),
       ordinal: (surroundings.earlierCallers ?? 0) + index,
-      // The clients take turns, so that the operations of the group are evenly spaced.
+      // Stagger the clients so that the group's operations are evenly spaced.
       ...(options.arrivals === "constant" ? { phase: (index + 1) / clients.length } : {}),
     },
   }));
 }
 
-/** Two points at one time make a step. */
+/** Whether the times are nondecreasing. Two points at the same time form a step. */
 function isRising(points: readonly (readonly [atUs: number, perUs: number])[]): boolean {
   return points.every(([atUs], index) => index === 0 || atUs >= points[index - 1]![0]);
 }
@@ -243,7 +243,7 @@ function toArrivals({ rate: perUs, arrivals, thinkTime }: ClientFields, clients:
   return thinkTime === undefined ? { kind: "none" } : { kind: "closed", thinkTime };
 }
 
-/** Between operations at a rate of one a second. */
+/** Returns the interarrival distribution at one operation per second. */
 function unitGap(arrivals: ClientFields["arrivals"]): Distribution {
   return arrivals === "poisson" ? { kind: "exponential", meanUs: 1e6 } : { kind: "constant", us: 1e6 };
 }
@@ -294,7 +294,10 @@ function loadShapeOf({
   return { load: { isClosedLoop: false, fromUs, untilUs, mix, rate: share } };
 }
 
-/** With a directory, clients ask the node that it names instead of looking for the leader; of nodes that are alike, any. */
+/**
+ * Resolves the `leader-hint` target. It becomes `random` if the replicas are interchangeable, and `named` if discovery
+ * is configured.
+ */
 function targetOf(
   target: Target,
   directory: Surroundings["discovery"],
@@ -308,13 +311,13 @@ export function clientNamesOf({ clients }: Pick<ClientFields, "clients">): reado
   return namesOf(clients, "c");
 }
 
-/** A count stands for that many names: a letter and 1 to N. */
+/** Returns the given names, or expands a count N into `letter` followed by 1 to N. */
 function namesOf(countOrNames: number | readonly string[], letter: string): readonly string[] {
   if (typeof countOrNames !== "number") return countOrNames;
   return Array.from({ length: countOrNames }, (_, index) => `${letter}${index + 1}`);
 }
 
-/** Three keys or fewer are x, y, z; more are k1 to kN. */
+/** Returns the key names: x, y and z for up to three keys, and k1 to kN for more. */
 export function keyNamesOf(keys: number | readonly string[]): readonly string[] {
   return typeof keys === "number" && keys <= 3 ? ["x", "y", "z"].slice(0, keys) : namesOf(keys, "k");
 }

@@ -3,7 +3,7 @@ import type { Measure } from "../runtime/index.ts";
 import type { ClientOptions } from "./workload.ts";
 import type { ClientState } from "./client.ts";
 
-/** The numbers of a client over time. Hedges and timeouts are counted only if it has a policy. */
+/** The counters and gauges of a client. Hedges and timeouts are counted only if it has a policy. */
 export const clientMeasures: Readonly<Record<string, Measure>> = {
   begun: { says: "operations begun", kind: "counter" },
   ok: { says: "operations that were answered", kind: "counter" },
@@ -42,7 +42,8 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
 export function measureClient(state: ClientState, load: number, nowUs: number): readonly number[] {
   const { begun, resent, requests, time, layers } = state;
   const counts = layers?.counts;
-  // Every client is asked ten times a second: written out, for the spread of `time` took most of it.
+  // Every client is sampled 10 times per second, and spreading `time` dominated the cost, so its elements are listed
+  // explicitly.
   return [
     requests.started,
     requests.succeeded,

@@ -57,23 +57,26 @@ import {
   type Workload,
 } from "./workload.ts";
 
-/** A client: plain data. */
+/** The state of a client. Plain data. */
 export interface ClientState extends Caller {
   options: ClientOptions;
-  /** On the monotonic clock at its start, µs. */
+  /** The client's start time on the monotonic clock, in microseconds. */
   readonly startUs: number;
-  /** The loads that faults have set, oldest first. The last one replaces the workload's rate. */
+  /** The loads set by faults, oldest first. The last one replaces the workload's rate. */
   loads?: { readonly id: number | undefined; readonly curve: RateCurve }[];
-  /** The next operation, if its time follows from a curve. */
+  /** The next arrival, if its time is derived from a rate curve. */
   arrival?: Arrival;
-  /** Operations drawn so far. */
+  /** The number of operations generated. */
   drawn: number;
-  /** Values written so far: the n-th is unique among all clients. */
+  /** The number of values written, used to make values unique across clients. */
   written: number;
-  /** The value last seen under each key: what a cas expects. */
+  /** The last value seen for each key, which a `cas` uses as its expected value. */
   readonly seen: PersistentMap<string, Value>;
   outcomes: { ok: number; fail: number; info: number };
-  /** Requests by outcome. Unlike in `outcomes`, an update counts once. `attempts` sums the last call of each completed one. */
+  /**
+   * Requests by outcome. Unlike in `outcomes`, an update counts once. `attempts` sums the attempts of each completed
+   * request's last call.
+   */
   readonly requests: {
     started: number;
     succeeded: number;
@@ -81,13 +84,16 @@ export interface ClientState extends Caller {
     unknown: number;
     attempts: number;
   };
-  /** Where the time of its answered operations went. */
+  /** The total latency breakdown of successful operations. */
   readonly time: TimeParts;
-  /** Updates by the id of their last request; only where the workload has any. */
+  /** Updates in progress, by the id of their latest call. Set only if the workload has updates. */
   updates?: DenseMap<Update>;
 }
 
-/** An operation is due at `dueUs`, when the rate has added up to `count` since `fromUs`. Times are not rounded. */
+/**
+ * An arrival that is due at `dueUs`, when the integral of the rate since `fromUs` reaches `count`. Times are not
+ * rounded.
+ */
 interface Arrival {
   readonly fromUs: number;
   readonly count: number;
@@ -95,17 +101,17 @@ interface Arrival {
 }
 
 /**
- * The client of a store: what it asks is the workload's choice, how it asks is its caller's, and each operation is
- * recorded in the history as Jepsen does.
+ * Creates the client program. The workload chooses the operations, the RPC client sends them, and each is recorded in a
+ * Jepsen-style history:
  *
- * - `ok` and a `cas` that found another value are what a store answered.
- * - `fail` with an error: a read that got no answer, or an operation whose only attempt the store refused for good.
- *   A read changes nothing, so one without an answer certainly did not happen.
- * - `info`: a write or cas that was given up, whether nobody answered or every node redirected. Its process is not
- *   used again; the client goes on as a new one.
+ * - `ok`, or `fail` for a `cas` whose comparison failed: the store's response.
+ * - `fail` with an error: a read without a response, which has no side effects, or an operation whose only attempt the
+ *   store definitely rejected.
+ * - `info`: a write or `cas` abandoned because no node responded or every node redirected it. Its process is retired,
+ *   and the client continues as a new process.
  *
- * What an operation is, and where it goes first, takes the same number of draws whatever the store does, so variants
- * share their load.
+ * Choosing an operation and its first node consumes the same random numbers regardless of the store's behavior, so all
+ * variants get the same load.
  */
 export function createClient(
   workload: Workload,
@@ -181,10 +187,13 @@ export function createClient(
   };
 }
 
-/** The handlers over one workload; holds nothing that a run depends on. */
+/** The event handlers for one workload. Holds no simulation state. */
 class Client {
   readonly #workload: Workload;
-  /** By node, for the cluster that ran last: a new one for each event would cost a fifth of a busy client's time. */
+  /**
+   * Routes by node, cached for the cluster that ran last. Creating one per event would take a fifth of a busy client's
+   * time.
+   */
   readonly #routes: OwnRoute[] = [];
 
   constructor(workload: Workload) {
@@ -200,7 +209,8 @@ class Client {
     const startUs = ctx.monotonicTime();
     const { begun, resent, readsSent, timely, late, processes, idle, calls, hint, home, tokens, layers } =
       createCaller(options, ctx.replicas, startUs);
-    // Written out: V8 gives each object that is made by a spread a hidden class of its own, and handlers become slow.
+    // List the fields explicitly. V8 gives each object created by a spread its own hidden class, which slows down the
+    // handlers.
     const state: { -readonly [field in keyof ClientState]: ClientState[field] } = {
       options,
       startUs,
@@ -271,13 +281,19 @@ class Client {
     if (arrivals.kind === "open") this.#armNext(state, 0, ctx);
   }
 
-  /** Begun at once, whatever is under way, as a process of its own; nothing is drawn for it. */
+  /**
+   * Starts a scripted operation immediately in its own process, regardless of calls in flight. Consumes no random
+   * numbers.
+   */
   onOperation(state: ClientState, operation: Operation, ctx: Context): void {
     const isReadOnly = this.#workload.choices.isReadOnly(operation);
     this.#begin(state, operation, { isReadOnly, isDrawn: false, node: 0, jitter: 0.5 }, ctx);
   }
 
-  /** Constant arrivals keep their phase. Poisson arrivals are memoryless, so the next one is drawn again. */
+  /**
+   * Applies a load change. Constant arrivals keep their phase. Poisson arrivals are memoryless, so the next one is
+   * resampled.
+   */
   onLoad(state: ClientState, load: Load | undefined, ctx: Context): void {
     const { arrivals, fromUs } = this.#workload;
     if (arrivals.kind !== "open") return;
@@ -302,14 +318,14 @@ class Client {
     }
   }
 
-  /** Skips the arrival that became due during a pause. Otherwise a group of clients would resume with a burst. */
+  /** Skips the arrival that became due during a pause. Otherwise, a group of clients would resume with a burst. */
   onResume(state: ClientState, expired: readonly string[], ctx: Context): void {
     if (!expired.includes("next")) return;
     ctx.cancelTimer("next");
     this.#armNext(state, 0, ctx);
   }
 
-  /** Operations that it is to begin in a second at a time of its clock. */
+  /** Returns the target rate at `nowUs` on the client's clock, in operations per second. */
   loadAt(state: ClientState, nowUs: number): number {
     const { arrivals, fromUs } = this.#workload;
     const sinceUs = nowUs - state.startUs;
@@ -340,7 +356,7 @@ class Client {
     this.#ask(state, update, { f: "read", key: update.key, value: null }, ctx);
   }
 
-  /** A request of an update, which is known by the request's id from now on. */
+  /** Sends the next request of an update, and stores the update under that request's id. */
   #ask(state: ClientState, update: Update, operation: Operation, ctx: Context): void {
     const { id, node, jitter, conflicts } = update;
     const isReadOnly = operation.f === "read";
@@ -363,7 +379,7 @@ class Client {
     ctx.record(entry);
   }
 
-  /** A call is over, if there is one. */
+  /** Records the result of a finished call, if there is one. */
   onEnd(state: ClientState, ended: EndedCall | undefined, ctx: Context): void {
     if (ended === undefined) return;
     const { session, call, type, value, error } = ended;
@@ -428,7 +444,7 @@ class Client {
     const { gap } = arrivals;
     const curve = curveOf(state, arrivals);
     const fromUs = ctx.monotonicTime() - state.startUs + waitUs;
-    // Counting from the unrounded time of the last arrival keeps rounding errors from adding up.
+    // Count from the unrounded time of the last arrival so that rounding errors do not accumulate.
     const { arrival } = state;
     const isOverdue = arrival !== undefined && Math.round(arrival.dueUs) < fromUs;
     const exactUs = arrival === undefined || isOverdue ? fromUs : arrival.dueUs;
@@ -457,12 +473,15 @@ class Client {
   #armOnCurve(state: ClientState, curve: RateCurve, fromUs: number, count: number, ctx: Context): void {
     const dueUs = fromUs + (waitFor(curve, fromUs, count) ?? Infinity);
     state.arrival = { fromUs, count, dueUs };
-    // At a rate of zero, only another load brings an operation.
+    // At a rate of zero, no arrival is due until the load changes.
     if (dueUs < Infinity) ctx.setTimer("next", state.startUs + Math.round(dueUs) - ctx.monotonicTime());
   }
 }
 
-/** Returns the fraction of a constant gap that is left. A client that was paused skips the arrivals that it missed. */
+/**
+ * Returns the remaining fraction of a constant interarrival time. A client that was paused skips the arrivals that it
+ * missed.
+ */
 function remainingCount(arrival: Arrival, curve: RateCurve, nowUs: number): number {
   const count = arrival.count - countBetween(curve, arrival.fromUs, nowUs);
   return Math.round(arrival.dueUs) < nowUs ? count - Math.ceil(count) + 1 : Math.max(0, count);
@@ -499,7 +518,7 @@ function reportTime(state: ClientState, entry: NewEntry, time: TimeParts): void 
   }
 }
 
-/** Returns the latency breakdown of a successful update. The time between its operations is backoff. */
+/** Returns the latency breakdown of a successful update. The time between its operations counts as backoff. */
 function timeOfUpdate({ startUs, time }: Update, nowUs: number): TimeParts {
   const betweenUs = nowUs - startUs - time.reduce((total, us) => total + us, 0);
   return time.with(TIME_PART.backoff, time[TIME_PART.backoff]! + betweenUs);
@@ -519,7 +538,7 @@ function createRoute(ctx: Context, callers: number): OwnRoute {
   return { ctx, replicas: ctx.replicas, callers, random: () => ctx.random() };
 }
 
-/** Returns the curve that a client follows now; undefined if it only draws its gaps. */
+/** Returns the client's current rate curve, or undefined if it samples interarrival times directly. */
 function curveOf(
   state: ClientState,
   { followsCurve }: Extract<Arrivals, { kind: "open" }>,
@@ -533,7 +552,7 @@ function steadyCurve(gap: Distribution): RateCurve {
 
 type NewEntry = Omit<HistoryEntry, "timeUs"> & { error?: string; update?: UpdateStep; spent?: TimeParts };
 
-/** An entry of the history; with a key where the operation has one. */
+/** Creates a history entry, omitting the key if the operation has none. */
 function entryOf(type: HistoryEntry["type"], process: number, { f, key }: Operation, value: Value): NewEntry {
   return key === "" ? { type, process, f, value } : { type, process, f, key, value };
 }

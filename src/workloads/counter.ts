@@ -4,12 +4,12 @@ import { createKeyedKind } from "./keyed-kind.ts";
 import { keyAlone } from "./workload-fields.ts";
 import type { WorkloadKind } from "./workload-kind.ts";
 
-/** Clients add to the counter under each key, and read it. Taking away is adding a negative amount. */
+/** A workload of counter increments and reads. A decrement adds a negative amount. */
 export const counter: WorkloadKind = createKeyedKind({
   name: "counter",
   says: "Clients add to the counter under each key, or take away from it, and read it.",
   fields: {
-    maxAmount: wholeNumber(1, 1_000_000).prefault(1).describe("a drawn amount is 1 to this"),
+    maxAmount: wholeNumber(1, 1_000_000).prefault(1).describe("Maximum amount of a generated operation. Amounts are uniformly distributed from 1 to this value."),
   },
   forms: { read: keyAlone, add: addedForm },
   mix: { read: 30, add: 70, subtract: 0 },

@@ -1,15 +1,16 @@
 import { countLeading, pow } from "../base/index.ts";
 
-/** Popularity of keys: uniform, or the r-th key in proportion to 1 / r^α (Zipf). */
+/** A key distribution: uniform, or Zipf, where the key of rank r has a probability proportional to 1 / r^α. */
 export type Popularity = { readonly kind: "uniform" } | { readonly kind: "zipf"; readonly alpha: number };
 
-/** Picks a key, 0 ≤ key < count, for a draw from [0, 1). Key 0 is the most popular one. */
+/** Maps a random number in [0, 1) to a key index in [0, count). Key 0 is the most popular. */
 export type KeyChooser = (random: number) => number;
 
 /**
- * Exact for any count and α: a Zipf choice is a search in the running sums of the weights, not an
- * approximation by rejection. One draw a choice, so that a client's luck does not depend on the popularity.
- * The search is short: for each part of [0, 1) it is known between which keys the choice lies (Chen & Asau 1974).
+ * Creates a key sampler that is exact for any count and α. Zipf sampling searches the cumulative weights rather than
+ * using rejection, and a guide table keeps the search short (Chen & Asau 1974).
+ *
+ * Each sample consumes one random number, so a client's random stream does not depend on the distribution.
  */
 export function createKeyChooser(count: number, popularity: Popularity): KeyChooser {
   if (popularity.kind === "uniform" || count === 1) return (random) => Math.floor(random * count);
@@ -23,7 +24,10 @@ export function createKeyChooser(count: number, popularity: Popularity): KeyChoo
   };
 }
 
-/** The choice at the beginning of each part; as many parts as keys, rounded up to a power of two so that they begin exactly. */
+/**
+ * Builds the guide table: the first key of each equal interval of [0, 1). There is one interval per key, rounded up to
+ * a power of two so that the boundaries are exact.
+ */
 function firstKeys(sums: Float64Array): Int32Array {
   const last = sums.length - 1;
   const parts = 1 << (32 - Math.clz32(last));

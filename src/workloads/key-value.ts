@@ -16,20 +16,20 @@ import { freshNumber, type Choices, type ClientMemory } from "./workload.ts";
 
 const value: z.ZodType<Value> = z.union([z.string(), z.number(), z.boolean(), z.null()]);
 
-/** The forms of what any register does, told apart by its name. */
+/** The schemas of the basic register operations, by name. */
 export const registerForms = {
   read: z.strictObject({ read: keyAlone }),
-  write: z.strictObject({ write: z.tuple([name, value]).describe("key and value") }),
+  write: z.strictObject({ write: z.tuple([name, value]).describe("Key and value to write.") }),
 };
 
-/** The forms of an operation that is spelt out. */
+/** The schemas of explicitly written operations. */
 const operations = {
   ...registerForms,
-  cas: z.strictObject({ cas: z.tuple([name, value, value]).describe("key, expected and new value") }),
+  cas: z.strictObject({ cas: z.tuple([name, value, value]).describe("Key, expected value and new value.") }),
   delete: z.strictObject({ delete: keyAlone }),
 };
 
-/** The forms of a script's entries. */
+/** The schemas of script entries. */
 export const registerSteps = {
   read: z.strictObject({ ...stepFields, ...operations.read.shape }),
   write: z.strictObject({ ...stepFields, ...operations.write.shape }),
@@ -44,25 +44,25 @@ const weight = z.number().min(0).max(1_000_000);
 
 const { clients, rate, arrivals, thinkTime, ...behaviour } = clientFields;
 const schema = z.strictObject({
-  kind: z.literal("key-value").optional().describe("the kind of workload"),
+  kind: z.literal("key-value").optional().describe("Workload kind."),
   clients,
   rate,
   arrivals,
   thinkTime: thinkTime,
   mix: z
     .strictObject({
-      read: weight.default(0).describe("weight of reads"),
-      write: weight.default(0).describe("weight of writes"),
-      cas: weight.default(0).describe("weight of compare-and-sets"),
+      read: weight.default(0).describe("Relative weight of reads."),
+      write: weight.default(0).describe("Relative weight of writes."),
+      cas: weight.default(0).describe("Relative weight of compare-and-set operations."),
       update: weight
         .optional()
         .describe(
-          "weight of updates: a read, and a compare-and-set of what it found. Where another client was first both are tried again, after the waits of `policy.retry` or `backoff`",
+          "Relative weight of updates. An update is a read followed by a compare-and-set on the value read. After a conflict, both are retried with the backoff from `policy.retry` or `backoff`.",
         ),
       delete: weight
         .optional()
         .describe(
-          "weight of deletions: the key reads null then, as one that was never written. Histories and metrics have them as writes of null",
+          "Relative weight of deletes. A deleted key reads as null, like one that was never written. Histories and metrics record deletes as writes of null.",
         ),
     })
     .refine(
@@ -70,25 +70,25 @@ const schema = z.strictObject({
       "at least one weight must be more than 0",
     )
     .prefault({ read: 50, write: 40, cas: 10 })
-    .describe("weights of the operations"),
+    .describe("Relative weights of the operation types."),
   keys: z
     .union([wholeNumber(1, 1_000_000), z.array(name).min(1)])
     .prefault(1)
-    .describe("how many keys, or their names"),
+    .describe("Number of keys, or a list of key names."),
   keyDistribution: popularity
     .prefault("uniform")
-    .describe("uniform, or zipf(α): key r in proportion to 1 / r^α"),
+    .describe("Distribution of key accesses: `uniform`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α."),
   ...behaviour,
   script: z
     .array(keyedUnion("an operation of a script", scriptSteps))
     .default([])
-    .describe("operations spelt out"),
+    .describe("Scripted operations, each issued by a given client at a given time."),
 });
 
 type Options = z.output<typeof schema>;
 type OperationForm = z.output<(typeof operations)[keyof typeof operations]>;
 
-/** Clients that read, write, compare-and-set and delete the value of each key. A deletion is a write of null. */
+/** A workload of reads, writes, compare-and-sets and deletes. A delete is a write of null. */
 export const keyValue: WorkloadKind<Options> = {
   name: "key-value",
   says: "Clients read, write, compare-and-set and delete the value of each key.",
@@ -106,7 +106,7 @@ export const keyValue: WorkloadKind<Options> = {
     ),
 };
 
-/** Weights of the operations: not negative, and not all 0. */
+/** Operation weights. They are nonnegative, and at least one is positive. */
 interface Mix {
   readonly read: number;
   readonly write: number;
@@ -119,7 +119,7 @@ function choicesOf({ mix, keys, keyDistribution: law, script }: Options): Choice
   return createChoices(mix, keyNamesOf(keys), law, largestNumber(script.map(toOperation)));
 }
 
-/** Drawn values are larger than all that a script writes, so that they differ from those. */
+/** Returns the largest number in the script. Generated values start above it to stay unique. */
 function largestNumber(scripted: readonly Operation[]): number {
   const numbers = scripted.flatMap((step) => [step.value].flat()).filter((part) => typeof part === "number");
   return Math.ceil(numbers.reduce((most, number) => Math.max(most, number), 0));

@@ -15,32 +15,35 @@ import { name, popularity } from "./workload-fields.ts";
 import type { WorkloadKind } from "./workload-kind.ts";
 import type { Choices, ClientMemory } from "./workload.ts";
 
-/** A kind of workload whose operations each concern one key: what is particular to it. */
+/** The definition of a workload kind whose operations each access one key. */
 interface KeyedKind<M extends string, Fields extends z.ZodRawShape> {
   readonly name: string;
   readonly says: string;
-  /** Settings besides clients, keys and script. */
+  /** Settings in addition to the clients, keys and script. */
   readonly fields: Fields;
-  /** Form of each operation: the key, or a tuple of the key and the operation's value. */
+  /** The schema of each operation's arguments: a key, or a tuple of the key and a value. */
   readonly forms: Readonly<Record<string, z.ZodType>>;
-  /** Weights of the operations in a document that gives none. */
+  /** The default operation weights. */
   readonly mix: Readonly<Record<M, number>>;
-  /** A drawn operation, by what the mix has chosen: one draw whatever was seen. */
+  /**
+   * Returns a generator for the operation type that the mix selected. It gets one random number, regardless of earlier
+   * results.
+   */
   toDraw(
     options: z.output<z.ZodObject<Fields>>,
     scripted: readonly Operation[],
   ): (what: M, key: string, random: number, memory: ClientMemory) => Drawn;
-  /** Value of the key after an update was answered `ok`, as far as the client knows. */
+  /** Returns the key's value after a successful write, as far as the client knows. */
   resultOf(operation: Operation, answer: Value): Value;
 }
 
-/** An operation as it goes out: it may bear another name than its weight. */
+/** A generated operation. Its name may differ from its name in the mix. */
 export interface Drawn {
   readonly f: string;
   readonly value: Value;
 }
 
-/** The read that all of these kinds share. */
+/** The options common to all keyed workload kinds. */
 interface KeyedOptions {
   readonly mix: Readonly<Record<string, number>>;
   readonly keys: number | string[];
@@ -80,34 +83,37 @@ export function createKeyedKind<M extends string, Fields extends z.ZodRawShape>(
 function schemaOf({ name: kind, fields, forms, mix }: KeyedKind<string, z.ZodRawShape>): z.ZodType<Options> {
   const steps = mapValues(forms, (form, f) => z.strictObject({ ...stepFields, [f]: form }));
   const schema = z.strictObject({
-    kind: z.literal(kind).describe("the kind of workload"),
+    kind: z.literal(kind).describe("Workload kind."),
     clients,
     rate,
     arrivals,
     thinkTime: thinkTime,
     mix: z
-      .strictObject(mapValues(mix, (_, f) => weight.default(0).describe(`weight of operations that ${f}`)))
+      .strictObject(mapValues(mix, (_, f) => weight.default(0).describe(`Relative weight of ${f} operations.`)))
       .refine((weights) => sumOf(weights) > 0, "at least one weight must be more than 0")
       .prefault(mix)
-      .describe("weights of the operations"),
+      .describe("Relative weights of the operation types."),
     ...fields,
     keys: z
       .union([wholeNumber(1, 1_000_000), z.array(name).min(1)])
       .prefault(1)
-      .describe("how many keys, or their names"),
+      .describe("Number of keys, or a list of key names."),
     keyDistribution: popularity
       .prefault("uniform")
-      .describe("uniform, or zipf(α): key r in proportion to 1 / r^α"),
+      .describe("Distribution of key accesses: `uniform`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α."),
     ...behaviour,
     script: z
       .array(keyedUnion("an operation of a script", steps))
       .default([])
-      .describe("operations spelt out"),
+      .describe("Scripted operations, each issued by a given client at a given time."),
   });
   return schema;
 }
 
-/** `{ add: [x, 3] }`: the operation's name, its key, and what is left is its value. */
+/**
+ * Converts an entry such as `{ add: [x, 3] }` to an operation. The first argument is the key, and the rest form the
+ * value.
+ */
 function toOperation(form: object, forms: object): Operation {
   const f = Object.keys(form).find((key) => Object.hasOwn(forms, key))!;
   const [key, ...rest] = [(form as Readonly<Record<string, Value>>)[f]!].flat() as [string, ...Value[]];
@@ -134,7 +140,7 @@ function choicesOf<M extends string, Fields extends z.ZodRawShape>(
   };
 }
 
-/** Each name in proportion to its weight. */
+/** Selects a name with probability proportional to its weight. */
 function chooseBy(mix: Readonly<Record<string, number>>, random: number): string {
   let at = random * sumOf(mix);
   const names = Object.keys(mix).filter((f) => mix[f]! > 0);

@@ -1,7 +1,7 @@
 import { keyValue } from "./key-value.ts";
 import type * as whole from "./registry.ts";
 
-/** As in `registry.ts`, which the page's engine has instead of this as soon as a document needs another kind. */
+/** See `registry.ts`. The web app's engine loads that module when a scenario needs a kind other than `key-value`. */
 export let workloads: typeof whole.workloads = [keyValue];
 
 let isWhole = false;

@@ -7,10 +7,11 @@ import type { WorkloadKind } from "./workload-kind.ts";
 import { writeThenRead } from "./write-then-read.ts";
 
 /**
- * Every kind of workload; the first is what a document means that names none. A new one is a file and a line here.
- * The page's engine begins with `registry.on-demand.ts` in its place.
+ * All workload kinds. The first is the default. To add one, create its file and list it here.
+ *
+ * The web app's engine replaces this module with `registry.on-demand.ts`.
  */
 export const workloads: readonly WorkloadKind[] = [keyValue, counter, set, text, transactions, writeThenRead];
 
-/** Has all kinds loaded; false when none was missing, as here. */
+/** Loads all workload kinds. Resolves to false if they were already loaded, which is always the case in this module. */
 export const loadWorkloads = (): Promise<boolean> => Promise.resolve(false);

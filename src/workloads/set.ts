@@ -7,7 +7,7 @@ import { keyAlone, name } from "./workload-fields.ts";
 import type { WorkloadKind } from "./workload-kind.ts";
 import { freshNumber, type ClientMemory } from "./workload.ts";
 
-/** Clients add elements to the set under each key, remove them, and read it whole: a sorted list. */
+/** A workload of set additions, removals and reads. A read returns the whole set as a sorted list. */
 export const set: WorkloadKind = createKeyedKind({
   name: "set",
   says: "Clients add elements to the set under each key, remove them, and read the set.",
@@ -15,13 +15,13 @@ export const set: WorkloadKind = createKeyedKind({
     elements: wholeNumber(1, 1_000_000)
       .optional()
       .describe(
-        "drawn elements are 1 to this; without it every addition has a fresh one, and a removal one that its client saw last",
+        "Number of distinct elements. Generated elements range from 1 to this value. If omitted, each addition uses a unique element, and each removal picks one that its client last saw.",
       ),
   },
   forms: {
     read: keyAlone,
     add: addedForm,
-    remove: z.tuple([name, z.union([z.number(), z.string()])]).describe("key and element"),
+    remove: z.tuple([name, z.union([z.number(), z.string()])]).describe("Key and element to remove."),
   },
   mix: { read: 30, add: 60, remove: 10 },
   toDraw({ elements }, scripted) {
@@ -35,14 +35,14 @@ export const set: WorkloadKind = createKeyedKind({
   resultOf: ({ f, value }) => (f === "add" ? [value] : []),
 });
 
-/** One of those that the client saw last; 0, which nobody adds, when it saw none. */
+/** Picks an element that the client last saw. If there is none, returns 0, which is never generated. */
 function seenElement({ seen }: ClientMemory, key: string, random: number): Value {
   const elements = seen.get(key);
   if (!Array.isArray(elements) || elements.length === 0) return 0;
   return (elements as readonly Value[])[Math.floor(random * elements.length)]!;
 }
 
-/** Drawn elements are larger than all that a script adds, so that they differ from those. */
+/** Returns the largest number in the script. Generated elements start above it to stay unique. */
 function largestNumber(scripted: readonly Operation[]): number {
   const numbers = scripted.map(({ value }) => value).filter((value) => typeof value === "number");
   return Math.ceil(numbers.reduce((most, number) => Math.max(most, number), 0));

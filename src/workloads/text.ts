@@ -10,9 +10,10 @@ const LETTERS = "abcdefghijklmnopqrstuvwxyz";
 const place = wholeNumber(0, 1_000_000);
 
 /**
- * Clients write the text under each key: they insert before the character at a position, delete from a position on, and
- * read it whole. Positions are of the text as the replica that is asked has it; beyond its end is its end. A deletion is
- * answered with the characters that it took away.
+ * A text editing workload. Clients insert before a position, delete from a position, or read the whole text.
+ *
+ * Positions refer to the text at the replica that handles the request, and are clamped to its length. A deletion
+ * returns the deleted characters.
  */
 export const text: WorkloadKind = createKeyedKind({
   name: "text",
@@ -21,15 +22,15 @@ export const text: WorkloadKind = createKeyedKind({
     length: wholeNumber(1, 1_000)
       .prefault(3)
       .describe(
-        "characters of a drawn insertion, and of a deletion: a's of the first client, b's of the second, …",
+        "Number of characters in a generated insertion or deletion. The first client inserts `a`, the second `b`, and so on.",
       ),
   },
   forms: {
     read: keyAlone,
-    insert: z.tuple([name, place, z.string().min(1)]).describe("key, position from 0, what to write there"),
+    insert: z.tuple([name, place, z.string().min(1)]).describe("Key, zero-based position and text to insert."),
     delete: z
       .tuple([name, place, wholeNumber(1, 1_000_000)])
-      .describe("key, position from 0, how many characters"),
+      .describe("Key, zero-based position and number of characters to delete."),
   },
   mix: { read: 30, insert: 60, delete: 10 },
   toDraw:
@@ -43,7 +44,7 @@ export const text: WorkloadKind = createKeyedKind({
   resultOf: () => null,
 });
 
-/** Of the text that the client saw last. */
+/** Returns the length of the text that the client last saw. */
 function seenLength({ seen }: ClientMemory, key: string): number {
   const known = seen.get(key);
   return typeof known === "string" ? known.length : 0;

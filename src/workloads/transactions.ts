@@ -14,7 +14,7 @@ import { name, popularity } from "./workload-fields.ts";
 import type { Surroundings, WorkloadKind, WorkloadProblem } from "./workload-kind.ts";
 import { freshNumber, type Choices, type ClientMemory } from "./workload.ts";
 
-/** Writing operation of each style. */
+/** The write micro-operation of each style. */
 const WRITES = { "list-append": "append", "rw-register": "w" } as const;
 
 const readStep = z.tuple([z.literal("r"), name]);
@@ -22,20 +22,20 @@ const writeStep = z.tuple([z.enum(["append", "w"]), name, z.union([z.string(), z
 const transaction = z
   .array(z.union([readStep, writeStep]))
   .min(1)
-  .describe("micro-operations in order: [r, x] reads, [append, x, 1] adds to a list, [w, x, 1] writes");
+  .describe("Micro-operations, in order. `[r, x]` reads, `[append, x, 1]` appends to a list, and `[w, x, 1]` writes a register.");
 
-/** The one operation that is spelt out. */
+/** The schema of an explicitly written transaction. */
 const operations = { txn: z.strictObject({ txn: transaction }) };
 
 const weight = z.number().min(0).max(1_000_000);
 
 const { clients, rate, arrivals, thinkTime, ...behaviour } = clientFields;
 const schema = z.strictObject({
-  kind: z.literal("transactions").describe("the kind of workload"),
+  kind: z.literal("transactions").describe("Workload kind."),
   style: z
     .enum(["list-append", "rw-register"])
     .default("list-append")
-    .describe("what writes do: add a unique element to the key's list, or replace the key's value"),
+    .describe("Type of write: `list-append` appends a unique element to the key's list, and `rw-register` replaces the key's value."),
   clients,
   rate,
   arrivals,
@@ -44,22 +44,22 @@ const schema = z.strictObject({
     .tuple([wholeNumber(1, 1_000), wholeNumber(1, 1_000)])
     .refine(([least, most]) => least <= most, "the first number is the shortest length")
     .prefault([1, 4])
-    .describe("fewest and most micro-operations of a drawn transaction"),
+    .describe("Minimum and maximum number of micro-operations in a generated transaction."),
   mix: z
     .strictObject({
-      read: weight.default(0).describe("weight of micro-operations that read"),
-      write: weight.default(0).describe("weight of micro-operations that write"),
+      read: weight.default(0).describe("Relative weight of read micro-operations."),
+      write: weight.default(0).describe("Relative weight of write micro-operations."),
     })
     .refine((mix) => mix.read + mix.write > 0, "at least one weight must be more than 0")
     .prefault({ read: 50, write: 50 })
-    .describe("weights of the micro-operations"),
+    .describe("Relative weights of the micro-operation types."),
   keys: z
     .union([wholeNumber(1, 1_000_000), z.array(name).min(1)])
     .prefault(3)
-    .describe("how many keys, or their names"),
+    .describe("Number of keys, or a list of key names."),
   keyDistribution: popularity
     .prefault("uniform")
-    .describe("uniform, or zipf(α): key r in proportion to 1 / r^α"),
+    .describe("Distribution of key accesses: `uniform`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α."),
   ...behaviour,
   script: z
     .array(
@@ -68,13 +68,13 @@ const schema = z.strictObject({
       }),
     )
     .default([])
-    .describe("transactions spelt out"),
+    .describe("Scripted transactions, each issued by a given client at a given time."),
 });
 
 type Options = z.output<typeof schema>;
 type TransactionForm = z.output<typeof operations.txn>;
 
-/** Clients that read and write several keys at once; what comes between is the store's isolation level. */
+/** A workload of multi-key transactions. The store's isolation level determines how they may interleave. */
 export const transactions: WorkloadKind<Options> = {
   name: "transactions",
   says: "Clients read and write several keys in one transaction, as Elle's list-append and rw-register workloads do.",
@@ -96,7 +96,10 @@ function problems(options: Options, surroundings: Surroundings): WorkloadProblem
   return [...clientProblems(options, surroundings), ...styleProblems(options)];
 }
 
-/** A key is a list or a register: nobody could judge a history that takes it for both. */
+/**
+ * Rejects scripted writes of the wrong style. A history that treats a key as both a list and a register cannot be
+ * checked.
+ */
 function styleProblems({ style, script }: Options): WorkloadProblem[] {
   const write = WRITES[style];
   return script.flatMap(({ txn }, entry) =>
@@ -137,7 +140,7 @@ function choicesOf({ style, length, mix, keys, keyDistribution: law, script }: O
   };
 }
 
-/** Drawn elements are larger than all that a script writes, so that they differ from those. */
+/** Returns the largest number in the script. Generated elements start above it to stay unique. */
 function largestNumber(script: Options["script"]): number {
   const written = script.flatMap(({ txn }) => txn.map((step) => step[2]));
   const numbers = written.filter((value) => typeof value === "number");

@@ -2,29 +2,30 @@ import { drawFor, retryWaitUs, type TimeParts } from "../rpc/index.ts";
 import type { ClientOptions } from "./workload.ts";
 
 /**
- * An update under optimistic concurrency control (Kung & Robinson 1981): a client reads a key and replaces what it found by a
- * compare-and-set. Where another client was first it begins again, after a wait. Each request is an operation of its own in the history.
+ * A read-modify-write under optimistic concurrency control (Kung & Robinson 1981). The client reads a key and replaces
+ * its value with a compare-and-set. After a conflict, it backs off and starts over. Each request is a separate
+ * operation in the history.
  */
 export interface Update {
-  /** Unique among all clients. */
+  /** An id that is unique across clients. */
   readonly id: number;
-  /** Start time on the monotonic clock, µs. */
+  /** The start time on the monotonic clock, in microseconds. */
   readonly startUs: number;
-  /** Latency breakdown of the operations that have completed so far. */
+  /** The latency breakdown of the operations completed so far. */
   readonly time: TimeParts;
   readonly key: string;
-  /** Drawn with its first read, for all its requests. */
+  /** Random numbers drawn for the first read and reused for all of the update's requests. */
   readonly node: number;
   readonly jitter: number;
-  /** Times that another client was first. */
+  /** The number of failed compare-and-sets. */
   conflicts: number;
-  /** The last wait, µs. */
+  /** The last backoff, in microseconds. */
   waitedUs: number;
 }
 
 /**
- * The wait after a conflict, µs; -1: the update is given up. It follows the schedule by which the client tries failed requests again, and
- * `conflicts` is 1 or more.
+ * Returns the backoff after a conflict in microseconds, or -1 to abandon the update. Uses the client's retry settings.
+ * `conflicts` must be at least 1.
  */
 export function waitAfterConflict(
   { policy, retry, backoffUs, ordinal }: ClientOptions,

@@ -2,7 +2,7 @@ import * as z from "zod";
 import { hasPower, ok, type QuantityError, type Result } from "../base/index.ts";
 import type { Popularity } from "./key-popularity.ts";
 
-/** A name of a node, client or key as documents write it. */
+/** The syntax of a node, client or key name in a scenario. */
 export const NAME = /^[A-Za-z][A-Za-z0-9_-]{0,63}$/;
 
 export const name = z
@@ -10,12 +10,15 @@ export const name = z
   .regex(NAME, "a name begins with a letter and goes on with letters, digits, _ -")
   .meta({ title: "a name", forms: ["n1"] });
 
-/** The input of an operation on a whole key; one form for all kinds of workload, as a fault plan knows operations by their names only. */
-export const keyAlone = name.describe("the key");
+/**
+ * The argument of an operation that takes only a key. All workload kinds share this schema, because a fault plan
+ * identifies operations only by name.
+ */
+export const keyAlone = name.describe("Key to operate on.");
 
 const ALPHA_MOST = 10;
 
-/** `uniform`, `zipf(0.99)`. */
+/** The schema of a key distribution, such as `uniform` or `zipf(0.99)`. */
 export const popularity = z
   .string()
   .transform((text, context): Popularity => {

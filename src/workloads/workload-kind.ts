@@ -1,50 +1,53 @@
 import type * as z from "zod";
 import type { NodeId, Operation, Program } from "../runtime/index.ts";
 
-/** A kind of workload: what its part of a document looks like, and the clients that it makes. */
+/** A workload kind: its scenario schema and a factory for its clients. */
 export interface WorkloadKind<O = unknown> {
-  /** Value of `workload.kind`. */
+  /** The value of `workload.kind`. */
   readonly name: string;
-  /** One sentence for the reference. */
+  /** A one-sentence description for the reference. */
   readonly says: string;
-  /** A strict object; its `kind` is a literal, optional in the first kind of the registry only. */
+  /** A strict object schema. Its `kind` is a literal, which is optional only for the first kind in the registry. */
   readonly schema: z.ZodType<O>;
-  /** Operations that a fault plan can issue at one of its clients: forms of a map, distinguished by their key. */
+  /** The schemas of the operations that a fault plan can issue at a client. Each is an object identified by its key. */
   readonly operations: Readonly<Record<string, z.ZodObject>>;
-  /** One of these forms, as its clients take it. */
+  /** Converts a value that matches one of `operations` to an operation. */
   toOperation(form: object): Operation;
   clientNames(options: O): readonly string[];
-  /** Problems of options that were read but contradict each other, with their path below `workload`. */
+  /** Validates combinations of parsed options. Paths are relative to `workload`. */
   problems(options: O, surroundings: Surroundings): readonly WorkloadProblem[];
-  /** The clients in order; called only with options that have no problem. */
+  /** Builds the clients in order. Called only with valid options. */
   build(options: O, surroundings: Surroundings): readonly BuiltClient[];
 }
 
 export interface Surroundings {
-  /** Number of clients in earlier groups that call the same system. Default: 0. */
+  /** The number of clients in earlier groups that call the same system. Default: 0. */
   readonly earlierCallers?: number;
   /** The replicas that the clients call, in order. */
   readonly nodeIds: ReadonlyMap<string, NodeId>;
-  /** The nodes that name the replica to ask; none where clients find it themselves. */
+  /** The discovery nodes. Omitted if clients find the replica themselves. */
   readonly discovery?: readonly NodeId[];
-  /** Any of these answers as well as another, and none names a leader; false unless given. */
+  /** Whether the replicas are interchangeable and have no leader. Default: false. */
   readonly areAlike?: boolean;
-  /** They take `Cancel`; false unless given. */
+  /** Whether the replicas accept `Cancel` messages. Default: false. */
   readonly canCancel?: boolean;
-  /** Clients of other workloads: those before these, and all. Sessions and written values are unique among all clients. */
+  /**
+   * The number of clients in other workloads: those that precede this one, and the total. Sessions and written values
+   * are unique across all clients.
+   */
   readonly others?: { readonly before: number; readonly count: number };
-  /** End of the run, µs. */
+  /** The end of the run, in microseconds. */
   readonly untilUs: number;
 }
 
 export interface WorkloadProblem {
   readonly path: readonly (string | number)[];
-  /** The place is the key's, not the value's. */
+  /** Whether the error is reported at the key rather than at its value. */
   readonly atKey?: boolean;
   readonly problem: string;
   readonly found?: string;
   readonly accepted?: readonly string[];
-  /** Accepted names, where the value found is a misspelt one: the nearest is suggested. */
+  /** The valid names, from which the closest is suggested for a misspelling. */
   readonly names?: readonly string[];
 }
 

@@ -3,107 +3,116 @@ import type { CallerOptions } from "../rpc/index.ts";
 import type { Distribution, Operation } from "../runtime/index.ts";
 import type { Value } from "../history/index.ts";
 
-/** Workload of a run's clients, in the engine's units. */
+/** A client workload, in the engine's units. */
 export interface Workload {
   readonly clients: number;
   readonly arrivals: Arrivals;
   readonly choices: Choices;
-  /** Drawn operations begin no earlier than this and before `untilUs`, on the monotonic clock. */
+  /** Operations are generated in [`fromUs`, `untilUs`) on the monotonic clock. */
   readonly fromUs: number;
   readonly untilUs: number;
   readonly steps: readonly Step[];
-  /** Clients have a directory, and speak its protocol. */
+  /** Whether clients use the discovery protocol. */
   readonly hasDirectory?: boolean;
-  /** Servers take `Cancel`, which clients may send then. */
+  /** Whether servers accept `Cancel` messages from clients. */
   readonly canCancel?: boolean;
 }
 
 /**
- * When a client begins its next operation: `closed`, a while after the one before was answered; `open`, whatever
- * became of the ones before, so that several may be under way; `none`, only what the script says.
+ * The arrival process of a client's operations.
+ *
+ * - `closed`: the next operation starts a think time after the previous one completes.
+ * - `open`: operations start independently of earlier ones, so several may be in flight.
+ * - `none`: only scripted operations.
  */
 export type Arrivals =
   | { readonly kind: "closed"; readonly thinkTime: Distribution }
   | {
       readonly kind: "open";
       readonly gap: Distribution;
-      /** Given if the rate varies or exceeds `MAX_ROUNDED_RATE`: the client follows `LoadShape.rate`, and `gap` has a mean of 1 s and is drawn for the number of operations due. */
+      /**
+       * Set if the rate varies or exceeds `MAX_ROUNDED_RATE`. The client then follows `LoadShape.rate`, and `gap` is
+       * normalized to a mean of 1 s and determines how far the integral of the rate advances between arrivals.
+       */
       readonly followsCurve?: true;
     }
   | { readonly kind: "none" };
 
-/** Above this rate per client and µs, rounding each Poisson gap to whole µs would change the rate by more than 0.05%. */
+/**
+ * Above this rate, in operations per client per microsecond, rounding Poisson interarrival times to whole microseconds
+ * would change the rate by more than 0.05%.
+ */
 export const MAX_ROUNDED_RATE = 0.1;
 
 /**
- * Operations as they are drawn: one object for each kind of workload. An operation without one key of its own, such as a
- * transaction, has the key "".
+ * The operation generator of a workload kind. An operation without a single key, such as a transaction, has the empty
+ * string as its key.
  */
 export interface Choices {
   /**
-   * The next drawn operation. Law: it takes as many draws whatever the store did before, so that variants share
-   * their load; only values may follow from what was seen.
+   * Generates the next operation. It must consume the same random numbers regardless of the store's earlier behavior,
+   * so that all variants get the same load. Only values may depend on earlier results.
    */
   draw(random: () => number, memory: ClientMemory): DrawnOperation;
-  /** The value that an `Update` writes; given where some drawn reads begin one. */
+  /** Returns the value that an `Update` writes. Set if the workload generates updates. */
   readonly freshValue?: (memory: ClientMemory) => Value;
-  /** It changes nothing: without an answer it certainly did not happen. */
+  /** Whether the operation has no side effects, so that a missing response counts as a definite failure. */
   isReadOnly(operation: Operation): boolean;
-  /** Value of the key after an operation that was answered `ok`, as far as its client knows. */
+  /** Returns the key's value after a successful operation, as far as the client knows. */
   resultOf(operation: Operation, answer: Value): Value;
 }
 
-/** A drawn operation; a read may be the beginning of an `Update`. */
+/** A generated operation. A read may be the first step of an `Update`. */
 export interface DrawnOperation extends Operation {
   readonly isUpdate?: true;
 }
 
-/** Sources of a client's choices. */
+/** The client state that an operation generator can use. */
 export interface ClientMemory {
-  /** Its place among the clients. */
+  /** The index among all clients. */
   readonly index: number;
   readonly clients: number;
-  /** Fresh values made so far. */
+  /** The number of unique values generated. */
   written: number;
-  /** The value last seen under each key. */
+  /** The last value seen for each key. */
   readonly seen: ReadonlyMap<string, Value>;
 }
 
-/** A whole number over `above` that no client makes twice. */
+/** Returns an integer greater than `above` that is unique across all clients. */
 export function freshNumber(memory: ClientMemory, above: number): number {
   return above + 1 + memory.index + memory.clients * memory.written++;
 }
 
-/** An operation that the scenario spells out. */
+/** A scripted operation. */
 export interface Step extends Operation {
-  /** On the monotonic clock since the start, µs. */
+  /** The time since the start on the monotonic clock, in microseconds. */
   readonly atUs: number;
   readonly client: number;
 }
 
-/** Behaviour of one client: the settings that a scenario can override for it. */
+/** The settings of one client, which a scenario can override individually. */
 export interface ClientOptions extends CallerOptions {
-  /** Drawn operations at most. */
+  /** The maximum number of generated operations. */
   readonly limit: number;
-  /** The share of its operations that must be answered; only metrics look at it. */
+  /** The availability objective, as a fraction of operations. Used only by metrics. */
   readonly slo?: number;
-  /** The request rate of its whole group before the run, per µs. Only metrics read it. */
+  /** The request rate of the client's whole group before the run, per microsecond. Used only by metrics. */
   readonly priorRate?: number;
-  /** With constant arrivals: the fraction of a gap that precedes its first operation, in (0, 1]. Default: 1. */
+  /** With constant arrivals: the fraction of an interarrival time before the first operation, in (0, 1]. Default: 1. */
   readonly phase?: number;
-  /** How its load behaves. Only the recovery analysis reads it; undefined for a client that only follows a script. */
+  /** The shape of the client's load. Undefined if the client only follows a script. */
   readonly load?: LoadShape;
 }
 
 /** A closed loop, or an open loop whose rate may follow a curve. */
 export interface LoadShape {
   readonly isClosedLoop: boolean;
-  /** When the client starts sending, µs. */
+  /** The time at which the client starts sending, in microseconds. */
   readonly fromUs: number;
-  /** When the client stops sending, µs; undefined if it does not. */
+  /** The time at which the client stops sending, in microseconds, or undefined if it never stops. */
   readonly untilUs: number | undefined;
-  /** This client's share of the rate of an open loop. */
+  /** This client's portion of the open-loop rate. */
   readonly rate?: RateCurve;
-  /** The weights of its operations; undefined if the workload has its own sequence. */
+  /** The operation weights, or undefined if the workload has a fixed sequence. */
   readonly mix: Readonly<Record<string, number>> | undefined;
 }

@@ -6,23 +6,23 @@ import type { WorkloadKind } from "./workload-kind.ts";
 import type { Choices } from "./workload.ts";
 
 const schema = z.strictObject({
-  kind: z.literal("write-then-read").describe("the kind of workload"),
+  kind: z.literal("write-then-read").describe("Workload kind."),
   ...clientFields,
   thinkTime: clientFields.thinkTime.describe(
-    "from the write's answer to the read, and from the read's to the next write",
+    "Delay between a write's response and the read, and between the read's response and the next write.",
   ),
   script: z
     .array(keyedUnion("an operation of a script", registerSteps))
     .default([])
-    .describe("operations spelt out"),
+    .describe("Scripted operations, each issued by a given client at a given time."),
 });
 
 type Options = z.output<typeof schema>;
 type OperationForm = z.output<(typeof registerForms)[keyof typeof registerForms]>;
 
 /**
- * Each client writes a key that nobody has used, and reads it once that was answered: how fresh is what is read so long after
- * a write (t-visibility; Bailis et al., VLDB 2012, §3.2).
+ * A workload in which each client writes a new key and reads it after the write completes. It measures staleness as a
+ * function of the time since the write (t-visibility; Bailis et al., VLDB 2012, §3.2).
  */
 export const writeThenRead: WorkloadKind<Options> = {
   name: "write-then-read",
@@ -36,7 +36,7 @@ export const writeThenRead: WorkloadKind<Options> = {
     buildClients(options, choices, (entry) => toOperation(entry as Options["script"][number]), surroundings),
 };
 
-/** Steps are counted as fresh values are: even ones write, odd ones read what the one before has written. */
+/** Uses `memory.written` as a step counter. Even steps write a key, and odd steps read it. */
 const choices: Choices = {
   draw(_random, memory) {
     const step = memory.written++;

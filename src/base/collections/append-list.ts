@@ -1,30 +1,34 @@
 import { assert } from "../assert.ts";
 
 /**
- * A list that grows at its end, may be cut back, and forks in constant time.
+ * A list that supports append, truncation and constant-time forking.
  *
- * Replicated logs, histories and notes live in it, so that a checkpoint records them by length and a
- * branch shares their prefix: values sit in chunks of 256, and a fork copies nothing until one of the
- * two sides writes (then the spine and one chunk). It is plain data. Values must not be mutated once pushed.
+ * It stores replicated logs, histories and annotations, so that a checkpoint only records a length and branches share a
+ * common prefix. Values are stored in chunks of 256. A fork copies nothing until either side writes, and then copies
+ * only the spine (the chunk array) and one chunk. The list is plain data. Values must not be mutated after they are
+ * pushed.
  */
 export interface AppendList<T> {
   readonly kind: "append-list";
-  /** 0 ≤ length ≤ 256 · chunks.length; what a chunk holds past `length` is not part of the list. */
+  /** Number of values, at most 256 * `chunks.length`. Chunk contents beyond `length` are not part of the list. */
   length: number;
   chunks: T[][];
-  /** Chunks below this index may also be held by another list and are never written. */
+  /** Chunks below this index may be shared with another list and must not be written. */
   sharedChunks: number;
   spineShared: boolean;
-  /** Given once `foldList` has taken values away. */
+  /** Set after `foldList` has compacted a prefix. */
   fold?: Fold;
 }
 
-/** The stand-in for the first values of a list. */
+/** A snapshot that replaces a compacted prefix of a list. */
 export interface Fold {
-  /** Values that `result` stands for. */
+  /** Number of values that `result` summarizes. */
   readonly count: number;
   readonly result: unknown;
-  /** Chunks, from the first on, whose values are gone; of each an empty array is left, which has their digest. */
+  /**
+   * Number of leading chunks whose values were discarded. Each is replaced by an empty array that retains the chunk's
+   * digest.
+   */
   readonly chunks: number;
 }
 
@@ -44,7 +48,7 @@ export function createAppendList<T>(values: Iterable<T> = []): AppendList<T> {
   return list;
 }
 
-/** Appends `value`; amortized constant time. */
+/** Appends `value` in amortized constant time. */
 export function pushTo<T>(list: AppendList<T>, value: T): void {
   if (list.spineShared) {
     list.chunks = list.chunks.slice();
@@ -64,7 +68,7 @@ export function pushTo<T>(list: AppendList<T>, value: T): void {
   list.length++;
 }
 
-/** The value at `index`; undefined outside 0 ≤ index < length. */
+/** Returns the value at `index`, or undefined if it is out of range. */
 export function valueAt<T>(list: AppendList<T>, index: number): T | undefined {
   if (index < 0 || index >= list.length) return undefined;
   return list.chunks[index >> CHUNK_BITS]![index & CHUNK_MASK];
@@ -74,13 +78,13 @@ export function lastOf<T>(list: AppendList<T>): T | undefined {
   return valueAt(list, list.length - 1);
 }
 
-/** Keeps the first `length` values; does nothing when there are no more than that. */
+/** Truncates the list to `length` values. Does nothing if it is no longer than that. */
 export function truncate<T>(list: AppendList<T>, length: number): void {
   assert(length >= (list.fold?.count ?? 0), "a list is cut back to values that were folded");
   if (length < list.length) list.length = Math.max(0, length);
 }
 
-/** Another list with the same values; constant time, and from here on each goes its own way. */
+/** Returns an independent copy-on-write fork of the list in constant time. */
 export function forkList<T>(list: AppendList<T>): AppendList<T> {
   list.spineShared = true;
   list.sharedChunks = list.chunks.length;
@@ -95,17 +99,17 @@ export function forkList<T>(list: AppendList<T>): AppendList<T> {
   return fork;
 }
 
-/** The number of values that the list still has. */
+/** Returns the number of values still in memory after compaction. */
 export function heldLength({ length, fold }: AppendList<unknown>): number {
   return fold === undefined ? length : length - fold.chunks * CHUNK_SIZE;
 }
 
-/** The values from `start` up to, not including, `end`, as an array. */
+/** Returns the values in the range [start, end) as an array. */
 export function valuesOf<T>(list: AppendList<T>, start = 0, end = list.length): T[] {
   const first = Math.max(0, start);
   const stop = Math.min(end, list.length);
   if (first >= stop) return [];
-  // Copies have just the size that they need; one that grows has room for 16 more values.
+  // Start with `slice`, which allocates the exact size. An array grown by `push` reserves 16 extra elements.
   const chunk = first >> CHUNK_BITS;
   const isInOne = chunk === (stop - 1) >> CHUNK_BITS;
   const firstAt = first & CHUNK_MASK;
@@ -116,14 +120,14 @@ export function valuesOf<T>(list: AppendList<T>, start = 0, end = list.length): 
   return values;
 }
 
-/** Values of a list that lie together, at most 256; `isFinal` says that no write will ever reach this array. */
+/** A contiguous run of up to 256 list values. `isFinal` is true if the array will never be written again. */
 export interface Block {
   readonly values: readonly unknown[];
   readonly length: number;
   readonly isFinal: boolean;
 }
 
-/** All values in order from a chunk on, block by block. Where blocks end depends on the length alone. */
+/** Returns the list's blocks in order, starting at `firstChunk`. Block boundaries depend only on the length. */
 export function blocksOf(list: AppendList<unknown>, firstChunk = 0): Block[] {
   const blocks: Block[] = [];
   for (let start = firstChunk * CHUNK_SIZE; start < list.length; start += CHUNK_SIZE) {

@@ -1,6 +1,6 @@
 /**
- * The number of indexes below `length` for which `isBefore` holds, by binary search. It must hold for a first part of them
- * and for none after it.
+ * Returns the number of leading indexes in [0, length) for which `isBefore` is true, using binary search. The predicate
+ * must be true for a prefix and false afterward.
  */
 export function countLeading(length: number, isBefore: (index: number) => boolean): number {
   let low = 0;

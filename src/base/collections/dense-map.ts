@@ -1,15 +1,16 @@
 /**
- * A Map whose keys are whole numbers, mostly small, and whose entries come and go: calls under way, armed timers.
+ * A map for mostly small, nonnegative integer keys with frequent insertions and deletions, such as in-flight calls or
+ * active timers.
  *
- * A Map moves to a new table every few deletions, and V8 holds on to a chain of old tables, and all they refer to, until the next
- * full collection: a third of what a busy client allocated stayed for that long. Here small keys are places in arrays, which
- * deletions leave where they are. Iteration follows the order of insertion, and sorts for it.
+ * A built-in Map rehashes every few deletions, and V8 retains the chain of old tables and their contents until the next
+ * full garbage collection. That accounted for a third of a busy client's allocations. This map stores small keys as
+ * array indexes, so deletions do not reallocate. Iteration is in insertion order and requires a sort.
  */
 export class DenseMap<V> implements ReadonlyMap<number, V> {
   #size = 0;
-  /** Raised by every new entry: the order of iteration. */
+  /** Insertion counter that determines the iteration order. */
   #insertions = 0;
-  /** By key. */
+  /** Values indexed by key. */
   readonly #values: (V | undefined)[] = [];
   readonly #insertedAs: number[] = [];
   /** Entries whose keys are too large for the arrays. */
@@ -35,7 +36,7 @@ export class DenseMap<V> implements ReadonlyMap<number, V> {
     return this.get(key) !== undefined;
   }
 
-  /** `value` is not undefined. */
+  /** Sets the value for `key`. `value` must not be undefined. */
   set(key: number, value: V): this {
     const values = this.#values;
     if (key >= values.length) {
@@ -61,7 +62,7 @@ export class DenseMap<V> implements ReadonlyMap<number, V> {
     return this;
   }
 
-  /** True when the key was there. */
+  /** Removes `key` and returns whether it was present. */
   delete(key: number): boolean {
     const values = this.#values;
     if (key < values.length) {
@@ -81,7 +82,7 @@ export class DenseMap<V> implements ReadonlyMap<number, V> {
     this.#others = undefined;
   }
 
-  /** Those that were there when the iteration began. */
+  /** Iterates over a snapshot of the current entries. */
   entries(): MapIterator<[number, V]> {
     const found: [insertedAs: number, key: number, value: V][] = [];
     this.#values.forEach((value, key) => {
@@ -109,7 +110,7 @@ export class DenseMap<V> implements ReadonlyMap<number, V> {
   }
 }
 
-/** By its word, not by its class: see `isPersistentMap`. */
+/** Checks the `kind` tag instead of using `instanceof`. See `isPersistentMap`. */
 export function isDenseMap(value: object): value is DenseMap<unknown> {
   return (value as { kind?: unknown }).kind === "dense-map";
 }
@@ -119,5 +120,5 @@ interface Entry<V> {
   readonly value: V;
 }
 
-/** Arrays for more keys would take more memory than they save. */
+/** Upper bound on array-backed keys. Larger arrays would use more memory than they save. */
 const DENSE_KEYS = 65_536;

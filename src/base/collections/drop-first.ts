@@ -1,6 +1,6 @@
 /**
- * Removes the first `count` values. An array that is emptied keeps its room: after `splice` the next `push` would allocate
- * it again.
+ * Removes the first `count` values. Empties the array with `pop` to preserve its capacity, because after `splice` the
+ * next `push` would reallocate.
  */
 export function dropFirst(values: unknown[], count: number): void {
   if (count < values.length) values.splice(0, count);

@@ -1,6 +1,6 @@
-/** A queue, first in, first out, in amortized constant time. Plain data. */
+/** A FIFO queue with amortized constant-time operations, stored as plain data. */
 export interface Fifo<T> {
-  /** `items[head]` is the oldest; what lies before it has left. */
+  /** `items[head]` is the oldest item. Earlier items have already been dequeued. */
   items: T[];
   head: number;
 }
@@ -17,7 +17,7 @@ export function enqueue<T>(queue: Fifo<T>, item: T): void {
   queue.items.push(item);
 }
 
-/** Removes and returns the oldest; undefined when there is none. */
+/** Removes and returns the oldest item, or undefined if the queue is empty. */
 export function dequeue<T>(queue: Fifo<T>): T | undefined {
   const { items, head } = queue;
   if (head === items.length) return undefined;

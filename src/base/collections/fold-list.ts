@@ -2,13 +2,13 @@ import { assert } from "../assert.ts";
 import { blocksOf, CHUNK_SIZE, type AppendList } from "./append-list.ts";
 import { keepDigest } from "../hash.ts";
 
-/** Newest values that stay, whatever is folded: people look at the end of a log. */
+/** Number of most recent folded values to retain, because users inspect the tail of a log. */
 const KEPT = 512;
 
 /**
- * Replaces the beginning of a list by what it leads to, such as a log by the store in which its commands were carried out.
- * `result` stands for the first `count` values; nearly all of these are gone and may not be asked for again. The list
- * keeps its length, and its hash: those of the values that are gone were taken before.
+ * Compacts a list by replacing its first `count` values with `result`, like replacing a log prefix with a snapshot.
+ * Most of those values are discarded, and callers must not read them again. The list's length and hash are unchanged,
+ * because the digests of discarded chunks are cached.
  */
 export function foldList(list: AppendList<unknown>, count: number, result: unknown): void {
   assert(count <= list.length, "more values are folded than the list has");

@@ -1,11 +1,11 @@
-/** Groups items by key, keeping the order of the keys and of the items. Stands in for `Map.groupBy`, which Node 20 lacks. */
+/** Groups items by key, preserving the order of keys and items. Replaces `Map.groupBy`, which Node 20 lacks. */
 export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) addToGroup(groups, keyOf(item), item);
   return groups;
 }
 
-/** Appends an item to the list of its key, and creates the list if the key is new. */
+/** Appends an item to the group for `key`, creating the group if necessary. */
 export function addToGroup<K, T>(groups: Map<K, T[]>, key: K, item: T): void {
   const group = groups.get(key);
   if (group === undefined) groups.set(key, [item]);

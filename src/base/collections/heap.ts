@@ -1,4 +1,4 @@
-/** A heap in an array: `heap[0]` is the item that comes before all others. Plain data; the order is the caller's. */
+/** Pushes an item onto a binary heap stored in a plain array. `heap[0]` is the first item according to `isBefore`. */
 export function pushOnHeap<T>(heap: T[], item: T, isBefore: (one: T, other: T) => boolean): void {
   let index = heap.push(item) - 1;
   while (index > 0) {
@@ -10,7 +10,7 @@ export function pushOnHeap<T>(heap: T[], item: T, isBefore: (one: T, other: T) =
   heap[index] = item;
 }
 
-/** Removes and returns the first item; undefined when there is none. */
+/** Removes and returns the first item, or undefined if the heap is empty. */
 export function popFromHeap<T>(heap: T[], isBefore: (one: T, other: T) => boolean): T | undefined {
   const [first] = heap;
   const last = heap.pop();

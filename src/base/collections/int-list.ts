@@ -1,4 +1,4 @@
-/** Whole numbers of 32 bits that are only added to. `data` may be another array after each `push`. */
+/** An append-only list of 32-bit integers. Any `push` may reallocate `data`. */
 export class IntList {
   data: Int32Array = new Int32Array(1_024);
   length = 0;
@@ -9,7 +9,7 @@ export class IntList {
   }
 }
 
-/** A copy with room for `length` numbers. */
+/** Returns a copy of `data` enlarged to `length` elements. */
 export function grown(data: Int32Array, length: number): Int32Array {
   const larger = new Int32Array(length);
   larger.set(data);

@@ -2,34 +2,35 @@ import { createAppendList, forkList, pushTo, valueAt, type AppendList } from "./
 import { assert } from "../assert.ts";
 
 /**
- * A Map that forks in constant time: the keys of a store, which a checkpoint would otherwise copy whole.
+ * A map that forks in constant time, so that checkpoints need not copy a store's contents.
  *
- * Iteration follows the order of insertion, as in a Map. Law: a value is never changed once it is in the map; `set` puts
- * another in its place. No key is added while the map is being iterated.
+ * Iteration is in insertion order. Callers must not mutate stored values (replace them with `set`) or add keys during
+ * iteration.
  *
- * Until it is forked for the first time it is a plain Map inside, which takes half the time: most runs have no checkpoint.
+ * Until the first fork, the entries are stored in a built-in Map, which is twice as fast. Most runs take no
+ * checkpoints.
  *
- * After that, each key has a slot for good. Values lie in a tree over the slots, 16 to a node, whose nodes are copied when they are
- * first written after a fork. The index from key to slot is shared by all forks, even where they go different ways: a
- * slot counts only if this map's own list of keys has the same key there. Only two forks that give one key two
- * different slots need two indexes.
+ * After that, each key has a fixed slot. Values are stored in a 16-way tree over the slots, whose nodes are copied on
+ * the first write after a fork. All forks share one key-to-slot index, even after they diverge: an index entry is valid
+ * only if this map's own key list has the same key in that slot. The index is copied only when two forks assign
+ * different slots to the same key.
  */
 export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
-  /** The key that was set last, for whoever looks at each change; no part of what the map is. */
+  /** The most recently set key, for observers that inspect each change. It is not part of the map's contents. */
   newestKey: K | undefined;
-  /** All entries, as long as no other map shares them; what follows is empty then. */
+  /** All entries, until the first fork. While this is set, the tree fields below are empty. */
   #plain: Map<K, V> | undefined;
   #size: number;
   #index: Index<K>;
-  /** By slot, those of deleted keys included. */
+  /** Keys by slot, including deleted keys. */
   #keys: AppendList<K>;
-  /** Nodes with this number in their last place belong to this map alone. */
+  /** Ownership ID. Nodes whose last element equals it belong exclusively to this map. */
   #owner: number;
   #root: TreeNode;
-  /** Bits of a slot below those that choose a child of the root; 0 while the root is a leaf. */
+  /** Number of slot bits below those that select a child of the root. It is 0 while the root is a leaf. */
   #shift: number;
 
-  /** With these entries; those of another such map are shared with it, as `fork` does. */
+  /** Creates a map with the given entries. Passing another `PersistentMap` forks it. */
   constructor(entries?: Iterable<readonly [K, V]>) {
     this.#owner = ++owners;
     if (entries instanceof PersistentMap) {
@@ -95,7 +96,7 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
     return this;
   }
 
-  /** True when the key was there. */
+  /** Removes `key` and returns whether it was present. */
   delete(key: K): boolean {
     if (this.#plain !== undefined) return this.#plain.delete(key);
     if (!this.has(key)) return false;
@@ -109,7 +110,9 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
     this.#become(new PersistentMap());
   }
 
-  /** Another map with the same entries; constant time but for the first, and from here on each goes its own way. */
+  /**
+   * Returns an independent copy-on-write fork. The first fork takes linear time, and later forks take constant time.
+   */
   fork(): PersistentMap<K, V> {
     return new PersistentMap(this);
   }
@@ -146,7 +149,7 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
     for (const [key, value] of this.entries()) visit(value, key, this);
   }
 
-  /** Puts the entries where forks can share them. */
+  /** Moves the entries from the built-in Map into the shareable tree. */
   #growTree(): void {
     const entries = this.#plain;
     if (entries === undefined) return;
@@ -162,9 +165,12 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
     return node[slot & MASK];
   }
 
-  /** `taken` is the slot that the index has for this key: another fork's, or this map's own from before it was deleted. */
+  /**
+   * Inserts a new key. `taken` is the key's current slot in the index, if another fork inserted it or this map deleted
+   * it.
+   */
   #insert(key: K, value: V, taken: number | undefined): void {
-    // Slots of deleted keys are more than the others: the keys get new ones without gaps.
+    // Compact the map when deleted slots outnumber live ones.
     if (this.#keys.length > 2 * this.#size + WIDTH) {
       this.#become(new PersistentMap(this.entries()));
       this.#plain!.set(key, value);
@@ -184,7 +190,7 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
     this.#ownLeaf(slot)[slot & MASK] = value;
   }
 
-  /** The leaf of a slot, to be written: shared nodes on the way to it are copied, missing ones made. */
+  /** Returns a writable leaf for `slot`, copying shared nodes and creating missing nodes along the path. */
   #ownLeaf(slot: number): TreeNode {
     const owner = this.#owner;
     let node = this.#root;
@@ -205,7 +211,7 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
     this.#index = { slots, isShared: false };
   }
 
-  /** Takes over all that `other` has, which is used no more. */
+  /** Takes over the state of `other`, which must not be used afterward. */
   #become(other: PersistentMap<K, V>): void {
     this.#plain = other.#plain;
     this.#size = other.#size;
@@ -217,22 +223,25 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
   }
 }
 
-/** By its word, not by its class: a program that is loaded later may come with another copy of this module. */
+/**
+ * Checks the `kind` tag instead of using `instanceof`, because a dynamically loaded program may bundle its own copy of
+ * this module.
+ */
 export function isPersistentMap(value: object): value is PersistentMap<unknown, unknown> {
   return (value as { kind?: unknown }).kind === "persistent-map";
 }
 
 interface Index<K> {
   readonly slots: Map<K, number>;
-  /** Other maps may read it: what it says of a key may not be changed. */
+  /** Whether other maps may read the index. If so, existing entries must not change. */
   isShared: boolean;
 }
 
-/** Of maps that are plain inside; never written. */
+/** Immutable placeholders for maps that have not been forked. */
 const NO_INDEX: Index<unknown> = { slots: new Map(), isShared: true };
 const NO_KEYS = createAppendList<unknown>();
 
-/** 16 children, or 16 values in a leaf, and the number of the owner. */
+/** An array of 16 children (values, in a leaf) followed by the owner ID. */
 type TreeNode = unknown[];
 
 const BITS = 4;
@@ -242,7 +251,7 @@ const DELETED = Symbol("deleted");
 
 let owners = 0;
 
-/** Owned by no map: it is copied before the first write, so that an empty map costs nothing. */
+/** An unowned node that is copied on the first write, so that an empty map allocates no tree. */
 const EMPTY_NODE: TreeNode = Array.from({ length: WIDTH + 1 });
 
 function createTreeNode(owner: number): TreeNode {

@@ -1,6 +1,6 @@
 /**
- * Appends all values to a list. `list.push(...values)` passes each value as an argument, and an engine throws a RangeError from
- * some 100,000 arguments on.
+ * Appends all values to a list. Unlike `list.push(...values)`, it does not throw a RangeError beyond roughly 100,000
+ * values.
  */
 export function pushAll<T>(list: T[], values: Iterable<T>): void {
   for (const value of values) list.push(value);

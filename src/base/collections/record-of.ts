@@ -1,4 +1,4 @@
-/** As `Object.fromEntries`, which takes many times as long for a few entries. No name is `__proto__`. */
+/** Replaces `Object.fromEntries`, which is many times slower for a few entries. No key may be `__proto__`. */
 export function recordOf<T>(entries: Iterable<readonly [name: string, value: T]>): Record<string, T> {
   const record: Record<string, T> = {};
   for (const [name, value] of entries) record[name] = value;

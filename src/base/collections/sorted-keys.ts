@@ -1,39 +1,47 @@
-/** The keys of objects of one shape. */
+/** The cached key order for an object shape. */
 interface KeyOrder {
-  /** As the objects have them. */
+  /** Keys in property order. */
   readonly keys: readonly string[];
   readonly sorted: readonly string[];
-  /** What `mixString` mixes for the sorted keys, if this order is kept. */
+  /**
+   * Precomputed hash input for the sorted keys, as `mixString` would produce it. Undefined if the shape is not cached.
+   */
   readonly words: KeyWords | undefined;
-  /** The order that was asked for after this one the last time: a state's parts come in the same sequence again. */
+  /**
+   * The shape that followed this one last time. It predicts the next lookup, because a state's parts are visited in the
+   * same order each time.
+   */
   next: KeyOrder | undefined;
 }
 
-/** The words of sorted keys one after the other, the number of keys before them. Behind each is room for its value. */
+/**
+ * Precomputed hash input for a shape: the key count, then the 32-bit words of each sorted key, each followed by a slot
+ * for its value.
+ */
 export interface KeyWords {
   readonly words: Int32Array;
-  /** Where the room for each key's value begins: two words, written by whoever mixes them. */
+  /** Offset of each key's value slot in `words`. The hash function writes up to two words there. */
   readonly rooms: Int32Array;
-  /** True when one of the keys is `kind`. */
+  /** Whether one of the keys is `kind`. */
   readonly hasKind: boolean;
 }
 
-/** Orders known by their first key. States and messages have few shapes, and sorting costs more than looking one up. */
+/** Cached shapes by first key. States and messages have few shapes, and a lookup is cheaper than a sort. */
 const known = new Map<string, KeyOrder[]>();
 let count = 0;
 let last: KeyOrder = { keys: [], sorted: [], words: undefined, next: undefined };
 
-/** Bounds of what is kept: objects that serve as tables have ever new keys. */
+/** Cache limits. Objects used as dictionaries would otherwise add shapes without bound. */
 const MOST_KEYS = 64;
 const MOST_ORDERS = 1_000;
 const MOST_OF_ONE_FIRST = 8;
 
-/** The keys of an object in the order of their text. The result is shared: not to be changed. */
+/** Returns an object's keys in sorted order. The result may be cached and must not be modified. */
 export function sortedKeys(record: object): readonly string[] {
   return keyOrder(record).sorted;
 }
 
-/** The same, with the words of the keys where these are kept. */
+/** Returns an object's sorted keys and, if its shape is cached, their precomputed hash input. */
 export function keyOrder(record: object): Pick<KeyOrder, "sorted" | "words"> {
   const keys = Object.keys(record);
   if (keys.length < 2) return { sorted: keys, words: undefined };
@@ -45,7 +53,7 @@ export function keyOrder(record: object): Pick<KeyOrder, "sorted" | "words"> {
   return (last = order);
 }
 
-/** Undefined for one that is not kept. */
+/** Looks up or caches a shape. Returns undefined if it would exceed the cache limits. */
 function findOrder(keys: readonly string[]): KeyOrder | undefined {
   if (keys.length > MOST_KEYS) return undefined;
   const orders = known.get(keys[0]!) ?? [];

@@ -1,4 +1,4 @@
-/** The first `count` values; the others are not looked at. */
+/** Returns the first `count` values without iterating to the end. */
 export function take<T>(values: Iterable<T>, count: number): T[] {
   const taken: T[] = [];
   for (const value of values) {

@@ -1,9 +1,12 @@
-/** An array that has once been pushed to has room for 17 items. Longer ones are worth that. */
+/**
+ * Lists shorter than this are copied instead of grown. The first `push` allocates capacity for 17 items, which pays off
+ * only for longer lists.
+ */
 const SHORT = 12;
 
 /**
- * The list with one more item behind it. A short one is copied, so that it takes no more room than its items and an empty list can be shared;
- * a long one is the same array. For millions of lists, most of them short.
+ * Returns the list with `item` appended. A short list is copied to avoid spare capacity, which also lets callers share
+ * one empty list. A long list is modified in place. Intended for millions of mostly short lists.
  */
 export function withItem<T>(list: T[], item: T): T[] {
   if (list.length < SHORT) return [...list, item];
@@ -11,7 +14,9 @@ export function withItem<T>(list: T[], item: T): T[] {
   return list;
 }
 
-/** The same items in an array without spare room. Long ones, where that is a small part of it, stay as they are. */
+/**
+ * Copies a short list to drop its spare capacity. A long list, whose relative overhead is small, is returned unchanged.
+ */
 export function trimmed<T>(list: T[]): T[] {
   return list.length < SHORT ? list.slice() : list;
 }

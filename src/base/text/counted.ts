@@ -1,4 +1,4 @@
-/** A number with its noun: `1 node`, `1,200 nodes`. Nouns whose plural is no `s` bring it. */
+/** Formats a count with its noun, such as `1 node` or `1,200 nodes`. Pass `plural` for irregular nouns. */
 export function counted(count: number, noun: string, plural = `${noun}s`): string {
   return `${groupDigits(count)} ${count === 1 ? noun : plural}`;
 }

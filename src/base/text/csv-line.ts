@@ -1,4 +1,7 @@
-/** Fields as one line of CSV (RFC 4180) without its end: quoted only where a comma, a quote or a line end is inside. */
+/**
+ * Formats a CSV record (RFC 4180) without a line terminator. Quotes only the fields that contain a comma, quote or line
+ * break.
+ */
 export function csvLine(fields: readonly string[]): string {
   return fields.map(csvField).join(",");
 }

@@ -1,20 +1,22 @@
 import { err, ok, type Result } from "../result.ts";
 
-/** The position of the first byte that is not UTF-8. `line` and `column` count from 1, columns in characters. */
+/**
+ * The location of the first invalid UTF-8 byte. `line` and `column` are one-based, and columns count UTF-16 code units.
+ */
 export interface Utf8Error {
   readonly offset: number;
   readonly line: number;
   readonly column: number;
-  /** The byte itself, 0 … 255. */
+  /** The invalid byte. */
   readonly byte: number;
 }
 
-/** UTF-16 units turned into a string at once: few enough for `apply` on every engine. */
+/** Number of UTF-16 code units to convert per call. It is below every engine's argument limit for `apply`. */
 const CHUNK_UNITS = 8192;
 
 /**
- * UTF-8 bytes as text, strictly: overlong forms, surrogates, values past U+10FFFF and cut-off sequences are
- * errors (Unicode 15, table 3-7). A byte order mark at the start is left out. Engine rooms have no TextDecoder.
+ * Decodes UTF-8 strictly, rejecting overlong forms, surrogates, code points above U+10FFFF and truncated sequences
+ * (Unicode 15, table 3-7). Skips a leading byte order mark. Engine modules cannot use `TextDecoder`.
  */
 export function decodeUtf8(bytes: Uint8Array): Result<string, Utf8Error> {
   const units = new Uint16Array(CHUNK_UNITS);
@@ -49,7 +51,7 @@ function toText(units: Uint16Array, length: number): string {
   return String.fromCharCode.apply(null, units.subarray(0, length) as unknown as number[]);
 }
 
-/** The length of the well-formed sequence at `offset`, whose first byte is not ASCII; 0 when there is none. */
+/** Returns the length of the multibyte sequence at `offset`, or 0 if it is malformed. */
 function sequenceLength(bytes: Uint8Array, offset: number): number {
   const lead = bytes[offset]!;
   const length =
@@ -68,7 +70,10 @@ function sequenceLength(bytes: Uint8Array, offset: number): number {
   return isAllowedSecond(lead, bytes[offset + 1]!) ? length : 0;
 }
 
-/** The second byte tells overlong forms (E0, F0), surrogates (ED) and values past U+10FFFF (F4) apart. */
+/**
+ * Validates the second byte, which rules out overlong forms (E0, F0), surrogates (ED) and code points above U+10FFFF
+ * (F4).
+ */
 function isAllowedSecond(lead: number, second: number): boolean {
   if (lead === 0xe0) return second >= 0xa0;
   if (lead === 0xed) return second <= 0x9f;

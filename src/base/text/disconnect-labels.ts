@@ -1,4 +1,4 @@
-/** The way in which a node heard that its connection to a peer ended, in one sentence; `reason` as the engine has it. */
+/** Describes in one sentence how a node's connection to a peer ended. `reason` is the engine's disconnect reason. */
 export function disconnectWords(node: string, peer: string, reason: string): string {
   if (reason === "refused") return `${node}: ${peer} refuses the connection`;
   if (reason === "silent") return `${node} closes its connection to ${peer}, which answers nothing`;

@@ -1,11 +1,14 @@
-/** The parts of a fault's text after its kind: nodes named, further words, duration, and nodes affected. */
+/**
+ * The parts of a fault description after its kind: the target, the arguments, and a suffix with the duration and
+ * affected nodes.
+ */
 interface Told {
   readonly whom: string;
   readonly rest: string;
   readonly tail: string;
 }
 
-/** Kinds whose names are words of the scenario language; any other text begins with an English word. */
+/** Formatters for fault kinds whose scenario keywords do not read as English. Other kinds are displayed unchanged. */
 const PLAIN: Readonly<Record<string, (told: Told) => string>> = {
   "clock-step": ({ whom, rest, tail }) => `clock of ${whom} steps ${rest}${tail}`,
   "clock-drift": ({ whom, rest, tail }) =>
@@ -19,7 +22,7 @@ const PLAIN: Readonly<Record<string, (told: Told) => string>> = {
   "delay-message": ({ whom, rest, tail }) => `delay ${whom} ${rest}${tail}`,
 };
 
-/** Where, of each kind, what is said of the nodes begins. */
+/** Patterns that match the arguments after the target, by fault kind. */
 const REST: Readonly<Record<string, RegExp>> = {
   "clock-step": / [+-]\S+$/,
   "clock-drift": / (none|[\d.]+(%| ppm) \w+)$/,
@@ -29,8 +32,8 @@ const REST: Readonly<Record<string, RegExp>> = {
 };
 
 /**
- * A fault's text as the page says it, in plain words and with units as they are written: `clock-step n2 +1s` → `clock of
- * n2 steps +1 s`, `drop-message Vote n1 to n2 sent at 2.1s` → `drop Vote n1 to n2`. What it does not know stays.
+ * Formats a fault description for the UI. For example, `clock-step n2 +1s` becomes `clock of n2 steps +1 s`, and
+ * `drop-message Vote n1 to n2 sent at 2.1s` becomes `drop Vote n1 to n2`. Unrecognized text is preserved.
  */
 export function faultWords(said: string): string {
   const text = withoutEcho(said);
@@ -44,19 +47,21 @@ export function faultWords(said: string): string {
   return withUnits(say({ whom: told.slice(0, told.length - rest.length), rest: rest.trim(), tail }));
 }
 
-/** `partition n1 | n2`, `1200ms` → `partition n1 | n2 ends after 1200ms`. */
+/** Formats the end of a fault, such as `partition n1 | n2 ends after 1200ms`. */
 function endWords(ended: string, after: string): string {
   const isPlain = !Object.hasOwn(PLAIN, ended.split(" ", 1)[0]!);
   return isPlain ? `${ended} ends after ${after}` : `end of ${ended} after ${after}`;
 }
 
-/** `pause store [store1]` → `pause store`: a service of one node is named once. */
+/** Drops the redundant node list of a single-node service: `pause store [store1]` becomes `pause store`. */
 function withoutEcho(text: string): string {
   const [, before, service] = /^(.*) \[(\S*\D)1\]$/.exec(text) ?? [];
   return before?.split(" ").includes(service!) === true ? before : text;
 }
 
-/** `500ms` → `500 ms`, `1500ms` → `1.5 s`; not the end of a name. */
+/**
+ * Formats the durations in a text: `500ms` becomes `500 ms`, and `1500ms` becomes `1.5 s`. Does not match inside names.
+ */
 function withUnits(text: string): string {
   return text.replace(
     /(^|[\s+-])(\d+(?:\.\d+)?)(us|ms|s|min|h)(?=[\s,]|$)/g,

@@ -9,12 +9,15 @@ export function formatTime(us: number): string {
   return us < 1e10 ? `${formatNumber(us / 1e6)} s` : `${formatNumber(us / 60e6)} min`;
 }
 
-/** Formats a point in virtual time. Unlike a duration, it keeps its milliseconds however large it is: `133 ms`, `10000.5 s`. */
+/**
+ * Formats a point in virtual time, such as `133 ms` or `10000.5 s`. Unlike a duration, it always has millisecond
+ * precision or better.
+ */
 export function formatInstant(us: number): string {
   return us < 1e6 ? formatTime(us) : `${Math.round(us / 1e3) / 1e3} s`;
 }
 
-/** Formats a number with three significant digits, or as an integer from 100 on. */
+/** Formats a number with three significant digits, or as an integer if it is at least 100. */
 export function formatNumber(value: number): string {
   return String(value >= 100 ? Math.round(value) : Number(value.toPrecision(3)));
 }

@@ -1,13 +1,14 @@
 /**
- * The known name that was most likely meant by a misspelt one; undefined where it would be a wild guess. Case does not count.
+ * Returns the known name that a misspelled name most likely refers to, or undefined if none is close. Matching is
+ * case-insensitive and tries these rules in order:
  *
- * 1. The same name in the singular or plural: "retries" means "retry", not "tries".
- * 2. The nearest by Damerau–Levenshtein distance (optimal string alignment), within a third of the longer word.
- * 3. The same among names of several words, by as many of their words: "latncy" means "latency mean", "paxos" "multi-paxos".
- * 4. The first that begins with the same five letters or more: "elections" may mean "elected".
+ * 1. The singular or plural form: "retries" matches "retry", not "tries".
+ * 2. The smallest Damerau-Levenshtein distance (optimal string alignment), up to a third of the longer word's length.
+ * 3. The same distance to part of a multiword name: "latncy" matches "latency mean", and "paxos" matches "multi-paxos".
+ * 4. The first name with a common prefix of at least five letters: "elections" matches "elected".
  *
- * A name with the opposite meaning is never returned: "lifo" is not a misspelling of "fifo".
- * Ties go to the earlier name. Words over 64 characters are not compared.
+ * A name with the opposite meaning is never returned: "lifo" is not a misspelling of "fifo". Ties go to the earlier
+ * name. Names longer than 64 characters are not compared.
  */
 export function nearestName(wanted: string, names: readonly string[]): string | undefined {
   if (wanted.length > 64) return undefined;
@@ -46,13 +47,16 @@ function nearestBy(known: readonly string[], distanceTo: (name: string) => numbe
   return best;
 }
 
-/** Infinity beyond a third of the longer word. */
+/** Returns the edit distance, or Infinity if it exceeds a third of the longer word's length. */
 function distanceWithin(a: string, b: string): number {
   const distance = editDistance(a, b);
   return distance <= Math.max(1, Math.floor(Math.max(a.length, b.length) / 3)) ? distance : Infinity;
 }
 
-/** The distance to the nearest words in a row of a longer name. Two letters are near to everything. */
+/**
+ * Returns the smallest distance to a run of consecutive words in a longer name. Ignores inputs shorter than three
+ * letters, which would match almost anything.
+ */
 function distanceToPart(word: string, name: string): number {
   const parts = name.split(SEPARATOR);
   const count = word.split(SEPARATOR).length;
@@ -67,7 +71,9 @@ function singular(word: string): string {
   return word.replace(/ies$/, "y").replace(/(?<=[^s])s$/, "");
 }
 
-/** Two forms of one word: the same beginning, longer than what differs at either end. */
+/**
+ * Returns whether two words have a common prefix of at least five letters that is longer than either remaining suffix.
+ */
 function sharesBeginning(a: string, b: string): boolean {
   let same = 0;
   while (same < a.length && a[same] === b[same]) same++;

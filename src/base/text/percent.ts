@@ -3,7 +3,7 @@ type Decimals = 0 | 1 | 2;
 /** Converts a fraction to a percentage with at most `decimals` decimal places. Pass `Math.floor` where 100 must mean "all". */
 export function toPercent(fraction: number, decimals: Decimals = 2, round = Math.round): number {
   const scale = [1, 10, 100][decimals]!;
-  // Removes floating-point error first: 0.29 * 100 is 28.999999999999996.
+  // Remove floating-point error first: 0.29 * 100 is 28.999999999999996.
   return round(Number((fraction * 100 * scale).toPrecision(15))) / scale;
 }
 

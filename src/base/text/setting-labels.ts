@@ -1,4 +1,4 @@
-/** A setting as people read it: `{ at: 14s, change: orders }` for the JSON that it may be written in. */
+/** Formats a setting for display. A JSON value is shown without quotes, such as `{at: 14s, change: orders}`. */
 export function settingWords(name: string, value: string): string {
   const plain =
     value.startsWith("{") || value.startsWith("[") ? value.replaceAll(/"([^",:{}[\]]*)"/gu, "$1") : value;

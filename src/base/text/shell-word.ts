@@ -1,4 +1,4 @@
-/** One argument as a POSIX shell reads it: quoted only where it has to be. */
+/** Quotes an argument for a POSIX shell if necessary. */
 export function shellWord(text: string): string {
   return /^[\w./:=,@%+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -5,7 +5,7 @@ export function element(name: string, attributes: Attributes, content = ""): str
   return content === "" ? `<${name}${all.join("")}/>` : `<${name}${all.join("")}>${content}</${name}>`;
 }
 
-/** Text as XML has it, also inside of double quotes; characters that XML has no way to write are left out. */
+/** Escapes text for XML content or a double-quoted attribute. Removes characters that XML cannot represent. */
 export function escapeText(text: string): string {
   return text
     .replaceAll(/[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, "")
@@ -15,7 +15,7 @@ export function escapeText(text: string): string {
     .replaceAll('"', "&quot;");
 }
 
-/** The drawing on its ground. Width and height are whole px. */
+/** An SVG drawing with a background color (`paper`). Width and height are in whole pixels. */
 export interface Picture {
   readonly width: number;
   readonly height: number;
@@ -25,7 +25,7 @@ export interface Picture {
   readonly body: string;
 }
 
-/** A complete SVG document: no stylesheet, script or font to fetch. */
+/** Returns a standalone SVG document with no external stylesheets, scripts or fonts. */
 export function svgDocument({ width, height, paper, title, body }: Picture, styles = ""): string {
   const [w, h] = [String(width), String(height)];
   return [

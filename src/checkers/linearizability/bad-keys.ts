@@ -4,18 +4,20 @@ import type { AnyModel } from "../model.ts";
 import { PartitionCheck } from "./partition-check.ts";
 import { partitionByKey } from "./partition.ts";
 
-/** Keys whose own operations are not linearizable. */
+/** The keys whose subhistories are not linearizable. */
 export interface BadKeys {
-  /** In order of first appearance. */
+  /** The keys, in order of first appearance. */
   readonly keys: readonly (string | undefined)[];
-  /** Keys that were not decided within the budget. */
+  /** The number of keys that were not decided within the budget. */
   readonly undecided: number;
 }
 
-/** Steps for each key at most. */
 const KEY_STEPS = 200_000;
 
-/** Counts how many keys of a history are not linearizable: each by itself is a violation (Herlihy & Wing 1990, theorem 1). */
+/**
+ * Finds the keys whose subhistories are not linearizable. Each is a violation on its own (Herlihy & Wing 1990, theorem
+ * 1).
+ */
 export function findBadKeys(
   operations: readonly Operation[],
   model: AnyModel,

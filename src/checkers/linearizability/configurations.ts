@@ -1,14 +1,17 @@
 /**
- * The configurations that a search has met, in one typed array: each a few words, found again by level, state
- * and pending operations. Configurations are numbered from 0 and never removed.
+ * A hash table of the configurations that a search has visited, packed into one typed array. Each configuration takes a
+ * few words and is keyed by level, state and pending operations. Configurations are numbered from 0 and never removed.
  */
 export class Configurations {
   count = 0;
-  /** The words of all configurations; that of number n begin at n · stride. */
+  /** The packed configurations. Configuration n starts at index n * stride. */
   words = new Int32Array(0);
   readonly stride: number;
 
-  /** Of the bit set the first words are about pending operations, the rest about open ones. */
+  /**
+   * The number of leading words in the bit set that cover pending operations. The remaining words cover open
+   * operations.
+   */
   readonly #pendingWords: number;
   readonly #bitWords: number;
   #heads = new Int32Array(1024).fill(-1);
@@ -24,7 +27,10 @@ export class Configurations {
     return this.words.byteLength + this.#heads.byteLength;
   }
 
-  /** Adds a configuration and answers its number. `parent` and `operation`: how it was come to; −1 for the first. */
+  /**
+   * Adds a configuration and returns its number. It was reached by applying `operation` to `parent`; both are -1 for
+   * the root.
+   */
   add(
     level: number,
     state: number,
@@ -48,7 +54,10 @@ export class Configurations {
     return number;
   }
 
-  /** Is there one of the same level, state and pending operations that has used no open operation beyond these? */
+  /**
+   * Returns whether a stored configuration has the same level, state and pending operations, and has used only a subset
+   * of the open operations in `bits`.
+   */
   covers(level: number, state: number, bits: Int32Array): boolean {
     const { words, stride } = this;
     let number = this.#heads[this.#bucket(level, state, bits, 0)]!;
@@ -103,13 +112,13 @@ export class Configurations {
   }
 }
 
-/** The words of a configuration. The first is the next one in its bucket. */
+/** Word offsets within a configuration. Word 0 links to the next configuration in the same bucket. */
 export const LEVEL = 1;
 export const STATE = 2;
 export const PARENT = 3;
 export const OPERATION = 4;
-/** The number of its candidates that have been tried. */
+/** The number of candidate operations tried so far. */
 export const CURSOR = 5;
-/** 1 when its operation is an open one and nobody has seen yet what it did. */
+/** 1 if the configuration was reached by an open operation whose effect has not been observed yet. */
 export const IN_VAIN = 6;
 export const BITS = 7;

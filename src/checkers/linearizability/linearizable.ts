@@ -7,34 +7,37 @@ import { findShortestBadPrefix, type BadPrefix } from "./shortest-bad-prefix.ts"
 import { explain, type Witness } from "./witness.ts";
 
 export interface LinearizableOptions extends BudgetOptions {
-  /** Also answer an order that explains everything, when there is one. Slower: quick decisions give none. */
+  /**
+   * Whether to return a linearization if one exists. This is slower because it bypasses the model's fast decision
+   * procedure.
+   */
   readonly wantsOrder?: boolean;
-  /** The caller's name in the witness's words; left out, `process 3`. */
+  /** Returns the client name to use in the witness's explanation. Default: the process number, as in `process 3`. */
   readonly callerOf?: (operation: Operation) => string;
 }
 
 export interface LinearizableResult {
   readonly verdict: "valid" | "invalid" | "unknown";
   readonly model: string;
-  /** The number of operations given, and of their keys. */
+  /** The number of operations in the history. `partitions` is the number of keys. */
   readonly operations: number;
   readonly partitions: number;
-  /** A measure of the work that does not depend on the machine. */
+  /** A machine-independent measure of the work done. */
   readonly steps: number;
-  /** With `unknown`: the budget that ran out. */
+  /** The limit that was exceeded. Set if the verdict is `unknown`. */
   readonly budget?: BudgetExceeded;
-  /** With `invalid`. */
+  /** Set if the verdict is `invalid`. */
   readonly witness?: Witness;
-  /** With `valid` and `wantsOrder`: for each key an order of its operations. */
+  /** A linearization for each key. Set if the verdict is `valid` and `wantsOrder` is true. */
   readonly orders?: readonly { readonly key: string | undefined; readonly order: readonly Operation[] }[];
 }
 
 /**
- * Is the history linearizable (Herlihy & Wing 1990): can every operation be given one moment between its
- * invocation and its completion, so that the model allows them in the order of those moments?
+ * Checks whether a history is linearizable (Herlihy & Wing 1990): whether each operation can be assigned a point
+ * between its invocation and completion such that the model accepts the operations in that order.
  *
- * Operations must fit the model (see `fitHistory`). Never throws for what a history holds, never guesses: when a
- * budget runs out the verdict is `unknown`.
+ * The operations must be valid for the model (see `fitHistory`). The contents of a history never cause an exception. If
+ * the budget is exhausted, the verdict is `unknown`.
  */
 export function checkLinearizable(
   operations: readonly Operation[],
@@ -62,7 +65,10 @@ export function checkLinearizable(
   return { verdict: "valid", ...summary, steps: budget.steps, ...orders };
 }
 
-/** True when the history is linearizable; false when it is not, or the budget did not suffice. Finds no witness. */
+/**
+ * Returns whether the history is linearizable, without computing a witness. Also returns false if the budget is
+ * exhausted.
+ */
 export function isLinearizable(operations: readonly Operation[], model: AnyModel, budget: Budget): boolean {
   const checks = partitionByKey(operations, model).map(
     (partition) => new PartitionCheck(partition, model, false),
@@ -73,8 +79,8 @@ export function isLinearizable(operations: readonly Operation[], model: AnyModel
 const FIRST_TURN_STEPS = 4096;
 
 /**
- * Runs the checks in turns, the smallest partition first and every round longer than the one before, so that one
- * bad partition ends the check before a hard one has eaten the budget. Answers the first that is invalid.
+ * Runs the checks round-robin, smallest partition first, doubling the step quota each round. This finds an invalid
+ * partition before a hard one can consume the budget. Returns the first check found to be invalid.
  */
 function runInTurns(checks: readonly PartitionCheck[], budget: Budget): PartitionCheck | undefined {
   let waiting = checks.toSorted((a, b) => sizeOf(a) - sizeOf(b));
@@ -96,12 +102,15 @@ function sizeOf(check: PartitionCheck): number {
   return check.partition.completed.length + check.partition.open.length;
 }
 
-/** Finding the shortest prefix may take this many times what finding the verdict took, and so many steps more. */
+/**
+ * The search for the shortest invalid prefix may use this multiple of the steps spent on the verdict, plus
+ * `WITNESS_STEPS`.
+ */
 const WITNESS_FACTOR = 4;
 const WITNESS_STEPS = 1_000_000;
 
 /**
- * The witness of the whole history: another key, not checked to its end, may fail earlier than the one that was
+ * Finds the witness for the whole history. A key whose check did not finish may fail earlier than the key that was
  * found first.
  */
 function findWitness(

@@ -5,38 +5,37 @@ import { Pending } from "./pending.ts";
 import type { Problem } from "./problem.ts";
 
 /**
- * Searches for an order of one partition's operations that the model allows and that keeps every operation
+ * Searches for a linearization of one partition: an order that the model accepts and that places every operation
  * between its invocation and its completion.
  *
- * It is the search of Wing & Gong (1993) with the memory of Lowe (2017), in his just-in-time form: operations
- * are put in order only when a completion demands it. A **configuration** is (level L, state, which of the
- * operations pending there have already taken effect); level L is the moment just before the completion of
- * operation L, and all completions before it are satisfied. This loses nothing: of any valid order, take before
- * each completion the piece up to the operation that completes. The memory needs only the pending
- * operations, a few words however long the history is, and the deepest level that was reached tells how
- * much of the history can be explained.
+ * This is the algorithm of Wing & Gong (1993) with the memoization of Lowe (2017), in Lowe's just-in-time form:
+ * operations are linearized only when a completion forces it. A configuration consists of a level L, a state, and the
+ * subset of pending operations that have already taken effect. Level L is the point just before operation L completes,
+ * with all earlier completions satisfied. The search is complete, because any valid order can be split into one segment
+ * per completion, ending with the operation that completes. The memo stores only pending operations, so an entry takes
+ * a few words regardless of the history's length. The deepest level reached shows how much of the history is
+ * linearizable.
  *
- * Six rules keep the number of configurations small; none changes the answer.
+ * Six rules reduce the number of configurations. None affects the verdict.
  *
- * 1. Observers at once. An operation that leaves the state as it is takes effect as soon as it can: moving it
- *    forward to here, where it has been invoked, changes no state.
- * 2. Twins in turn. Of two pending operations that do the same, the one that completes first goes first:
- *    exchange them in any order in which they do not. Open ones go by invocation.
- * 3. Fewer open ones are better. A configuration is dropped when another with the same level, state and
- *    pending operations has used a subset of its open operations: the other can do all it can, since
- *    open operations need never take effect.
- * 4. No way back. A configuration is dropped when some operation can be seen never to take effect any more (see
- *    Lookahead).
- * 5. No open operation in vain. After an open one whose effect nobody has seen, nothing that overwrites is tried:
- *    without the open one it leads to the same state, and more is left to do (rule 3).
- * 6. The operation that completes next is tried first, then the others by completion, open ones last.
+ * 1. Eager observers. An operation that does not change the state takes effect as early as possible. Moving it earlier,
+ *    to any point after its invocation, changes no state.
+ * 2. Symmetry. Of two identical pending operations (twins), the one that completes first goes first. They can be
+ *    swapped in any order that has them reversed. Open twins go in invocation order.
+ * 3. Subsumption. A configuration is pruned if another with the same level, state and pending operations has used a
+ *    subset of its open operations. The other dominates it, because open operations never have to take effect.
+ * 4. Lookahead. A configuration is pruned if some operation can provably no longer take effect (see `Lookahead`).
+ * 5. No wasted open operations. No overwriting operation is tried after an open operation whose effect has not been
+ *    observed. Skipping the open operation reaches the same state and leaves more options (rule 3).
+ * 6. Candidate order. The operation that completes next is tried first, then the others in completion order, then the
+ *    open ones.
  */
 export class LinearizationSearch {
-  /** Configurations tried so far. */
+  /** The number of configurations tried so far. */
   steps = 0;
-  /** The largest level of any configuration; completions before it can all be explained. */
+  /** The highest level of any configuration. All completions before it can be linearized. */
   reached = 0;
-  /** Rule 4 dropped configurations for the sake of completions up to this level; −1 when it dropped none. */
+  /** The latest completion for which rule 4 pruned a configuration, or -1 if it pruned none. */
   doomed = -1;
 
   readonly problem: Problem;
@@ -44,9 +43,9 @@ export class LinearizationSearch {
   readonly #observers: Pending;
   readonly #mutators: Pending;
   readonly #configurations: Configurations;
-  /** The configuration whose candidates are being tried; −1 at the end. */
+  /** The configuration being expanded, or -1 when the search is exhausted. */
   #current = -1;
-  /** Words of the bit set that are about pending operations; open ones follow. */
+  /** The number of leading words in the bit set that cover pending operations. Open operations follow. */
   readonly #pendingWords: number;
   /** The bit set of the configuration under construction. `#seen` counts its linearized observers. */
   readonly #bits: Int32Array;
@@ -66,7 +65,7 @@ export class LinearizationSearch {
     if (this.doomed < 0) this.#enter(-1, -1, problem.transitions.initial, 0);
   }
 
-  /** An estimate of the memory held. */
+  /** The estimated memory use. */
   get bytes(): number {
     return (
       this.#configurations.bytes +
@@ -76,7 +75,7 @@ export class LinearizationSearch {
     );
   }
 
-  /** Goes on for at most `steps` steps. Once the answer is `found` or `exhausted` it stays so. */
+  /** Continues the search for at most `steps` steps. The results `found` and `exhausted` are final. */
   run(steps: number): "found" | "exhausted" | "running" {
     const stop = this.steps + steps;
     while (this.#current >= 0) {
@@ -88,7 +87,7 @@ export class LinearizationSearch {
     return "exhausted";
   }
 
-  /** After `found`, the order that explains everything. */
+  /** Returns the linearization. Valid only after `run` has returned `found`. */
   order(): Operation[] {
     const { words, stride } = this.#configurations;
     const chain: number[] = [];
@@ -99,7 +98,7 @@ export class LinearizationSearch {
     return order.map((operation) => this.problem.operations[operation]!);
   }
 
-  /** The states of all configurations of a level, in the order in which they were met. */
+  /** Returns the states of all configurations at a level, in visit order. */
   statesAt(level: number): unknown[] {
     const { words, stride, count } = this.#configurations;
     const states: unknown[] = [];
@@ -109,7 +108,7 @@ export class LinearizationSearch {
     return states;
   }
 
-  /** Tries the next operation of the current configuration, or leaves it when there is none. */
+  /** Tries the current configuration's next candidate, or backtracks if there is none. */
   #advance(): void {
     const { words, stride } = this.#configurations;
     const at = this.#current * stride;
@@ -125,7 +124,7 @@ export class LinearizationSearch {
     this.#enter(this.#current, operation, state, words[at + LEVEL]!);
   }
 
-  /** Makes the configuration in `#bits` the current one, unless it is hopeless or another covers it. */
+  /** Makes the configuration in `#bits` current, unless lookahead prunes it or another configuration subsumes it. */
   #enter(parent: number, operation: number, state: number, from: number): void {
     this.#seen = 0;
     const level = this.#settle(from, state, undefined);
@@ -137,7 +136,7 @@ export class LinearizationSearch {
     this.#current = this.#configurations.add(level, state, parent, operation, isInVain, this.#bits);
   }
 
-  /** Rule 4. */
+  /** Returns whether rule 4 prunes the configuration. */
   #isLost(level: number, state: number, parent: number): boolean {
     if (this.#lookahead === undefined) return false;
     const { words, stride } = this.#configurations;
@@ -147,7 +146,7 @@ export class LinearizationSearch {
     return lost >= 0;
   }
 
-  /** The next operation that may take effect in a configuration, or −1: pending mutators first, then open ones. */
+  /** Returns the next operation to try in a configuration, or -1. Pending mutators come before open operations. */
   #nextCandidate(words: Int32Array, at: number): number {
     const { levels, openUpTo, overwrites } = this.problem;
     const level = words[at + LEVEL]!;
@@ -169,7 +168,7 @@ export class LinearizationSearch {
     return candidate;
   }
 
-  /** Rule 2. */
+  /** Returns whether an identical operation must take effect first (rule 2). */
   #hasWaitingTwin(words: Int32Array, at: number, operation: number): boolean {
     const { twin, levels, invoked, completed } = this.problem;
     const level = words[at + LEVEL]!;
@@ -182,8 +181,8 @@ export class LinearizationSearch {
   }
 
   /**
-   * Lets observers take effect (rule 1) and moves past every completion that is satisfied; returns the level.
-   * Operations that take effect are noted in `log`.
+   * Applies observers (rule 1), advances past every satisfied completion, and returns the new level. Appends the
+   * applied operations to `log`.
    */
   #settle(from: number, state: number, log: number[] | undefined): number {
     const { levels, transitions } = this.problem;
@@ -206,7 +205,9 @@ export class LinearizationSearch {
     return level;
   }
 
-  /** Notes what took effect between a configuration's parent and it. */
+  /**
+   * Appends to `order` the operations that took effect between a configuration's parent and the configuration itself.
+   */
   #replay(number: number, order: number[]): void {
     const { words, stride } = this.#configurations;
     const at = number * stride;

@@ -2,20 +2,26 @@ import { NeededValues } from "./needed-values.ts";
 import type { Pending } from "./pending.ts";
 import type { Problem } from "./problem.ts";
 
-/** Has the operation taken effect in the configuration in question? Asked only for operations invoked by its level. */
+/**
+ * Returns whether an operation has taken effect in the current configuration. Called only for operations that were
+ * invoked by that configuration's level.
+ */
 type IsDone = (operation: number) => boolean;
 
 /**
- * Sees early that a configuration cannot be finished: some operation that has yet to take effect never can. It is
- * then dropped at once instead of at that operation's completion, after everything between has been tried.
+ * Detects dead-end configurations, in which some remaining operation can never take effect. The search prunes them
+ * immediately instead of trying every order up to that operation's completion.
  */
 export class Lookahead {
   readonly #problem: Problem;
   readonly #mutators: Pending;
   readonly #neededValues: NeededValues | undefined;
-  /** The first observer at or after each level; `levels` when there is none. Empty: the model cannot tell. */
+  /**
+   * The first observer at or after each level, or `levels` if there is none. Empty if the model does not implement
+   * `canLeadTo`.
+   */
   readonly #nextObserver: Int32Array;
-  /** Of the completed operations invoked before completion L, how many overwrite. */
+  /** For each level L, the number of completed overwriting operations that were invoked before completion L. */
   readonly #overwritesUpTo: Int32Array;
   readonly #hasOpenOverwrites: boolean;
 
@@ -29,12 +35,12 @@ export class Lookahead {
     this.#hasOpenOverwrites = problem.overwrites.subarray(problem.levels).includes(1);
   }
 
-  /** An operation that cannot be explained whatever is done, or −1 when none is known. */
+  /** Returns an operation that no order can explain, or -1 if none is known. */
   findHopeless(): number {
     return this.#neededValues?.findHopeless() ?? -1;
   }
 
-  /** After a step from state `before` to `state`: an operation that can never take effect any more, or −1. */
+  /** Returns an operation that can no longer take effect after the transition from `before` to `state`, or -1. */
   findLost(level: number, before: number, state: number, isDone: IsDone): number {
     if (this.#neededValues !== undefined && before !== state) {
       const deprived = this.#neededValues.findDeprived(before, level, isDone);
@@ -44,8 +50,8 @@ export class Lookahead {
   }
 
   /**
-   * The next observer to complete, when what it saw cannot come of the state without overwriting, and nothing that
-   * overwrites is left before its completion.
+   * Returns the next observer to complete if its result is unreachable from `state` without an overwrite and no
+   * overwrite can occur before it completes. Otherwise, returns -1.
    */
   #findBlinded(level: number, state: number, isDone: IsDone): number {
     const { levels, invoked, completed, transitions, operations } = this.#problem;

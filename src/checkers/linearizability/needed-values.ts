@@ -1,18 +1,21 @@
 import { countLeading } from "../../base/index.ts";
 import type { Problem } from "./problem.ts";
 
-/** So many writers of a value are looked at; when all of them are spent, the rest counts as one that is left. */
+/** The maximum number of writers of a value to examine. Beyond this limit, the value is assumed to be restorable. */
 const MAX_LOOKED_AT = 64;
 
 /**
- * For an object that holds one value at a time: who needs a value to be held, and who can bring it back once it is
- * overwritten. With it a search sees at once that it has overwritten a value too early, instead of at
- * the completion of the read that wanted it, after every order of what lies between.
+ * Indexes which operations need each value and which can write it, for objects that hold one value at a time. This lets
+ * the search detect a premature overwrite immediately, instead of trying every order up to the completion of the read
+ * that needed the value.
  */
 export class NeededValues {
   readonly #problem: Problem;
   readonly #numbers = new Map<string, number>();
-  /** By value, in order of completion: completed operations that need it, operations that leave it (open ones last). */
+  /**
+   * For each value, the completed operations that need it, in completion order. `#sources` lists the operations that
+   * write it, in the same order with open operations last.
+   */
   readonly #needers: number[][] = [];
   readonly #sources: number[][] = [];
 
@@ -29,8 +32,8 @@ export class NeededValues {
   }
 
   /**
-   * After a step from `state` to one that holds another value: the operation that still needs the old value and
-   * can never have it again, or −1. `isDone` tells whether an operation invoked by this level has taken effect.
+   * Returns an operation that still needs the value just overwritten in `state` and can never see it again, or -1.
+   * `isDone` reports whether an operation invoked by this level has taken effect.
    */
   findDeprived(state: number, level: number, isDone: (operation: number) => boolean): number {
     const { transitions, invoked, completed } = this.#problem;
@@ -50,7 +53,10 @@ export class NeededValues {
     return needer;
   }
 
-  /** A completed operation that needs a value which nobody wrote before it completed, or −1: no order can help it. */
+  /**
+   * Returns a completed operation that needs a value for which no write was invoked before it completed, or -1. No
+   * order can explain such an operation.
+   */
   findHopeless(): number {
     const { transitions, invoked, completed } = this.#problem;
     const initial = this.#numbers.get(transitions.model.holding!.held(transitions.model.init));
@@ -87,7 +93,7 @@ function firstNotDone(
   return -1;
 }
 
-/** The first place in the ascending list that holds at least `level`. */
+/** Returns the index of the first element that is at least `level` in an ascending list. */
 function lowerBound(operations: readonly number[], level: number): number {
   return countLeading(operations.length, (at) => operations[at]! < level);
 }

@@ -7,17 +7,17 @@ import type { Partition } from "./partition.ts";
 import { toProblem } from "./problem.ts";
 import { Transitions } from "./transitions.ts";
 
-/** The check of one partition: by the model's quick decision where there is one, else by search. */
+/** Checks one partition, using the model's fast decision procedure if it applies and a search otherwise. */
 export class PartitionCheck implements Interruptible<"valid" | "invalid"> {
   readonly partition: Partition;
   readonly #model: AnyModel;
   readonly #wantsOrder: boolean;
   #search: LinearizationSearch | undefined;
   #decided = 0;
-  /** True once the answer is known. */
+  /** Whether the verdict is known. */
   isDone = false;
 
-  /** `wantsOrder`: search in any case, so that there is an order to show. */
+  /** @param wantsOrder - Whether to always search, so that a linearization is available. */
   constructor(partition: Partition, model: AnyModel, wantsOrder: boolean) {
     this.partition = partition;
     this.#model = modelUnder(model, partition.key);
@@ -48,24 +48,24 @@ export class PartitionCheck implements Interruptible<"valid" | "invalid"> {
     return answer === "running" ? answer : answer === "found" ? "valid" : "invalid";
   }
 
-  /** The search's knowledge of how far the partition can be explained; undefined before it ran or without one. */
+  /** The search, which records how much of the partition is linearizable. Undefined if no search has run. */
   get search(): LinearizationSearch | undefined {
     return this.#search;
   }
 
-  /** After `valid` with `wantsOrder`: an order that explains everything. */
+  /** Returns the linearization. Requires `wantsOrder` and a `valid` verdict. */
   order(): Operation[] {
     return this.#search?.order() ?? [];
   }
 }
 
-/** The steps of a model over these operations, all on one key, with the fewest states that do. */
+/** Creates the transition function for operations on one key, narrowing the model to the states that they need. */
 export function createTransitions(operations: readonly Operation[], model: AnyModel): Transitions {
   const one = modelUnder(model, operations[0]?.key);
   return new Transitions(one.narrow?.(operations) ?? one, operations);
 }
 
-/** The search of a partition with the fewest states that do. */
+/** Creates the search for a partition, narrowing the model to the states that it needs. */
 export function createSearch(partition: Partition, model: AnyModel): LinearizationSearch {
   const one = modelUnder(model, partition.key);
   const narrowed = one.narrow?.([...partition.completed, ...partition.open]) ?? one;

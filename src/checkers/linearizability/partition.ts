@@ -2,25 +2,27 @@ import { isObservedMismatch, type Operation } from "../../history/index.ts";
 import type { AnyModel } from "../model.ts";
 
 /**
- * The operations on one key that say anything about the order of events. A history is linearizable exactly
- * when its part on each key is (locality: Herlihy & Wing 1990, theorem 1; P-compositionality: Horn &
- * Kroening 2015), so keys are checked one by one.
+ * The operations on one key that constrain the order of events. A history is linearizable if and only if its subhistory
+ * on each key is (locality: Herlihy & Wing 1990, theorem 1; P-compositionality: Horn & Kroening 2015), so keys are
+ * checked independently.
  *
- * Left out are operations that constrain nothing: those that certainly did not happen, unknown ones that only
- * observe, and unknown ones that the model proves useless to any explanation.
+ * `completed` and `open` omit operations that impose no constraint: definite failures, indeterminate observers, and
+ * indeterminate operations that the model proves irrelevant to any linearization.
  */
 export interface Partition {
   /** Undefined for operations without a key. */
   readonly key: string | undefined;
-  /** All of them, also those that constrain nothing. */
+  /** All operations on the key, including those that impose no constraint. */
   readonly operations: readonly Operation[];
-  /** In order of completion. */
+  /** The completed operations, in completion order. */
   readonly completed: readonly Operation[];
-  /** Unknown ones, in order of invocation: each may take effect at any moment after it, or never. */
+  /**
+   * The indeterminate operations, in invocation order. Each may take effect at any time after its invocation, or never.
+   */
   readonly open: readonly Operation[];
 }
 
-/** The partitions of a history, in order of first appearance of their keys. */
+/** Splits a history by key, in order of each key's first appearance. */
 export function partitionByKey(operations: readonly Operation[], model: AnyModel): Partition[] {
   const byKey = new Map<string | undefined, Operation[]>();
   for (const operation of operations) {
@@ -31,7 +33,7 @@ export function partitionByKey(operations: readonly Operation[], model: AnyModel
   return Array.from(byKey, ([key, group]) => toPartition(key, group, model));
 }
 
-/** The partition of operations that are all on one key. */
+/** Builds a partition from operations that all have the same key. */
 export function toPartition(
   key: string | undefined,
   operations: readonly Operation[],
@@ -51,8 +53,8 @@ export function toPartition(
 }
 
 /**
- * The operations as they stood after the first `entries` entries of the history: later invocations are not yet
- * made, and an operation that completes later is still open.
+ * Returns the operations in the first `entries` entries of the history. Later invocations are dropped, and operations
+ * that complete later become open.
  */
 export function firstEntries(operations: readonly Operation[], entries: number): Operation[] {
   const result: Operation[] = [];

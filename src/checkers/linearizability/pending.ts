@@ -1,11 +1,10 @@
 /**
- * For each level the completed operations that may take effect then: level L is the moment just before the
- * completion of operation L (they are numbered in order of completion), and an operation is pending there
- * when it has been invoked and has not completed. Lists are in order of completion and are made when a search
- * first comes to their level, each from the one before.
+ * The completed operations that may take effect at each level. Operations are numbered in completion order, and level L
+ * is the point just before operation L completes. An operation is pending at a level if it has been invoked but has not
+ * completed. Each list is in completion order and is built lazily from the previous level's list.
  */
 export class Pending {
-  /** The list of level L is `items[starts[L]] … items[starts[L + 1] − 1]`. */
+  /** The concatenated lists. Level L occupies the index range [starts[L], starts[L + 1]). */
   items = new Int32Array(256);
   readonly starts: Int32Array;
 
@@ -13,7 +12,7 @@ export class Pending {
   readonly #isListed: Uint8Array;
   #levels = 0;
 
-  /** Lists only operations for which `isListed` is 1. */
+  /** @param isListed - 1 for each operation to include in the lists. */
   constructor(schedule: Schedule, isListed: Uint8Array) {
     this.#schedule = schedule;
     this.#isListed = isListed;
@@ -24,7 +23,7 @@ export class Pending {
     return this.items.byteLength + this.starts.byteLength;
   }
 
-  /** Makes the list of `level`, unless it is there. 0 ≤ level < levels. */
+  /** Builds any missing lists up to and including `level`. Requires 0 <= level < levels. */
   reach(level: number): void {
     while (this.#levels <= level) this.#make(this.#levels++);
   }
@@ -55,16 +54,16 @@ export class Pending {
   }
 }
 
-/** When the completed operations were invoked, relative to each other's completions. */
+/** The invocations of the completed operations, ordered relative to their completions. */
 export interface Schedule {
   readonly levels: number;
-  /** All completed operations in order of invocation. */
+  /** All completed operations, in invocation order. */
   readonly byInvoke: Int32Array;
-  /** The number of `byInvoke` that were invoked before the completion of operation L. */
+  /** For each level L, the number of operations in `byInvoke` that were invoked before operation L completed. */
   readonly invokedUpTo: Int32Array;
 }
 
-/** Inserts into the ascending run `start … end − 1`. */
+/** Inserts an operation into the ascending range [start, end). */
 function insert(items: Int32Array, start: number, end: number, operation: number): void {
   let at = end;
   while (at > start && items[at - 1]! > operation) {

@@ -5,23 +5,29 @@ import type { Schedule } from "./pending.ts";
 import { Transitions } from "./transitions.ts";
 
 /**
- * A partition in the form that the search wants: operations are numbers, the completed ones
- * `0 … levels − 1` in order of completion, then the open ones in order of invocation.
+ * A partition preprocessed for the search. Operations are numbered: completed operations come first, from 0 to
+ * `levels - 1` in completion order, followed by open operations in invocation order.
  */
 export interface Problem extends Schedule {
   readonly operations: readonly Operation[];
   readonly transitions: Transitions;
-  /** For each operation the entry of its invocation; for completed ones also that of their completion. */
+  /**
+   * The history entry of each operation's invocation. `completed` holds the completion entries of the completed
+   * operations.
+   */
   readonly invoked: Int32Array;
   readonly completed: Int32Array;
-  /** The number of open operations that were invoked before the completion of operation L. */
+  /** For each level L, the number of open operations that were invoked before operation L completed. */
   readonly openUpTo: Int32Array;
   readonly isObserver: Uint8Array;
   readonly isMutator: Uint8Array;
   readonly overwrites: Uint8Array;
-  /** The nearest earlier operation that does the same, or −1; of open ones, the nearest earlier open one. */
+  /** The nearest earlier operation with the same action, or -1. The twin of an open operation is always open. */
   readonly twin: Int32Array;
-  /** A place in the bit set of linearized operations. Two completed ones that are ever pending at once differ. */
+  /**
+   * Each completed operation's position in the bit set of linearized operations. Concurrent operations never have the
+   * same slot.
+   */
   readonly slot: Int32Array;
   readonly slots: number;
 }
@@ -54,7 +60,7 @@ export function toProblem(partition: Partition, model: AnyModel): Problem {
   };
 }
 
-/** For each limit how many of the ascending `values` are below it. Limits ascend too. */
+/** Returns, for each limit, the number of `values` below it. Both arrays must be ascending. */
 function countBefore(values: Int32Array, limits: Int32Array): Int32Array {
   const counts = new Int32Array(limits.length);
   let count = 0;
@@ -76,7 +82,7 @@ function findTwins(actions: Int32Array, levels: number): Int32Array {
   return twins;
 }
 
-/** A completed operation holds its slot from invocation to completion; then the next one may have it. */
+/** Assigns each completed operation a slot that it holds from invocation to completion. The slot is then reused. */
 function assignSlots(
   byInvoke: Int32Array,
   invoked: Int32Array,

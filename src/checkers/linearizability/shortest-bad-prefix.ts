@@ -7,20 +7,19 @@ import { createSearch } from "./partition-check.ts";
 import { firstEntries, toPartition } from "./partition.ts";
 
 export interface BadPrefix {
-  /** The history's first `entries` entries are not linearizable. */
+  /** The length, in history entries, of a prefix that is not linearizable. */
   readonly entries: number;
-  /** True when one entry less would be; false when the budget ended before that was known. */
+  /** Whether every shorter prefix is linearizable. False if the budget ran out before this was established. */
   readonly isShortest: boolean;
 }
 
 /**
- * The shortest prefix of the history whose part on one key is not linearizable, given that the whole
- * is not. What is still open at the end of a prefix may or may not have taken effect.
+ * Finds the shortest non-linearizable prefix of one key's history, given that the full history is not linearizable.
+ * Operations that are open at the end of a prefix may or may not have taken effect.
  *
- * A prefix of a linearizable history is linearizable (Herlihy & Wing 1990), so this is a binary search
- * over the entries that complete something. A search that failed on the whole tells where to begin: what it
- * explained is good, and the first completion that it could not pass is mostly the last of the answer, so from
- * there the search gallops back.
+ * Linearizability is prefix-closed (Herlihy & Wing 1990), so this is a binary search over the completion entries. A
+ * failed search of the full history provides a starting point: the prefix that it linearized is valid, and the first
+ * completion that it could not pass usually ends the shortest prefix. The search gallops backward from there.
  */
 export function findShortestBadPrefix(
   operations: readonly Operation[],
@@ -47,12 +46,17 @@ export function findShortestBadPrefix(
   return { entries: ends[high]!, isShortest: true };
 }
 
-/** The first completion that a failed search could not pass; or one for whose sake it dropped what it had. */
+/**
+ * Returns the index in `ends` of the first completion that a failed search could not pass, or of a later one that
+ * caused pruning.
+ */
 function suspect(failed: LinearizationSearch, ends: readonly number[]): number {
   return ends.indexOf(completionAt(failed, Math.max(failed.reached, failed.doomed)) + 1);
 }
 
-/** The lengths of the prefixes that end with a completion; an `info` entry tells nothing and is no end. */
+/**
+ * Returns the lengths of the prefixes that end with a completion. `info` entries add no information and are skipped.
+ */
 function findEnds(operations: readonly Operation[]): number[] {
   const completed = operations.filter((operation) => operation.type !== "info");
   return completed.map((operation) => operation.completeEntry + 1).sort((a, b) => a - b);
@@ -62,7 +66,7 @@ function completionAt(search: LinearizationSearch, level: number): number {
   return level < 0 ? -2 : search.problem.completed[level]!;
 }
 
-/** Undefined when the budget ended first. */
+/** Returns whether a prefix is linearizable, or undefined if the budget runs out. */
 function searchPrefix(
   operations: readonly Operation[],
   key: string | undefined,

@@ -3,24 +3,27 @@ import type { AnyModel } from "../model.ts";
 
 const NOT_POSSIBLE = -1;
 const MIN_CAPACITY = 1024;
-/** The estimated cost of a state beside its key: the entry in the map, the state itself. */
+/** The estimated size of a state and its map entry, excluding its key. */
 const STATE_BYTES = 160;
 
 /**
- * A model's steps over small integers. States are numbered as they are met, operations by what they do, and
- * every step is asked of the model once; so the search compares states by number and its cache keys are short.
+ * A memoized transition function over small integers. States are numbered as they are discovered and operations by
+ * their action, so the model computes each transition only once. The search can then compare states by number and use
+ * short cache keys.
  */
 export class Transitions {
   readonly model: AnyModel;
-  /** The action of each operation; operations of one action step alike from every state. */
+  /** The action number of each operation. Operations with the same action have the same effect in every state. */
   readonly actions: Int32Array;
-  /** An estimate, for the memory budget. */
+  /** The estimated memory use, charged to the budget. */
   bytes = 0;
 
   readonly #operations: readonly Operation[];
   readonly #states: unknown[] = [];
   readonly #numbers = new Map<string, number>();
-  /** Open addressing: three words an entry, state + 1 (0 is free), action, next state. */
+  /**
+   * An open-addressing hash table with three words per entry: state + 1 (0 marks a free entry), action, and next state.
+   */
   #table = new Int32Array(3 * MIN_CAPACITY);
   #capacity = MIN_CAPACITY;
   #size = 0;
@@ -43,7 +46,7 @@ export class Transitions {
     return this.#states[number];
   }
 
-  /** The state after the operation of that index, or −1 when it cannot take effect. */
+  /** Returns the state after the operation with the given index, or -1 if the operation cannot take effect. */
   step(state: number, operation: number): number {
     const action = this.actions[operation]!;
     const table = this.#table;

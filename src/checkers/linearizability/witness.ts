@@ -9,23 +9,26 @@ import { firstEntries, toPartition } from "./partition.ts";
 import { toProblem } from "./problem.ts";
 import type { BadPrefix } from "./shortest-bad-prefix.ts";
 
-/** The smallest evidence that a history is not linearizable. */
+/** Minimal evidence that a history is not linearizable. */
 export interface Witness {
-  /** The key on which it fails; absent when operations have none. */
+  /** The key with the violation. Absent if the operations have no keys. */
   readonly key?: string;
-  /** The history's first so many entries cannot be explained… */
+  /** The length, in history entries, of a prefix that is not linearizable. */
   readonly entries: number;
-  /** … and one less can be. False when the budget ended before that was known. */
+  /** Whether every shorter prefix is linearizable. False if the budget ran out before this was established. */
   readonly isShortest: boolean;
-  /** The operation whose completion makes it so. */
+  /** The operation whose completion makes the prefix non-linearizable. */
   readonly culprit: Operation;
-  /** Operations on the key that were under way at the same time, and unknown ones that may take effect late. */
+  /**
+   * The operations on the key that were concurrent with the culprit, including indeterminate ones that may take effect
+   * late.
+   */
   readonly concurrent: readonly Operation[];
-  /** An order that explains everything before: its end, each operation with the state after it. */
+  /** The tail of a linearization of the operations before the culprit, each with its resulting state. */
   readonly order: readonly Placed[];
-  /** The number of operations before those in `order`. */
+  /** The number of operations omitted from the start of `order`. */
   readonly orderSkipped: number;
-  /** One sentence without a full stop that says why. */
+  /** A one-sentence explanation, without a final period. */
   readonly because: string;
 }
 
@@ -34,21 +37,24 @@ export interface Placed {
   readonly state: string;
 }
 
-/** Longer histories are not searched again for the sake of an explanation. */
+/** The maximum number of operations for which the search is repeated to produce an explanation. */
 const MOST_EXPLAINED = 50_000;
-/** A set's states are as long as it is large. */
+/** The limit is lower for sets because their states grow with the number of elements. */
 const MOST_EXPLAINED_OF_SETS = 2_000;
-/** So many operations of an order are shown. */
+/** The maximum number of operations in `Witness.order`. */
 const MAX_PLACED = 100;
-/** The search for an order of what came before, and … */
+/** The step limit for linearizing the operations before the culprit. */
 const ORDER_STEPS = 1_000_000;
-/** … the search for every state that the object could be in is worth no more than this. */
+/** The step limit for enumerating the object's possible states. */
 const EXPLAIN_STEPS = 50_000;
 const EXPLAIN_BYTES = 64 * 1024 * 1024;
-/** More than three states are told where they are this short together. */
+/** More than three states are listed only if they fit in this many characters. */
 const MOST_CHARACTERS = 40;
 
-/** Explains why the first `prefix.entries` entries, of which these operations are the part on one key, cannot be ordered. */
+/**
+ * Explains why the first `prefix.entries` entries of a history are not linearizable. `operations` is the subhistory of
+ * one key.
+ */
 export function explain(
   operations: readonly Operation[],
   anyModel: AnyModel,
@@ -76,7 +82,9 @@ function mostExplained(model: AnyModel): number {
   return model.isSetRead === undefined ? MOST_EXPLAINED : MOST_EXPLAINED_OF_SETS;
 }
 
-/** An order of everything that completed before the culprit; empty when none was found within the budget. */
+/**
+ * Returns a linearization of the operations before the culprit, or an empty array if none is found within the budget.
+ */
 function findOrder(before: readonly Operation[], model: AnyModel, budget: Budget): Operation[] {
   if (before.length > mostExplained(model)) return [];
   const search = createSearch(toPartition(before[0]?.key, before, model), model);
@@ -105,7 +113,7 @@ function withStates(order: readonly Operation[], model: AnyModel): Placed[] {
   return placed;
 }
 
-/** The culprit's mistake: the rest of a sentence that begins with the culprit. */
+/** Describes what is wrong with the culprit, as the rest of a sentence that starts with the culprit. */
 function giveReason(
   operations: readonly Operation[],
   model: AnyModel,
@@ -136,9 +144,9 @@ function giveReason(
 }
 
 /**
- * Every state in which the object may be when the last completion of a partition that cannot be ordered
- * comes, or undefined when there are too many ways to look at. The search runs to its end on the model as
- * it is and without looking ahead, so no state is passed over.
+ * Returns every state that the object can be in at the last completion of a non-linearizable partition, or undefined if
+ * the search exceeds its budget. The search is exhaustive and uses neither narrowing nor lookahead, so it misses no
+ * state.
  */
 function findStates(
   partition: ReturnType<typeof toPartition>,

@@ -3,18 +3,18 @@ import type { Misfit, Model } from "../model.ts";
 
 const READS = ["read", "get"];
 
-/** Money in all accounts together; undefined until it is known: the first read tells it. */
+/** The sum of all balances. `amount` is undefined until the first read establishes it. */
 interface Total {
   readonly amount: number | undefined;
 }
 
 /**
- * Accounts between which money moves: every read of all balances has the same sum, and no account is below 0. It is the workload `bank`
- * of Jepsen. Reads may be snapshots of the past, so which transfers a read has seen is not asked.
+ * Jepsen's `bank` workload: transfers move money between accounts, every read of all balances has the same sum, and no
+ * balance is negative. Reads may be stale snapshots, so the model does not check which transfers a read reflects.
  */
 export const bank = createBank("bank", "and no account is below 0", false, undefined);
 
-/** The same where accounts may be overdrawn. */
+/** A bank model that allows negative balances. */
 export const overdraftBank = createBank(
   "bank-with-overdraft",
   "and accounts may be below 0",
@@ -69,7 +69,7 @@ function isRead({ f }: Operation): boolean {
   return READS.includes(f);
 }
 
-/** The sum that the first answered read tells. */
+/** Returns the total of the first successful read to complete. */
 function totalOf(operations: readonly Operation[]): number | undefined {
   const first = operations.reduce<Operation | undefined>((found, one) => {
     const isLater = found !== undefined && found.completeEntry < one.completeEntry;
@@ -95,7 +95,7 @@ function read(total: Total, { type, output }: Operation, hasOverdraft: boolean):
   return total.amount === undefined || total.amount === amount ? { amount } : undefined;
 }
 
-/** The balances of a read: by account, or a list. */
+/** Returns the balances in a read result, which is either a map by account or a list. */
 function balancesOf(value: Value): readonly Value[] {
   return typeof value === "object" && value !== null ? Object.values(value as readonly Value[]) : [];
 }
@@ -109,7 +109,7 @@ function sumOf(balances: readonly Value[]): number {
   return balances.reduce<number>((sum, one) => sum + (typeof one === "number" ? one : 0), 0);
 }
 
-/** All reads agree with the first one that was answered. */
+/** Decides linearizability by checking that all reads agree with the first successful one. */
 function decide(
   operations: readonly Operation[],
   amount: number | undefined,

@@ -5,7 +5,7 @@ const READS = ["read", "get"];
 const INCREMENTS = ["inc", "increment"];
 const DECREMENTS = ["dec", "decrement"];
 
-/** A number that is added to and read, 0 at first. An increment or a decrement without a value is by 1. What an add returns is not looked at. */
+/** A counter that starts at 0. Increments and decrements default to 1. The result of an add is ignored. */
 export const counter = createCounter(0);
 
 function createCounter(init: number): Model<number> {
@@ -32,7 +32,10 @@ function createCounter(init: number): Model<number> {
   };
 }
 
-/** Where nothing is ever taken away, a counter that is above what a read found is never down there again, and the other way round. */
+/**
+ * Adds lookahead for monotonic counters: once the counter has passed the value that a read returned, it cannot reach
+ * that value again.
+ */
 function refuseOvershoot(model: Model<number>, operations: readonly Operation[]): Model<unknown> {
   const signs = new Set(
     operations.filter((operation) => !isRead(operation)).map((one) => Math.sign(addedBy(one))),
@@ -54,7 +57,7 @@ function readBy({ output }: Operation): number {
   return typeof output === "number" ? output : 0;
 }
 
-/** How much an operation adds. */
+/** Returns the signed amount that an operation adds. */
 function addedBy({ f, input }: Operation): number {
   const amount = typeof input === "number" ? input : 1;
   return DECREMENTS.includes(f) ? -amount : amount;

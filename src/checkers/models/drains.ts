@@ -1,9 +1,10 @@
 import type { Operation, Value } from "../../history/index.ts";
 
 /**
- * A `drain` takes elements out of a queue until it finds it empty. Here it is as many dequeues, all at the time of the drain, and one that
- * finds nothing, for which there is time until the end of the history: what was lost on the way never comes, and the
- * queue is never empty again. A drain of unknown outcome may have taken all that nobody else did.
+ * Expands each `drain`, which dequeues until the queue is empty, into one dequeue per element, all spanning the drain's
+ * interval. A final dequeue finds the queue empty and may take effect at any time until the end of the history. A lost
+ * element is thus a violation, because the queue never becomes empty. An indeterminate drain may have taken every
+ * element that no other operation took.
  */
 export function expandDrains(operations: readonly Operation[]): readonly Operation[] {
   if (!operations.some(({ f }) => f === "drain")) return operations;

@@ -4,16 +4,18 @@ import { NumberSet } from "../sets/number-set.ts";
 import { elementsOf } from "../sets/set-history.ts";
 
 /**
- * Linearizability of a set that only grows, in n log n time (n counts the elements that reads returned).
+ * Decides linearizability of a grow-only set in O(n log n) time, where n is the total number of elements that reads
+ * returned.
  *
- * In any order the reads grow: each contains those before it. So the order of everything is nearly forced, in
- * **blocks**: reads of one size; before them the adds of the elements that appear in them for the first time; and
- * last the adds of what no read returned. Within a block operations commute. An order exists exactly when
- * the reads grow and no operation completed before one of an earlier block was invoked.
+ * In any linearization, each read is a superset of the earlier reads. This almost fixes the order, as a sequence of
+ * blocks: reads of equal size form a block, preceded by a block of the adds whose elements first appear in those reads.
+ * Adds that no read observed come last. Operations within a block commute. A linearization exists if and only if the
+ * reads form a chain and no operation completed before an operation in an earlier block was invoked.
  *
- * An element may be added several times: the add invoked first is taken to be the one that counts, and the others
- * need only come no earlier. (Such an add has a place: the last block before which everything was invoked
- * before it completed. What comes after that block completes after something invoked later than the add.)
+ * If an element is added several times, the add that was invoked first is treated as the effective one, and the
+ * duplicates only have to come no earlier. A duplicate always fits in the last block whose predecessors were all
+ * invoked before it completed: every operation after that block completes after an invocation that is later than the
+ * duplicate.
  */
 export function decideGrowOnlySet(
   operations: readonly Operation[],
@@ -31,7 +33,7 @@ export function decideGrowOnlySet(
 }
 
 interface Read {
-  /** The numbers of what it returned. */
+  /** The IDs of the returned elements. */
   readonly elements: NumberSet;
   readonly invoked: number;
   readonly completed: number;
@@ -40,12 +42,12 @@ interface Read {
 interface Add {
   readonly element: number;
   readonly invoked: number;
-  /** Infinity when nobody knows. */
+  /** Infinity if the outcome is indeterminate. */
   readonly completed: number;
   readonly isFailure: boolean;
 }
 
-/** Elements as numbers, so that every prefix of the history is looked at quickly. */
+/** Interns the elements as integers so that each prefix of the history can be checked quickly. */
 function toColumns(
   operations: readonly Operation[],
   isRead: (operation: Operation) => boolean,
@@ -70,8 +72,8 @@ function toColumns(
 }
 
 /**
- * For every element the size of the smallest read that contains it; Infinity when none does. Undefined when the reads do not grow: of two
- * of them each has what the other lacks.
+ * Returns, for each element, the size of the smallest read that contains it, or Infinity if none does. Returns
+ * undefined if the reads do not form a chain under inclusion.
  */
 function findFirstSizes(reads: readonly Read[], count: number): Float64Array | undefined {
   const firstSizes = new Float64Array(count).fill(Infinity);
@@ -86,7 +88,7 @@ function findFirstSizes(reads: readonly Read[], count: number): Float64Array | u
   return firstSizes;
 }
 
-/** One operation in its block. `isFree`: it may also come later. */
+/** An operation and its block. If `isFree` is true, the operation may also go in a later block. */
 interface Placed {
   readonly block: number;
   readonly invoked: number;

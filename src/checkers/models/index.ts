@@ -12,7 +12,7 @@ import { rwRegister } from "./rw-register.ts";
 import { set } from "./set.ts";
 import { unorderedQueue } from "./unordered-queue.ts";
 
-/** Every model by the names it answers to. A new one is a file beside this and a line here. */
+/** The registry of models, by name. To add a model, create a file in this folder and list it here. */
 export const models: Readonly<Record<string, AnyModel>> = {
   register: register,
   "cas-register": casRegister,
@@ -32,7 +32,7 @@ export const models: Readonly<Record<string, AnyModel>> = {
 
 export const modelNames: readonly string[] = Object.keys(models);
 
-/** The model of that name; an unknown name is an input error that suggests the nearest. */
+/** Returns the named model, or an input error that suggests the closest name. */
 export function findModel(
   name: string,
   place = { file: "--model", line: 0, column: 0 },

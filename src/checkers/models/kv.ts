@@ -10,8 +10,9 @@ const GETS = ["get", "read"];
 const PUTS = ["put", "write"];
 
 /**
- * Any value that is put, got as a whole and compared and set; texts can be appended to. At first there is nothing, which is read
- * as nil or as the empty text, unless another value is given. The state is the value as text (see `textOfValue`).
+ * A key-value model that supports get, put and compare-and-set on any value, and append on strings. Unless an initial
+ * value is given, a key starts empty and reads as nil or the empty string. The state is the value encoded by
+ * `textOfValue`.
  */
 export const kv: Model<string> = createKv("");
 
@@ -96,9 +97,10 @@ function step(state: string, operation: Operation): string | undefined {
 }
 
 /**
- * An unknown put or append is left out when what it writes is in no text that was got. Proof: from where it takes
- * effect until the next put every state contains its text, so no get can take effect there; without it nothing
- * that anybody saw changes. Where there is a cas, somebody may have seen it who got nothing, so then all are kept.
+ * Drops an indeterminate put or append whose text appears in no get result. Proof: from the time it takes effect until
+ * the next put, every state contains its text, so no get can take effect in that interval. Removing it therefore
+ * changes no result. If the history contains a cas, all operations are retained, because a cas can observe a value
+ * without returning it.
  */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   if (operations.some(isCas)) return () => true;
@@ -111,7 +113,10 @@ function findUseful(operations: readonly Operation[]): (info: Operation) => bool
   };
 }
 
-/** Without the texts that others begin with: what is in those is in the others too, and mostly one is left. */
+/**
+ * Removes strings that are prefixes of others, since the longer string contains everything they do. Usually one string
+ * remains.
+ */
 function longestOf(texts: readonly string[]): string[] {
   const sorted = [...new Set(texts)].sort((a, b) => (a < b ? -1 : 1));
   return sorted.filter((text, index) => sorted[index + 1]?.startsWith(text) !== true);

@@ -7,10 +7,10 @@ import { perOperation } from "./per-operation.ts";
 const READS = ["read", "get"];
 
 /**
- * A list that is appended to one element at a time and read as a whole; empty at first. Transactions read and append
- * to several such lists in one operation; they are judged in `../transactions/`.
+ * An initially empty list that supports appending one element and reading the whole list. Transactions over several
+ * lists are checked in `../transactions/`.
  *
- * The state is the canonical text of every element, each ended by a comma, which can be split in one way only.
+ * The state is the canonical text of each element followed by a comma, which is an unambiguous encoding.
  */
 export const listAppend: Model<string> = {
   name: "list-append",
@@ -67,7 +67,10 @@ function step(state: string, operation: Operation): string | undefined {
 
 const seenBy = perOperation((read) => listText(read.output));
 
-/** A read returns a list; an append takes one element, which may be a list too. */
+/**
+ * Encodes the list that a read returned. An appended element may itself be a list, so appends use `elementText`
+ * instead.
+ */
 function listText(value: Value): string {
   return value === null ? "" : (value as readonly Value[]).map(elementText).join("");
 }
@@ -76,7 +79,7 @@ function elementText(value: Value): string {
   return `${valueText(value)},`;
 }
 
-/** An unknown append of an element that no read returned is left out: no read can take effect after it. */
+/** Drops an indeterminate append whose element no read returned, because no read could take effect after it. */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   const seen = new Set(
     operations

@@ -2,9 +2,9 @@ import { valueText, type Operation } from "../../history/index.ts";
 import type { Misfit } from "../model.ts";
 
 /**
- * Why the values of an operation on a register or on a key's value cannot be what they seem. A read with a value in its
- * invocation has the key there, as a rule; a recorder that writes the answer into both entries is taken as it is. A write
- * that is given its value only when it ends may also have returned the value before.
+ * Detects misplaced values in a register or key-value operation. A read that is invoked with a value usually has the
+ * key there by mistake, but it is accepted if the recorder wrote the result into both entries. A write with a value
+ * only in its completion is ambiguous, because that could be the previous value.
  */
 export function findMisplacedValue(
   { f, type, input, output }: Operation,

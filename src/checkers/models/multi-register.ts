@@ -12,10 +12,10 @@ import type { Misfit, Model } from "../model.ts";
 const READS = ["read", "get"];
 const WRITES = ["write", "put"];
 
-/** Registers by name, as texts of their values; those that are as they were at first are left out. */
+/** The canonical text of each register's value, by name. Registers that have not been written are omitted. */
 type Registers = ReadonlyMap<string, string>;
 
-/** One step of an operation. `text` is undefined for a read whose answer is not known. */
+/** One step of an operation. `text` is undefined for a read with an unknown result. */
 interface Step {
   readonly isRead: boolean;
   readonly name: string;
@@ -23,8 +23,9 @@ interface Step {
 }
 
 /**
- * Several registers that one operation reads or writes at once: `multi-register` of Knossos. An operation takes or returns registers by
- * name, `{:x 1 :y 2}`, or is a transaction of micro-operations, `[[:r :x 1] [:w :y 2]]`, which are done in their order.
+ * Knossos's `multi-register` model: one operation reads or writes several registers atomically. An operation either
+ * takes or returns a map of registers, such as `{:x 1 :y 2}`, or is a transaction of micro-operations that execute in
+ * order, such as `[[:r :x 1] [:w :y 2]]`.
  */
 export const multiRegister = createMultiRegister(() => "null");
 
@@ -53,7 +54,7 @@ function createMultiRegister(initialOf: (name: string) => string): Model<Registe
   };
 }
 
-/** One value for all registers, or values by name. */
+/** Converts an initial value, either one value for all registers or a map by name, to a lookup function. */
 function toInitial(value: Value): (name: string) => string {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return () => valueText(value);
   const texts = new Map(Object.entries(value).map(([name, one]) => [name, valueText(one)]));

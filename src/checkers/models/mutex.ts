@@ -4,8 +4,8 @@ import type { Model } from "../model.ts";
 const ACQUIRES = ["acquire", "lock"];
 
 /**
- * A lock that one holds at a time, free at first: `mutex` of Knossos. It does not count how often it was acquired, and does not ask who
- * releases it. An acquire that failed did not happen, for whatever reason it was refused.
+ * Knossos's `mutex` model: a non-reentrant lock that is initially free. It does not check which process releases the
+ * lock. A failed acquire has no effect, regardless of why it failed.
  */
 export const mutex: Model<boolean> = {
   name: "mutex",

@@ -2,25 +2,28 @@ import { countLeading } from "../../base/index.ts";
 import type { Operation, Value } from "../../history/index.ts";
 import type { Model } from "../model.ts";
 
-/** The operations of an appendable object, and their values as text that can be compared by prefix. */
+/** Accessors for an appendable object, with values encoded as strings that can be compared by prefix. */
 interface Appendable {
-  /** The text at first; left out, the empty one. */
+  /** The initial string. Default: empty. */
   readonly initial?: string;
   isObserver(operation: Operation): boolean;
   overwrites(operation: Operation): boolean;
-  /** The texts of what was seen and of what is written: appending a value must be appending its text. */
+  /**
+   * Encodes an observed value; `written` encodes a written one. Appending a value must correspond to appending its
+   * encoding.
+   */
   seen(output: Value): string;
   written(input: Value): string;
 }
 
 /**
- * The state of an object that grows at its end, as what it may still become: the first `length` characters of
- * the sorted observations `low … high − 1`, which all begin alike.
+ * The state of an append-only object, represented by the observations that it can still grow into. The state is the
+ * common prefix, `length` characters long, of the sorted observations in [low, high).
  *
- * `low = high` stands for every state that begins no observation: nothing that is appended makes it one, so
- * no observer can tell two such states apart, and only an overwriting operation leads out. The states
- * are therefore exactly the places in the tree of observed prefixes, and one more; and a state takes three
- * integers instead of the whole text.
+ * An empty range represents every state that is not a prefix of any observation. No append can turn such a state into
+ * an observation, so observers cannot distinguish these states and only an overwrite leaves them. The states are
+ * therefore the positions in the trie of observations plus one dead state, and each takes three integers instead of the
+ * full string.
  */
 interface Prefix {
   readonly low: number;
@@ -30,7 +33,7 @@ interface Prefix {
 
 const LOST: Prefix = { low: 0, high: 0, length: 0 };
 
-/** A model with the same answers as `model` on these operations, whose states are observed prefixes. */
+/** Returns a model that is equivalent to `model` on these operations and whose states are observed prefixes. */
 export function narrowToPrefixes<State>(
   model: Model<State>,
   operations: readonly Operation[],
@@ -67,7 +70,7 @@ export function narrowToPrefixes<State>(
   return narrowed;
 }
 
-/** By UTF-16 units, as `<` does on every engine. */
+/** Compares by UTF-16 code unit, which is consistent across engines. */
 function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
@@ -76,7 +79,7 @@ function isWhole(texts: readonly string[], state: Prefix): boolean {
   return state.low < state.high && texts[state.low]!.length === state.length;
 }
 
-/** The observations among `low … high − 1` that go on with `text` after `length` characters. */
+/** Narrows a state to the observations that continue with `text` after the current prefix. */
 function extend(texts: readonly string[], state: Prefix, text: string): Prefix {
   const { low, high, length } = state;
   const end = length + text.length;
@@ -85,7 +88,7 @@ function extend(texts: readonly string[], state: Prefix, text: string): Prefix {
   return first === last ? LOST : { low: first, high: last, length: end };
 }
 
-/** The first index in `low … high − 1` for which a test holds that never turns false again, or `high`. */
+/** Returns the first index in [low, high) for which a monotonic predicate holds, or `high`. */
 function firstWhere(low: number, high: number, holds: (index: number) => boolean): number {
   return low + countLeading(high - low, (offset) => !holds(low + offset));
 }

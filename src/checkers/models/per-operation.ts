@@ -1,8 +1,8 @@
 import type { Operation } from "../../history/index.ts";
 
 /**
- * The same function, computed once for each operation. A search asks for what a long read returned in every state
- * it tries; the answer depends on the operation alone.
+ * Memoizes a function of an operation. A search needs the result of a long read in every state that it tries, but that
+ * result depends only on the operation.
  */
 export function perOperation<T>(compute: (operation: Operation) => T): (operation: Operation) => T {
   const known = new WeakMap<Operation, { readonly value: T }>();

@@ -3,22 +3,24 @@ import { valueText, type Operation } from "../../history/index.ts";
 
 const NEVER = Infinity;
 
-/** One element: when its enqueue began and ended, and its dequeue. NEVER where there is none, or nobody knows. */
+/** An element's enqueue and, if known, its dequeue. */
 interface Element {
   readonly enqueue: Operation;
   readonly dequeue: Operation | undefined;
 }
 
 /**
- * Linearizability of a queue in n log n time, when no element is enqueued twice. Of a queue whose elements can be told apart, an order
- * exists exactly when none of these is found (Henzinger, Sezgin, Vafeiadis: Aspect-oriented linearizability proofs, CONCUR 2013):
+ * Decides linearizability of a queue in O(n log n) time, provided that no element is enqueued twice. With distinct
+ * elements, a linearization exists if and only if none of these violations occurs (Henzinger, Sezgin and Vafeiadis,
+ * "Aspect-oriented linearizability proofs", CONCUR 2013):
  *
- * - an element is dequeued that nobody had enqueued, or one is dequeued twice;
- * - x was enqueued before y, and y was dequeued before x (first in, first out only);
- * - the queue was found empty, though at each moment of that some element was certainly in it: enqueued and not yet being dequeued.
+ * - An element is dequeued without having been enqueued, or is dequeued twice.
+ * - x is enqueued before y, but y is dequeued before x (FIFO queues only).
+ * - A dequeue finds the queue empty, although at every point during that dequeue some element was definitely present:
+ *   enqueued and not yet being dequeued.
  *
- * A dequeue that has not ended may have taken anything. The answer is undefined where that matters; the whole
- * decision is, where an element is enqueued twice.
+ * An unfinished dequeue may have taken any element. If the verdict depends on that, the decision function returns
+ * undefined. If an element is enqueued twice, no decision function is returned.
  */
 export function decideQueue(
   operations: readonly Operation[],
@@ -71,7 +73,7 @@ function endOf({ type, completeEntry }: Operation, entries: number): number {
   return type === "ok" && completeEntry < entries ? completeEntry : NEVER;
 }
 
-/** `elements` are in order of the beginnings of their enqueues. */
+/** Checks FIFO order. `elements` must be sorted by enqueue invocation. */
 function isInOrder(elements: readonly Element[], entries: number, firstOpen: number): boolean | undefined {
   const byEnd = elements
     .filter(({ enqueue }) => endOf(enqueue, entries) < NEVER)
@@ -95,7 +97,7 @@ function isInOrder(elements: readonly Element[], entries: number, firstOpen: num
   return answer;
 }
 
-/** Was there a moment in each of these dequeues at which the queue can have been empty? */
+/** Returns whether the queue could have been empty at some point during each dequeue in `empty`. */
 function isEmptyAtTimes(
   empty: readonly Operation[],
   elements: readonly Element[],
@@ -119,7 +121,7 @@ function isEmptyAtTimes(
   return isPossible(inside.filter(([, to]) => to < NEVER)) ? undefined : false;
 }
 
-/** Zones that overlap are one. */
+/** Merges overlapping intervals. */
 function joinZones(zones: readonly (readonly [number, number])[]): [number, number][] {
   const joined: [number, number][] = [];
   for (const [from, to] of zones) {
@@ -130,7 +132,7 @@ function joinZones(zones: readonly (readonly [number, number])[]): [number, numb
   return joined;
 }
 
-/** The place of the last zone that begins before an entry, or −1. */
+/** Returns the index of the last interval that starts before `entry`, or -1. */
 function lastFrom(zones: readonly (readonly [number, number])[], entry: number): number {
   return countLeading(zones.length, (index) => zones[index]![0] < entry) - 1;
 }

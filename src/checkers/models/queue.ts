@@ -5,8 +5,8 @@ import { expandDrains } from "./drains.ts";
 import { decideQueue } from "./queue-order.ts";
 
 /**
- * A queue, first in first out, empty at first. `dequeue` answers the oldest element, or nil when there is none
- * (so nil cannot be enqueued). The state is the texts of its elements, oldest first.
+ * An initially empty FIFO queue. `dequeue` returns the oldest element, or nil if the queue is empty, so nil cannot be
+ * enqueued. The state is the canonical text of each element, oldest first.
  */
 export const queue: Model<readonly string[]> = {
   name: "queue",
@@ -31,7 +31,7 @@ export function elementOf({ f, input, output }: Operation): string {
   return valueText(f === "enqueue" ? input : output);
 }
 
-/** True for a dequeue that found the queue empty. */
+/** Returns whether the operation is a dequeue that found the queue empty. */
 export function isEmptyAnswer({ f, type, output }: Operation): boolean {
   return f === "dequeue" && type === "ok" && output === null;
 }
@@ -48,7 +48,10 @@ export function misfit(operation: Operation): Misfit | undefined {
   };
 }
 
-/** An unknown dequeue takes whatever is oldest; on an empty queue it does nothing, which is as if it never happened. */
+/**
+ * Applies a dequeue. An indeterminate dequeue removes the oldest element. On an empty queue it is equivalent to never
+ * taking effect.
+ */
 function dequeue(state: readonly string[], operation: Operation): readonly string[] | undefined {
   if (isEmptyAnswer(operation)) return state.length === 0 ? state : undefined;
   if (state.length === 0) return undefined;
@@ -56,9 +59,9 @@ function dequeue(state: readonly string[], operation: Operation): readonly strin
 }
 
 /**
- * An unknown enqueue of an element that no dequeue returned is left out. Proof: take an order that contains it. If
- * the element is never taken, nothing behind it is taken either, and the queue is never empty again: without
- * it the same dequeues answer the same. If an unknown dequeue takes it, leave out both.
+ * Drops an indeterminate enqueue whose element no dequeue returned. Proof: take a linearization that contains it. If
+ * the element is never dequeued, nothing behind it is dequeued either and the queue is never empty again, so removing
+ * the enqueue changes no result. If an indeterminate dequeue takes the element, remove both operations.
  */
 export function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   const seen = new Set(
@@ -69,7 +72,10 @@ export function findUseful(operations: readonly Operation[]): (info: Operation) 
   return (info) => info.f === "dequeue" || seen.has(valueText(info.input));
 }
 
-/** The queue, and which of the elements that are due have been enqueued: all before `next`, and those in `ahead`. */
+/**
+ * The queue contents, and which of the elements that must be dequeued have been enqueued: all ranks below `next`, plus
+ * those in `ahead`.
+ */
 interface Progress {
   readonly items: readonly string[];
   readonly next: number;
@@ -77,11 +83,11 @@ interface Progress {
 }
 
 /**
- * The same queue, which refuses to enqueue what could never be dequeued in its turn. An element x that is enqueued
- * once and has to be dequeued comes out before every y that is enqueued after it. So y must not be enqueued
- * while x is not, if the dequeue of x completed before the first that can take y was invoked. Without
- * this a wrong order of two enqueues would show only when the second of them has to take effect, or when the
- * queue has been emptied down to them, after every order of all that lies between.
+ * Returns a queue model that rejects enqueues that contradict the observed dequeue order. An element x that is enqueued
+ * once and must be dequeued comes out before every y that is enqueued after it. So y must not be enqueued before x if
+ * the dequeue of x completed before any dequeue that could take y was invoked. Without this rule, the search would
+ * detect two misordered enqueues only when the second must take effect or the queue drains down to them, after trying
+ * every order of the operations in between.
  */
 function refuseWrongOrders(operations: readonly Operation[]): Model<unknown> {
   const takes = findTakes(operations);
@@ -113,7 +119,10 @@ function advance(next: number, ahead: readonly number[], rank: number | undefine
   return { next: next + count, ahead: done.slice(count) };
 }
 
-/** Counts of an element's enqueues and known dequeues, when it can be taken first, and when it must be taken last. */
+/**
+ * The number of enqueues and known dequeues of an element, the earliest entry at which it can be dequeued, and the
+ * latest by which it must be.
+ */
 interface Take {
   enqueues: number;
   dequeues: number;
@@ -121,7 +130,10 @@ interface Take {
   latest: number;
 }
 
-/** An element that is enqueued more often than it is known to be dequeued may be taken by an unknown dequeue, or by none. */
+/**
+ * Computes the dequeue window of each element. An element with more enqueues than known dequeues may be taken by an
+ * indeterminate dequeue, or never.
+ */
 function findTakes(operations: readonly Operation[]): Map<string, Take> {
   const takes = new Map<string, Take>();
   let earliestUnknown = Infinity;

@@ -7,20 +7,20 @@ import { decideUniqueWrites } from "./unique-writes.ts";
 const READS = ["read", "get"];
 const WRITES = ["write", "put"];
 
-/** A register that can be read and written. It holds nil at first, unless another value is given. Values are compared as a whole. */
+/** A read/write register that starts as nil unless an initial value is given. Values are compared structurally. */
 export const register = createRegister("register", "read and write one value", false);
 
 /** A register with compare-and-set: `cas [expected new]` writes `new` if the register holds `expected`. */
 export const casRegister = createRegister("cas-register", "read, write and compare-and-set one value", true);
 
-/** The same for each of several keys. */
+/** A compare-and-set register per key. */
 export const keyValue = createRegister(
   "key-value",
   "read, write and compare-and-set the value of each key",
   true,
 );
 
-/** The state is the canonical text of the value that the register holds. */
+/** Creates a register model whose state is the canonical text of its value. */
 function createRegister(name: string, about: string, hasCas: boolean, init = "null"): Model<string> {
   const operations = [...READS, ...WRITES, ...(hasCas ? ["cas"] : [])];
   return {
@@ -60,7 +60,10 @@ function isMismatch(operation: Operation): boolean {
   return operation.f === "cas" && operation.type === "fail";
 }
 
-/** A failed cas needs any value but the one it expected, which is nothing to wait for. */
+/**
+ * Returns the value that an operation must observe. A failed cas accepts any value except the expected one, so it needs
+ * no specific value.
+ */
 function needs(operation: Operation): string | undefined {
   if (isRead(operation)) return valueText(operation.output);
   return operation.f === "cas" && operation.type === "ok" ? expectedBy(operation) : undefined;
@@ -91,7 +94,7 @@ function step(state: string, operation: Operation): string | undefined {
   return holds ? newBy(operation) : undefined;
 }
 
-/** The values that some operation asks for: what a read returned, what a cas expected. */
+/** Returns the observed values: those that a read returned or a cas expected. */
 function findObserved(operations: readonly Operation[]): Set<string> {
   const observed = new Set<string>();
   for (const operation of operations) {
@@ -102,8 +105,8 @@ function findObserved(operations: readonly Operation[]): Set<string> {
 }
 
 /**
- * Values that nobody asks for are one and the same: no read returns them and no cas expects them, so no
- * operation answers differently on two of them.
+ * Merges all unobserved values into one state. No read returns them and no cas expects them, so no operation can
+ * distinguish them.
  */
 function narrow(operations: readonly Operation[], init: string): Model<string> {
   const observed = findObserved(operations);
@@ -129,10 +132,10 @@ function narrow(operations: readonly Operation[], init: string): Model<string> {
 }
 
 /**
- * An unknown write (or cas) of a value that nobody asks for is left out, unless some cas failed. Proof: take an
- * order that contains it. Until the next write no operation can take effect that asks for the value held, save
- * a failed cas; so the next operation in the order overwrites it, or there is none. Taking it out changes
- * no answer. A failed cas is glad of any value but the one it expected, so then all are kept.
+ * Drops an indeterminate write or cas of an unobserved value. Proof: take a linearization that contains it. No
+ * operation that needs a specific value can take effect until the next write, so the next operation, if any, overwrites
+ * it. Removing it therefore changes no result. A failed cas accepts any value except the expected one, so all
+ * operations are retained if the history contains one.
  */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   if (operations.some(isMismatch)) return () => true;

@@ -2,8 +2,8 @@ import type { Value } from "../../history/index.ts";
 import type { Model } from "../model.ts";
 
 /**
- * Registers that transactions read and write several of at a time. There are no single operations on them, so as a
- * sequential specification it allows nothing; transactions are judged in `../transactions/`.
+ * Registers that are accessed only by multi-register transactions. The sequential specification allows no single
+ * operations; the transactions are checked in `../transactions/`.
  */
 export const rwRegister: Model<Value> = {
   name: "rw-register",

@@ -7,7 +7,7 @@ import { perOperation } from "./per-operation.ts";
 
 const READS = ["read", "get"];
 
-/** A set that only grows and is read as a whole; empty at first. The state is the texts of its elements, sorted. */
+/** An initially empty grow-only set that is read as a whole. The state is the sorted canonical text of its elements. */
 export const set: Model<readonly string[]> = {
   name: "set",
   about: "add an element to a set, read the whole set",
@@ -31,7 +31,7 @@ function isSetRead(operation: Operation): boolean {
   return READS.includes(operation.f);
 }
 
-/** The elements that a read returned, each once. */
+/** Returns the distinct elements that a read returned. */
 const seenBy = perOperation((read): ReadonlySet<string> => {
   const values = read.output === null ? [] : (read.output as readonly Value[]);
   return new Set(values.map(valueText));
@@ -58,7 +58,10 @@ function step(state: readonly string[], operation: Operation): readonly string[]
   return seen.size === state.length && state.every((element) => seen.has(element)) ? state : undefined;
 }
 
-/** Elements that were there when a read began and that it lacks, or that nobody had added when it ended. */
+/**
+ * Describes elements that a read lacks although they were added before it began, or that it contains although no add
+ * had been invoked when it completed.
+ */
 function blame(read: Operation, operations: readonly Operation[]): string | undefined {
   if (!isSetRead(read)) return undefined;
   const seen = seenBy(read);
@@ -80,7 +83,7 @@ function add(state: readonly string[], element: string): readonly string[] {
   return state[at] === element ? state : state.toSpliced(at, 0, element);
 }
 
-/** An unknown add of an element that no read returned is left out: no read can take effect after it. */
+/** Drops an indeterminate add whose element no read returned, because no read could take effect after it. */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   const seen = new Set(operations.filter(isSetRead).flatMap((read) => [...seenBy(read)]));
   return (info) => seen.has(valueText(info.input));

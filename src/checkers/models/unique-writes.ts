@@ -3,27 +3,27 @@ import type { Operation, Value } from "../../history/index.ts";
 interface Accessors {
   isRead(operation: Operation): boolean;
   isWrite(operation: Operation): boolean;
-  /** Equal for equal values. */
+  /** Returns a canonical string, which is equal for equal values. */
   textOf(value: Value): string;
 }
 
 const NEVER = Infinity;
 
 /**
- * Linearizability of a register in n log n time, when every value is written at most once (and the initial
- * value never): then each read names the write it saw. Gibbons & Korach 1997, §4.
+ * Decides linearizability of a register in O(n log n) time, provided that each value is written at most once and the
+ * initial value is never written. Each read then identifies the write that it observed (Gibbons & Korach 1997, §4).
  *
- * The write of a value and the reads that returned it are its **cluster**; in any order they stand
- * together. Let f be the earliest completion in it and s the latest invocation. If f < s the value was certainly
- * held from f to s (a **forward zone**); else the whole cluster can take effect at any one moment
- * between s and f (a **backward zone**). An order exists exactly when every read has a write that was
- * invoked before the read completed, no two forward zones overlap, and no backward zone lies within a forward one.
+ * A write and the reads that returned its value form a cluster, which is contiguous in any linearization. Let f be the
+ * cluster's earliest completion and s its latest invocation. If f < s, the register must hold the value from f to s (a
+ * forward zone). Otherwise, the whole cluster can take effect at any single point between s and f (a backward zone). A
+ * linearization exists if and only if every read's write was invoked before the read completed, no two forward zones
+ * overlap, and no backward zone lies within a forward zone.
  *
- * The initial value is a cluster written before everything. An unknown write has no completion (f comes from its
- * reads alone); with no reads, its zone has no end and lies within nothing, so it need not have happened. A
- * failed write counts as unknown until the entry that says it failed.
+ * The initial value is a cluster that is written before all others. An indeterminate write has no completion, so f
+ * comes from its reads. Without reads, its zone is unbounded and lies within no other, so the write need not have
+ * happened. A failed write is treated as indeterminate until the entry that records its failure.
  *
- * Undefined when the rule does not apply: other operations than reads and writes, or a value written twice.
+ * Returns undefined if the history has operations other than reads and writes, or if a value is written twice.
  */
 export function decideUniqueWrites(
   operations: readonly Operation[],
@@ -34,14 +34,14 @@ export function decideUniqueWrites(
   return clusters === undefined ? undefined : (entries) => isLinearizable(clusters, entries);
 }
 
-/** Columns by operation and by cluster; cluster 0 is the initial value. */
+/** Columnar data indexed by read or by cluster. Cluster 0 is the initial value. */
 interface Clusters {
   readonly count: number;
-  /** Reads that returned: their cluster, invocation and completion. */
+  /** The cluster, invocation entry and completion entry of each successful read. */
   readonly readOf: Int32Array;
   readonly readInvoked: Float64Array;
   readonly readCompleted: Float64Array;
-  /** By cluster: its write's invocation (NEVER when nobody wrote it), completion, and the entry that says it failed. */
+  /** The invocation, completion and failure entries of each cluster's write. `NEVER` marks a missing entry. */
   readonly writeInvoked: Float64Array;
   readonly writeCompleted: Float64Array;
   readonly writeFailed: Float64Array;
@@ -113,7 +113,10 @@ function isLinearizable(clusters: Clusters, entries: number): boolean {
   );
 }
 
-/** The clusters in order of the start of their zones. Starts are entries of a history, so start · count + cluster is exact. */
+/**
+ * Returns the clusters sorted by the start of their zones. Starts are history entries, so the sort key start * count +
+ * cluster is exact.
+ */
 function byStart(
   count: number,
   exists: (cluster: number) => boolean,

@@ -5,12 +5,13 @@ import { expandDrains } from "./drains.ts";
 import { elementOf, findUseful, isEmptyAnswer, misfit } from "./queue.ts";
 import { decideQueue } from "./queue-order.ts";
 
-/** In place of an element: some element before it has been taken, nobody knows which. */
+/** A marker that records that an unknown element before it has been dequeued. */
 const TAKEN = "";
 
 /**
- * A queue that gives its elements out in any order, each of them once: `unordered-queue` of Knossos, with the `drain` of Jepsen's
- * total queue. The state is the texts of its elements; those between two marks are sorted. Where all of them are taken it is empty.
+ * A queue that dequeues each element once, in any order: Knossos's `unordered-queue`, plus the `drain` of Jepsen's
+ * total queue. The state is the canonical text of each element, sorted between `TAKEN` markers. It resets to empty when
+ * every element has been taken.
  */
 export const unorderedQueue: Model<readonly string[]> = {
   name: "unordered-queue",
@@ -40,13 +41,13 @@ function enqueue(state: readonly string[], element: string): readonly string[] {
   return state.toSpliced(at, 0, element);
 }
 
-/** Of equal elements the last one is taken: the others can be what somebody has taken before. */
+/** Removes the last matching element, because earlier ones may account for a preceding indeterminate dequeue. */
 function take(state: readonly string[], element: string): readonly string[] | undefined {
   const at = state.lastIndexOf(element);
   return at < 0 ? undefined : state.toSpliced(at, 1);
 }
 
-/** Undefined when more has been taken than there was. */
+/** Normalizes a state. Returns undefined if more elements were dequeued than were available. */
 function settle(state: readonly string[]): readonly string[] | undefined {
   let left = 0;
   for (const element of state) {

@@ -4,9 +4,10 @@ const BEGIN = "\0";
 const END = "\0.";
 
 /**
- * Any value as text that can be appended to and compared by prefix. A text is itself, nil is the empty text, and every other value
- * is its JSON between marks: no two values but nil and "" have the same text, and the text of a + b is that of a and that of b. What is
- * appended to a value that is no text makes one that no value has: nobody can read it.
+ * Encodes a value as a string that supports appending and prefix comparison. A string encodes as itself, nil as the
+ * empty string, and any other value as JSON between markers. Only nil and "" have the same encoding, and the encoding
+ * of a + b is the concatenation of their encodings. Appending to a non-string value produces an encoding that no read
+ * can return.
  */
 export function textOfValue(value: Value): string {
   if (value === null) return "";
@@ -15,7 +16,7 @@ export function textOfValue(value: Value): string {
   return BEGIN + valueText(value) + END;
 }
 
-/** Such a text as people read it. */
+/** Formats a string produced by `textOfValue` for display. */
 export function describeTextOfValue(text: string): string {
   const isMarked = text.startsWith(BEGIN) && !text.startsWith(BEGIN + BEGIN);
   const end = isMarked ? text.indexOf(END) : 0;

@@ -5,19 +5,19 @@ import { NOTHING, type ObservedHistory } from "./observed-history.ts";
 import { toObserved, type Readings } from "./readings.ts";
 import type { FindViolation, Violation } from "./violation.ts";
 
-/** The result of trying assignments of reads to writes. */
+/** The result of searching for an assignment of reads to writes. */
 export type Tried =
   | { readonly verdict: "valid"; readonly isCertain: boolean }
-  /** These operations are a violation under every assignment of the uncertain reads. */
+  /** These operations are a violation under every assignment of the ambiguous reads. */
   | { readonly verdict: "invalid"; readonly history: ObservedHistory; readonly violation: Violation }
-  /** Every way to choose fails, each for its own reason. */
+  /** Every assignment fails, but there is no common violation. */
   | { readonly verdict: "exhausted"; readonly ways: number }
   | { readonly verdict: "unknown" };
 
 /**
- * Judges a history of which it is not certain who read from whom: a value was written twice. It is valid when it is for some
- * choice of what each uncertain read saw, and invalid when it is for none. A choice for some reads that is violated already is not
- * tried on: what is valid stays valid when what a read saw is forgotten.
+ * Checks a history whose reads-from relation may be ambiguous because a value was written more than once. The history
+ * is valid if and only if some assignment of ambiguous reads to writes is valid. A partial assignment with a violation
+ * is not extended, because ignoring a read never makes a valid history invalid.
  */
 export function tryAssignments(readings: Readings, find: FindViolation, budget: Budget): Tried {
   const certain = explore(readings, new Map());
@@ -33,16 +33,16 @@ export function tryAssignments(readings: Readings, find: FindViolation, budget: 
   return budget.within(SEARCH_STEPS, (aside) => search(readings, find, aside));
 }
 
-/** Trying on is worth no more: a second or so for each level. */
+/** The step limit for the assignment search, which is roughly one second per level. */
 const SEARCH_STEPS = 3_000_000;
 
 interface Explored {
   readonly history: ObservedHistory;
-  /** A read for which nothing is chosen yet. */
+  /** The earliest unassigned read, if any. */
   readonly uncertain: number | undefined;
 }
 
-/** The history with these choices; an uncertain read for which there is none is taken to see nothing. */
+/** Builds the history for a partial assignment. Unassigned ambiguous reads are treated as observing nothing. */
 export function explore(readings: Readings, chosen: ReadonlyMap<number, number>): Explored {
   const { operations } = readings.layout;
   let uncertain: number | undefined;
@@ -60,7 +60,7 @@ function isEarlier(a: { readonly invokeEntry: number }, b: { readonly invokeEntr
   return a.invokeEntry < b.invokeEntry;
 }
 
-/** Chooses for one read after another, in order of invocation, the likeliest first. */
+/** Runs a backtracking search that assigns reads in invocation order, trying the most likely write first. */
 function search(readings: Readings, find: FindViolation, budget: Budget): Tried {
   const chosen = new Map<number, number>();
   const stack: { read: number; left: number[] }[] = [];
@@ -86,7 +86,10 @@ function search(readings: Readings, find: FindViolation, budget: Budget): Tried 
   return { verdict: "exhausted", ways };
 }
 
-/** The last of `likeliestLast`. Long lists of candidates are in order of invocation, so it is looked up. */
+/**
+ * Returns the last element of `likeliestLast`. Long candidate lists are in invocation order, so it uses binary search
+ * for those.
+ */
 function findLikeliest(readings: Readings, read: number, moment: "completeEntry" | "invokeEntry"): number {
   const { layout, versions, candidates } = readings;
   const all = candidates[read]!;
@@ -99,7 +102,10 @@ function findLikeliest(readings: Readings, read: number, moment: "completeEntry"
   return all[Math.max(0, begun - 1)]!;
 }
 
-/** The likeliest version is that of the write that was begun last before the read returned, or before it was begun. */
+/**
+ * Sorts a read's candidate versions from least to most likely. The most likely is the last write invoked before the
+ * read completed or, optionally, before the read was invoked.
+ */
 function likeliestLast(
   { layout, versions, candidates }: Readings,
   read: number,

@@ -3,15 +3,18 @@ import { writesSeen } from "./causal/causal-paths.ts";
 import type { ObservedHistory } from "./observed-history.ts";
 
 /**
- * The operations of a short cycle of process order and reads-from, given that the order has one: of each process's
- * part its first and last operation. From every blocked operation the fewest steps back to it are looked for.
+ * Returns a short cycle of process-order and reads-from edges, as the first and last operation of each process's
+ * segment. The causal order must be cyclic. Searches for the shortest cycle through each blocked operation.
  */
 export function findBlockedCycle(history: ObservedHistory, { blocked }: CausalOrder): number[] {
   const cycles = blocked.map((start) => cycleThrough(history, start)).filter((cycle) => cycle.length > 0);
   return cycles.toSorted((a, b) => a.length - b.length)[0]!;
 }
 
-/** Empty when the operation only waits for a cycle and is on none. Goes back in time, from readers to writers. */
+/**
+ * Finds a cycle through `start` by searching backward from readers to writers. Returns an empty array if `start`
+ * depends on a cycle but is not on one.
+ */
 function cycleThrough(history: ObservedHistory, start: number): number[] {
   const { layout } = history;
   const cameFrom = new Map<number, readonly [reader: number, entry: number]>();
@@ -36,7 +39,7 @@ function cycleThrough(history: ObservedHistory, start: number): number[] {
   return [];
 }
 
-/** Is the write `start` itself, or after it in its process? Then the steps so far are a cycle. */
+/** Returns whether `write` is `start` or follows it in the same process, which closes the cycle. */
 function isSelfOrLater({ layout }: ObservedHistory, start: number, write: number): boolean {
   return (
     layout.process[write] === layout.process[start] && layout.position[write]! >= layout.position[start]!

@@ -1,31 +1,33 @@
 import { countLeading } from "../../base/index.ts";
 import type { Versions } from "./versions.ts";
 
-/** The writes to one key, by the text that each writes. */
+/** The writes to one key, indexed by the string that they write. */
 export interface Texts {
   readonly bases: ReadonlyMap<string, readonly number[]>;
   readonly appends: ReadonlyMap<string, readonly number[]>;
   readonly initial: string;
 }
 
-/** Search limits: decompositions of a text, and steps per search. */
+/** Search limits: the number of decompositions of a string, and the steps per search. */
 export const MOST_WAYS = 16;
 const MOST_STEPS = 20_000;
 
 /**
- * Takes the texts that were seen under one key apart: into a base (the initial text, or one that was put) and the appends
- * after it. A text that comes apart in one way only tells exactly which writes its reader saw, and in what order.
+ * Decomposes the strings read from one key into a base (the initial string or a put) and a sequence of appends. A
+ * unique decomposition identifies exactly which writes the read observed, and in what order.
  */
 export class Decomposer {
   readonly #versions: Versions;
   readonly #texts: Texts;
   readonly #key: number;
   readonly #known = new Map<string, readonly number[] | undefined>();
-  /** Lengths of appended texts, so that candidates are found by looking up pieces. */
+  /** The distinct lengths of the appended strings, used to look up candidate substrings. */
   readonly #lengths: readonly number[];
-  /** No written text begins another and none is written twice: then the first piece that fits is the only one. */
+  /**
+   * Whether no written string is a duplicate or prefix of another. If so, greedy matching finds the only decomposition.
+   */
   readonly #isPrefixFree: boolean;
-  /** The last text that came apart: where each piece ended, and the version up to there. The next one mostly goes on. */
+  /** The last string decomposed, with the end offset and version of each piece. The next string usually extends it. */
   #last = "";
   readonly #ends: number[] = [];
   readonly #reached: number[] = [];
@@ -40,8 +42,9 @@ export class Decomposer {
   }
 
   /**
-   * Every version that the text may be, in order of the writes' invocations: none when nobody wrote it, more than one when it is
-   * not certain. Undefined when there are too many ways to look at.
+   * Returns every version that the string could represent, in order of write invocation. The result is empty if the
+   * string was never written and has several entries if it is ambiguous. Returns undefined if the search exceeds its
+   * limits.
    */
   versionsOf(text: string): readonly number[] | undefined {
     if (!this.#known.has(text)) this.#known.set(text, this.#find(text));
@@ -79,11 +82,14 @@ export class Decomposer {
     return steps;
   }
 
-  /** With prefix-free texts: goes on from the longest beginning that this text shares with the last one. */
+  /**
+   * Decomposes a string greedily, resuming from its longest common prefix with the previous string. Requires
+   * prefix-free writes.
+   */
   #readOn(text: string): readonly number[] {
     const ends = this.#ends;
     const common = countLeading(ends.length, (index) => text.startsWith(this.#last.slice(0, ends[index])));
-    // That both begin with nothing does not tell what comes first.
+    // An empty common prefix does not identify the base.
     const shared = common === 1 && ends[0] === 0 ? 0 : common;
     ends.length = this.#reached.length = shared;
     this.#last = text;
@@ -106,7 +112,7 @@ export class Decomposer {
     this.#reached.push(version);
   }
 
-  /** Every way to take the text apart in which no write is used twice. */
+  /** Returns every decomposition that uses no write twice. */
   #readAll(text: string): readonly number[] | undefined {
     const found: number[] = [];
     let steps = 0;

@@ -4,7 +4,10 @@ import type { Graph, Step } from "./graph.ts";
 import type { ObservedHistory } from "./observed-history.ts";
 import type { Arrow, Violation } from "./violation.ts";
 
-/** `from` comes before `to`, because of what `read` saw and because the first of `since` comes before the second. */
+/**
+ * An inferred edge: `from` precedes `to` because of the value that `read` observed and because `since[0]` precedes
+ * `since[1]`.
+ */
 export interface Conclusion {
   readonly from: number;
   readonly to: number;
@@ -12,11 +15,14 @@ export interface Conclusion {
   readonly since: readonly [number, number];
 }
 
-/** Tells why an order that was grown from what was read cannot be: which operations show it, and what follows from them. */
+/**
+ * Explains a contradiction in an order inferred from reads, listing the operations involved and the inferences drawn
+ * from them.
+ */
 export class Explanation {
   readonly #history: ObservedHistory;
   readonly #graph: Graph;
-  /** By the label of its edge; each follows from earlier ones. */
+  /** The inferred edges, indexed by label. Each depends only on earlier ones. */
   readonly #concluded: readonly Conclusion[];
 
   constructor(history: ObservedHistory, graph: Graph, concluded: readonly Conclusion[]) {
@@ -25,7 +31,7 @@ export class Explanation {
     this.#concluded = concluded;
   }
 
-  /** A write comes before a reader of the initial value. */
+  /** Explains a write that precedes a read of the initial value. */
   ofInitial(write: number, reader: number, pattern: string): Violation {
     const way = this.#graph.findWay(write, reader)!;
     return {
@@ -37,7 +43,7 @@ export class Explanation {
     };
   }
 
-  /** The order has a cycle; the shortest through one of these operations is told. */
+  /** Explains the shortest cycle through any of the given operations. */
   ofCycle(cyclic: readonly number[], pattern: string, budget: Budget): Violation {
     const way = this.#graph.findShortestCycle(cyclic, budget);
     return {
@@ -51,7 +57,7 @@ export class Explanation {
     };
   }
 
-  /** Operations of a way, and of all that shows that each concluded step of it is so. */
+  /** Returns the operations on a path, plus those that justify each of its inferred edges. */
   #involved(way: readonly Step[]): number[] {
     const operations = new Set<number>();
     const shown = new Set<number>();
@@ -70,7 +76,7 @@ export class Explanation {
     return Array.from(operations);
   }
 
-  /** Nodes that are no operations stand for versions. */
+  /** Returns whether a node is an operation. All other nodes represent versions. */
   #isOperation(node: number): boolean {
     return node < this.#history.reads.length;
   }

@@ -2,7 +2,7 @@ import { withItem } from "../../base/index.ts";
 import type { Budget } from "../budget.ts";
 import type { ObservedHistory } from "./observed-history.ts";
 
-/** An arrow of a graph of operations. `free` ones, process order, do not count for the length of a way. */
+/** A labeled edge. Process-order edges are implicit and do not count toward path length. */
 interface Edge {
   readonly to: number;
   readonly label: number;
@@ -14,12 +14,12 @@ export const PROCESS_ORDER = -1;
 export const READS_FROM = -2;
 
 /**
- * A graph over a history's operations: process order is in it from the beginning, other edges are added, each with a label from
- * which whoever added it knows why. There may be nodes more, numbered after the operations.
+ * A directed graph over a history's operations. Process order is built in. Callers add other edges, each with a label
+ * that records its reason. Extra nodes are numbered after the operations.
  */
 export class Graph {
   readonly #history: ObservedHistory;
-  /** By the node that they leave; nodes without any share one list. */
+  /** The outgoing edges of each node. Nodes without edges share one empty list. */
   readonly #edges: Edge[][];
 
   constructor(history: ObservedHistory, more = 0) {
@@ -32,7 +32,7 @@ export class Graph {
     this.#edges[from] = withItem(this.#edges[from]!, { to, label });
   }
 
-  /** The next operation of the process, or −1. */
+  /** Returns the next operation of the same process, or -1. */
   nextOf(operation: number): number {
     const { process, position, byProcess } = this.#history.layout;
     if (operation >= position.length) return -1;
@@ -43,7 +43,10 @@ export class Graph {
     return this.#edges[operation]!;
   }
 
-  /** All nodes in an order that the edges allow, as far as there is one, and those that lie on a cycle or after one. */
+  /**
+   * Sorts the nodes topologically. Nodes that are on a cycle or reachable from one are returned in `cyclic` instead of
+   * `order`.
+   */
   sort(): { readonly order: readonly number[]; readonly cyclic: readonly number[] } {
     const waits = new Int32Array(this.#edges.length);
     const each = (operation: number, visit: (to: number) => void): void => {
@@ -63,8 +66,8 @@ export class Graph {
   }
 
   /**
-   * The way from one operation to another with the fewest edges besides process order, as the steps on it; undefined when
-   * there is none. `allows`: may an edge of that label be used? From an operation to itself it is a cycle.
+   * Returns the path from `from` to `target` with the fewest edges, not counting process order, or undefined if there
+   * is none. `allows` filters edges by label. If the two nodes are the same, the result is a cycle.
    */
   findWay(from: number, target: number, allows: (label: number) => boolean = () => true): Step[] | undefined {
     const cameFrom = new Map<number, Step>();
@@ -90,7 +93,7 @@ export class Graph {
     return undefined;
   }
 
-  /** Of the cycles through these operations the shortest that is found within the budget. */
+  /** Returns the shortest cycle through any of the given operations that can be found within the budget. */
   findShortestCycle(operations: readonly number[], budget: Budget): Step[] {
     let shortest: Step[] | undefined;
     for (const operation of operations) {
@@ -119,7 +122,7 @@ function collectWay(from: number, target: number, cameFrom: ReadonlyMap<number, 
   return joinProcessOrder(steps.reverse());
 }
 
-/** Steps in process order after each other are one. */
+/** Merges consecutive process-order steps. */
 function joinProcessOrder(steps: readonly Step[]): Step[] {
   const joined: Step[] = [];
   for (const step of steps) {

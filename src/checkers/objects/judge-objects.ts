@@ -27,7 +27,10 @@ import { SetJudge } from "../sets/judge-sets.ts";
 import type { FindViolation, Violation } from "./violation.ts";
 import { findWritesFollowReadsViolation } from "./sessions/writes-follow-reads.ts";
 
-/** The levels that are judged on who read from whom. A new one is a file beside this and a line here. */
+/**
+ * The checkers for the levels that are decided from the reads-from relation. To add a level, create a file and list it
+ * here.
+ */
 const finders: Readonly<Record<string, FindViolation>> = {
   "causal-memory": findMemoryViolation,
   "causal-convergence": findConvergenceViolation,
@@ -39,7 +42,7 @@ const finders: Readonly<Record<string, FindViolation>> = {
   "read-your-writes": findReadYourWritesViolation,
 };
 
-/** Holds a history of single operations against levels, given by name, the strongest first. */
+/** Checks a history of single-object operations against the named levels, which must be ordered strongest first. */
 export function judgeObjects(
   operations: readonly Operation[],
   model: AnyModel,
@@ -59,15 +62,15 @@ export function judgeObjects(
 const REFUSED_WHY =
   "All that was read and written can be put in orders that keep the order of each process, but in none of them was every cas that was refused rightly refused.";
 
-/** In a history of so many operations these levels are asked before stronger ones. */
+/** For histories with at least this many operations, the cheap levels are checked before stronger ones. */
 const LONG = 50_000;
 const QUICK = ["monotonic-reads", "read-your-writes", "monotonic-writes", "writes-follow-reads"];
 const STRONGEST = ["linearizable", "sequential"];
-/** Steps for each operation that are spent on whether a stronger level holds. */
+/** The steps per operation spent on testing whether a stronger level holds. */
 const QUICK_STEPS = 16;
-/** With uncertain reads forgotten, a search for one order of the rest is worth no more. */
+/** The step limit for the sequential consistency search that ignores ambiguous reads. */
 const FORGETFUL_STEPS = 200_000;
-/** Making a witness smaller is worth no more, and so many of its operations are named in `why`. */
+/** Limits for shrinking a witness. `why` lists the witness's operations only if there are at most `MOST_NAMED`. */
 const SHRINK_TRIES = 500;
 const SHRINK_STEPS = 20_000;
 const MOST_NAMED = 8;
@@ -81,7 +84,10 @@ class ObjectJudge {
   #sets: SetJudge | undefined;
   #found: { readonly readings: Readings | Unreadable; readonly isCertain: boolean } | undefined;
 
-  /** `isPart`: it is of interest only whether the operations, a part of a history, violate a level. */
+  /**
+   * @param isPart - Whether the operations are a subset being tested during shrinking, so that only the verdict is
+   *   needed.
+   */
   constructor(operations: readonly Operation[], model: AnyModel, options: LevelOptions, isPart = false) {
     this.#isPart = isPart;
     this.#operations = model.expand?.(operations) ?? operations;
@@ -89,7 +95,7 @@ class ObjectJudge {
     this.#options = options;
   }
 
-  /** Possible writes for each read, and whether they are certain; found when a level first asks. */
+  /** Returns the candidate writes for each read and whether they are unambiguous. Computed on first use. */
   #readings(): { readonly readings: Readings | Unreadable; readonly isCertain: boolean } {
     if (this.#found === undefined) {
       const readings = findReadings(this.#operations, this.#model);
@@ -107,7 +113,7 @@ class ObjectJudge {
     return result;
   }
 
-  /** A level of unknown verdict is violated when it implies one that is. */
+  /** Checks a level, replacing an `unknown` verdict with `invalid` if a weaker level is known to be violated. */
   followInvalid(name: string): LevelResult {
     const result = this.judge(name);
     if (result.verdict !== "unknown") return result;
@@ -119,7 +125,10 @@ class ObjectJudge {
     return result;
   }
 
-  /** In a long history the weak levels, which take a moment, are asked first: a strong one is violated when one of them is. */
+  /**
+   * For long histories, checks the cheap weak levels first. A violation of any of them implies a violation of this
+   * level.
+   */
   #followQuick(name: string): LevelResult | undefined {
     if (name === "linearizable" || this.#operations.length < LONG) return undefined;
     const isCertain = this.#model.isSetRead !== undefined || this.#readings().isCertain;
@@ -133,7 +142,7 @@ class ObjectJudge {
     return { ...result, why, follows: weaker };
   }
 
-  /** A stronger level that is known to hold. */
+  /** Returns a `valid` result if a stronger level is known to hold. */
   #followValid(name: string): LevelResult | undefined {
     for (const [stronger, { verdict, why }] of this.#known) {
       if (verdict !== "valid" || !weakerThan(OBJECT_LEVELS, stronger).includes(name)) continue;
@@ -155,7 +164,7 @@ class ObjectJudge {
       return this.#sets.judge(name);
     }
     const { readings, isCertain } = this.#readings();
-    // With uncertain reads an order of everything is found sooner than shown impossible.
+    // With ambiguous reads, finding a total order is faster than proving that none exists.
     for (const other of isCertain ? [] : STRONGEST) {
       if (other === name) break;
       this.judge(other);
@@ -168,7 +177,10 @@ class ObjectJudge {
     return this.#judgeOn(readings, name, find);
   }
 
-  /** Where answers do not tell who read from whom PRAM and causality can be searched for, and tell of the session guarantees. */
+  /**
+   * Checks a level when the results do not reveal the reads-from relation. PRAM and the causal levels are decided by
+   * search, and they imply the session guarantees.
+   */
   #judgeUnread(name: string, why: string): LevelResult {
     const isSearched = name === "pram" || isCausal(name);
     for (const stronger of isSearched ? [] : ["pram", "causal"]) {
@@ -199,7 +211,7 @@ class ObjectJudge {
 
   #judgeSequential(): LevelResult {
     const budget = new Budget(this.#options);
-    // An order that keeps real time keeps the order of each process too, and it is found far sooner.
+    // A linearization also respects process order, and it is much faster to find.
     const quick = budget.aside(QUICK_STEPS * this.#operations.length);
     const mayKeepTime = !this.#isPart && this.#known.get("linearizable")?.verdict !== "invalid";
     if (mayKeepTime && isLinearizable(this.#operations, this.#model, quick))
@@ -230,7 +242,10 @@ class ObjectJudge {
     };
   }
 
-  /** The witness where no pattern shows the violation: the fewest operations found that violate the level too. */
+  /**
+   * Builds an `invalid` result when no bad pattern explains the violation. The witness is the smallest violating subset
+   * found.
+   */
   #withWitness(why: string, name: string): LevelResult {
     if (this.#isPart) return { verdict: "invalid", why };
     const options = { ...this.#options, maxSteps: SHRINK_STEPS };

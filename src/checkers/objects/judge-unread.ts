@@ -9,11 +9,17 @@ import { CausalitySearch, type CausalLevel } from "./causal/causality-search.ts"
 import { setFinders } from "../sets/judge-sets.ts";
 import { findUnexplainedProcess } from "./own-view.ts";
 
-/** Longer histories are judged under the strongest levels only, and those for causality. */
+/**
+ * Maximum history lengths for the PRAM search and the causality search. Longer histories are checked only at the
+ * strongest levels.
+ */
 const MOST_SEARCHED = 5_000;
 const MOST_RELATED = 300;
 
-/** An answer without its witness; `stranger`: an operation that is a violation by itself, and the name of that. */
+/**
+ * A verdict without a witness. `stranger` is an operation that is a violation on its own, and `pattern` names that
+ * violation.
+ */
 export interface Unread {
   readonly verdict: "valid" | "invalid";
   readonly why: string;
@@ -22,8 +28,8 @@ export interface Unread {
 }
 
 /**
- * PRAM of an object whose answers do not tell who read from whom, by search; undefined when that takes too long, or when keys begin with
- * different values.
+ * Checks PRAM by search, for objects whose results do not reveal the reads-from relation. Returns undefined if the
+ * search is too expensive or if initial values differ by key.
  */
 export function judgeOwnViews(
   operations: readonly Operation[],
@@ -44,10 +50,13 @@ export function judgeOwnViews(
   };
 }
 
-/** A search for a causality is worth no more. */
+/** The step limit for the causality search. */
 const CAUSALITY_STEPS = 100_000;
 
-/** Causal levels of an object whose answers do not tell who read from whom; undefined when that takes too long. */
+/**
+ * Checks a causal level by search, for objects whose results do not reveal the reads-from relation. Returns undefined
+ * if the search is too expensive.
+ */
 export function judgeCausality(
   operations: readonly Operation[],
   model: AnyModel,
@@ -73,7 +82,7 @@ export function judgeCausality(
       };
 }
 
-/** What a counter's sums and a queue's elements tell of the other levels; undefined when it is nothing. */
+/** Checks a level using a counter's sums or a queue's elements. Returns undefined if they are inconclusive. */
 export function judgeByContent(
   operations: readonly Operation[],
   model: AnyModel,
@@ -96,7 +105,7 @@ export function judgeByContent(
     : { verdict: "invalid", why: "Whichever adds this level lets the reads see, their sums are others." };
 }
 
-/** A dequeue of what nobody enqueued. */
+/** Returns a dequeue of an element that was never enqueued. */
 function findStranger(
   operations: readonly Operation[],
   elementOf: (operation: Operation) => string,

@@ -3,17 +3,17 @@ import type { Operation } from "../../history/index.ts";
 import type { Place } from "./versions.ts";
 
 /**
- * The places of operations: processes and keys are numbered in order of appearance, operations by their index. A process's
- * operations are in order of invocation, which is its **process order**.
+ * Indexes operations by process and key. Processes and keys are numbered in order of appearance, and operations by
+ * their index. Each process's operations are in invocation order, which defines process order.
  */
 export class Layout {
   readonly operations: readonly Operation[];
   readonly process: Int32Array;
-  /** Place in its process, from 0. */
+  /** Each operation's zero-based position within its process. */
   readonly position: Int32Array;
   readonly key: Int32Array;
   readonly keys: number;
-  /** Of a write its place among its process's writes to its key, from 0; else −1. */
+  /** Each write's zero-based position among its process's writes to the same key, or -1 for other operations. */
   readonly rank: Int32Array;
   /** The operations of each process. */
   readonly byProcess: readonly (readonly number[])[];
@@ -45,12 +45,12 @@ export class Layout {
     return this.rank[operation]! >= 0;
   }
 
-  /** A process's writes to a key, by rank. */
+  /** Returns a process's writes to a key, by rank. */
   writesOf(process: number, key: number): readonly number[] {
     return this.#writes[process]?.get(key) ?? [];
   }
 
-  /** The rank of a process's last write to a key among its first `count` operations; −1 for none. */
+  /** Returns the rank of a process's last write to a key among its first `count` operations, or -1 if there is none. */
   rankWithin(process: number, key: number, count: number): number {
     const writes = this.writesOf(process, key);
     return countLeading(writes.length, (rank) => this.position[writes[rank]!]! < count) - 1;

@@ -10,7 +10,7 @@ import type { Witness } from "../linearizability/witness.ts";
 import { shrinkLinearizable } from "../sets/shrink-linearizable.ts";
 import { leaveOut, plainRelations, shrinkOperations } from "./shrink-operations.ts";
 
-/** Linearizability (Herlihy & Wing 1990) as one level among the others. */
+/** Checks linearizability (Herlihy & Wing 1990) and returns the result in the format common to all levels. */
 export function judgeLinearizable(
   operations: readonly Operation[],
   model: AnyModel,
@@ -19,7 +19,7 @@ export function judgeLinearizable(
   return explainLinearizable(checkLinearizable(operations, model, options), operations, model, options);
 }
 
-/** A result of `checkLinearizable` in the form of the other levels: in words, with the fewest operations that show it. */
+/** Converts a result of `checkLinearizable` to a `LevelResult` with an explanation and a shrunk witness. */
 export function explainLinearizable(
   result: LinearizableResult,
   operations: readonly Operation[],
@@ -58,19 +58,19 @@ function unknown({ budget }: LinearizableResult, size: string): LevelResult {
 }
 
 function explainWitness({ because, key, culprit, isShortest }: Witness): string {
-  // An operation that certainly did not happen needs no explanation: the others need it.
+  // A failed culprit has no result to explain. The violation is that other operations depend on it.
   if (culprit.type === "fail" && !isObservedMismatch(culprit)) return `${because}.`;
   const on = key === undefined ? "" : ` on ${key}`;
   const without = isShortest ? ` Leave the ${culprit.f} out, and one does.` : "";
   return `${because}. No order of the operations${on} explains this ${culprit.f}.${without}`;
 }
 
-/** Making the witness smaller is worth no more. */
+/** The step limit for shrinking the witness. */
 const SHRINK_STEPS = 2_000_000;
-/** Only so many of the last operations are looked at, when they suffice. */
+/** Shrinking considers only this many of the latest operations if they are enough to show the violation. */
 const LAST = 1_000;
 
-/** Of what was invoked before the culprit completed, the fewest operations found that cannot be ordered either. */
+/** Shrinks the operations invoked before the culprit completed to a small subset that is still not linearizable. */
 function toLevelWitness(
   operations: readonly Operation[],
   { culprit }: Witness,
@@ -85,7 +85,7 @@ function toLevelWitness(
     budget.release(check);
     return answer === "running" ? undefined : answer === "invalid";
   };
-  // Later completions are open here, so that no write after the culprit's completion is missed.
+  // Treat later completions as open so that writes that complete after the culprit are still included.
   const onKey = operations.filter(({ key }) => key === culprit.key);
   const before = firstEntries(onKey, culprit.completeEntry + 1);
   const { isSetRead } = model;

@@ -5,8 +5,8 @@ import { createTransitions } from "../linearizability/partition-check.ts";
 import type { Machine } from "./sequential-search.ts";
 
 /**
- * A history as the search for one order wants it, by the model alone: for objects of which nobody can tell who read from whom.
- * Unknown operations may take effect or not.
+ * Converts a history to the input of the sequential consistency search, using only the model. This is for objects whose
+ * results do not reveal the reads-from relation. Indeterminate operations are optional.
  */
 export function toModelMachine(operations: readonly Operation[], model: AnyModel): Machine {
   const partitions = partitionByKey(operations, model);

@@ -1,13 +1,13 @@
 import type { ObservedHistory } from "./observed-history.ts";
 
-/** Of one process the last write that another one has seen, and the first read that showed it. */
+/** The latest write by `process` that another process has observed, and the first read that observed it. */
 export interface Observation {
   readonly process: number;
   readonly write: number;
   readonly read: number;
 }
 
-/** The writes that a process has seen so far: of each process the last one in its order. */
+/** Tracks the latest write, in process order, that one process has observed from each process. */
 export class Observations {
   readonly #history: ObservedHistory;
   readonly #byProcess = new Map<number, Observation>();
@@ -24,7 +24,7 @@ export class Observations {
     return this.#byProcess.size;
   }
 
-  /** Takes in what an operation has read. */
+  /** Records the writes that a read observed. */
   add(read: number): void {
     const { layout, versions, reads } = this.#history;
     for (const { process, newest } of versions.spansOf(reads[read]!)) {

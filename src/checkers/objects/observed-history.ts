@@ -2,26 +2,31 @@ import type { Operation } from "../../history/index.ts";
 import { Layout } from "./layout.ts";
 import { Versions } from "./versions.ts";
 
-/** Values in `reads` for an operation that saw nothing, and for one that saw a value nobody wrote. */
+/** Sentinels in `reads`: an operation that observed nothing, and one that observed a value that was never written. */
 export const NOTHING = -1;
 export const THIN_AIR = -2;
 
 /**
- * A history of which is known who read from whom. In it are the operations that certainly took effect, and unknown writes:
- * of those that nobody has read nothing is claimed, and nothing comes after them in their process, so no level
- * weaker than linearizability can tell whether they happened. (In any order that explains the reads they can be put at the end,
- * or taken out: nobody saw them. Only a refused cas could tell, and it constrains no level that is judged on this.)
+ * A history with a known reads-from relation. It contains the operations that definitely took effect, plus
+ * indeterminate writes.
  *
- * A cas that succeeded reads what it expected and writes, at once.
+ * An indeterminate write is the last operation of its process. If no read observed it, no level weaker than
+ * linearizability can detect whether it happened: it can be moved to the end of any valid order, or removed. Only a
+ * failed cas could detect it, and the levels checked on this structure ignore failed cas operations.
+ *
+ * A successful cas atomically reads its expected value and writes the new one.
  */
 export interface ObservedHistory {
   readonly layout: Layout;
   readonly versions: Versions;
-  /** By operation the version that it saw, NOTHING or THIN_AIR. */
+  /** The version that each operation observed, or `NOTHING` or `THIN_AIR`. */
   readonly reads: Int32Array;
 }
 
-/** The writes that an operation saw, by index, from the first; undefined for a value that nobody wrote. */
+/**
+ * The indexes of the writes that an operation observed, oldest first. `writes` is undefined for a value that was never
+ * written.
+ */
 interface Seen {
   readonly reader: number;
   readonly writes: readonly number[] | undefined;
@@ -29,9 +34,9 @@ interface Seen {
 }
 
 /**
- * The history of some of its operations only. Reads whose base is left out are left out with it, a cas then only writes; from
- * what others have seen, appends that are left out are taken away. What is valid stays valid: take the operations
- * out of the orders that explain it.
+ * Restricts a history to a subset of its operations. A read whose base write is removed is also removed, and such a cas
+ * becomes a plain write. Removed appends are deleted from the values that other reads observed. This preserves
+ * validity, because the same operations can be deleted from any order that explains the history.
  */
 export function restrict(history: ObservedHistory, kept: Iterable<number>): ObservedHistory {
   const { layout, versions, reads } = history;
@@ -57,7 +62,10 @@ export function restrict(history: ObservedHistory, kept: Iterable<number>): Obse
   );
 }
 
-/** Operations that certainly took effect: what ended ok, and unknown ones of which something was seen. */
+/**
+ * Returns the operations that definitely took effect: `ok` operations and indeterminate ones whose writes were
+ * observed.
+ */
 function findEffective(
   { layout, versions, reads }: ObservedHistory,
   kept: ReadonlyMap<number, number>,
@@ -73,7 +81,7 @@ function findEffective(
   return effective;
 }
 
-/** In order of invocation. */
+/** Drops reads whose base write was removed, and returns the remaining operations in invocation order. */
 function withoutBaseless({ layout, versions, reads }: ObservedHistory, kept: ReadonlySet<number>): number[] {
   const hasBase = (operation: number): boolean => {
     const base = reads[operation]! < 0 ? -1 : versions.baseOf(reads[operation]!);

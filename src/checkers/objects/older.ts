@@ -1,16 +1,16 @@
 import type { ObservedHistory } from "./observed-history.ts";
 
 /**
- * The four session guarantees ask whether a value that was read is **older** than a write w to its key. It certainly is when it is
- * the initial value, or was written before w by w's own process; nothing else is certain for everybody without a common clock. (What
- * w's process had read before is older for that process, and for
- * whoever follows its reads: see read your writes and writes follow reads. PRAM lets others see the two the other way round.)
+ * Returns the newest write by `process`, up to rank `limit`, that the reader's version is definitely older than, or
+ * undefined if there is none. All four session guarantees are defined in terms of this relation.
  *
- * Of a text that was appended to: when w is missing in it, or an earlier write of w's process to the key, though it begins with the
- * initial value or holds a write that the process made before the missing one.
+ * A value is definitely older than a write w to its key if it is the initial value or if w's process wrote it before w.
+ * Without a common clock, nothing else holds for all observers. A value that w's process read before w is older only
+ * for that process and for those that follow its reads (see read your writes and writes follow reads); PRAM lets other
+ * processes observe the two in reverse order.
  *
- * Answers the newest write of that process, up to rank `limit`, that the version which the reader saw is older than; undefined
- * when it is older than none of them.
+ * An appendable value is older than w if it lacks w, or an earlier write to the key by w's process, although it starts
+ * with the initial value or contains a write that the process made before the missing one.
  */
 export function findOlder(
   { layout, versions, reads }: ObservedHistory,

@@ -4,15 +4,16 @@ import type { AnyModel } from "../model.ts";
 import { Transitions } from "../linearizability/transitions.ts";
 import { SequentialSearch, type Machine } from "./sequential-search.ts";
 
-/** A search for the order of one process is worth no more. */
+/** The step limit for each process's search. */
 const MOST_STEPS = 300_000;
 
 /**
- * PRAM of any object, by search: each process has an order of all that changes something and of its own operations that keeps every
- * process's order and explains its own answers; what others were answered is hidden from it (pipelined consistency of Perrin,
- * Mostéfaoui and Jard, PPoPP 2016). An operation of another process that has no effect in this order does nothing in it.
+ * Checks PRAM for any object by search. Each process needs an order of all mutations and its own operations that
+ * respects process order and explains its own results. The results of other processes are hidden from it (pipelined
+ * consistency in Perrin, Mostéfaoui and Jard, PPoPP 2016). Another process's operation that is inapplicable in this
+ * order is a no-op.
  *
- * Answers a process that has no such order; undefined when each has one, or a budget has run out.
+ * Returns a process that has no such order, or undefined if every process has one or the budget is exhausted.
  */
 export function findUnexplainedProcess(
   operations: readonly Operation[],

@@ -4,8 +4,9 @@ import { Saturation } from "./saturation.ts";
 import { findThinAir, type Violation } from "./violation.ts";
 
 /**
- * PRAM (Lipton & Sandberg 1988): each process has an order of all writes and its own reads that keeps every process's order and
- * explains its reads. Decided as causal memory is, but from process order alone: what others have read counts for nothing.
+ * Checks PRAM (Lipton & Sandberg 1988): each process needs an order of all writes and its own reads that respects
+ * process order and explains its reads. The algorithm is the one for causal memory, but it starts from process order
+ * alone and ignores the reads of other processes.
  */
 export function findPramViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
   const thinAir = findThinAir(history);

@@ -9,24 +9,26 @@ import { NOTHING, THIN_AIR, type ObservedHistory } from "./observed-history.ts";
 import type { Refusals } from "./sequential.ts";
 import { Versions } from "./versions.ts";
 
-/** Possible writes for each read. */
+/** The candidate writes for each read. */
 export interface Readings {
   readonly layout: Layout;
   readonly versions: Versions;
-  /** By operation the versions that it may have seen; undefined for one that sees nothing, empty for thin air. */
+  /**
+   * The versions that each operation may have observed. Undefined if it reads nothing, and empty for a thin-air read.
+   */
   readonly candidates: readonly (readonly number[] | undefined)[];
-  /** Each cas that was refused: only one order for everybody has to explain it. */
+  /** The failed cas operations. Only levels that require a single global order must explain them. */
   readonly refused: Refusals["refused"];
 }
 
-/** Why nothing can be said about who read from whom: a sentence. */
+/** A sentence that explains why the reads-from relation cannot be determined. */
 export interface Unreadable {
   readonly why: string;
 }
 
 /**
- * Finds for every operation what it may have seen. Failed operations are left out, and unknown ones that write nothing. An
- * append of nothing changes nothing and is no write.
+ * Finds the versions that each operation may have observed. Omits failed operations and indeterminate operations that
+ * write nothing. An empty append does not count as a write.
  */
 export function findReadings(operations: readonly Operation[], model: AnyModel): Readings | Unreadable {
   const { texts } = model;
@@ -70,7 +72,10 @@ export function findReadings(operations: readonly Operation[], model: AnyModel):
   };
 }
 
-/** Expected values of refused cas, as versions. Processes and keys that the layout lacks get the next numbers. */
+/**
+ * Resolves the expected value of each failed cas to versions. Processes and keys that are not in the layout get the
+ * next free numbers.
+ */
 function findRefused(
   operations: readonly Operation[],
   layout: Layout,
@@ -102,7 +107,7 @@ function numberIn<Name>(numbers: Map<Name, number>, name: Name): number {
   return number;
 }
 
-/** Registers cannot be judged on answers that hold several values at once. */
+/** Returns whether a result contains sibling values, which a register model cannot check. */
 export function hasSiblings({ output }: Operation): boolean {
   return (
     typeof output === "object" && output !== null && Array.isArray((output as { siblings?: Value }).siblings)
@@ -114,8 +119,9 @@ export function describeSiblings(read: Operation): string {
 }
 
 /**
- * False for unknown writes that nobody can have seen. They are the last of their process, so no level can tell whether they
- * happened; without them histories in which most clients time out have far fewer processes.
+ * Returns a predicate that rejects indeterminate writes that no read can have observed. Each is the last operation of
+ * its process, so no level can detect whether it happened. Dropping them greatly reduces the number of processes when
+ * most clients time out.
  */
 function findUseful(operations: readonly Operation[], model: AnyModel): (operation: Operation) => boolean {
   if (!operations.some(({ type }) => type === "info")) return () => true;
@@ -156,8 +162,9 @@ function createDecomposers(
 }
 
 /**
- * The history in which every operation saw the version that `choose` gives, which is asked only where there are several.
- * An unknown cas took effect, and so found what it expected, only when something of what it wrote was seen.
+ * Builds the history in which each read observed the version selected by `choose`, which is called only for ambiguous
+ * reads. An indeterminate cas is assumed to have taken effect, and thus to have read its expected value, only if its
+ * write was observed.
  */
 export function toObserved(
   { layout, versions, candidates }: Readings,

@@ -6,23 +6,24 @@ import { Graph, READS_FROM } from "./graph.ts";
 import type { ObservedHistory } from "./observed-history.ts";
 import type { Violation } from "./violation.ts";
 
-/** Names of the two ways in which saturation may fail, and of the readers' point of view in a sentence. */
+/** The pattern names to report for the two ways in which saturation can fail. */
 export interface SaturationNames {
   readonly cyclic: string;
   readonly initial: string;
 }
 
-/** Looking for a shorter cycle is worth no more. */
+/** The step limit for finding a shorter cycle. */
 const CYCLE_STEPS = 2_000_000;
 
 /**
- * The order in which one process must have seen the writes (hb of Bouajjani et al., POPL 2017, §5.3): from a given order it
- * grows until nothing is new. When w1 comes before a read, and the read saw w2 to the same key and not w1, then w1 comes before
- * w2 (before the base of what was seen). A cycle, or a write before a read of the initial value, shows that no order explains
- * the reads. If there is neither, one does: take for each read in turn what comes before it and is not yet placed, in
- * any order that fits, and then the read.
+ * Computes the order in which one process must have observed the writes (hb in Bouajjani et al., POPL 2017, §5.3) by
+ * extending a given order to a fixed point. If w1 precedes a read that observed w2, a write to the same key, but not
+ * w1, then w1 precedes w2 (the base of the observed version).
  *
- * The order is kept as clocks, as `CausalOrder` is, so a step of growth costs as much as there are processes.
+ * A cycle, or a write before a read of the initial value, proves that no order explains the reads. Otherwise, such an
+ * order exists: for each read in turn, schedule its unscheduled predecessors in any consistent order, then the read.
+ *
+ * As in `CausalOrder`, the order is stored as vector clocks, so each step is linear in the number of processes.
  */
 export class Saturation {
   readonly #history: ObservedHistory;
@@ -30,15 +31,15 @@ export class Saturation {
   readonly #clocks: Int32Array;
   readonly #processes: number;
   readonly #budget: Budget;
-  /** Edges that were concluded, by label. */
+  /** The inferred edges, indexed by label. */
   readonly #concluded: Conclusion[] = [];
-  /** Versions of several writes that are nodes of their own: the node's number is the version's after all operations. */
+  /** The multi-write versions that have their own graph node, numbered as the operation count plus the version. */
   readonly #isNode = new Set<number>();
   readonly #known = new Set<number>();
-  /** Versions whose writes are in order already. */
+  /** The versions whose writes have already been ordered. */
   readonly #isShown = new Set<number>();
 
-  /** Starts from process order. */
+  /** Initializes the order to process order. */
   constructor(history: ObservedHistory, budget: Budget) {
     const { operations, processes, process, position } = history.layout;
     const versions = history.versions.count;
@@ -51,7 +52,7 @@ export class Saturation {
       this.#clocks[operation * processes + process[operation]!] = position[operation]! + 1;
   }
 
-  /** Adds what of the causal order comes before an operation, itself included. */
+  /** Adds the causal past of an operation, including the operation itself. */
   addPast(last: number, order: CausalOrder): void {
     for (let operation = 0; operation < this.#history.reads.length; operation++) {
       if (!order.reaches(operation, last)) continue;
@@ -60,7 +61,7 @@ export class Saturation {
     }
   }
 
-  /** Edges to an operation from the writes that it saw, whose clocks are known. */
+  /** Adds edges to an operation from the writes that it observed, using their clocks in `order`. */
   #addSeen(reader: number, order: CausalOrder): void {
     const { versions, reads } = this.#history;
     const seen = reads[reader]!;
@@ -79,19 +80,25 @@ export class Saturation {
     this.#graph.add(this.#nodeOf(seen), reader, READS_FROM);
   }
 
-  /** The node that all writes of a version come before: its write when there is one only, −1 when there is none. */
+  /**
+   * Returns the node that succeeds all writes of a version: the write itself if there is only one, or -1 if there is
+   * none.
+   */
   #nodeOf(version: number): number {
     const { versions, reads } = this.#history;
     return versions.parentOf(version) < 0 ? versions.lastOf(version) : reads.length + version;
   }
 
-  /** Puts every write that the reader saw before it, and the writes in the order in which it shows them. */
+  /**
+   * Orders the writes that the reader observed before the reader, and relative to each other as they appear in its
+   * result.
+   */
   addReadsFrom(reader: number): void {
     const { versions, reads } = this.#history;
     const version = reads[reader]!;
     if (version < 0 || versions.lastOf(version) < 0) return;
     this.#graph.add(versions.lastOf(version), reader, READS_FROM);
-    // The order of a beginning that an earlier reader has shown is known already.
+    // Stop at a prefix that an earlier reader has already ordered.
     for (let at = version; versions.parentOf(at) >= 0 && !this.#isShown.has(at); at = versions.parentOf(at)) {
       this.#isShown.add(at);
       const before = versions.lastOf(versions.parentOf(at));
@@ -100,7 +107,7 @@ export class Saturation {
     }
   }
 
-  /** Must an operation wait for one of another process? */
+  /** Returns whether an operation has an unfinished predecessor in another process. */
   mustWait(operation: number, isDone: (operation: number) => boolean): boolean {
     const { byProcess, process } = this.#history.layout;
     const start = operation * this.#processes;
@@ -111,13 +118,13 @@ export class Saturation {
     return false;
   }
 
-  /** Is `a` before `b` in the order so far, or the same? */
+  /** Returns whether `a` is `b` or precedes it in the current order. */
   #reaches(a: number, b: number): boolean {
     const { process, position } = this.#history.layout;
     return this.#clocks[b * this.#processes + process[a]!]! > position[a]!;
   }
 
-  /** True when that is new. */
+  /** Adds an inferred edge. Returns whether it is new. */
   #conclude(conclusion: Conclusion): boolean {
     const { from, to } = conclusion;
     const name = from * this.#history.reads.length + to;
@@ -128,7 +135,7 @@ export class Saturation {
     return true;
   }
 
-  /** Brings the clocks up to date with the edges. Answers what lies on a cycle or after one: nothing when there is none. */
+  /** Propagates clocks along the edges. Returns the nodes that are on a cycle or reachable from one. */
   #propagate(): readonly number[] {
     const { order, cyclic } = this.#graph.sort();
     for (const node of order) {
@@ -151,9 +158,11 @@ export class Saturation {
   }
 
   /**
-   * Grows the order until nothing is new for these reads. Answers what is wrong, or undefined when nothing is or a budget
-   * has run out. `isForAll`: it is one order for everybody, in which a write that comes after what a reader saw, and that the
-   * reader did not see, comes after the reader.
+   * Extends the order to a fixed point for the given reads. Returns a violation, or undefined if there is none or the
+   * budget is exhausted.
+   *
+   * @param isForAll - Whether all processes have one common order. If so, an unobserved write that follows the version
+   *   that a read observed must also follow the read.
    */
   grow(readers: readonly number[], names: SaturationNames, isForAll = false): Violation | undefined {
     for (let isGrowing = true; isGrowing;) {
@@ -173,7 +182,10 @@ export class Saturation {
     return undefined;
   }
 
-  /** Answers a write that comes before a reader of the initial value, or −1. */
+  /**
+   * Orders the writes that a reader missed before the base of its version. Returns a missed write if the base is the
+   * initial value, or else -1.
+   */
   #growAt(reader: number, onNew: () => void): number {
     const { layout, versions, reads } = this.#history;
     const version = reads[reader]!;

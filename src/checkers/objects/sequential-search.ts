@@ -1,32 +1,32 @@
 import type { Budget } from "../budget.ts";
 
-/** The operations as a search for one order of all of them needs them. Operations are numbers. */
+/** The state machine over which `SequentialSearch` orders operations. Operations are identified by number. */
 export interface Machine {
   /** The operations of each process, in order. */
   readonly byProcess: readonly (readonly number[])[];
-  /** By operation its key, keys numbered from 0. */
+  /** The key of each operation. Keys are numbered from 0. */
   readonly key: ArrayLike<number>;
   readonly keys: number;
-  /** The state of every key at first. */
+  /** Returns the initial state of a key. */
   initialOf(key: number): number;
-  /** The state after the operation took effect, or −1 when it cannot take effect in this one. */
+  /** Returns the state after the operation, or -1 if it cannot take effect in `state`. */
   step(state: number, operation: number): number;
-  /** True when it leaves every state in which it can take effect as it was. */
+  /** Returns whether the operation never changes the state. */
   isObserver(operation: number): boolean;
-  /** True when it need not take effect. Then it is the last of its process. */
+  /** Returns whether the operation may be skipped. An optional operation must be the last of its process. */
   isOptional(operation: number): boolean;
-  /** Of two that may come next the lower is tried first. */
+  /** Returns the search priority. Lower ranks are tried first. */
   rankOf(operation: number): number;
-  /** Must the operation wait for others, as far as is known? `isDone` tells which have taken effect. */
+  /** Returns whether the operation has a known predecessor that has not taken effect according to `isDone`. */
   mustWait?(operation: number, isDone: (operation: number) => boolean): boolean;
   /**
-   * The state that the operation needs and that is held only once: when it is left before the operation took effect, it never
-   * can. Undefined when it needs none, or when states come back.
+   * Returns the state that the operation requires, if that state occurs only once. The operation can never take effect
+   * after the search leaves that state. Returns undefined if it requires no state or if states can recur.
    */
   needs?(operation: number): number | undefined;
 }
 
-/** A place in the search: what may come next, and how much had taken effect. */
+/** A search stack frame: the candidate operations and the length of the order at that point. */
 interface Place {
   readonly candidates: readonly number[];
   tried: number;
@@ -34,11 +34,11 @@ interface Place {
 }
 
 /**
- * Searches for one order of all operations that keeps every process's order and is possible. It goes through vectors of
- * positions, one a process, with the state of every key (Wing & Gong 1993 without real time; as dbcop does), and remembers those
- * that led nowhere. Whatever only observes takes effect as soon as it can: that changes no state and lets more follow.
+ * Searches for a valid total order of all operations that respects process order. A search node consists of a position
+ * in each process and the state of each key (Wing & Gong 1993 without real time, as in dbcop). Dead ends are memoized.
+ * Observers take effect as early as possible, since they change no state and unblock later operations.
  *
- * Operations that returned first are tried first: a store that is nearly linearizable gives its order away.
+ * Candidates are tried in completion order, which finds the order quickly if the store is nearly linearizable.
  */
 export class SequentialSearch {
   readonly #machine: Machine;
@@ -47,13 +47,13 @@ export class SequentialSearch {
   readonly #needed = new Map<number, number>();
   readonly #done: Uint8Array;
   readonly #processOf: Int32Array;
-  /** Operations in the order so far, with the state of their key before. */
+  /** The operations ordered so far, and the previous state of each one's key. */
   readonly #order: number[] = [];
   readonly #before: number[] = [];
-  /** Where nothing more can be tried. A place on the way to the present one is never met again. */
+  /** The dead-end nodes. Nodes on the current path need no entry because they cannot be reached again. */
   readonly #exhausted = new Set<string>();
   readonly #total: number;
-  /** The number of `#total` that have taken effect. */
+  /** The number of required operations that have taken effect. */
   #settled = 0;
 
   constructor(machine: Machine) {
@@ -70,7 +70,7 @@ export class SequentialSearch {
     for (const operation of all) this.#countNeed(operation, 1);
   }
 
-  /** `running`: a budget has run out. */
+  /** Runs the search. Returns `running` if the budget is exhausted. */
   run(budget: Budget): "found" | "exhausted" | "running" {
     this.#settle();
     const stack: Place[] = [this.#open()];
@@ -108,7 +108,7 @@ export class SequentialSearch {
     return `${this.#positions.join()};${this.#states.join()}`;
   }
 
-  /** Lets everything take effect that only observes. */
+  /** Applies every observer that can take effect. */
   #settle(): void {
     const { byProcess } = this.#machine;
     for (let isMoving = true; isMoving;) {

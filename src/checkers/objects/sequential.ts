@@ -7,23 +7,27 @@ import type { Versions } from "./versions.ts";
 import { findThinAir, type Violation } from "./violation.ts";
 
 /**
- * Sequential consistency (Lamport 1979): one order of all operations keeps every process's order and explains every answer. To
- * decide it is NP-complete (Gibbons & Korach 1997), so first an order is grown from what every read tells, in polynomial time: if
- * that has a cycle there is none (and a history that violates CM or CCv mostly ends here). What is left is searched, within the order grown.
+ * Checks sequential consistency (Lamport 1979): a single order of all operations must respect process order and explain
+ * every result. The problem is NP-complete (Gibbons & Korach 1997), so the checker first infers a partial order from
+ * the reads in polynomial time. A cycle in it proves a violation, which catches most histories that violate CM or CCv.
+ * Otherwise, it searches for a total order that extends the partial one.
  */
 export function findSequentialViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
   return findOrder(history, { refused: [], candidates: [] }, budget);
 }
 
-/** Further operations that the order must explain: no weaker level asks about them. */
+/** Additional operations that the total order must explain. Weaker levels ignore them. */
 export interface Refusals {
-  /** Refused cas, by process; `after`: the operation of its process that comes before it, −1 for none. */
+  /** The failed cas operations. `after` is the preceding operation of the same process, or -1. */
   readonly refused: readonly Refused[];
-  /** By operation what an unknown cas, of which nothing was seen, must have found if it took effect. */
+  /**
+   * For each unobserved indeterminate cas, the versions that it could have read if it took effect. Indexed by
+   * operation.
+   */
   readonly candidates: readonly (readonly number[] | undefined)[];
 }
 
-/** A cas that was refused, and the versions in which it would not have been. */
+/** A failed cas and the versions in which it would have succeeded. */
 interface Refused {
   readonly process: number;
   readonly after: number;
@@ -32,10 +36,10 @@ interface Refused {
   readonly completeEntry: number;
 }
 
-/** A search that has not ended by then, a few seconds, hardly ever ends. */
+/** The step limit, equivalent to a few seconds. A search that exceeds it rarely finishes at all. */
 export const SEARCH_STEPS = 5_000_000;
 
-/** The same, with refused operations to be explained too. */
+/** Checks sequential consistency, also requiring the order to explain the failed cas operations. */
 export function findOrder(
   history: ObservedHistory,
   refusals: Refusals,
@@ -65,10 +69,13 @@ function noOrder({ layout }: ObservedHistory): Violation {
   };
 }
 
-/** A version that nobody has seen. */
+/** The state for any version that no read observed. */
 const UNSEEN = 0x7fffffff;
 
-/** States are versions. What nobody has read need not happen, unless a refused cas might tell. */
+/**
+ * Builds a machine whose states are versions. An unobserved indeterminate write is skipped unless a failed cas could
+ * depend on it.
+ */
 function toMachine(
   { layout, versions, reads }: ObservedHistory,
   { refused, candidates }: Refusals,
@@ -102,7 +109,7 @@ function toMachine(
   };
 }
 
-/** By operation whether it is one of the writes in all versions that were read, and whether it went on from another version there. */
+/** Flags each write that appears in an observed version, and each one that was appended to another version. */
 function findSeen(
   reads: Int32Array,
   versions: Versions,

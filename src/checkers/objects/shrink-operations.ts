@@ -4,13 +4,14 @@ import type { Relation } from "../level-result.ts";
 import type { AnyModel, TextAccess } from "../model.ts";
 
 /**
- * Leaves operations out of a history that violates something for as long as what is left violates it, where it is not certain
- * who read from whom: halves at first, and less and less down to single ones. Whatever level it is, these may be left out:
+ * Shrinks a violating history whose reads-from relation is ambiguous. It removes chunks of operations, from half the
+ * history down to single operations, as long as the violation remains. The following can be removed soundly at any
+ * level:
  *
- * - what only observes: fewer answers are to be explained;
- * - all writes of one value to a key together with all that may have seen it, and all refused cas on the key: take them out of
- *   an order that explains the history, and everybody else finds what he found;
- * - all that was done with an element of a queue.
+ * - An observer, since that leaves fewer results to explain.
+ * - All writes of one value to a key, together with every operation that may have observed the value and every failed
+ *   cas on the key. Deleting these from a valid order changes no other result.
+ * - All operations on one element of a queue.
  */
 export function shrinkOperations(
   operations: readonly Operation[],
@@ -31,7 +32,10 @@ export function shrinkOperations(
   return kept;
 }
 
-/** The operations without those, and without all that must go with them; some of the unwanted may have to stay. */
+/**
+ * Removes the unwanted operations and those that depend on them. Operations that cannot be removed soundly are
+ * retained.
+ */
 export function leaveOut(
   operations: readonly Operation[],
   unwanted: readonly Operation[],
@@ -57,7 +61,10 @@ export function leaveOut(
   return operations.filter((operation) => !out.has(operation));
 }
 
-/** The operations that must be left out with a write: each group is found once, by its text. */
+/**
+ * Indexes the operations that must be removed together with a write. Each group is looked up by its text and returned
+ * once.
+ */
 class Companions {
   readonly #texts: TextAccess;
   readonly #byKey = new Map<string | undefined, KeyGroup>();
@@ -85,12 +92,12 @@ class Companions {
     }
   }
 
-  /** Undefined also for an operation of which it is not known that it saw anything. */
+  /** Returns the text that the operation observed, or undefined if it is not known to have observed anything. */
   #seenBy(operation: Operation): string | undefined {
     return operation.type === "fail" ? undefined : this.#texts.seen(operation);
   }
 
-  /** All that goes with a write and was not taken before. */
+  /** Returns the operations that depend on a write and have not been taken yet. */
   take(write: Operation): Operation[] {
     const text = this.#texts.written(write);
     const group = this.#byKey.get(write.key);
@@ -112,15 +119,17 @@ class Companions {
 
 interface KeyGroup {
   readonly refused: Operation[];
-  /** Operations by each text that they saw or wrote. */
+  /** The operations that read or wrote each text. */
   readonly byText: Map<string, Operation[]>;
   hasAppends: boolean;
 }
 
-/** A witness with more operations than this gets no arrows: they take the cube of its size, and nobody can follow them. */
+/** Larger witnesses get no edges, which would take cubic time to compute and be unreadable. */
 const MOST_RELATED = 200;
 
-/** Process order, and real time when it counts, between a few operations: each arrow that no two others make. */
+/**
+ * Returns the transitive reduction of process order, and optionally real-time order, over a small set of operations.
+ */
 export function plainRelations(operations: readonly Operation[], hasRealTime: boolean): Relation[] {
   if (operations.length > MOST_RELATED) return [];
   const isBefore = (a: Operation, b: Operation): boolean =>

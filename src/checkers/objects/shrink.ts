@@ -5,19 +5,19 @@ import { writesSeen } from "./causal/causal-paths.ts";
 import { restrict, type ObservedHistory } from "./observed-history.ts";
 import type { FindViolation, Violation } from "./violation.ts";
 
-/** A violation in a history of few operations. */
+/** A violation and the shrunk history that contains it. */
 export interface SmallViolation {
   readonly history: ObservedHistory;
   readonly violation: Violation;
 }
 
-/** Trying to leave operations out is worth no more. */
+/** The step limit for shrinking. */
 const MOST_STEPS = 3_000_000;
 
 /**
- * Leaves operations out of a violated history for as long as what is left is violated: at first all that the violation does not
- * name, then halves of the rest, and less and less down to single operations (delta debugging: Zeller & Hildebrandt,
- * IEEE TSE 2002). At the end none can be left out, unless the budget ends before.
+ * Shrinks a violating history by delta debugging (Zeller & Hildebrandt, IEEE TSE 2002). It first removes every
+ * operation that the violation does not mention, then chunks from half the remainder down to single operations, as long
+ * as a violation remains. The result is 1-minimal unless the budget runs out.
  */
 export function shrink(
   whole: ObservedHistory,
@@ -68,7 +68,7 @@ function attempt(
   return violation === undefined ? undefined : { history: part, violation };
 }
 
-/** With what the reads among them begin with. */
+/** Returns the operations plus the base writes of the versions that they read. */
 function withBases({ versions, reads }: ObservedHistory, operations: readonly number[]): Set<number> {
   const kept = new Set(operations);
   for (const operation of operations) {
@@ -78,7 +78,7 @@ function withBases({ versions, reads }: ObservedHistory, operations: readonly nu
   return kept;
 }
 
-/** A small violation as evidence: process order and reads-from between its operations, and what follows from them. */
+/** Builds a witness from a shrunk violation, with process-order, reads-from and inferred edges. */
 export function toWitness({ history, violation }: SmallViolation): LevelWitness {
   const { layout } = history;
   const relations: Relation[] = layout.byProcess.flatMap((own) =>

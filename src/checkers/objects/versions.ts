@@ -1,32 +1,33 @@
-/** The place of a write: its process, and the number of that process's earlier writes to the same key. */
+/** The position of a write: its process and the number of earlier writes by that process to the same key. */
 export interface Place {
   readonly process: number;
   readonly rank: number;
 }
 
-/** The ranks of one process's writes that a version holds: oldest ≤ newest, not all between need be held. */
+/** The lowest and highest ranks of one process's writes in a version. Ranks in between may be missing. */
 export interface Span {
   readonly process: number;
   readonly oldest: number;
   readonly newest: number;
 }
 
-/** No write of that process is missing. */
+/** The rank returned when no missing write proves that a version is old. */
 const NONE = 0x7fffffff;
 
 /**
- * Versions that were read, as lists of writes: a register's version is one write, a text's is one that overwrites and the
- * appends after it. A version begins with its **base**, a write that overwrites, or with the initial value.
+ * The observed versions, each represented as a list of writes. A register version is a single write; an appendable
+ * version is an overwrite followed by appends. Every version starts with either its base, an overwriting write, or the
+ * initial value.
  *
- * Versions share their beginnings: each is its parent and one write more. All questions are about the writes of one
- * process to the version's key, counted from 0 in process order: their **ranks**.
+ * Versions form a tree in which each is its parent plus one write. Queries refer to a process's writes to the version's
+ * key by rank, their zero-based position in process order.
  */
 export class Versions {
   readonly #parents: number[] = [];
   readonly #writes: number[] = [];
   readonly #bases: number[] = [];
   readonly #rows: (Rows | undefined)[] = [];
-  /** By what {@link nameOf} answers. */
+  /** Version numbers, keyed by `nameOf`. */
   readonly #numbers = new Map<number, number>();
   readonly #placeOf: (write: number) => Place;
 
@@ -38,22 +39,22 @@ export class Versions {
     return this.#parents.length;
   }
 
-  /** The initial value of a key. */
+  /** Returns the initial version of a key. */
   initial(key: number): number {
     return this.#intern(-1 - key, -1, -1, -1);
   }
 
-  /** The version after a write that overwrites. */
+  /** Returns the version that an overwriting write produces. */
   base(write: number): number {
     return this.#intern(nameOf(-1, write), -1, write, write);
   }
 
-  /** `version` with one write more. */
+  /** Returns `version` extended by one write. */
   append(version: number, write: number): number {
     return this.#intern(nameOf(version, write), version, write, this.#bases[version]!);
   }
 
-  /** `version` with one write more, when somebody has seen that; else −1. */
+  /** Returns `version` extended by one write if that version has been observed, or else -1. */
   seenAfter(version: number, write: number): number {
     return this.#numbers.get(nameOf(version, write)) ?? -1;
   }
@@ -62,17 +63,17 @@ export class Versions {
     return this.#parents[version]!;
   }
 
-  /** Its last write; −1 for an initial value. */
+  /** Returns a version's last write, or -1 for an initial value. */
   lastOf(version: number): number {
     return this.#writes[version]!;
   }
 
-  /** The write that it begins with; −1 when it begins with the initial value. */
+  /** Returns a version's base write, or -1 if it starts with the initial value. */
   baseOf(version: number): number {
     return this.#bases[version]!;
   }
 
-  /** Its writes, the first one first. */
+  /** Returns a version's writes, oldest first. */
   writesOf(version: number): number[] {
     const writes: number[] = [];
     for (let at = version; at >= 0; at = this.#parents[at]!)
@@ -80,13 +81,13 @@ export class Versions {
     return writes.reverse();
   }
 
-  /** Is the write one of its? */
+  /** Returns whether a version contains the write. */
   holds(version: number, write: number): boolean {
     const { process, rank } = this.#placeOf(write);
     return this.newestMissing(version, process, rank) < rank;
   }
 
-  /** The highest rank of a process that it holds; −1 for none. */
+  /** Returns the highest rank of the process's writes in the version, or -1 if there are none. */
   newest(version: number, process: number): number {
     const rows = this.#rows[version];
     if (rows !== undefined) return rows.get(process)?.newest ?? -1;
@@ -94,8 +95,8 @@ export class Versions {
   }
 
   /**
-   * The lowest rank of a process that tells that the version is old: it is missing, and whoever saw it would have to see
-   * it, since the version begins with the initial value or holds an earlier write of that process.
+   * Returns the lowest rank of a write by the process that proves the version is old. The version lacks that write
+   * although it starts with the initial value or contains an earlier write by the same process.
    */
   oldFrom(version: number, process: number): number {
     const fromInitial = this.#bases[version]! < 0;
@@ -105,7 +106,7 @@ export class Versions {
     return this.#isBy(version, process) ? this.#rankOf(version) + 1 : NONE;
   }
 
-  /** The highest rank of a process up to `limit` that it does not hold; −1 when it holds all of them. */
+  /** Returns the process's highest rank up to `limit` that the version lacks, or -1 if it has them all. */
   newestMissing(version: number, process: number, limit: number): number {
     const newest = this.newest(version, process);
     if (limit > newest) return limit;
@@ -114,7 +115,7 @@ export class Versions {
     return limit >= runFrom ? runFrom - 1 : this.#findMissing(version, process, limit);
   }
 
-  /** The lowest rank of a process from `rank` on that it does not hold. */
+  /** Returns the process's lowest rank at or above `rank` that the version lacks. */
   nextMissing(version: number, process: number, rank: number): number {
     const newest = this.newest(version, process);
     if (rank > newest) return rank;
@@ -126,7 +127,7 @@ export class Versions {
     return missing;
   }
 
-  /** Of each process that it holds writes of, their lowest and highest rank. */
+  /** Returns the range of ranks for each process that has a write in the version. */
   spansOf(version: number): readonly Span[] {
     const rows = this.#rows[version];
     if (rows !== undefined)
@@ -186,13 +187,13 @@ export class Versions {
   }
 }
 
-/** The writes of one process in a version of several writes. */
+/** A summary of one process's writes in a multi-write version. */
 interface Row {
   readonly oldest: number;
   readonly newest: number;
-  /** All ranks from here to `newest` are held, the one before is not. */
+  /** The first rank of the contiguous run that ends at `newest`. */
   readonly runFrom: number;
-  /** The lowest rank that is not held and tells that the version is old. */
+  /** The lowest missing rank that proves the version is old. */
   readonly firstGap: number;
 }
 
@@ -210,7 +211,7 @@ function toRow(ranks: readonly number[], fromInitial: boolean): Row {
   return { oldest, newest, runFrom, firstGap };
 }
 
-/** A later write of the process, as it should be. */
+/** Extends a row with a rank above `newest`, which is the common case. */
 function extendRow({ oldest, newest, runFrom, firstGap }: Row, rank: number): Row {
   return {
     oldest,
@@ -220,10 +221,10 @@ function extendRow({ oldest, newest, runFrom, firstGap }: Row, rank: number): Ro
   };
 }
 
-/** Operations that a history may have. */
+/** The maximum number of operations in a history. */
 const MOST_WRITES = 1 << 26;
 
-/** One number for a version, −1 for none, and the write that follows it. */
+/** Packs a version, or -1 for none, and the following write into one number. */
 function nameOf(version: number, write: number): number {
   return (version + 1) * MOST_WRITES + write;
 }

@@ -2,15 +2,15 @@ import type { ObservedHistory } from "./observed-history.ts";
 import { THIN_AIR } from "./observed-history.ts";
 import type { Budget } from "../budget.ts";
 
-/** A violation in a history: operations by index, and the conclusions that put one before another. */
+/** A consistency violation: the operations involved, by index, and the inferred edges between them. */
 export interface Violation {
-  /** Its name in the literature. */
+  /** The pattern's name in the literature. */
   readonly pattern: string;
-  /** Operations that by themselves show it; not always the fewest. */
+  /** Operations that are sufficient to show the violation. Not necessarily minimal. */
   readonly operations: readonly number[];
-  /** Arrows that are neither process order nor reads-from. */
+  /** Edges other than process order and reads-from. */
   readonly arrows: readonly Arrow[];
-  /** Sentences that say it, given how to name an operation. */
+  /** Describes the violation in sentences, using `name` to format each operation. */
   explain(name: (operation: number) => string): string;
 }
 
@@ -20,10 +20,13 @@ export interface Arrow {
   readonly kind: "write order" | "causal";
 }
 
-/** Undefined when there is none, or when a budget has run out before one was found: see the budget. */
+/**
+ * Returns a violation, or undefined if there is none or the budget ran out first. Check `budget.exceeded` to
+ * distinguish the two.
+ */
 export type FindViolation = (history: ObservedHistory, budget: Budget) => Violation | undefined;
 
-/** A read of what nobody wrote, at least nothing that may have taken effect. */
+/** Finds a read of a value that was never written, or was written only by failed operations. */
 export function findThinAir({ reads }: ObservedHistory): Violation | undefined {
   const read = reads.indexOf(THIN_AIR);
   if (read < 0) return undefined;

@@ -2,13 +2,13 @@ import type { SetHistory } from "./set-history.ts";
 import { Tally, type Choose } from "./tally.ts";
 
 /**
- * Operations through which a read knows of an add, both included: the fewest steps from an add to who saw it. Steps in process
- * order cost nothing, and only their ends are answered.
+ * Returns a causal path from an add to a read, inclusive, with the fewest reads-from edges. Process-order segments have
+ * no cost, and only their endpoints are included.
  */
 export function findCausalPath(history: SetHistory, choose: Choose, add: number, read: number): number[] {
   const { process, position, byProcess, processes } = history.layout;
   const tally = new Tally(history, choose);
-  /** By process how many of its operations have been looked at or are about to be. */
+  /** The number of operations of each process that have been visited or queued. */
   const reached = new Int32Array(processes);
   const looked = new Int32Array(processes);
   const next = new Map<number, readonly number[]>();

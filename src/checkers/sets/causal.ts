@@ -5,9 +5,10 @@ import type { SetHistory } from "./set-history.ts";
 import { Tally, type Choose } from "./tally.ts";
 
 /**
- * Causal consistency of sets: a read holds exactly the adds of its causal past. Whoever holds an element has its add in his past, with
- * all that this add's process had seen before; so the least such order decides. What adds do does not depend on their order:
- * causal memory and causal convergence ask for no more (CC, CM, CCv of Bouajjani et al., POPL 2017).
+ * Checks causal consistency for sets: a read must contain exactly the adds in its causal past. A read that contains an
+ * element has that add in its past, along with everything that the add's process had observed, so it suffices to check
+ * the smallest such order. Adds commute, so causal memory and causal convergence impose no further constraints (CC, CM
+ * and CCv in Bouajjani et al., POPL 2017).
  */
 export function findCausalViolation(
   history: SetHistory,
@@ -21,8 +22,8 @@ export function findCausalViolation(
 }
 
 /**
- * Goes through the operations in an order that respects causality. The **clock** of a process tells of each process how many of its
- * operations are in the causal past; every add keeps the clock that its process had.
+ * Visits the operations in causal order. Each process has a vector clock that counts, per process, the operations in
+ * its causal past. Each add stores a copy of its process's clock.
  */
 class CausalSweep {
   readonly #history: SetHistory;
@@ -31,13 +32,13 @@ class CausalSweep {
   readonly #tally: Tally;
   readonly #clocks: Int32Array;
   readonly #addClocks: Int32Array;
-  /** By operation the place of its clock in `#addClocks`, in the order in which adds are done. */
+  /** The index of each add's clock in `#addClocks`, assigned in visit order. */
   readonly #placeOf: Int32Array;
   #placed = 0;
-  /** By process how many operations are done, and up to where it may go. */
+  /** For each process, the number of operations visited and the number that may be visited so far. */
   readonly #done: Int32Array;
   readonly #limits: Int32Array;
-  /** By add the processes that wait for it. */
+  /** The processes blocked on each add. */
   readonly #waiting = new Map<number, number[]>();
   #violation: Violation | undefined;
 
@@ -56,7 +57,8 @@ class CausalSweep {
 
   run(): Violation | undefined {
     const { process, position } = this.#history.layout;
-    // An add may be seen from its invocation on, and a read sees nothing after its completion: in this order hardly anybody waits.
+    // An add is visible only after its invocation and a read observes nothing after its completion, so few processes
+    // block in this order.
     for (const operation of this.#inOrder()) {
       const own = process[operation]!;
       this.#limits[own] = position[operation]! + 1;
@@ -99,7 +101,7 @@ class CausalSweep {
     this.#placeOf[operation] = this.#placed++;
   }
 
-  /** False when the read must wait for an add that it saw. */
+  /** Processes a read. Returns false if it must wait for an add that it observed. */
   #read(read: number, own: number): boolean {
     const { layout, reads, writersOf } = this.#history;
     const tally = this.#tally;
@@ -133,7 +135,7 @@ class CausalSweep {
     return -1;
   }
 
-  /** Joins the clock of an add into the one that begins at `start`, unless it is known there. */
+  /** Joins an add's clock into the clock at offset `start`, unless that clock already includes the add. */
   #join(start: number, writer: number, add: number): void {
     const { position, processes } = this.#history.layout;
     if (this.#clocks[start + writer]! > position[add]!) return;
@@ -157,7 +159,7 @@ class CausalSweep {
     };
   }
 
-  /** Whoever is left waits for an add of somebody who waits. */
+  /** Finds a cycle among the remaining processes, each of which waits for an add by a blocked process. */
   #findCycle(): Violation | undefined {
     const { byProcess, process } = this.#history.layout;
     const sources = new Map<number, number>();

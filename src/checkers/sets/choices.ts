@@ -3,15 +3,19 @@ import type { Violation } from "../objects/violation.ts";
 import { addOf, twinsOf, type SetHistory } from "./set-history.ts";
 import type { Choose } from "./tally.ts";
 
-/** A violation, undefined when there is none or a budget has run out, or `unknown`: too many ways to tell whose add was seen. */
+/**
+ * Returns a violation, undefined if there is none or the budget is exhausted, or `unknown` if there are too many
+ * assignments of reads to adds.
+ */
 export type FindSetViolation = (history: SetHistory, budget: Budget) => Violation | undefined | "unknown";
 
-/** So many ways to tell whose adds were seen are tried. */
+/** The maximum number of assignments of reads to adds to try. */
 const MOST_WAYS = 2_000;
 
 /**
- * Judges also where an element was added more than once, so that it is not certain whose add a read saw. What is violated though such
- * elements tell nothing is violated; what holds for one way to tell whose they are holds.
+ * Extends a checker to histories in which an element was added more than once, so that it is ambiguous which add a read
+ * observed. A violation that ignores such elements is definite. Otherwise, the history is valid if any assignment of
+ * reads to adds is valid.
  */
 export function tryChoices(
   find: (history: SetHistory, budget: Budget, choose: Choose) => Violation | undefined,
@@ -37,7 +41,7 @@ export function tryChoices(
   };
 }
 
-/** The add of the reader's own process before the read, or the first one. */
+/** Returns an earlier add of the element by the reader's own process, or else the first add. */
 function findOwn({ layout, twins }: SetHistory, read: number, first: number): number {
   const { process, position } = layout;
   for (let add = first; add >= 0; add = twins[add]!)
@@ -50,7 +54,7 @@ interface Open {
   readonly adds: readonly number[];
 }
 
-/** What is to be chosen; undefined when there are too many ways. */
+/** Returns the ambiguous reads with their candidate adds, or undefined if there are too many combinations. */
 function findOpen(history: SetHistory): Open[] | undefined {
   const { reads, twins, buffer } = history;
   const open: Open[] = [];

@@ -4,21 +4,24 @@ import type { FindSetViolation } from "./choices.ts";
 import { toSetHistory, type SetHistory } from "./set-history.ts";
 
 interface Counter {
-  /** How much an operation adds; undefined for a read. */
+  /** Returns the amount that an operation adds, or undefined for a read. */
   amountOf(operation: Operation): number | undefined;
   initialOf(key: string | undefined): number;
 }
 
-/** Search limits: adds to one key, of which all sets are looked at, and histories that are judged. */
+/**
+ * Search limits: the number of adds to one key, whose subsets are all enumerated, and the number of histories checked.
+ */
 const MOST_ADDS = 12;
 const MOST_TRIED = 5_000;
 
 /**
- * A counter is the sum of a set of adds: what a read returned is the sum of those that it saw. So a counter satisfies a level exactly when
- * for each read some adds with that sum can be chosen such that a set that had returned them would. They are chosen for one read after
- * another; what is violated already is not tried on, for fewer reads are easier to explain.
+ * Checks a counter by reducing it to a set of adds, where each read returns the sum of the adds that it observed. The
+ * counter satisfies a level if and only if each read can be assigned a subset of adds with the right sum such that the
+ * resulting set history satisfies the level. Reads are assigned one at a time. A partial assignment with a violation is
+ * not extended, because more reads only add constraints.
  *
- * Undefined when there are too many ways to choose.
+ * Returns undefined if there are too many assignments.
  */
 export function canCount(
   operations: readonly Operation[],
@@ -48,7 +51,7 @@ export function canCount(
   return isPossible();
 }
 
-/** Every element is the index of its add. */
+/** Builds a set history in which each element is the index of its add. */
 function toHistory(adds: readonly Operation[], reads: readonly Operation[]): SetHistory {
   const elements = adds.map((add): Operation => ({ ...add, input: add.index }));
   const isRead = new Set(reads);
@@ -58,7 +61,10 @@ function toHistory(adds: readonly Operation[], reads: readonly Operation[]): Set
   );
 }
 
-/** The sets of adds with the sum that was read; first those most like what had been added when the read ended. */
+/**
+ * Returns the subsets of adds that sum to the read's result, sorted by similarity to the adds invoked before the read
+ * completed.
+ */
 function subsetsOf(adds: readonly Operation[], read: Operation, counter: Counter): Operation[][] {
   const sum = (typeof read.output === "number" ? read.output : 0) - counter.initialOf(read.key);
   const amounts = adds.map((add) => counter.amountOf(add)!);

@@ -5,37 +5,43 @@ import { ElementColumns } from "./element-columns.ts";
 import { elementsOf, toSetHistory, type SetHistory } from "./set-history.ts";
 
 /**
- * What became of an element.
+ * The outcome of an element.
  *
- * - `stable`: from some moment on every read has it.
- * - `lost`: it was known to be there, and from some moment on no read has it.
- * - `never-read`: no read began after it was known to be there, or nobody knows whether it was added.
- * - `taken`: it came out of the queue that it was put into.
- * - `unexpected`: it was read, and nobody added it.
+ * - `stable`: after some point, every read contains it.
+ * - `lost`: it was known to be present, and after some point no read contains it.
+ * - `never-read`: no read began after it was known to be present, or its add is indeterminate.
+ * - `taken`: it was enqueued and then dequeued.
+ * - `unexpected`: it was read but never added.
  */
 export type ElementOutcome = "stable" | "taken" | "lost" | "never-read" | "unexpected";
 
-/** An element with places, as indexes of operations, and times where the history has them. */
+/** The history of one element, with operation indexes and, if the history has timestamps, its latency. */
 export interface ElementStory {
   readonly key?: string;
   readonly element: Value;
   readonly outcome: ElementOutcome;
   readonly add?: number;
-  /** The read that was answered first with it, the last one that began and had it, and the last one that began and lacked it. */
+  /**
+   * The first read to complete with the element, the last read invoked that contained it, and the last read invoked
+   * that lacked it.
+   */
   readonly firstRead?: number;
   readonly lastRead?: number;
   readonly lastMissing?: number;
-  /** It is stable, and a read lacked it that began when it was known to be there. */
+  /** Whether the element is stable but was missing from a read that began after it was known to be present. */
   readonly isStale: boolean;
-  /** The read with which it came back, after others had had it and then lacked it. */
+  /** The read in which the element reappeared after having been observed and then missing. */
   readonly returned?: number;
-  /** A read that returned it more than once. */
+  /** A read that returned the element more than once. */
   readonly duplicated?: number;
-  /** From when it was known to be there until every read that began had it, or until none had. */
+  /**
+   * The time from when the element was known to be present until all later reads contained it or, if it was lost, until
+   * none did.
+   */
   readonly latencyUs?: number;
 }
 
-/** Counts of elements, and the story of each of which there is more to tell than that it was there from the beginning. */
+/** Element counts by outcome, with details for each element that had anything other than a normal outcome. */
 export interface ElementsReport {
   readonly attempted: number;
   readonly acknowledged: number;
@@ -47,18 +53,19 @@ export interface ElementsReport {
   readonly unexpected: number;
   readonly returned: number;
   readonly duplicated: number;
-  /** Least, median, 95%, 99% and greatest latency of elements that are stable, and of those that were lost. */
+  /** The minimum, median, p95, p99 and maximum latency of stable elements and of lost elements. */
   readonly stableLatenciesUs?: readonly number[];
   readonly lostLatenciesUs?: readonly number[];
-  /** In order of keys and adds. */
+  /** The notable elements, ordered by key and then by add. */
   readonly elements: readonly ElementStory[];
 }
 
 const READS = ["read", "get"];
 
 /**
- * When each element of a set became visible, was lost or came back: the analysis that Jepsen calls set-full. An element is **known** to be
- * there from the completion of its add, or of the first read that had it, whichever came first. Of queues: what went in and what came out.
+ * Reports when each element of a set became visible, was lost or reappeared, like Jepsen's set-full checker. An element
+ * is known to be present once its add completes or a read that contains it completes, whichever is first. For queues,
+ * reports which elements were enqueued and dequeued.
  */
 export function describeElements(operations: readonly Operation[]): ElementsReport {
   if (operations.some(({ f }) => f === "enqueue" || f === "dequeue" || f === "drain"))

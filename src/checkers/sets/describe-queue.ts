@@ -7,13 +7,14 @@ interface Story {
   readonly element: Value;
   readonly enqueues: number[];
   readonly dequeues: number[];
-  /** How many of its enqueues were acknowledged. */
+  /** The number of acknowledged enqueues. */
   acknowledged: number;
 }
 
 /**
- * What went into queues and what came out: the analysis that Jepsen calls total-queue. An element is lost when it was acknowledged, never
- * came out, and the queue was found empty after the last enqueue; it is there twice when it came out more often than it was put in.
+ * Compares enqueued and dequeued elements, like Jepsen's total-queue checker. An element is lost if it was
+ * acknowledged, was never dequeued, and the queue was found empty after the last enqueue. It is duplicated if it was
+ * dequeued more often than it was enqueued.
  */
 export function describeQueue(operations: readonly Operation[]): ElementsReport {
   const { stories, isDrained } = collect(expandDrains(operations));
@@ -23,7 +24,7 @@ export function describeQueue(operations: readonly Operation[]): ElementsReport 
     const outcome = outcomeOf(story, isDrained);
     const { key, element, enqueues, dequeues } = story;
     const surplus = enqueues.length === 0 ? undefined : dequeues[enqueues.length];
-    // A value can be enqueued several times, and each of them counts, as in `attempted`.
+    // A value can be enqueued several times. Count each enqueue, as `attempted` does.
     const taken = Math.min(enqueues.length, dequeues.length);
     const lost = outcome === "lost" ? story.acknowledged - taken : 0;
     counts.taken += taken;

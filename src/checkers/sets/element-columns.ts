@@ -2,16 +2,16 @@ import type { Value } from "../../history/index.ts";
 import type { ElementOutcome } from "./describe-elements.ts";
 import { elementsOf, type SetHistory } from "./set-history.ts";
 
-/** What reads tell of each element, by its place in `adds`; operations by their number in the layout, −1 for none. */
+/** Per-element read statistics, indexed like `adds`. Values are operation numbers in the layout, or -1 for none. */
 export class ElementColumns {
-  /** The read that was answered first with it. */
+  /** The first read to complete with the element. */
   readonly firstRead: Int32Array;
-  /** Of the reads that had it, and of those that lacked it, the one that began last. */
+  /** The last read invoked that contained the element, and the last one that lacked it. */
   readonly lastRead: Int32Array;
   readonly lastMissing: Int32Array;
-  /** The read with which it came back. */
+  /** The read in which the element reappeared. */
   readonly returned: Int32Array;
-  /** A read that returned it more than once. */
+  /** A read that returned the element more than once. */
   readonly duplicated = new Map<number, number>();
   readonly #history: SetHistory;
 
@@ -32,7 +32,7 @@ export class ElementColumns {
     }
   }
 
-  /** Goes through the reads of a key as they began. */
+  /** Scans the reads of a key in invocation order and records the elements that they contain. */
   #findPresent(key: number, reads: readonly number[]): void {
     const { startOf, buffer, layout, reads: sets } = this.#history;
     const { operations } = layout;
@@ -66,7 +66,7 @@ export class ElementColumns {
     }
   }
 
-  /** Goes back through the reads of a key, with the elements that all reads so far had. */
+  /** Scans the reads of a key backward, tracking the elements that every read so far contains. */
   #findMissing(key: number, reads: readonly number[]): void {
     const { startOf, reads: sets } = this.#history;
     const start = startOf[key]!;
@@ -95,7 +95,7 @@ export class ElementColumns {
     return outcome === "stable" && this.#begin(this.lastMissing[place]!) > this.#known(place);
   }
 
-  /** Undefined where the history has no times. */
+  /** Returns the latency of a stable or lost element, or undefined if the history has no timestamps. */
   latencyOf(place: number, outcome: ElementOutcome): number | undefined {
     if (outcome !== "stable" && outcome !== "lost") return undefined;
     const { operations } = this.#history.layout;
@@ -105,7 +105,7 @@ export class ElementColumns {
     return knownUs === undefined || lastUs === undefined ? undefined : Math.max(0, lastUs - knownUs);
   }
 
-  /** The value of an element among those that a read returned. */
+  /** Looks up an element's value in the result of its first read. */
   valueOf(place: number, values: readonly Value[]): Value {
     const { startOf, numberOf, layout } = this.#history;
     const read = this.firstRead[place]!;
@@ -116,7 +116,7 @@ export class ElementColumns {
     return operation < 0 ? -1 : this.#history.layout.operations[operation]!.invokeEntry;
   }
 
-  /** The entry from which on the element is known to be there; Infinity when it never is. */
+  /** Returns the entry at which the element is first known to be present, or Infinity if it never is. */
   #known(place: number): number {
     const { layout, adds, twins } = this.#history;
     const first = layout.operations[this.firstRead[place]!];

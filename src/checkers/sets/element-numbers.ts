@@ -1,20 +1,22 @@
 import { valueText, type Value } from "../../history/index.ts";
 
-/** An array may have so many places for each number that is in it, and so many more. */
+/**
+ * An integer goes in the array only if it is less than `count * SPARSENESS + MARGIN`, which bounds the array's size.
+ */
 const SPARSENESS = 8;
 const MARGIN = 64;
 
 /**
- * Numbers for values, from 0 in order of appearance. Most elements are small whole numbers: those are looked up in an array, which
- * takes a tenth of the time of a map.
+ * Interns values as consecutive numbers, starting at 0 in order of appearance. Most elements are small integers, which
+ * are looked up in an array about ten times faster than in a map.
  */
 export class ElementNumbers {
-  /** By value its number + 1; 0 for none. */
+  /** The number of each small integer plus 1, or 0 if it has none. */
   #small = new Int32Array(16);
   readonly #others = new Map<Value, number>();
   count = 0;
 
-  /** The number of a value; a new one for one that is new. */
+  /** Returns the number of a value, assigning one if the value is new. */
   numberOf(value: Value): number {
     const isSmall = typeof value === "number" && value >= 0 && value < this.#small.length && value % 1 === 0;
     if (isSmall && this.#small[value] !== 0) return this.#small[value]! - 1;
@@ -42,5 +44,5 @@ export class ElementNumbers {
   }
 }
 
-/** No text from a history begins like this. */
+/** A prefix for object keys that no string in a history starts with. */
 const OBJECT = "\0object ";

@@ -24,7 +24,7 @@ import { shrinkSets, type SmallSetViolation } from "./shrink-sets.ts";
 
 const causal = afterThinAir(tryChoices(findCausalViolation));
 
-/** The levels weaker than linearizable. A new one is a file beside this and a line here. */
+/** The set checkers for the levels weaker than linearizability. To add a level, create a file and list it here. */
 export const setFinders: Readonly<Record<string, FindSetViolation>> = {
   sequential: afterThinAir(findSequentialViolation),
   "causal-memory": causal,
@@ -37,14 +37,14 @@ export const setFinders: Readonly<Record<string, FindSetViolation>> = {
   "read-your-writes": findReadYourWritesViolation,
 };
 
-/** Judges a history of sets that only grow under levels weaker than linearizable. */
+/** Checks a history of grow-only sets against levels weaker than linearizability. */
 export class SetJudge {
   readonly #operations: readonly Operation[];
   readonly #isRead: (operation: Operation) => boolean;
   readonly #options: LevelOptions;
   readonly #nameOf: (operation: Operation) => string;
   #history: SetHistory | undefined;
-  /** By finder, for some levels ask the same. */
+  /** Results cached by checker function, because some levels use the same one. */
   readonly #known = new Map<FindSetViolation, LevelResult>();
 
   constructor(
@@ -101,7 +101,7 @@ export class SetJudge {
   }
 }
 
-/** No level from PRAM on lets anybody read what nobody added. */
+/** Adds a check for thin-air reads, which PRAM and all stronger levels forbid. */
 function afterThinAir(find: FindSetViolation): FindSetViolation {
   return (history, budget) => findThinAir(history) ?? find(history, budget);
 }
@@ -123,7 +123,7 @@ function findThinAir(history: SetHistory): Violation | undefined {
   };
 }
 
-/** Process order between the operations, who saw whose add, and what follows. */
+/** Builds a witness with process-order, reads-from and inferred edges. */
 function toWitness(
   { history, violation }: SmallSetViolation,
   operations: readonly Operation[],

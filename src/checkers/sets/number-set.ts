@@ -1,12 +1,15 @@
 import { countLeading } from "../../base/index.ts";
 
-/** A set of small whole numbers: one bit for each where it is dense, else a sorted list. */
+/** A set of small non-negative integers, stored as a bit set if dense and as a sorted array otherwise. */
 export class NumberSet {
   readonly size: number;
   readonly #bits: Int32Array | undefined;
   readonly #list: Int32Array;
 
-  /** The first `count` of these numbers, which may repeat. Sorts them. */
+  /**
+   * Creates a set from the first `count` entries of `numbers`, which may contain duplicates. May reorder and overwrite
+   * those entries.
+   */
   constructor(numbers: Int32Array, count: number) {
     let most = -1;
     for (let index = 0; index < count; index++) if (numbers[index]! > most) most = numbers[index]!;
@@ -33,8 +36,8 @@ export class NumberSet {
   }
 
   /**
-   * Writes its numbers into a buffer that has room for them, the lowest first; answers how many they are. With `before` only those that
-   * this other set lacks.
+   * Copies the members to `buffer` in ascending order and returns their count. The buffer must be large enough. If
+   * `before` is given, its members are excluded.
    */
   copyTo(buffer: Int32Array, before?: NumberSet): number {
     let count = 0;
@@ -50,7 +53,7 @@ export class NumberSet {
     return before === undefined || before.#bits !== undefined ? count : leaveOut(buffer, count, before);
   }
 
-  /** The lowest number of another set that this one lacks; −1 when it has all. */
+  /** Returns the smallest member of `other` that is not in this set, or -1 if there is none. */
   findMissing(other: NumberSet): number {
     if (this.#bits !== undefined && other.#bits !== undefined) return findMissingBit(this.#bits, other.#bits);
     if (other.#bits === undefined) {
@@ -65,7 +68,7 @@ export class NumberSet {
 
 const NO_NUMBERS = new Int32Array(0);
 
-/** Takes the numbers of a set out of the first `count` of a buffer. */
+/** Removes the members of `out` from the first `count` entries of `buffer` and returns the new count. */
 function leaveOut(buffer: Int32Array, count: number, out: NumberSet): number {
   let left = 0;
   for (let index = 0; index < count; index++) if (!out.has(buffer[index]!)) buffer[left++] = buffer[index]!;

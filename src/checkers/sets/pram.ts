@@ -4,9 +4,10 @@ import type { SetHistory } from "./set-history.ts";
 import { Tally, type Choose } from "./tally.ts";
 
 /**
- * PRAM (Lipton & Sandberg 1988) of sets: each process has an order of all adds and its own reads that keeps every process's order.
- * What a read holds was added before it, and so was all that the same processes had added earlier, to any key; and every read of its
- * process must hold just that. If each does, the order is there: before each read the adds that it and those before it demand.
+ * Checks PRAM (Lipton & Sandberg 1988) for sets: each process needs an order of all adds and its own reads that
+ * respects process order. The adds that a read contains precede it, as do all earlier adds by the same processes to any
+ * key. Each read must contain exactly the adds to its key that precede it. If so, a valid order exists: put before each
+ * read the adds required by it and by earlier reads.
  */
 export function findPramViolation(
   history: SetHistory,
@@ -51,7 +52,10 @@ function toFuture(read: number, add: number): Violation {
   };
 }
 
-/** The reader knows of the missing add by its own order, or by the first of its reads that shows a later one of the same process. */
+/**
+ * Explains a missing add. The reader must know of it either through its own process order or through its first read
+ * that observed this or a later add by the same process.
+ */
 function toMissing(history: SetHistory, read: number, missing: number, choose: Choose): Violation {
   const { layout, reads } = history;
   const writer = layout.process[missing]!;

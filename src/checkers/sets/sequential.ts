@@ -6,10 +6,11 @@ import { twinsOf, type SetHistory } from "./set-history.ts";
 import { findVersions, type KeyVersions } from "./versions-of-sets.ts";
 
 /**
- * Sequential consistency (Lamport 1979) of sets, in linear time. In one order the reads of a key grow, so its **versions** are known:
- * the different answers by size. The next version's elements are added only when all reads of the one before are done, and a
- * version is read only when each of its elements is there, by any of its adds. Nothing that becomes possible becomes impossible again,
- * so whatever can be placed is placed; when operations are left over, no order has room for them.
+ * Checks sequential consistency (Lamport 1979) for sets in linear time. In a total order, the reads of a key only grow,
+ * so the key's versions are its distinct read results sorted by size. A version's new elements can be added only after
+ * all reads of the previous version. A version can be read only after each of its elements has been added by at least
+ * one add. An enabled operation never becomes disabled, so greedy scheduling is complete: if any operations remain, no
+ * valid order exists.
  */
 export function findSequentialViolation(history: SetHistory, budget: Budget): Violation | undefined {
   const found = findVersions(history);
@@ -20,16 +21,16 @@ export function findSequentialViolation(history: SetHistory, budget: Budget): Vi
 class Placement {
   readonly #history: SetHistory;
   readonly #keys: readonly KeyVersions[];
-  /** By operation the version that it read, or the first one that has what it adds. */
+  /** For each operation, the version that it read or the first version that contains its element. */
   readonly #versions: Int32Array;
-  /** By key the version that is being added or read, how many of its elements are missing, and how many of its reads. */
+  /** For each key, the current version and the numbers of its elements and reads that are not yet scheduled. */
   readonly #current: Int32Array;
   readonly #missing: Int32Array;
   readonly #unread: Int32Array;
   readonly #isPresent: Uint8Array;
-  /** By process how many operations have taken effect. */
+  /** The number of scheduled operations in each process. */
   readonly #done: Int32Array;
-  /** Processes by what they wait for: a version that may be added to, or one that may be read. */
+  /** The blocked processes, keyed by the version that they are waiting to add to or read. */
   readonly #waiting = new Map<string, number[]>();
   readonly #ready: number[];
 
@@ -50,7 +51,7 @@ class Placement {
   run(): Violation | undefined {
     const { byProcess, operations } = this.#history.layout;
     for (let own = this.#ready.pop(); own !== undefined; own = this.#ready.pop()) this.#advance(own);
-    // An unknown add that nobody has seen need not have happened.
+    // An unobserved indeterminate add need not have happened.
     const left = byProcess.flatMap((all, own) => all[this.#done[own]!] ?? []);
     const certain = left.find((operation) => operations[operation]!.type !== "info");
     return certain === undefined ? undefined : this.#explain(certain);
@@ -95,7 +96,7 @@ class Placement {
     if (this.#versions[operation] === this.#current[key]) this.#missing[key]!--;
   }
 
-  /** Goes on to the next version of a key when the current one has been added and read. */
+  /** Advances a key to its next version once the current one is fully added and read. */
   #turn(key: number): void {
     const { count, readsFrom, elementsFrom } = this.#keys[key]!;
     while (this.#current[key]! < count && this.#missing[key] === 0) {
@@ -117,7 +118,7 @@ class Placement {
     pushAll(this.#ready, waiting);
   }
 
-  /** Operations that wait for each other, beginning with one that is left over. */
+  /** Builds a violation from the operations that wait for each other, starting with an unscheduled one. */
   #explain(start: number): Violation {
     const met = new Set<number>([start]);
     for (const operation of met) for (const reason of this.#findReasons(operation)) met.add(reason);
@@ -131,7 +132,7 @@ class Placement {
     };
   }
 
-  /** What an operation that is left over waits for. */
+  /** Returns the operations that an unscheduled operation is waiting for. */
   #findReasons(operation: number): readonly number[] {
     const { layout, startOf, adds } = this.#history;
     const own = layout.process[operation]!;

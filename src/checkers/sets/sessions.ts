@@ -4,10 +4,11 @@ import { addOf, twinsOf, type SetHistory } from "./set-history.ts";
 import { findMissingAdd, Tally } from "./tally.ts";
 
 /**
- * The session guarantees (Terry et al., PDIS 1994) of a set that merges. An answer shows exactly which adds its replica had received, so
- * each guarantee is a question about what one answer holds: nothing is claimed of replicas that were not asked.
+ * Checks read your writes: a read must contain all earlier adds by its own process.
  *
- * Read your writes: a read holds what its process had added.
+ * This file implements the session guarantees (Terry et al., PDIS 1994) for sets that merge. A read shows exactly which
+ * adds its replica had received, so each guarantee constrains the contents of a single read and says nothing about
+ * other replicas.
  */
 export function findReadYourWritesViolation(history: SetHistory, budget: Budget): Violation | undefined {
   const { layout, reads } = history;
@@ -28,7 +29,7 @@ export function findReadYourWritesViolation(history: SetHistory, budget: Budget)
   return undefined;
 }
 
-/** Monotonic reads: what a process has read of a key it goes on reading. */
+/** Checks monotonic reads: a read must contain every element that its process previously read from the key. */
 export function findMonotonicReadsViolation(history: SetHistory, budget: Budget): Violation | undefined {
   const { layout, reads } = history;
   for (const operations of layout.byProcess) {
@@ -56,7 +57,9 @@ function toLost(before: number, read: number, add: number): Violation {
   };
 }
 
-/** Monotonic writes: whoever holds an add holds what its process had added to the key before. */
+/**
+ * Checks monotonic writes: a read that contains an add must contain all earlier adds to the key by that add's process.
+ */
 export function findMonotonicWritesViolation(history: SetHistory, budget: Budget): Violation | undefined {
   const { layout, reads } = history;
   const tally = new Tally(history);
@@ -91,7 +94,10 @@ function toSkipped(read: number, missing: number, later: number): Violation {
   };
 }
 
-/** Writes follow reads: whoever holds an add holds what its process had read of the key before. */
+/**
+ * Checks writes follow reads: a read that contains an add must contain everything that the add's process had previously
+ * read from the key.
+ */
 export function findWritesFollowReadsViolation(history: SetHistory, budget: Budget): Violation | undefined {
   const { layout, reads } = history;
   const past = new PastReads(history);
@@ -123,7 +129,10 @@ function toReply(history: SetHistory, read: number, reply: number, question: num
   };
 }
 
-/** An element that was added more than once, and that a read holds though each add of it is wrong: its first add. */
+/**
+ * Finds an element of the read that was added more than once and for which every add satisfies `isWrong`. Returns its
+ * first add.
+ */
 function findUnexplained(
   history: SetHistory,
   read: number,
@@ -136,10 +145,13 @@ function findUnexplained(
   return first.find((add) => add >= 0 && history.twins[add]! >= 0 && twinsOf(history, add).every(isWrong));
 }
 
-/** What each process had read of a key before it added to it. */
+/** An index of what each process had read from a key before each of its adds. */
 class PastReads {
   readonly #history: SetHistory;
-  /** By add the last read of the key by its process before it; by read the last one before it that held more; −1 for none. */
+  /**
+   * For an add, its process's previous read of the key. For a read, the latest earlier read that contained an element
+   * that this one lacks. -1 if there is none.
+   */
   readonly #before: Int32Array;
 
   constructor(history: SetHistory) {
@@ -157,7 +169,7 @@ class PastReads {
     }
   }
 
-  /** A read before the add that held what `read` does not, or −1. */
+  /** Returns a read before the add that contained an element that `read` lacks, or -1. */
   findMissed(read: number, add: number, from = this.#before[add]!): number {
     const { reads } = this.#history;
     let at = from;

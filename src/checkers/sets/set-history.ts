@@ -4,28 +4,28 @@ import { ElementNumbers } from "./element-numbers.ts";
 import { NumberSet } from "./number-set.ts";
 
 /**
- * A history of sets that only grow, in numbers. An element that one add names tells exactly who saw that add. There are in it the reads
- * that were answered and the adds that may have taken effect: an unknown add is the last of its process, so it is before nothing
- * but who saw its element.
+ * A history of grow-only sets, with elements interned as numbers. An element with a single add identifies exactly which
+ * reads observed that add. The history contains the successful reads and the adds that may have taken effect. An
+ * indeterminate add is the last operation of its process, so it precedes only the reads that observed its element.
  */
 export interface SetHistory {
   readonly layout: Layout;
-  /** What each read returned, in numbers of its key's elements; undefined for an add. */
+  /** The element numbers that each read returned, numbered per key. Undefined for an add. */
   readonly reads: readonly (NumberSet | undefined)[];
-  /** Of an add its element; −1 for a read. */
+  /** The element of each add, or -1 for a read. */
   readonly elementOf: Int32Array;
-  /** Where a key's elements begin in `adds`. */
+  /** The offset of each key's elements in `adds`. */
   readonly startOf: Int32Array;
-  /** By element its first add; −1 for an element that nobody added. */
+  /** The first add of each element, or -1 if it was never added. */
   readonly adds: Int32Array;
-  /** By add the next one of the same element, or −1. */
+  /** For each add, the next add of the same element, or -1. */
   readonly twins: Int32Array;
   readonly hasTwins: boolean;
   /** The processes that add to each key. */
   readonly writersOf: readonly (readonly number[])[];
-  /** Has room for what any read returned. */
+  /** A scratch buffer that is large enough for any read's result. */
   readonly buffer: Int32Array;
-  /** The number of an element under the key of an operation. */
+  /** Returns the number of an element within the operation's key. */
   numberOf(operation: number, element: Value): number;
 }
 
@@ -67,7 +67,7 @@ export function toSetHistory(
   };
 }
 
-/** The elements that a read returned. */
+/** Returns the elements in a read's result. */
 export function elementsOf({ output }: Operation): readonly Value[] {
   return output === null ? [] : (output as readonly Value[]);
 }
@@ -95,12 +95,12 @@ function findAdds(
   return { adds, twins, hasTwins };
 }
 
-/** The first add of an element under the key of an operation; −1 for none. */
+/** Returns the first add of an element to the operation's key, or -1 if there is none. */
 export function addOf({ layout, startOf, adds }: SetHistory, operation: number, element: number): number {
   return adds[startOf[layout.key[operation]!]! + element]!;
 }
 
-/** All adds of the element that an add adds. */
+/** Returns all adds of the same element as `add`, including itself. */
 export function twinsOf(history: SetHistory, add: number): number[] {
   const all: number[] = [];
   for (let at = addOf(history, add, history.elementOf[add]!); at >= 0; at = history.twins[at]!) all.push(at);

@@ -6,10 +6,13 @@ import type { FindSetViolation } from "./choices.ts";
 import { toSetHistory } from "./set-history.ts";
 import { shrinkSets } from "./shrink-sets.ts";
 
-/** Only so many of the last operations are looked at, when they suffice. */
+/** The numbers of trailing operations to try, in order, until one is enough to show the violation. */
 const LAST = [100, 1_000, 10_000, Infinity];
 
-/** Of operations on one set that cannot be ordered the fewest found that cannot be ordered either; undefined when a budget has run out. */
+/**
+ * Shrinks a non-linearizable history of one set to a small subset that is still not linearizable. Returns undefined if
+ * the budget is exhausted.
+ */
 export function shrinkLinearizable(
   operations: readonly Operation[],
   isRead: (operation: Operation) => boolean,

@@ -11,12 +11,13 @@ export interface SmallSetViolation {
 
 type IsRead = (operation: Operation) => boolean;
 
-/** Trying to leave operations out is worth no more. */
+/** The step limit for shrinking. */
 const MOST_STEPS = 3_000_000;
 
 /**
- * Leaves operations out of a violated history for as long as what is left is violated: at first all that the violation does not name,
- * then halves of the rest, and less and less down to single ones. Undefined when that does not do without most of the history.
+ * Shrinks a violating set history. It first removes every operation that the violation does not mention, then chunks
+ * from half the remainder down to single operations, as long as a violation remains. Returns undefined if the mentioned
+ * operations alone do not reproduce a violation.
  */
 export function shrinkSets(
   whole: SetHistory,
@@ -47,8 +48,8 @@ export function shrinkSets(
 }
 
 /**
- * The history of some of its operations only. Elements whose adds are left out are taken out of what was read, so what is valid stays
- * valid; an element that was added several times keeps all its adds, or none.
+ * Restricts a history to a subset of its operations. Elements whose adds are removed are also deleted from read
+ * results, which preserves validity. An element with several adds retains all of them or none.
  */
 function restrict(history: SetHistory, kept: readonly number[], isRead: IsRead): SetHistory {
   const wanted = new Set(kept);

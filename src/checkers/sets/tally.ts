@@ -1,15 +1,18 @@
 import type { SetHistory } from "./set-history.ts";
 
-/** Which add a read saw, of those that add the same element; −1: it is not asked. */
+/** Selects which add a read observed among several adds of the same element. Returns -1 to ignore the element. */
 export type Choose = (read: number, first: number) => number;
 
-/** The adds that a read saw, by process. Made for one read after another; each takes as long as it returned elements. */
+/**
+ * The adds that a read observed, grouped by process. One instance is reused for successive reads, each in time linear
+ * in the size of its result.
+ */
 export class Tally {
   readonly #history: SetHistory;
   readonly #choose: Choose;
-  /** The processes of which the read saw an add. */
+  /** The processes with at least one observed add. */
   readonly writers: number[] = [];
-  /** By process: how many of its adds were seen, and the last of them in its order. */
+  /** For each process, the number of observed adds and the latest of them in process order. */
   readonly #counts: Int32Array;
   readonly #newest: Int32Array;
   #read = -1;
@@ -21,7 +24,7 @@ export class Tally {
     this.#newest = new Int32Array(history.layout.processes);
   }
 
-  /** The last add in its order that the read saw of one of `writers`. */
+  /** Returns the latest observed add by a process in `writers`. */
   newestOf(process: number): number {
     return this.#newest[process]!;
   }
@@ -45,7 +48,7 @@ export class Tally {
     }
   }
 
-  /** Of a process's first `limit` adds to the key one that the read does not hold, or −1. */
+  /** Returns one of the process's first `limit` adds to the key that the read lacks, or -1. */
   findMissing(process: number, limit: number): number {
     const { layout, hasTwins } = this.#history;
     const count = this.#counts[process]!;
@@ -55,7 +58,10 @@ export class Tally {
   }
 }
 
-/** The same, without a tally. */
+/**
+ * Returns the first of the process's first `limit` adds to the key that the read lacks, or -1. Does not require a
+ * `Tally`.
+ */
 export function findMissingAdd(
   { layout, reads, elementOf }: SetHistory,
   read: number,

@@ -1,18 +1,21 @@
 import type { Violation } from "../objects/violation.ts";
 import { addOf, type SetHistory } from "./set-history.ts";
 
-/** The different answers that a key gave, in the order in which one set would have grown through them. */
+/** The distinct read results of a key, in the order in which a single set would grow through them. */
 export interface KeyVersions {
   readonly count: number;
-  /** The reads by version; those of version v begin at `readsFrom[v]`. */
+  /** The reads, grouped by version. Those of version v start at `readsFrom[v]`. */
   readonly reads: readonly number[];
   readonly readsFrom: readonly number[];
-  /** The elements by the first version that has them, in the same way; at the end those that none has. */
+  /**
+   * The elements, grouped by the first version that contains them and indexed by `elementsFrom`. Unread elements come
+   * last.
+   */
   readonly elements: readonly number[];
   readonly elementsFrom: readonly number[];
 }
 
-/** The versions of each key, or two reads that no one set can have given. */
+/** Returns the versions of each key, or a violation if two reads cannot come from the same growing set. */
 export function findVersions(history: SetHistory): KeyVersions[] | Violation {
   const { layout, reads } = history;
   const ofKey: number[][] = Array.from({ length: layout.keys }, () => []);
@@ -55,7 +58,7 @@ function toVersions(
   return { count, reads: sorted, readsFrom, elements, elementsFrom };
 }
 
-/** Two reads of which each has what the other lacks: no order has both. */
+/** Builds the violation for two reads that each contain an element that the other lacks. */
 function toIncomparable(history: SetHistory, smaller: number, larger: number): Violation {
   const { reads } = history;
   const add = (read: number, other: number): number =>

@@ -11,8 +11,8 @@ import { Occurrence } from "./occurrence.ts";
 const { ww, wr, rw, gate } = KIND;
 
 /**
- * Adya's cycles, the worst first: each as an edge to begin with and those to go on over. A cycle with several
- * antidependencies counts as G2-item only where none has just one, or all of them apart.
+ * Adya's cycle types, most severe first, each given as the kind of its first edge and the kinds allowed for the rest. A
+ * cycle with several anti-dependencies is reported as G2-item only if there is no G-single or G-nonadjacent cycle.
  */
 const FORMS: readonly (CycleForm & { readonly skipsWith?: readonly string[] })[] = [
   { first: ww, rest: ww },
@@ -22,10 +22,12 @@ const FORMS: readonly (CycleForm & { readonly skipsWith?: readonly string[] })[]
   { first: rw, rest: ww | wr | rw, skipsWith: ["G-single", "G-nonadjacent"] },
 ];
 
-/** So many components are looked at for their cycles; more have more of the same. */
+/**
+ * The maximum number of strongly connected components to examine. Further components tend to repeat the same anomalies.
+ */
 const MOST_COMPONENTS = 10_000;
 
-/** The anomalies of a history, and where they occur if that is known. */
+/** The anomalies in a history and, where known, their locations. */
 export interface Anomalies {
   readonly names: ReadonlySet<string>;
   readonly occurrences: readonly Occurrence[];
@@ -41,8 +43,9 @@ export function listAnomalies({ inference, budget, anomalies }: Judge, isAcyclic
 }
 
 /**
- * All anomalies that the graph of known dependencies shows, as Elle tells them: cycles of data, then those that need
- * the order of processes, then those that need real time, each only where there are none of the kinds before. Some may be missing when the budget runs out.
+ * Finds the anomalies in the graph of known dependencies, classified as in Elle. It looks for cycles of data
+ * dependencies, then cycles that need process order, then cycles that need real-time order, skipping components that
+ * already had a cycle. The result may be incomplete if the budget is exhausted.
  */
 function findAnomalies(inference: Inference, budget: Budget): Occurrence[] {
   const naming = new Naming(inference, budget);
@@ -54,7 +57,7 @@ function findAnomalies(inference: Inference, budget: Budget): Occurrence[] {
   return naming.found;
 }
 
-/** Two transactions that read the same version of a key and both wrote the key. */
+/** Returns two transactions that read the same version of a key and both wrote that key. */
 export function findLostUpdate(inference: Inference): [number, number] | undefined {
   for (const { key, readers } of inference.versions) {
     const both = writersAmong(inference, key, readers);
@@ -74,7 +77,7 @@ class Naming {
   readonly #budget: Budget;
   readonly #built: DependencyGraph;
   readonly #memory: CycleMemory;
-  /** 0 for the nodes of the component that is looked at. */
+  /** 0 for the nodes in the current component, and -1 for all others. */
   readonly #within: Int32Array;
   readonly #found = new Map<string, Occurrence>();
 

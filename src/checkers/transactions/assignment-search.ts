@@ -14,19 +14,22 @@ import type { Judge } from "./levels.ts";
 const MAX_SEARCH_STEPS = 400_000;
 /** A step of a check, such as visiting an edge, costs much less than tagging and inferring a micro-operation. */
 const CHECK_STEPS_PER_SEARCH_STEP = 8;
-/** The work limit for making a witness smaller. */
+/** The work limit for shrinking a witness. */
 const MAX_SHRINK_STEPS = 50_000;
 
-/** The assignments of a history, and the two that need no search. */
+/** The assignments of a history, with check state for the two that need no search. */
 interface Space {
   readonly assignments: Assignments;
-  /** Contains only the reads whose write is known. What it violates, every assignment violates. */
+  /** The assignment with only the unambiguous reads. Any violation in it occurs in every assignment. */
   readonly certain: Judge;
-  /** Every read observes its most likely write. */
+  /** The assignment in which every read observes its most likely write. */
   readonly likely: () => Judge;
 }
 
-/** A partial assignment is `rejected` when all its completions are, and `undecided` when its check ran out of budget. */
+/**
+ * A partial assignment is `rejected` if all of its completions are rejected, and `undecided` if its check ran out of
+ * budget.
+ */
 type Outcome = "accepted" | "rejected" | "undecided";
 
 /**
@@ -40,14 +43,17 @@ export class AssignmentSearch {
   readonly #context: CheckContext;
   readonly #findings: readonly Finding[];
   /**
-   * Attributing a read to a dirty write violates read committed, so that level and stronger ones need not try it. This space
-   * only decides verdicts: a cycle in it may not exist if a read was dirty.
+   * The assignments without dirty reads. Attributing a read to a dirty write violates read committed, so that level and
+   * stronger ones need not try it. Use this space only for verdicts: a cycle in it may not exist if a read was dirty.
    */
   readonly #committed: Space;
   #all: Space | undefined;
   #hasViolation = false;
 
-  /** @param findings - The findings of the untagged history. Those that hold whichever write a read observed are kept. */
+  /**
+   * @param findings - The findings of the untagged history. Only those that are independent of the assignment are
+   *   retained.
+   */
   constructor(operations: readonly Operation[], context: CheckContext, findings: readonly Finding[]) {
     this.#operations = operations;
     this.#byIndex = new Map(operations.map((operation) => [operation.index, operation]));
@@ -95,7 +101,7 @@ export class AssignmentSearch {
     return { names, occurrences: known.occurrences };
   }
 
-  /** Returns undefined when the search has rejected every assignment, each possibly for another reason. */
+  /** Decides a level. Returns undefined if the search rejected every assignment, possibly for different reasons. */
   #decide(level: string, budget: Budget): LevelResult | undefined {
     const { assignments, certain } =
       level === "read-uncommitted" ? this.#spaceWithDirtyReads() : this.#committed;
@@ -158,7 +164,7 @@ export class AssignmentSearch {
     );
   }
 
-  /** The witness has no relations, because they depend on the assignment. */
+  /** Builds an `invalid` result whose witness has no relations, because they depend on the assignment. */
   #explainAmbiguity(level: string, operations: readonly Operation[], alternatives: string): LevelResult {
     const [choice] = new Assignments(operations, this.#context, true).choices;
     const example =
@@ -249,18 +255,24 @@ function searchAssignments(
   return extend(nextChoice()!);
 }
 
-/** The anomalies of one assignment, whichever levels have been checked on it. */
+/** Returns the anomalies of one assignment, regardless of which levels have been checked on it. */
 function graphAnomalies(judge: Judge): Anomalies {
   return listAnomalies({ ...judge, anomalies: new Set() }, false);
 }
 
-/** An `incompatible-order` with a relation names the writer, which is a guess; one without compares two reads. */
+/**
+ * Returns whether a finding is independent of the assignment. An `incompatible-order` with a relation depends on a
+ * guessed writer, whereas one without a relation only compares two reads.
+ */
 function dependsOnlyOnValues({ anomaly, relations }: Finding): boolean {
   if (anomaly === "incompatible-order") return relations.length === 0;
   return ["garbage-read", "internal", "G1a"].includes(anomaly);
 }
 
-/** An aborted read is certain even if several aborted transactions wrote the value, but its writer is not. */
+/**
+ * Adds every possible writer to a G1a finding. If several aborted transactions wrote the value, the aborted read is
+ * definite but its writer is not.
+ */
 function withAllAbortedWriters(finding: Finding, history: readonly Operation[]): Finding {
   if (finding.anomaly !== "G1a") return finding;
   const reader = finding.operations[finding.relations[0]!.to]!;
@@ -272,7 +284,7 @@ function withAllAbortedWriters(finding: Finding, history: readonly Operation[]):
   return { ...finding, why, operations, relations: [] };
 }
 
-/** Returns true if one of `readers` read a value that `writer` wrote. */
+/** Returns whether any of `readers` read a value that `writer` wrote. */
 function isObserved(writer: Operation, readers: readonly Operation[]): boolean {
   const nameOf = (key: Value, value: Value): string => `${keyText(key)} ${valueText(value)}`;
   const writes = microOperationsOf(writer.input)!.filter(([f]) => f !== "r");

@@ -1,6 +1,6 @@
 /**
- * The ways to attribute reads to writes when values repeat. Every write gets a tag of its own. Choosing a
- * tag for every read turns the history into one with unique values, which the other modules can check.
+ * Assignments of reads to writes for histories with repeated values. Every write gets a unique tag. Choosing a tag for
+ * every read produces a history with unique values, which the other modules can check.
  */
 import { countLeading } from "../../base/index.ts";
 import {
@@ -18,13 +18,13 @@ import { identity, tagValue } from "./steps.ts";
 
 /** A register read, or a position in a list, that more than one write can explain. */
 export interface Choice {
-  /** The key and value, for messages. */
+  /** Formats the key and value for messages. */
   readonly describe: () => string;
   /** A choice that must be made before this one. */
   readonly after: Choice | undefined;
   /** The tag that a serial execution in completion order would produce. */
   readonly likely: Value;
-  /** All tags that are possible given the earlier choices, the likely ones first. Never empty. */
+  /** Returns the tags that are possible given the earlier choices, most likely first. Never empty. */
   readonly candidates: (assignment: Assignment) => readonly Value[];
 }
 
@@ -35,9 +35,11 @@ interface Transaction {
   readonly operation: Operation;
   readonly steps: readonly MicroOperation[];
   readonly keys: Key[];
-  /** By step. */
+  /** The write made by each step, if any. */
   readonly writes: (Write | undefined)[];
-  /** By step: the tagged result of a read, or undefined while a choice that it depends on is open. */
+  /**
+   * For each read step, a function that returns the tagged result, or undefined if it depends on an unassigned choice.
+   */
   readonly reads: (((assignment: Assignment) => Value | undefined) | undefined)[];
 }
 
@@ -47,7 +49,7 @@ interface Write {
   readonly tag: Value;
   /** The same transaction's next write to the key. */
   next: Write | undefined;
-  /** The list position at which its own transaction read it. */
+  /** The list position at which the writing transaction read this write back. */
   readAt: Position | undefined;
 }
 
@@ -57,7 +59,7 @@ interface Writers {
   readonly committed: Write[];
   /** Aborted writes and overwritten intermediate writes, in invocation order. */
   readonly dirty: Write[];
-  /** How many times the value occurs in one list, at most. */
+  /** The maximum number of times that the value occurs in one list. */
   maxCount: number;
 }
 
@@ -65,7 +67,7 @@ interface Key {
   readonly name: Value;
   readonly initial: Value;
   readonly writers: Map<unknown, Writers>;
-  /** Lists only: the first elements of its reads. */
+  /** The root nodes of the trie of reads. Lists only. */
   readonly positions: Map<unknown, Position>;
   longestRead: readonly Position[];
 }
@@ -79,7 +81,7 @@ interface Position {
   /** The nearest ancestor with an equal value, and the number of such ancestors. */
   readonly previous: Position | undefined;
   readonly rank: number;
-  /** Appends that their own transactions read here. */
+  /** The appends that their own transactions read back at this position. */
   readonly owners: Write[];
   tag: Value;
   choice: Choice | undefined;
@@ -89,7 +91,7 @@ interface Position {
 
 export class Assignments {
   readonly choices: Choice[] = [];
-  /** True when some read could be attributed to a dirty write as well as to a committed one. */
+  /** Whether some read could be attributed to either a dirty write or a committed one. */
   hasDirtyAlternatives = false;
   /** The number of micro-operations and list elements, which measures the cost of one check. */
   size = 0;
@@ -112,13 +114,14 @@ export class Assignments {
   }
 
   /**
-   * Returns the history with tagged values, without the reads that depend on an open choice. Omitting a read only removes
-   * constraints, so a violation in the result is a violation under every completion of the assignment.
+   * Returns the history with tagged values, omitting reads that depend on an unassigned choice. Omitting a read only
+   * removes constraints, so a violation in the result occurs under every completion of the assignment.
    */
   apply(assignment: Assignment): Operation[] {
     return this.#transactions.map(({ operation, steps, keys, writes, reads }) => {
       const tagged: MicroOperation[] = [];
-      // Under cursor stability the last read before a write is special, so an earlier read must not take its place.
+      // Cursor stability treats the last read before a write specially, so an earlier read must not replace an omitted
+      // one.
       const omitted = new Set<Key>();
       for (let at = steps.length - 1; at >= 0; at--) {
         const [f, name, plain] = steps[at]!;
@@ -224,7 +227,7 @@ export class Assignments {
     }
   }
 
-  /** Returns the one write that explains a register read, or the candidates. */
+  /** Returns the only write that explains a register read, or the candidates if there are several. */
   #findSource(
     reader: Transaction,
     key: Key,
@@ -239,7 +242,7 @@ export class Assignments {
     const { completeEntry } = reader.operation;
     const before = countLeading(committed.length, (at) => endOf(committed[at]!) < completeEntry);
     const isOther = ({ transaction }: Write): boolean => transaction !== reader;
-    // Generators, because a long history has thousands of candidates for each read and uses only the first.
+    // Use generators because a long history has thousands of candidates per read and needs only the first.
     function* committedTags(): Generator<Value> {
       for (let at = before - 1; at >= 0; at--) yield committed[at]!.tag;
       if (id === identity(key.initial)) yield value;
@@ -266,7 +269,7 @@ export class Assignments {
       if (allowsDirty || !isExplained) yield* dirtyTags();
     }
     const [likely, second] = tags();
-    // Without any candidate, the transaction read a value that only it writes, later.
+    // If there is no candidate, the transaction read a value that only it writes, in a later step.
     if (second === undefined) return { tag: likely ?? (committed[0] ?? dirty[0]!).tag };
     return { likely: likely!, candidates: () => [...tags()] };
   }
@@ -285,7 +288,7 @@ export class Assignments {
       path.push(position);
     }
     if (path.length > key.longestRead.length) key.longestRead = path;
-    // A list that ends with the values that the reader appended ends with those very appends.
+    // If the list ends with the values that the reader appended, attribute them to the reader's own appends.
     const start = path.length - own.length;
     const endsWithOwn = own.every((write, at) => {
       const position = path[start + at];
@@ -328,7 +331,7 @@ export class Assignments {
     return position;
   }
 
-  /** Requires that the position's ancestors have been processed. */
+  /** Creates a choice for an ambiguous list position. Its ancestors must already have been processed. */
   #addListChoice(position: Position): void {
     const { writers, owners, rank, value } = position;
     const after = position.parent?.lastChoice;
@@ -366,7 +369,9 @@ function tagAt({ choice, tag }: Position, assignment: Assignment): Value {
   return choice === undefined ? tag : assignment.get(choice)!;
 }
 
-/** The history entry at which a write's transaction completed, or began if it never did. */
+/**
+ * Returns the history entry at which a write's transaction completed, or its invocation entry if it never completed.
+ */
 function endOf({ transaction: { operation } }: Write): number {
   return Math.max(operation.invokeEntry, operation.completeEntry);
 }

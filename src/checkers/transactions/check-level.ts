@@ -28,7 +28,7 @@ export interface CheckContext {
   readonly options: LevelOptions;
 }
 
-/** Infers the dependencies of a history and returns the state that the checks of all its levels share. */
+/** Infers the dependencies of a history and returns the state shared by all level checks. */
 export function createJudge(
   operations: readonly Operation[],
   { style, initial, options }: CheckContext,
@@ -45,7 +45,7 @@ export function createJudge(
   };
 }
 
-/** Checks one level. Findings that violate a weaker level count too, whether or not that level was requested. */
+/** Checks one level. Findings that violate a weaker level also count, whether or not that level was requested. */
 export function judgeLevel(name: string, judge: Judge): LevelResult {
   const dirty = judgeFinding(judge, "read-uncommitted");
   if (dirty !== undefined) return dirty;
@@ -59,7 +59,7 @@ export function judgeLevel(name: string, judge: Judge): LevelResult {
   return circular.verdict === "invalid" ? circular : answer;
 }
 
-/** The levels above read committed, of which most want that a transaction does not contradict itself. */
+/** Checks a level above read committed. Most of these levels also require internal consistency. */
 function judgeCommitted(name: string, judge: Judge): LevelResult {
   if (name === "monotonic-atomic-view") return judgeMonotonicView(judge);
   if (name === "cursor-stability") return judgeCursorStability(judge);
@@ -72,8 +72,9 @@ function judgeCircular(judge: Judge): LevelResult {
 }
 
 /**
- * Registers do not show the order of what was written: only reads do, and here those may be dirty. An unknown transaction
- * whose writes were read may have aborted, so a cycle counts only when it is there without such transactions.
+ * Checks read uncommitted (no G0 cycle). Registers reveal write order only through reads, which may be dirty at this
+ * level, so they always pass. An indeterminate transaction whose writes were read may have aborted, so a cycle counts
+ * only if it remains without such transactions.
  */
 function judgeUncommitted(judge: Judge): LevelResult {
   if (judge.inference.style === "list-append") {
@@ -88,19 +89,22 @@ function judgeUncommitted(judge: Judge): LevelResult {
   };
 }
 
-/** The levels at which a transaction reads what it wrote itself and sees others whole. */
+/** Checks a level at which a transaction reads its own writes and observes other transactions atomically. */
 function judgeAtomic(name: string, judge: Judge): LevelResult {
   if (name === "read-atomic") return judgeReadAtomic(judge);
   if (name === "causal") return judgeCausal(judge);
   const lost = name.endsWith("snapshot-isolation") ? judgeLostUpdate(judge) : undefined;
   if (lost !== undefined) return lost;
   const result = judgeOrder(judge, name as OrderLevel);
-  // A lost update also forms a G2-item cycle, and is the more specific name. Prefix consistency allows it.
+  // A lost update also forms a G2-item cycle, so prefer the more specific name. Prefix consistency allows lost updates.
   const mayBeLostUpdate = result.witness?.pattern === "G2-item" && name !== "prefix";
   return (mayBeLostUpdate ? judgeLostUpdate(judge) : undefined) ?? result;
 }
 
-/** Read committed without lost updates: one order in which nobody writes between a read and the write that follows from it. */
+/**
+ * Checks read committed without lost updates: there must be an order in which no other write falls between a
+ * transaction's read of a key and its write to that key.
+ */
 function judgeCursorStability(judge: Judge): LevelResult {
   const part = {
     ...judge,
@@ -110,7 +114,10 @@ function judgeCursorStability(judge: Judge): LevelResult {
   return judgeLostUpdate(part) ?? judgeOrder(part, "cursor-stability");
 }
 
-/** Of two that read the same version of a key and both wrote the key, neither saw the other: no order mends that. */
+/**
+ * Reports two transactions that read the same version of a key and both wrote the key. Neither observed the other, so
+ * no order is valid.
+ */
 function judgeLostUpdate({ inference, callerOf, anomalies }: Judge): LevelResult | undefined {
   const pair = findLostUpdate(inference);
   if (pair === undefined) return undefined;

@@ -3,9 +3,9 @@ import type { Inference, Version } from "./inference.ts";
 import { outsideReads } from "./outside-reads.ts";
 
 /**
- * The same history as cursor stability sees it (PL-CS of Adya, MIT 1999, §4.1, when every read is made through a cursor): a read
- * holds others off only until the transaction writes the key that it read last. Every other read says no more than that its writer came before,
- * and becomes the read of a key of its own, which nobody else writes.
+ * Rewrites the inferred dependencies for cursor stability (PL-CS in Adya, MIT 1999, §4.1), assuming that every read
+ * uses a cursor. Only a transaction's last read of a key before writing it excludes other writers. Every other read
+ * implies only that its writer came first, so it is moved to a fresh key that no other transaction writes.
  */
 export function throughCursors(inference: Inference): Inference {
   const { transactions } = inference;
@@ -35,7 +35,7 @@ export function throughCursors(inference: Inference): Inference {
   return { ...inference, keys, versions, links: versions, reads, writes, shownBy };
 }
 
-/** The last version that a transaction read of each key before it wrote the key. */
+/** Returns the last version that a transaction read of each key before writing that key. */
 function heldBy(inference: Inference, reader: number): ReadonlySet<Version> {
   const latest = new Map<number, Version>();
   for (const { read, isAfterWrite } of outsideReads(inference, reader))

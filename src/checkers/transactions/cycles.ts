@@ -3,27 +3,30 @@ import type { DependencyGraph } from "./dependencies.ts";
 import type { Components, Graph } from "./graph.ts";
 import type { Inference } from "./inference.ts";
 
-/** Why one transaction comes before another; `kind` is one bit of `KIND`. */
+/** A dependency edge between two transactions. `kind` is one bit of `KIND`. */
 export interface Dependency {
   readonly from: number;
   readonly to: number;
   readonly kind: number;
 }
 
-/** The form of the cycles that are searched for: an edge of one kind, then others. */
+/** A cycle pattern: the kind masks for the first edge and for the remaining edges. */
 export interface CycleForm {
   readonly first: number;
   readonly rest: number;
-  /** True: no two antidependencies (rw) stand next to each other. */
+  /** Whether anti-dependency (rw) edges must be nonadjacent. */
   readonly apart?: boolean;
 }
 
-/** So many steps are worth a shorter cycle. */
+/** The step limit for finding a shorter cycle. */
 const SEARCH_STEPS = 400_000;
 
-/** The memory of searches in one graph: many short ones then cost what they look at, and not the size of the graph. */
+/**
+ * Scratch arrays reused across searches of one graph, so that each search costs only as much as the part that it
+ * visits.
+ */
 export class CycleMemory {
-  /** By state (node and flag): the search that last came there, by which edge and from which state. */
+  /** For each state (node and flag), the last search that visited it, the incoming edge, and the previous state. */
   readonly visited: Int32Array;
   readonly via: Int32Array;
   readonly before: Int32Array;
@@ -37,8 +40,8 @@ export class CycleMemory {
 }
 
 /**
- * A cycle of this form within one component, the shortest that so many steps find; undefined when there is none. Every
- * dependency leads to the next one's `from`, the last to the first's.
+ * Returns the shortest cycle of the given form that can be found in a component within the step limit, or undefined if
+ * there is none. Each dependency's `to` is the next one's `from`, wrapping around at the end.
  */
 export function findCycle(
   { graph, layout }: DependencyGraph,
@@ -59,14 +62,17 @@ export function findCycle(
   return best === undefined ? undefined : toDependencies(graph, best, search.sources, layout);
 }
 
-/** Breadth-first search from the end of an edge back to its start, each node once per whether an rw led to it. */
+/**
+ * A breadth-first search from an edge's target back to its source. A state is a node plus a flag for whether it was
+ * reached by an rw edge.
+ */
 class CycleSearch {
   readonly #graph: Graph;
   readonly #of: Int32Array;
   readonly #form: CycleForm;
   readonly #memory: CycleMemory;
   steps = 0;
-  /** For each edge on a path that was answered, the node that it leaves. */
+  /** The source node of each edge on a returned path. */
   readonly sources = new Map<number, number>();
 
   constructor(graph: Graph, of: Int32Array, form: CycleForm, memory: CycleMemory) {
@@ -76,7 +82,7 @@ class CycleSearch {
     this.#memory = memory;
   }
 
-  /** The edges of a cycle that begins with `first`, fewer than `limit` of them, or undefined. */
+  /** Returns a cycle that starts with the edge `first` and has fewer than `limit` edges, or undefined. */
   closeFrom(node: number, first: number, limit: number): number[] | undefined {
     const round = ++this.#memory.round;
     const begin = 2 * this.#graph.targets[first]! + this.#flagAfter(first, 0);
@@ -132,7 +138,7 @@ class CycleSearch {
   }
 }
 
-/** Leaves out gates: what leads to one goes on to the transaction behind it. */
+/** Converts edges to dependencies, replacing each gate with the transaction that follows it. */
 function toDependencies(
   graph: Graph,
   edges: readonly number[],
@@ -151,7 +157,10 @@ function toDependencies(
   return found;
 }
 
-/** Adya's name of a cycle, by its edges: how many antidependencies, whether apart, and what else it needs. */
+/**
+ * Returns Adya's name for a cycle, based on the number and adjacency of its anti-dependencies and on whether it needs
+ * process or real-time order.
+ */
 function nameCycle(cycle: readonly Dependency[]): string {
   const has = (kind: number): boolean => cycle.some((one) => one.kind === kind);
   const suffix = has(KIND.realTime) ? "-realtime" : has(KIND.process) ? "-process" : "";
@@ -159,9 +168,10 @@ function nameCycle(cycle: readonly Dependency[]): string {
 }
 
 /**
- * The same for the cycle of a history. A cycle of writes alone is G0 only when every version in it was certainly installed,
- * and in that order. An unknown transaction may have aborted, and the order of registers' versions follows from reads, so
- * there the cycle shows G1c: either the reads are of committed data, or they are dirty.
+ * Classifies a cycle in the context of its history. A write-only cycle is G0 only if every version in it was definitely
+ * installed in that order. An indeterminate transaction may have aborted, and the version order of registers is
+ * inferred from reads. In those cases the cycle is reported as G1c, since the reads are either of committed data or
+ * dirty.
  */
 export function nameCycleOf({ style, transactions }: Inference, cycle: readonly Dependency[]): string {
   const isCertain = style === "list-append" && cycle.every(({ from }) => transactions[from]!.type === "ok");
@@ -179,7 +189,9 @@ function nameByData(cycle: readonly Dependency[], has: (kind: number) => boolean
   return isApart ? "G-nonadjacent" : "G2-item";
 }
 
-/** Two observers that see two writes in opposite orders: the cycle rw, wr, rw, wr. */
+/**
+ * Returns whether a cycle is a long fork (rw, wr, rw, wr), in which two readers observe two writes in opposite orders.
+ */
 export function isLongFork(cycle: readonly Dependency[]): boolean {
   return (
     nameCycle(cycle) === "G-nonadjacent" &&

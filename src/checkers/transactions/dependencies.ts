@@ -4,24 +4,24 @@ import { Graph } from "./graph.ts";
 import type { Inference, VersionLinks } from "./inference.ts";
 import { sortByEnd } from "./sort-by-end.ts";
 
-/** The nodes of a graph that stand for the beginning (snapshot) and the end (commit) of a transaction. */
+/** A mapping from each transaction to the graph nodes for its start (snapshot) and end (commit). */
 export interface Layout {
   readonly begin: (transaction: number) => number;
   readonly end: (transaction: number) => number;
-  /** The number of nodes that stand for transactions; gates have the numbers from there on. */
+  /** The number of transaction nodes. Gates are numbered from this value. */
   readonly nodes: number;
   readonly isSplit: boolean;
 }
 
-/** A transaction is one node: it happens at once, as under serializability. */
+/** Returns a layout with one node per transaction, which executes atomically as under serializability. */
 export function wholeLayout(transactions: number): Layout {
   const same = (transaction: number): number => transaction;
   return { begin: same, end: same, nodes: transactions, isSplit: false };
 }
 
 /**
- * A transaction is two nodes, the snapshot that it reads and its commit. This is how Biswas & Enea (OOPSLA 2019, §5)
- * make of prefix consistency and snapshot isolation a question of one order.
+ * Returns a layout with two nodes per transaction: its snapshot and its commit. Biswas & Enea (OOPSLA 2019, §5) use
+ * this to reduce prefix consistency and snapshot isolation to finding a total order.
  */
 export function splitLayout(transactions: number): Layout {
   return {
@@ -33,16 +33,18 @@ export function splitLayout(transactions: number): Layout {
 }
 
 /**
- * The order that counts besides reads and writes: none; sessions, the order in which one process made its transactions; or real
- * time, which holds sessions.
+ * The ordering enforced in addition to data dependencies: none, session order (the order of each process's
+ * transactions), or real-time order, which includes session order.
  */
 export type Time = "none" | "sessions" | "real-time";
 
 export interface DependencyOptions {
   readonly layout: Layout;
-  /** Whether of two that write a key the later one's snapshot holds the earlier one (snapshot isolation). */
+  /**
+   * Whether the later of two writers of a key must have the earlier one in its snapshot, as under snapshot isolation.
+   */
   readonly writersSeeEachOther?: boolean;
-  /** Under real time what the order of processes says is told as such. None when left out. */
+  /** The additional ordering. With `real-time`, process-order edges are still labeled as such. Default: `none`. */
   readonly time?: Time;
 }
 
@@ -53,8 +55,8 @@ export interface DependencyGraph {
 }
 
 /**
- * Builds the graph of what is known. Many readers of one version before many writers of later ones would be an edge for each
- * pair; such a crowd gets a node of its own between them, a gate.
+ * Builds the graph of known dependencies. A version with many readers and many later writers would need an edge for
+ * each pair, so those edges are routed through an intermediate node called a gate.
  */
 export function buildGraph(inference: Inference, options: DependencyOptions): DependencyGraph {
   const { layout } = options;
@@ -87,7 +89,10 @@ function addWrites(
   for (const other of later) if (other !== writer) edges.add(end(writer), next(other), KIND.ww);
 }
 
-/** Adds the edges from readers of a version to writers of later ones; answers how many gates it made. */
+/**
+ * Adds anti-dependency edges from a version's readers to the writers of later versions. Returns the number of gates
+ * created.
+ */
 function addOverwrites(
   { readers, later }: VersionLinks,
   edges: EdgeList,
@@ -110,8 +115,9 @@ function addOverwrites(
 }
 
 /**
- * A transaction that reads a version and writes a later one cannot lead to itself through the gate. One such has edges
- * of its own. Of two, each comes before the other: that is a lost update, and a ring of them shows it.
+ * Adds edges for transactions that both read a version and write a later one. They cannot use the gate, which would
+ * create a self-loop, so one of them gets direct edges. If there are several, each precedes the others. That is a lost
+ * update, and a ring of edges is enough to show it.
  */
 function addReadersThatWrite(
   both: readonly number[],
@@ -139,7 +145,7 @@ function addOrder(
 
 type Visit = (before: number, after: number, kind: number) => void;
 
-/** The pairs of transactions whose order is known without what they read and wrote; not those that follow from two others. */
+/** Visits the pairs of transactions that are ordered by session or real time, omitting transitive pairs. */
 export function visitTime(transactions: readonly Operation[], time: Time, visit: Visit): void {
   if (time === "sessions" || (time === "real-time" && !hasClock(transactions)))
     visitSessions(transactions, visit);
@@ -147,8 +153,8 @@ export function visitTime(transactions: readonly Operation[], time: Time, visit:
 }
 
 /**
- * False for a recording without times: there no transaction ends before another begins, also not of one process, so real time does
- * not hold the order of sessions.
+ * Returns false for a history recorded without timestamps. In such a history all transactions overlap, even within a
+ * process, so real-time order does not include session order.
  */
 export function hasClock(transactions: readonly Operation[]): boolean {
   const ends = new Map<number, number>();
@@ -160,8 +166,8 @@ export function hasClock(transactions: readonly Operation[]): boolean {
 }
 
 /**
- * A transaction that a process had completed comes before those that it began afterwards. One whose end is unknown may still be
- * under way then, and comes before nothing.
+ * Orders each completed transaction before the later transactions of its process. An indeterminate transaction may
+ * still be in flight, so it precedes nothing.
  */
 function visitSessions(transactions: readonly Operation[], visit: Visit): void {
   const last = new Map<number, number>();
@@ -173,8 +179,8 @@ function visitSessions(transactions: readonly Operation[], visit: Visit): void {
 }
 
 /**
- * One that ended before another began comes before it. Only those pairs that do not follow from two others: from each
- * transaction that ended, until one that began after that has ended too (as in Elle, §5.1).
+ * Orders each transaction before those that began after it ended. Visits only the transitive reduction: a completed
+ * transaction stops getting edges once one that began after it has also ended (as in Elle, §5.1).
  */
 function visitRealTime(transactions: readonly Operation[], visit: Visit): void {
   const ends = sortByEnd(transactions);

@@ -1,20 +1,20 @@
-/** Reasons why one transaction comes before another; bits, so that a mask can allow several. */
+/** The kinds of dependency edges, as bits that can be combined into a mask. */
 export const KIND = {
-  /** Both wrote a key, and this is the order of its versions. */
+  /** The second transaction wrote a later version of a key that the first wrote. */
   ww: 1,
-  /** The second read what the first wrote. */
+  /** The second transaction read a version that the first wrote. */
   wr: 2,
-  /** The second wrote over what the first read. */
+  /** The second transaction overwrote a version that the first read. */
   rw: 4,
-  /** One process made first the one and then the other. */
+  /** The same process ran the first transaction and then the second. */
   process: 8,
-  /** The first had ended before the second began. */
+  /** The first transaction ended before the second began. */
   realTime: 16,
-  /** From a gate, which stands for many edges of one kind, to one of their ends; see `DependencyGraph`. */
+  /** An edge from a gate, which represents many edges of one kind, to one of their targets. See `DependencyGraph`. */
   gate: 32,
 } as const;
 
-/** Edges in the order in which they were added, three numbers each. Grows as needed. */
+/** A growable list of edges in insertion order, stored as three integers each. */
 export class EdgeList {
   #cells = new Int32Array(3 * 1024);
   length = 0;

@@ -5,15 +5,15 @@ import type { Dependency } from "./cycles.ts";
 import { KIND } from "./edge-list.ts";
 import type { Inference, Version } from "./inference.ts";
 
-/** A dependency that does not show in the versions alone, with its own reason. */
+/** A dependency with a custom explanation, for edges that do not follow from the versions alone. */
 export interface Reasoned extends Dependency {
-  /** Told with the names of `from` and `to`, and of the transactions in `because`. */
+  /** Formats the explanation, given a function that names `from`, `to` and the transactions in `because`. */
   readonly tell?: (names: (transaction: number) => string) => string;
-  /** Further transactions that the reason speaks of. */
+  /** Returns the other transactions that the explanation mentions. */
   readonly because?: () => readonly number[];
 }
 
-/** A contradiction between transactions in whole sentences, with its evidence. */
+/** A textual explanation of an anomaly, with its witness. */
 export interface Explained {
   readonly why: string;
   readonly witness: LevelWitness;
@@ -27,13 +27,15 @@ const KIND_NAMES: Readonly<Record<number, string>> = {
   [KIND.realTime]: "real time",
 };
 
-/** A cycle that is there when something is so: told with the names of transactions, such as "If T1 wrote x first". */
+/** A cycle that may depend on an assumption. `assumed` formats the assumption, such as "If T1 wrote x first". */
 export interface Case {
   readonly assumed?: (names: (transaction: number) => string) => string;
   readonly cycle: readonly Reasoned[];
 }
 
-/** Tells a cycle as Elle does: of each transaction why it comes before the next, until the last comes before the first. */
+/**
+ * Explains a cycle in the style of Elle: why each transaction precedes the next, and why the last precedes the first.
+ */
 export function explainCycle(
   inference: Inference,
   cycle: readonly Reasoned[],
@@ -43,7 +45,7 @@ export function explainCycle(
   return explainCases(inference, [{ cycle }], pattern, callerOf);
 }
 
-/** Tells the cycles of all cases there are, one after the other. */
+/** Explains the cycle of each case in turn. */
 export function explainCases(
   inference: Inference,
   cases: readonly Case[],
@@ -92,12 +94,12 @@ function tellSteps(
   return withoutMiddle(steps);
 }
 
-/** A long way round is told by how it begins and how it ends. */
+/** Abbreviates a long cycle to its first and last steps. */
 function withoutMiddle(steps: readonly string[]): readonly string[] {
   return steps.length <= 5 ? steps : [...steps.slice(0, 3), "and so on", steps.at(-1)!];
 }
 
-/** That one append came before another shows in a read of both. */
+/** Returns the transaction whose read reveals the order of the two appends in a ww edge, if any. */
 function shownBy(inference: Inference, { from, to, kind }: Dependency): number[] {
   if (kind !== KIND.ww) return [];
   const version = findLater(inference, inference.writes[from]!, to);
@@ -105,7 +107,7 @@ function shownBy(inference: Inference, { from, to, kind }: Dependency): number[]
   return reader === undefined || reader < 0 ? [] : [reader];
 }
 
-/** The reason of one dependency, without its conclusion. */
+/** Formats the reason for a dependency, without its conclusion. */
 export function tellDependency(
   inference: Inference,
   { from, to, kind }: Dependency,
@@ -130,7 +132,7 @@ function findRead({ reads }: Inference, reader: number, writer: number): Version
   return reads[reader]!.find((version) => version.writer === writer);
 }
 
-/** Of some versions the one of a key to which `writer` wrote a later version. */
+/** Returns the element of `versions` for whose key `writer` wrote a later version. */
 function findLater({ writes }: Inference, versions: readonly Version[], writer: number): Version | undefined {
   const isWritten = (version: Version): boolean =>
     writes[writer]!.some(

@@ -3,7 +3,10 @@ import type { Operation, Value } from "../../history/index.ts";
 import type { Finding } from "./inference.ts";
 import { Occurrence } from "./occurrence.ts";
 
-/** Collects findings: of every anomaly the first, for one is enough to break a level; the others are counted. */
+/**
+ * Collects findings. Stores the first instance of each anomaly, which is enough to violate a level, and counts the
+ * rest.
+ */
 export class Findings {
   readonly #found = new Map<string, Finding>();
   readonly #operations: readonly Operation[];
@@ -17,8 +20,9 @@ export class Findings {
   }
 
   /**
-   * `tell` gets the names of `indexes` (operations by number, the first is the one that saw it) and answers whole
-   * sentences. Relations run between places in `indexes`.
+   * Records a finding. `indexes` lists the operations involved, starting with the one that observed the anomaly. The
+   * callback receives their display names and returns complete sentences. The endpoints in `relations` are positions in
+   * `indexes`.
    */
   add(
     anomaly: string,
@@ -45,7 +49,7 @@ export class Findings {
     });
   }
 
-  /** A read of what an aborted transaction wrote. */
+  /** Records a read of a value that an aborted transaction wrote (G1a). */
   addAbortedRead(reader: number, writer: number, key: string, value: Value): void {
     this.add(
       "G1a",
@@ -57,7 +61,7 @@ export class Findings {
     );
   }
 
-  /** A read of what a transaction wrote and wrote over before its end. */
+  /** Records a read of a value that its writer later overwrote in the same transaction (G1b). */
   addIntermediateRead(reader: number, writer: number, key: string, value: Value): void {
     this.add(
       "G1b",
@@ -69,7 +73,7 @@ export class Findings {
     );
   }
 
-  /** A read of what nobody wrote. */
+  /** Records a read of a value that was never written. */
   addGarbageRead(reader: number, key: string, value: Value): void {
     this.add(
       "garbage-read",
@@ -79,7 +83,7 @@ export class Findings {
     );
   }
 
-  /** A read of what the same transaction wrote only later. */
+  /** Records a read of a value that the same transaction wrote only later. */
   addFutureRead(reader: number, key: string, value: Value): void {
     this.add(
       "future-read",
@@ -89,7 +93,7 @@ export class Findings {
     );
   }
 
-  /** A read that contradicts what the same transaction read or wrote before. */
+  /** Records a read that contradicts the same transaction's earlier reads or writes. */
   addInternal(reader: number, key: string, read: Value, expected: string): void {
     this.add(
       "internal",

@@ -1,6 +1,9 @@
 import type { EdgeList } from "./edge-list.ts";
 
-/** A directed graph whose edges have kinds (bits of `KIND`), as arrays: edge e of node n is one of `starts[n] … starts[n + 1] − 1`. */
+/**
+ * A directed graph in compressed sparse row form. The edges of node n are [starts[n], starts[n + 1]), and each has a
+ * `KIND` bit.
+ */
 export class Graph {
   readonly nodes: number;
   readonly starts: Int32Array;
@@ -27,15 +30,17 @@ export class Graph {
   }
 }
 
-/** Nodes that all reach each other over edges of the given kinds. */
+/** The strongly connected components of a graph, restricted to certain edge kinds. */
 export interface Components {
-  /** For each node the number of its component. */
+  /** The component number of each node. */
   readonly of: Int32Array;
-  /** The nodes of every component that has more than one. */
+  /** The nodes of each component that has more than one node. */
   readonly cyclic: readonly (readonly number[])[];
 }
 
-/** Strongly connected components by Tarjan's algorithm (SIAM Journal on Computing 1972), without recursion. */
+/**
+ * Finds strongly connected components with an iterative version of Tarjan's algorithm (SIAM Journal on Computing 1972).
+ */
 export function findComponents(graph: Graph, mask: number): Components {
   return new Tarjan(graph, mask).run();
 }
@@ -46,7 +51,7 @@ class Tarjan {
   readonly #index: Int32Array;
   readonly #low: Int32Array;
   readonly #of: Int32Array;
-  /** Nodes whose component is not known yet, in order of discovery. */
+  /** The nodes not yet assigned to a component, in discovery order. */
   readonly #open: number[] = [];
   readonly #path: number[] = [];
   readonly #next: Int32Array;

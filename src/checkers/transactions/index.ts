@@ -10,9 +10,9 @@ import type { TransactionStyle } from "./misfit.ts";
 export { styleOf, type TransactionStyle } from "./misfit.ts";
 
 /**
- * The order of judging. What is quick comes first, and what is sure to end before what may not; then from strong to weak,
- * for what holds decides all that it implies. Lists give their order away, so there the strong levels are quick; registers
- * must be searched for it.
+ * The order in which levels are checked. Cheap levels come first, and those that always finish precede those that may
+ * exhaust the budget. Otherwise the order is strong to weak, because a level that holds decides all that it implies.
+ * Strong levels are cheap for lists, which reveal their version order, but require a search for registers.
  */
 const SEARCHED = [
   "strict-serializable",
@@ -37,9 +37,9 @@ const TURNS: Readonly<Record<TransactionStyle, readonly string[]>> = {
 };
 
 /**
- * Holds a history of transactions against levels of isolation, as Elle (Kingsbury & Alvaro, VLDB 2020) and dbcop
- * (Biswas & Enea, OOPSLA 2019) do. Operations must fit the style (see `misfitOfTransaction`). `initial` is the value of every
- * register before the first transaction. Values may be written more than once: see {@link AssignmentSearch}.
+ * Checks a transactional history against isolation levels, like Elle (Kingsbury & Alvaro, VLDB 2020) and dbcop (Biswas
+ * & Enea, OOPSLA 2019). The operations must be valid for the style (see `misfitOfTransaction`). `initial` is the value
+ * of every register before the first transaction. Values may be written more than once; see {@link AssignmentSearch}.
  */
 export function checkTransactions(
   operations: readonly Operation[],
@@ -73,12 +73,15 @@ export function checkTransactions(
   };
 }
 
-/** An anomaly that the order of processes shows needs no mention of real time. */
+/** Returns whether a real-time anomaly is redundant because process order alone shows the same anomaly. */
 function isTold(anomaly: string, all: ReadonlySet<string>): boolean {
   return anomaly.endsWith("-realtime") && all.has(anomaly.replace("-realtime", "-process"));
 }
 
-/** A history that is valid under a level is valid under all that it implies; one that violates it violates all that imply it. */
+/**
+ * Infers a verdict from the levels already checked. A satisfied level satisfies all weaker ones, and a violated level
+ * violates all stronger ones.
+ */
 function follow(name: string, judged: ReadonlyMap<string, LevelResult>): LevelResult | undefined {
   for (const [other, result] of judged) {
     if (result.verdict === "invalid" && isWeaker(other, name))

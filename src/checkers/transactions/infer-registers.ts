@@ -6,27 +6,27 @@ import { Findings } from "./findings.ts";
 import { INITIAL, NOBODY, type Inference, type Version } from "./inference.ts";
 import { identity, readSteps, type Step, type Steps } from "./steps.ts";
 
-/** One write of one value. Its operation is a number. */
+/** A single write. `operation` is the index of its transaction. */
 interface Write {
   readonly operation: number;
   readonly value: Value;
-  /** False when the same transaction writes the key again. */
+  /** Whether this is the transaction's last write to the key. */
   isLast: boolean;
 }
 
-/** By key, by value. */
+/** Writes indexed by key and then by value. */
 type Writes = readonly Map<unknown, Write>[];
 
-/** One transaction's read of a key from outside of itself; `write` is undefined for the initial value. */
+/** A transaction's external read of a key. `write` is undefined for the initial value. */
 interface ExternalRead {
   readonly key: number;
   readonly write: Write | undefined;
 }
 
 /**
- * All that follows directly from a history of transactions over registers. Every value is written once under its key, so a read
- * names its writer. Of the order of versions only this is known: the initial one is the first, and whoever reads
- * anything of a transaction, or the key itself, and writes the key too comes later than it.
+ * Infers the direct dependencies in a history of register transactions. It assumes that each value is written once per
+ * key, so that a read identifies its writer. Only two facts about version order are known: the initial version comes
+ * first, and a transaction that reads anything from another transaction follows it on every key that both write.
  */
 export function inferRegisters(operations: readonly Operation[], initial: Initial = null): Inference {
   const steps = readSteps(operations);
@@ -86,7 +86,7 @@ interface Surroundings {
   readonly initial: Initial;
 }
 
-/** Reads of one transaction from outside, checked against its own steps and against who committed. */
+/** Returns a transaction's external reads, reporting any that contradict its own steps or observe uncommitted data. */
 function readExternally(operation: number, steps: readonly Step[], all: Surroundings): ExternalRead[] {
   const expected = new Map<number, Value>();
   const made = new Set<Write | undefined>();
@@ -111,7 +111,7 @@ function judgeRead(
   key: number,
   value: Value,
   write: Write | undefined,
-  /** The transaction wrote it itself, before. */
+  /** Whether the transaction itself wrote the value earlier. */
   isOwn: boolean,
   { operations, keys, findings }: Surroundings,
 ): void {
@@ -144,7 +144,7 @@ function joinVersions(
   const versionOf = (operation: number, { key, value }: Step): Version => {
     const write = writes[key]!.get(identity(value))!;
     if (write.operation === operation) return byWrite.get(write)!;
-    // Another transaction wrote the same value: what is read counts as its.
+    // Another transaction wrote the same value, and reads are attributed to that one.
     const version = createVersion(key, value, numbers[operation]!);
     unread.push(version);
     return version;
@@ -177,7 +177,7 @@ function lastWrites(steps: readonly Step[]): Step[] {
   return Array.from(last.values());
 }
 
-/** A reader of a transaction comes after it in the order of every key that both write. */
+/** Orders each reader after the transactions that it read from, on every key that both write. */
 function addLater(reads: Inference["reads"], written: Inference["writes"]): void {
   for (const [number, versions] of reads.entries()) {
     if (written[number]!.length === 0) continue;

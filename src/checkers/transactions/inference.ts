@@ -2,64 +2,70 @@ import type { Operation, Value } from "../../history/index.ts";
 import type { TransactionStyle } from "./misfit.ts";
 import type { Occurrence } from "./occurrence.ts";
 
-/** A version that nobody wrote: the one before the first write. */
+/** The writer of a key's initial version. */
 export const INITIAL = -1;
-/** The writer of a version whose transaction did not commit, or of which nothing is known. */
+/** The writer of a version whose transaction is unknown or did not commit. */
 export const NOBODY = -2;
 
 /**
- * The value of one key at one time, as reads and writes show it. Transactions are numbers, see {@link Inference}.
+ * A version of one key, as revealed by reads and writes. Transactions are identified by index; see {@link Inference}.
  */
 export interface Version {
   readonly key: number;
-  /** The element that was appended last, or the value; null for the initial version. */
+  /** The last appended element or the register value. Null for a list's initial version. */
   readonly value: Value;
   readonly writer: number;
-  /** Its place among the key's versions; −1 for the initial one, undefined where that is not known. */
+  /** The position in the key's version order: -1 for the initial version, or undefined if unknown. */
   readonly position: number | undefined;
-  /** Transactions that read it from outside of themselves. */
+  /** The transactions that read this version externally. */
   readers: number[];
-  /** Writers whose versions of the key certainly come later: for lists all that can be the next, for registers some. */
+  /**
+   * The writers of versions known to come later. For lists, these are all possible immediate successors; for registers,
+   * a subset.
+   */
   later: number[];
 }
 
-/** Who wrote a version, who read it, and who wrote next: enough for a graph. */
+/** The fields of a version that are needed to build the dependency graph. */
 export type VersionLinks = Pick<Version, "writer" | "readers" | "later">;
 
-/** Something wrong that needs no cycle: the weakest level that it violates, and the evidence. */
+/** A non-cyclic anomaly, with the weakest level that it violates and its evidence. */
 export interface Finding {
-  /** Its name in the literature: `G1a`, `internal`, … */
+  /** The anomaly's name in the literature, such as `G1a` or `internal`. */
   readonly anomaly: string;
   readonly occurrence: Occurrence;
   readonly breaks: "read-uncommitted" | "read-committed" | "read-atomic" | "snapshot-isolation";
-  /** Whole sentences. Transactions are called T1, T2, … in the order of `operations`. */
+  /** An explanation in complete sentences. Transactions are named T1, T2 and so on, in the order of `operations`. */
   readonly why: string;
   readonly operations: readonly Operation[];
   readonly relations: readonly { readonly from: number; readonly to: number; readonly kind: string }[];
 }
 
-/** All that follows directly from the reads and writes of a history, before any order is searched for. */
+/** The facts that follow directly from a history's reads and writes, before any search for an order. */
 export interface Inference {
   readonly style: TransactionStyle;
   /**
-   * Committed transactions in order of invocation: `ok` ones, and unknown ones of which somebody read a write. Everywhere
-   * else their index is meant.
+   * The committed transactions in invocation order: `ok` ones, and indeterminate ones whose writes were read. All other
+   * fields refer to transactions by their index in this array.
    */
   readonly transactions: readonly Operation[];
   readonly keys: readonly string[];
   readonly versions: readonly Version[];
-  /** The links of all `versions`, in the same order. Lists make them anew each time, so that a long history needs no versions. */
+  /**
+   * The links of `versions`, in the same order. For lists they are generated on each iteration, so that a long history
+   * need not store its versions.
+   */
   readonly links: Iterable<VersionLinks>;
-  /** By transaction: what it read from outside of itself, by key; more than one version only where that is a finding. */
+  /** The versions that each transaction read externally. More than one version of a key implies a finding. */
   readonly reads: readonly (readonly Version[])[];
-  /** By transaction: its last version of every key that it wrote. */
+  /** Each transaction's final version of every key that it wrote. */
   readonly writes: readonly (readonly Version[])[];
   readonly findings: readonly Finding[];
-  /** By key: the transaction with the longest read, which shows the order of versions. Lists only. */
+  /** For each key, the transaction with the longest read, which reveals the version order. Lists only. */
   readonly shownBy: readonly (number | undefined)[];
   /**
-   * True when a value is written to a key more than once, or equals its initial value. A read then does not identify its
-   * write, and the other fields are a guess: see `assignment-search.ts`.
+   * Whether a value is written to a key more than once, or equals its initial value. If so, a read does not identify
+   * its write and the other fields are a guess; see `assignment-search.ts`.
    */
   readonly hasRepeatedWrites: boolean;
 }

@@ -15,28 +15,28 @@ import type { OrderForm } from "./order/problem.ts";
 import { saturate } from "./saturate.ts";
 import { findVisibilityCycle } from "./visibility.ts";
 
-/** The state shared by all levels while they are judged. Patterns of cycles that were found are noted in `anomalies`. */
+/** The state shared by all level checks of one history. The names of detected anomalies accumulate in `anomalies`. */
 export interface Judge {
   readonly inference: Inference;
-  /** The same history when every unknown transaction aborted. */
+  /** Infers the dependencies assuming that every indeterminate transaction aborted. */
   readonly inferCertain: () => Inference;
   readonly budget: Budget;
   readonly callerOf: (operation: Operation) => string;
   readonly anomalies: Set<string>;
-  /** Answers to questions that several levels ask. */
+  /** Cached results of checks that several levels use. */
   readonly answers: Map<string, LevelResult>;
-  /** True when only the verdict is used, so that no time is spent on a minimal witness. */
+  /** Whether only the verdict is needed, so that witness shrinking can be skipped. */
   readonly isVerdictOnly: boolean;
 }
 
-/** The levels that look for one order: of transactions, or of snapshots and commits where those are `isSplit`. */
+/** The levels that require a total order of transactions, or of snapshots and commits if `isSplit` is set. */
 const ORDERS = {
   "strict-serializable": { isSplit: false, isExclusive: false, time: "real-time" },
   "strong-session-serializable": { isSplit: false, isExclusive: false, time: "sessions" },
   serializable: { isSplit: false, isExclusive: false, time: "none" },
-  // Differs from serializable (PL-3) by searches that match new objects only, and in these histories nobody searches.
+  // Differs from serializable (PL-3) only in phantoms, and these histories have no predicate reads.
   "repeatable-read": { isSplit: false, isExclusive: false, time: "none" },
-  // Of a history in which only reads through cursors are left.
+  // Applied to a history that retains only cursor reads.
   "cursor-stability": { isSplit: false, isExclusive: false, time: "none" },
   "strong-snapshot-isolation": { isSplit: true, isExclusive: true, time: "real-time" },
   "strong-session-snapshot-isolation": { isSplit: true, isExclusive: true, time: "sessions" },
@@ -45,12 +45,12 @@ const ORDERS = {
 } as const;
 export type OrderLevel = keyof typeof ORDERS;
 
-/** A search that may not end gets one part in this many of the budget, so that no level starves the others. */
+/** A potentially unbounded search gets the budget divided by this number, so that no level starves the others. */
 const SHARE = 5;
 
 const ALL = KIND.ww | KIND.wr | KIND.rw | KIND.process | KIND.realTime | KIND.gate;
 
-/** The answer to a question that several levels ask; the first time by `judgeIt`. */
+/** Runs a check that several levels use, caching its result. */
 export function judgeOnce(judge: Judge, question: string, judgeIt: () => LevelResult): LevelResult {
   const known = judge.answers.get(question);
   if (known !== undefined) return known;
@@ -59,7 +59,7 @@ export function judgeOnce(judge: Judge, question: string, judgeIt: () => LevelRe
   return answer;
 }
 
-/** A finding of this or a weaker level, which needs no cycle. */
+/** Returns an `invalid` result for the first non-cyclic finding that violates the given level, if any. */
 export function judgeFinding({ inference }: Judge, breaks: Finding["breaks"]): LevelResult | undefined {
   const finding = inference.findings.find((one) => one.breaks === breaks);
   if (finding === undefined) return undefined;
@@ -67,7 +67,7 @@ export function judgeFinding({ inference }: Judge, breaks: Finding["breaks"]): L
   return { verdict: "invalid", why, witness: { operations, relations, pattern: anomaly } };
 }
 
-/** PL-1 and PL-2: no cycle over edges of these kinds. */
+/** Checks PL-1 or PL-2 by looking for a cycle of the edge kinds in `mask`. */
 export function judgeCycles(judge: Judge, mask: number): LevelResult {
   const cyclic = judgeKinds(judge, mask, "none");
   const kinds =
@@ -82,12 +82,15 @@ function judgeKinds(judge: Judge, mask: number, time: Time): LevelResult | undef
   return cycle === undefined ? undefined : invalid(judge, cycle, time);
 }
 
-/** A transaction sees all of another's writes or none of them. */
+/** Checks that each transaction observes either all or none of another transaction's writes. */
 export function judgeReadAtomic(judge: Judge): LevelResult {
   return judgeSeen(judge, "direct") ?? explained(judge, "whole");
 }
 
-/** The same of what was read after something of the other had been seen. */
+/**
+ * Checks that once a transaction has observed a write of another, its later reads observe all of that transaction's
+ * writes.
+ */
 export function judgeMonotonicView(judge: Judge): LevelResult {
   return (
     judgeSeen(judge, "monotonic") ?? explained(judge, "with all that it wrote once something of it was seen")
@@ -95,8 +98,8 @@ export function judgeMonotonicView(judge: Judge): LevelResult {
 }
 
 /**
- * Undefined when some order of versions explains all reads. Otherwise, under any order, some transaction saw another and missed one of its
- * writes, which is one antidependency: G-single.
+ * Returns undefined if some version order explains all reads. Otherwise, in every order some transaction observed
+ * another but missed one of its writes. That is a single anti-dependency, so it is reported as G-single.
  */
 function judgeSeen(judge: Judge, seen: "direct" | "monotonic"): LevelResult | undefined {
   const { inference, budget } = judge;
@@ -109,7 +112,10 @@ function judgeSeen(judge: Judge, seen: "direct" | "monotonic"): LevelResult | un
   return invalid(judge, answer, "none", isInternal ? "internal" : "G-single");
 }
 
-/** The same of what is seen by way of others; where only sessions show it, that is told. */
+/**
+ * Checks causal consistency, in which visibility is transitive. The anomaly gets the `-process` suffix only if it
+ * requires session order.
+ */
 export function judgeCausal(judge: Judge): LevelResult {
   const { inference, budget } = judge;
   const cyclic = judgeKinds(judge, KIND.ww | KIND.wr | KIND.process, "sessions");
@@ -138,10 +144,10 @@ function formOf(level: OrderLevel, transactions: number): OrderForm {
 }
 
 /**
- * Is there one order of all transactions (of their snapshots and commits, where those are two)? What is known must have no
- * cycle. Lists show the order of all versions that were read, and those that nobody read can follow any order that
- * there is, so then that is enough, save under snapshot isolation, where two writers must not overlap.
- * Elsewhere it is searched for.
+ * Checks for a total order of all transactions, or of their snapshots and commits if those are split. The known
+ * dependencies must be acyclic. For lists this is sufficient, because reads reveal the order of all observed versions
+ * and unobserved versions can follow in any consistent order. The exception is snapshot isolation, where two writers of
+ * a key must not overlap. All other cases require a search.
  */
 export function judgeOrder(judge: Judge, level: OrderLevel): LevelResult {
   const { inference } = judge;
@@ -156,7 +162,9 @@ export function judgeOrder(judge: Judge, level: OrderLevel): LevelResult {
   return searchOrder(judge, level, form);
 }
 
-/** True when of every key at most one transaction made appends that nobody read: then all versions are in order. */
+/**
+ * Returns whether each key has at most one transaction with unread appends, in which case the version order is total.
+ */
 function hasOneTail({ versions }: Inference): boolean {
   return versions.every(({ later }) => later.length <= 1);
 }
@@ -173,8 +181,8 @@ function searchOrder(judge: Judge, level: OrderLevel, form: OrderForm): LevelRes
 }
 
 /**
- * The fewest transactions found that have no order either, and the cycle that they have in any case, or the two that they have
- * whichever of two writers came first.
+ * Explains why no order exists. It shrinks the history to a small unsatisfiable core, then reports either an
+ * unconditional cycle or one cycle for each order of two writers.
  */
 function withoutOrder(judge: Judge, level: OrderLevel, evidence: readonly number[]): LevelResult {
   const budget = judge.budget.aside(CORE_STEPS);
@@ -242,7 +250,7 @@ function knownOf({ layout, isExclusive, time }: OrderForm): Parameters<typeof bu
 
 const CORE_STEPS = 4_000_000;
 
-/** A cycle of what was read and written, unless there is none, or one that needs real time is shorter. */
+/** Finds a cycle, preferring one with only data dependencies unless a real-time cycle is shorter. */
 function findAnyCycle(
   { inference, budget }: Judge,
   options: Parameters<typeof buildGraph>[1],
@@ -279,8 +287,8 @@ function invalid(judge: Judge, found: readonly Reasoned[], time: Time, name?: st
 }
 
 /**
- * A cycle that needs time, with fewer transactions: the graph has only those edges of real time that do not follow from
- * others, so a way over many of them, or over others, may be one step in time.
+ * Shortens a cycle that uses time order. The graph stores only the transitive reduction of real-time order, so a path
+ * of several edges, of any kind, can often be replaced by one real-time or process-order edge.
  */
 function shortenByTime(
   cycle: readonly Reasoned[],

@@ -1,7 +1,7 @@
 import { microOperationsOf, type Operation, type Value } from "../../history/index.ts";
 import type { Misfit } from "../model.ts";
 
-/** The effect of a transaction's writes: they add an element to a list, or replace a value. */
+/** The effect of a transaction's writes: appending to a list or replacing a value. */
 export type TransactionStyle = "list-append" | "rw-register";
 
 const WRITES: Readonly<Record<TransactionStyle, string>> = { "list-append": "append", "rw-register": "w" };
@@ -10,7 +10,7 @@ const EXAMPLES: Readonly<Record<TransactionStyle, string>> = {
   "rw-register": '[["w", "x", 1], ["r", "y", 2]]',
 };
 
-/** The style of a history that fits one, by its first write; one without writes is of the style that its model says. */
+/** Infers the style of a valid history from its first write. Returns the given default if there are no writes. */
 export function styleOf(
   operations: readonly Operation[],
   unlessWritten: TransactionStyle = "list-append",
@@ -22,7 +22,7 @@ export function styleOf(
   return unlessWritten;
 }
 
-/** Returns the first error in the form of a transaction. Unlike in Elle, a value may be written more than once. */
+/** Returns the first format error in a transaction. Unlike in Elle, a value may be written more than once. */
 export function misfitOfTransaction(operation: Operation, style: TransactionStyle): Misfit | undefined {
   const asked = misfitOfValue(operation.input, style, false);
   if (asked !== undefined) return { part: "input", ...asked };

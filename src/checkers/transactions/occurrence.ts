@@ -1,12 +1,12 @@
 import type { Operation } from "../../history/index.ts";
 
-/** How often an anomaly was found, and between which transactions. */
+/** The number of times that an anomaly was found, and the range of transactions in which it occurs. */
 export class Occurrence {
-  /** Its name, as in the list of anomalies. */
+  /** The anomaly's name. */
   readonly name: string;
-  /** Reads that show it, or cycles that share no transaction. */
+  /** The number of reads, or of disjoint cycles, that show the anomaly. */
   count = 1;
-  /** The first transaction that shows it and the last one, in order of invocation. */
+  /** The first and last transactions that show the anomaly, in invocation order. */
   first: Operation;
   last: Operation;
 

@@ -5,8 +5,8 @@ import { sortByEnd } from "./sort-by-end.ts";
 type Transactions = Inference["transactions"];
 
 /**
- * Is there an order of all nodes that follows the edges of these kinds, and in which no transaction begins before those that had
- * ended by then? Real time needs no edges here, of which it takes many for each transaction: those are for who wants to see a cycle.
+ * Returns whether the nodes have an order that respects both the edges in `mask` and real time. This avoids building
+ * real-time edges, which are numerous and are needed only to report a cycle.
  */
 export function hasOrderInTime(
   { graph, layout }: DependencyGraph,
@@ -14,7 +14,10 @@ export function hasOrderInTime(
   transactions: Transactions,
 ): boolean {
   const { nodes, starts, targets, kinds } = graph;
-  /** By node: the edges from nodes that are not in order yet, and 1 for a beginning whose time has not come. */
+  /**
+   * For each node, the number of unscheduled predecessors, plus 1 for a start node whose invocation has not been
+   * reached.
+   */
   const waiting = new Int32Array(nodes);
   for (let edge = 0; edge < targets.length; edge++)
     if ((kinds[edge]! & mask) !== 0) waiting[targets[edge]!]!++;
@@ -42,7 +45,7 @@ export function hasOrderInTime(
   return true;
 }
 
-/** Goes on to the next end of a transaction that is not in order yet. */
+/** A cursor over real time that advances to the completion of the next unscheduled transaction. */
 class Time {
   readonly #transactions: Transactions;
   readonly #inOrderOfEnds: Int32Array;
@@ -54,7 +57,7 @@ class Time {
     this.#inOrderOfEnds = sortByEnd(transactions);
   }
 
-  /** Calls `onBegin` for all that were invoked before that end, once each. */
+  /** Advances the cursor and calls `onBegin` once for each transaction invoked before the new position. */
   goOn(isInOrder: (transaction: number) => boolean, onBegin: (transaction: number) => void): void {
     const ends = this.#inOrderOfEnds;
     while (this.#ended < ends.length && isInOrder(ends[this.#ended]!)) this.#ended++;

@@ -2,22 +2,22 @@ import { keyText, microOperationsOf, type Value } from "../../history/index.ts";
 import type { Inference, Version } from "./inference.ts";
 import { identity } from "./steps.ts";
 
-/** A read of what others wrote, or of what the reader had written over itself, in its place among a transaction's steps. */
+/** A read of another transaction's write, or of a version that the reader had already overwritten. */
 export interface OutsideRead {
   readonly read: Version;
-  /** The transaction had written the key before. */
+  /** Whether the transaction had already written the key. */
   readonly isAfterWrite: boolean;
-  /** It had, and what it wrote last is not the last in what it read. */
+  /** Whether the read does not end with the transaction's own latest write to the key. */
   readonly missesOwn: boolean;
 }
 
-/** What a transaction wrote to a key so far, and the last of it. */
+/** The values that a transaction has written to a key so far, and the latest of them. */
 interface Own {
   readonly all: Set<unknown>;
   readonly last: unknown;
 }
 
-/** A transaction's reads from outside of itself in the order in which it made them, repeated ones too. */
+/** Yields a transaction's external reads in step order, including repeated reads. */
 export function* outsideReads(inference: Inference, reader: number): Generator<OutsideRead> {
   const { keys, reads, style, transactions, writes } = inference;
   const { type, output } = transactions[reader]!;
@@ -46,7 +46,7 @@ function endsWith(list: Value, own: unknown): boolean {
   return last !== undefined && identity(last) === own;
 }
 
-/** The element of a list behind which stands only what the reader appended itself; null when there is none. */
+/** Returns the last element of a list that the reader did not append itself, or null if there is none. */
 function lastOfOthers(list: Value, mine: Own | undefined): Value {
   const elements = (list ?? []) as readonly Value[];
   return elements.findLast((one) => mine?.all.has(identity(one)) !== true) ?? null;

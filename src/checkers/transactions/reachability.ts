@@ -1,19 +1,19 @@
 import type { Reasoned } from "./explain.ts";
 
-/** One more edge of a growing graph without cycles, between nodes; the dependency that it stands for, if any. */
+/** An edge of a growing DAG, with the dependency that it represents, if any. */
 export interface Arrow {
   readonly from: number;
   readonly to: number;
   readonly dependency: Reasoned | undefined;
 }
 
-/** Reachability in a graph that grows edge by edge, as a square of bits. */
+/** The incremental transitive closure of a DAG, stored as a bit matrix. */
 export class Reachability {
   readonly #words: number;
   readonly #rows: Uint32Array;
   readonly #nodes: number;
   readonly arrows: Arrow[] = [];
-  /** A step is sixteen words, which take about as long as a step of a search. */
+  /** The work done. Sixteen words count as one step, because they take about as long as a search step. */
   steps = 0;
 
   constructor(nodes: number) {
@@ -26,7 +26,7 @@ export class Reachability {
     return (this.#rows[from * this.#words + (to >> 5)]! & (1 << (to & 31))) !== 0;
   }
 
-  /** Adds an edge unless it says nothing new; answers whether it did. It must not close a cycle. */
+  /** Adds an edge unless it is already implied, and returns whether it was added. The edge must not close a cycle. */
   add(arrow: Arrow): boolean {
     const { from, to } = arrow;
     if (this.reaches(from, to)) return false;
@@ -37,7 +37,7 @@ export class Reachability {
     return true;
   }
 
-  /** Adds many edges at once to an empty graph; together they have no cycle. */
+  /** Adds a batch of edges to an empty graph. The edges must be acyclic. */
   addAll(arrows: readonly Arrow[]): void {
     const outgoing = Array.from({ length: this.#nodes }, (): number[] => []);
     const incoming = new Int32Array(this.#nodes);
@@ -55,7 +55,7 @@ export class Reachability {
     }
   }
 
-  /** The edges of a way between two nodes, the fewest; the graph must have one. Only the first so many arrows are looked at. */
+  /** Returns a shortest path that uses only the first `arrows` edges. Such a path must exist. */
   way(from: number, to: number, arrows = this.arrows.length): Arrow[] {
     const outgoing = new Map<number, Arrow[]>();
     for (const arrow of this.arrows.slice(0, arrows)) {

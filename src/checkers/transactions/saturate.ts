@@ -7,27 +7,29 @@ import { Reachability, type Arrow } from "./reachability.ts";
 
 export interface SaturationForm {
   readonly layout: Layout;
-  /** Snapshot isolation: of two writers of a key the later one's snapshot holds the earlier one. */
+  /**
+   * Whether the later of two writers of a key must have the earlier one in its snapshot, as under snapshot isolation.
+   */
   readonly writersSeeEachOther: boolean;
   readonly time: Time;
 }
 
-/** A cycle among what must hold, or the orders of writers that were found besides those that were known. */
+/** Either a cycle of forced edges or the write orders that saturation inferred. */
 export type Saturation =
   | { readonly cycle: readonly Reasoned[] }
   | { readonly orders: readonly (readonly [before: number, after: number])[] };
 
 /**
- * Draws conclusions until there are no more (the saturation of Biswas & Enea, OOPSLA 2019, §4, carried on for the levels
- * that search): of two transactions that write a key, one is certainly the earlier if the other comes after it in any
- * case, or if somebody saw it and still read what the other wrote. From then on everybody who read the earlier's write
- * comes before the later. Undefined when the budget runs out.
+ * Infers write orders to a fixed point. This is the saturation of Biswas & Enea (OOPSLA 2019, §4), extended to the
+ * levels that require a search. Of two transactions that write a key, A precedes B if B is already reachable from A, or
+ * if some transaction observed A and still read B's write. Every reader of A's write then also precedes B. Returns
+ * undefined if the budget is exhausted.
  */
 export function saturate(inference: Inference, form: SaturationForm, budget: Budget): Saturation | undefined {
   return new Saturator(inference, form, budget).run();
 }
 
-/** All final versions of one key but the initial one. */
+/** The final versions that transactions wrote to one key. */
 type Written = readonly Version[];
 
 class Saturator {
@@ -89,13 +91,13 @@ class Saturator {
     this.#budget.spend(this.#reach.steps);
   }
 
-  /** Before what of a later writer of a key an earlier one's commit comes. */
+  /** Returns the node of a later writer that an earlier writer's commit must precede. */
   #mark(writer: number): number {
     const { begin, end } = this.#form.layout;
     return this.#form.writersSeeEachOther ? begin(writer) : end(writer);
   }
 
-  /** One round over the pairs of writers of a key; true when something came of it. */
+  /** Makes one pass over the pairs of writers of a key. Returns whether it inferred a new order. */
   #decideKey(written: Written): boolean {
     let isNew = false;
     for (const first of written) {
@@ -115,7 +117,10 @@ class Saturator {
     return this.#pairs.get(first)?.has(second.writer) === true;
   }
 
-  /** Why the first version comes before the second: a reader of the second that saw the first's writer, or −1 for any other. */
+  /**
+   * Returns why `first` precedes `second`: a reader of `second` that observed the writer of `first`, or -1 if the
+   * writers are already ordered. Returns undefined if the order is not forced.
+   */
   #reasonFor(first: Version, second: Version): number | undefined {
     const { begin, end } = this.#form.layout;
     const start = this.#form.writersSeeEachOther ? begin(first.writer) : end(first.writer);
@@ -154,7 +159,7 @@ class Saturator {
     }
   }
 
-  /** The transactions by which it is known which of two came first; by so many arrows it was found. */
+  /** Returns the transactions that justify an inferred order, using the first `arrows` edges. */
   #becauseOf(first: Version, second: Version, reader: number, arrows: number): number[] {
     const { begin, end } = this.#form.layout;
     const way =
@@ -167,7 +172,7 @@ class Saturator {
     return reader >= 0 ? [reader, ...found] : found;
   }
 
-  /** How the later writer is known to come after the earlier one. */
+  /** Returns the path from the earlier writer to the later one. */
   #wayBetween(first: Version, second: Version, arrows: number): readonly Arrow[] {
     const { begin, end } = this.#form.layout;
     const start = this.#form.writersSeeEachOther ? begin(first.writer) : end(first.writer);
@@ -203,7 +208,7 @@ class Saturator {
   }
 }
 
-/** Thrown inside this file when a conclusion contradicts what is known. */
+/** Thrown internally when an inferred edge closes a cycle. */
 class Contradiction extends Error {
   readonly cycle: readonly Reasoned[];
 

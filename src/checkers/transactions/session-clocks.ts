@@ -2,20 +2,23 @@ import { countLeading } from "../../base/index.ts";
 import { visitTime } from "./dependencies.ts";
 import type { Inference } from "./inference.ts";
 
-/** More cells of clocks are not made; then who is seen is found one by one. */
+/** The maximum total size of the vector clocks. Larger histories compute visibility per transaction instead. */
 const MOST_CELLS = 1 << 24;
 
 /**
- * Whom every transaction has seen by reads and sessions, as vector clocks: how many of each session. Of those that wrote a
- * key the last of each session says all, for the earlier ones come before it.
+ * Vector clocks that record how many transactions of each session are visible to each transaction, through reads and
+ * session order. Only the last visible writer of a key in each session matters, because the earlier ones precede it.
  */
 export interface SessionClocks {
-  /** For the keys that a transaction reads: of each session the last that it has seen to write one. */
+  /** Returns the last visible writer in each session for each key that a transaction reads. */
   readonly latestSeen: (reader: number) => readonly number[];
   readonly steps: number;
 }
 
-/** Undefined when there are too many sessions. What was read and sessions must have no cycle. */
+/**
+ * Computes the clocks, or returns undefined if there are too many sessions. Reads-from and session order must be
+ * acyclic.
+ */
 export function createSessionClocks(inference: Inference): SessionClocks | undefined {
   const { sessionOf, placeOf, sessions, before } = findSessions(inference);
   const count = inference.transactions.length;
@@ -45,7 +48,10 @@ export function createSessionClocks(inference: Inference): SessionClocks | undef
   return { latestSeen, steps: clocks.length };
 }
 
-/** A session is what a process completed, in order; what it was not told the end of is a session by itself. */
+/**
+ * Groups transactions into sessions. A session consists of a process's completed transactions, in order. Each
+ * indeterminate transaction is a session of its own.
+ */
 function findSessions({ transactions }: Inference): {
   readonly sessionOf: Int32Array;
   readonly placeOf: Int32Array;
@@ -67,7 +73,10 @@ function findSessions({ transactions }: Inference): {
   return { sessionOf, placeOf, before, sessions };
 }
 
-/** Every transaction after those that it read from and the one before it in its session, which come with it. */
+/**
+ * Yields the transactions in causal order, each with its direct predecessors: the transactions that it read from and
+ * the previous one in its session.
+ */
 function* inCausalOrder(
   { reads }: Inference,
   before: Int32Array,
@@ -85,7 +94,7 @@ function* inCausalOrder(
   }
 }
 
-/** By key: of each session those that write it, in order. */
+/** Returns the writers of each key, grouped by session and in session order. */
 function findWriters(
   { keys, writes }: Inference,
   sessionOf: Int32Array,
@@ -101,7 +110,7 @@ function findWriters(
   return writers;
 }
 
-/** The last whose place is below a limit; places rise. */
+/** Returns the last transaction whose session position is below `limit`. Positions must be ascending. */
 function lastBelow(some: readonly number[], placeOf: Int32Array, limit: number): number | undefined {
   return some[countLeading(some.length, (index) => placeOf[some[index]!]! < limit) - 1];
 }

@@ -1,9 +1,9 @@
 import type { Operation } from "../../history/index.ts";
 
-/** The transactions that are known to have ended, by number, in the order in which they did. */
+/** Returns the indexes of the successful transactions, in completion order. */
 export function sortByEnd(transactions: readonly Operation[]): Int32Array {
   const count = transactions.length;
-  // Numbers that hold both are sorted ten times as fast as by a function that compares.
+  // Sorting packed (entry, index) numbers is ten times faster than sorting with a comparator.
   const both = new Float64Array(count);
   let ended = 0;
   for (let index = 0; index < count; index++) {

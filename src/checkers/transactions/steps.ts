@@ -1,16 +1,19 @@
 import { keyText, valueText, type MicroOperation, type Operation, type Value } from "../../history/index.ts";
 
-/** One micro-operation with its key as a number: a read with what it returned, or a write. */
+/** A micro-operation with an interned key: a read and its result, or a write. */
 export interface Step {
   readonly isRead: boolean;
   readonly key: number;
   readonly value: Value;
 }
 
-/** The steps of every transaction, made when they are asked for, and the names of the keys by their numbers. */
+/** The steps of every transaction, built on demand, and the key names by number. */
 export interface Steps {
   readonly keys: readonly string[];
-  /** By the number of an operation; of one that is not `ok` only the writes, for what it read is not known. */
+  /**
+   * Returns the steps of an operation. If it is not `ok`, its read results are unknown and only its writes are
+   * returned.
+   */
   readonly of: (operation: number) => readonly Step[];
 }
 
@@ -36,11 +39,11 @@ function microOperations(operation: Operation): readonly MicroOperation[] {
     : operation.input) as unknown as readonly MicroOperation[];
 }
 
-/** Keys by numbers, in the order in which they were first asked for. */
+/** Interns keys as numbers, in order of first use. */
 export class KeyNumbers {
   readonly names: string[] = [];
   readonly #byText = new Map<string, number>();
-  /** The same for keys as they stand, to spare them the way to text. */
+  /** A cache by raw key, which avoids converting keys to text. */
   readonly #byValue = new Map<Value, number>();
 
   numberOf(name: Value): number {
@@ -54,7 +57,7 @@ export class KeyNumbers {
   }
 }
 
-/** The value of one particular write. It equals no other value, and messages print it as the plain value. */
+/** The value of one specific write. It equals no other value, and messages print it as the plain value. */
 class TaggedValue {
   readonly #value: Value;
 
@@ -67,12 +70,12 @@ class TaggedValue {
   }
 }
 
-/** Returns a stand-in for `value` with an {@link identity} of its own. It must not leave this folder. */
+/** Wraps `value` so that it has a unique {@link identity}. The wrapper must not be exposed outside this folder. */
 export function tagValue(value: Value): Value {
   return new TaggedValue(value) as unknown as Value;
 }
 
-/** Equal for equal values, different for different ones; quick for numbers. */
+/** Returns a map key that is equal for two values if and only if they are equal. Fast for numbers. */
 export function identity(value: Value): unknown {
   if (typeof value === "number" || value instanceof TaggedValue) return value;
   return typeof value === "string" ? `"${value}` : valueText(value);

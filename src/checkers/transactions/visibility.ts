@@ -7,16 +7,23 @@ import { outsideReads } from "./outside-reads.ts";
 import { createSessionClocks } from "./session-clocks.ts";
 import { INITIAL, type Inference, type Version } from "./inference.ts";
 
-/** A cycle that shows that no visibility does, none, or that there were more steps than allowed. */
+/** A cycle that proves a violation, `valid`, or `running` if the step limit was exceeded. */
 export type VisibilityAnswer = readonly Reasoned[] | "valid" | "running";
 
 /**
- * Transactions that are visible to another: those read from (to a read only those of earlier reads, and the reader's own writes:
- * monotonic), those that these saw too, and the process's own earlier ones.
+ * The rule for which transactions are visible to a reader.
+ *
+ * - `monotonic`: those observed by its earlier reads, and its own writes.
+ * - `direct`: those that it read from.
+ * - `transitive`: also those that they observed, recursively.
+ * - `causal`: also the earlier transactions of the same process.
  */
 export type Seen = "monotonic" | "direct" | "transitive" | "causal";
 
-/** Somebody saw one writer of a key and still read what another wrote: so the one comes before the other. */
+/**
+ * An inferred write order: `reader` observed `before`, which wrote the key, but read another version, so `before`
+ * precedes that version's writer.
+ */
 interface Conclusion {
   readonly before: number;
   readonly reader: number;
@@ -24,9 +31,10 @@ interface Conclusion {
 }
 
 /**
- * Read atomic and causal by the axioms of Biswas & Enea (OOPSLA 2019, §4.1): if a transaction sees another that writes a
- * key, and reads of that key what a third wrote, the other comes before the third in the order of commits. The history is
- * valid when what was read, sessions where they count, and those conclusions have no cycle: any order that keeps them will do.
+ * Checks read atomic or causal consistency using the axioms of Biswas & Enea (OOPSLA 2019, §4.1). If a transaction
+ * observes A, which writes a key, but reads B's version of that key, then A commits before B. The history is valid if
+ * reads-from, session order (where it applies) and these inferred edges are acyclic, because any topological order then
+ * satisfies the axioms.
  */
 export function findVisibilityCycle(
   inference: Inference,
@@ -61,7 +69,10 @@ function* conclude(inference: Inference, reader: number, seen: readonly number[]
   }
 }
 
-/** Each read of a transaction against those whose writes it had seen by then; its own it sees at once. */
+/**
+ * Infers write orders for each read from the transactions observed before it. A transaction's own writes are visible
+ * immediately.
+ */
 function* concludeInTurn(inference: Inference, reader: number): Generator<Conclusion> {
   const { writes } = inference;
   const seen = new Set<number>();
@@ -74,7 +85,10 @@ function* concludeInTurn(inference: Inference, reader: number): Generator<Conclu
   }
 }
 
-/** Nothing comes before the initial version, nor an append before one that a read shows before it. */
+/**
+ * Returns whether an inferred order contradicts the version order, by placing a write before the initial version or an
+ * append before one that precedes it in a read.
+ */
 function isContradiction({ writes }: Inference, { before, read, reader }: Conclusion): boolean {
   if (read.writer === INITIAL || before === reader) return true;
   const written = writes[before]!.find((version) => version.key === read.key)!;
@@ -82,7 +96,7 @@ function isContradiction({ writes }: Inference, { before, read, reader }: Conclu
   return written.position === undefined || written.position > read.position;
 }
 
-/** The reader saw the writer, by way of those that were read from, and did not see what it wrote. */
+/** Builds the cycle for a reader that observed a writer, possibly indirectly, but missed its write. */
 function toCycle(walk: SeenWalk, inference: Inference, { before, reader, read }: Conclusion): Reasoned[] {
   const name = inference.keys[read.key]!;
   const way = walk.way(reader, before);
@@ -142,14 +156,19 @@ function withReason(
   };
 }
 
-/** Follows reads, and sessions where they count, back to those who are seen. */
+/**
+ * Finds the transactions visible to a reader by walking backward along reads-from and, where it applies, session order.
+ */
 class SeenWalk {
   readonly #reads: readonly (readonly Version[])[];
   readonly #isTransitive: boolean;
   readonly #visited: Int32Array;
   readonly #via: Int32Array;
   #round = 0;
-  /** By transaction what its process had completed last before it; −1 where there is none, or sessions do not count. */
+  /**
+   * For each transaction, the previous completed transaction of its process. -1 if there is none or session order does
+   * not apply.
+   */
   readonly before: Int32Array;
 
   constructor({ reads, transactions }: Inference, kind: Seen) {
@@ -181,7 +200,7 @@ class SeenWalk {
     return queue.slice(1);
   }
 
-  /** From somebody seen to the reader, the fewest steps. */
+  /** Returns a shortest path from a visible transaction to the reader. */
   way(reader: number, seen: number): number[] {
     this.seenBy(reader);
     const way = [seen];

@@ -11,7 +11,7 @@ import { inTime, shapesOf } from "./history-shapes.ts";
 import { toOperations, toTransactions } from "./small-history.ts";
 import { transactionShapesOf } from "./transaction-shapes.ts";
 
-/** The history wanted: of one family, satisfying `holds` and violating `broken`. */
+/** A query for a history in `family` that satisfies the model `holds` and violates the model `broken`. */
 export interface Wanted {
   readonly family: Family;
   readonly holds: string;
@@ -19,18 +19,18 @@ export interface Wanted {
 }
 
 export interface SearchOptions {
-  /** The most reads and writes of a history. */
+  /** Maximum number of reads and writes in a history. */
   readonly maxOperations?: number;
-  /** The most histories to check. */
+  /** Maximum number of histories to check. */
   readonly maxHistories?: number;
-  /** Asked now and then; true ends the search. */
+  /** Polled periodically. Returns true to stop the search. */
   readonly shouldStop?: () => boolean;
-  /** Called now and then with the progress of the search. */
+  /** Called periodically to report progress. */
   readonly onProgress?: (progress: SearchProgress) => void;
 }
 
 export interface SearchProgress {
-  /** All histories of fewer reads and writes were checked. */
+  /** The current history size. All smaller histories have been checked. */
   readonly operations: number;
   readonly looked: number;
 }
@@ -41,26 +41,28 @@ export type Found =
       readonly kind: "found";
       readonly operations: readonly Operation[];
       readonly looked: number;
-      /** Why it satisfies the one, and violates the other. */
+      /** The check results for the satisfied model and the violated one. */
       readonly holds: LevelResult;
       readonly broken: LevelResult;
     }
-  /** Every history that satisfies the one satisfies the other: there is nothing to find. */
+  /** The first model implies the second, so no such history exists. */
   | { readonly kind: "implied" }
-  /** No history up to the largest size is one. */
+  /** No history up to the maximum size matches. */
   | { readonly kind: "none"; readonly operations: number; readonly looked: number }
-  /** The budget ran out before that. */
+  /** The search reached a limit or was stopped before it finished. */
   | { readonly kind: "stopped"; readonly operations: number; readonly looked: number };
 
 const DEFAULT_OPERATIONS = 6;
 const DEFAULT_HISTORIES = 2_000_000;
-/** Histories between two looks at the clock. */
+/** Number of histories between progress reports and stop checks. */
 const SLICE = 512;
 
 /**
- * The smallest history that distinguishes two models. All histories of one read or write, of two, and so on, up to renaming of
- * processes, keys and values, are checked against both; of equally large histories, those of fewer transactions come first.
- * Transactions run one after another: the strictest case for real-time models. Other models ignore time.
+ * Finds the smallest history that distinguishes two consistency models. Enumerates histories by number of reads and
+ * writes, up to renaming of processes, keys and values. Among histories of equal size, those with fewer transactions
+ * come first.
+ *
+ * For real-time models, transactions run sequentially, which is the strictest case. Other models ignore time.
  */
 export function findHistory({ family, holds, broken }: Wanted, options: SearchOptions = {}): Found {
   const levels = levelsOf(family);

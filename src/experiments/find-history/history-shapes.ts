@@ -1,4 +1,4 @@
-/** One operation of a small history: a write of a value, or a read that returned it (null: nothing was written). */
+/** An operation in a small history: a write of `value`, or a read that returned it. Null is the initial value. */
 export interface Step {
   readonly process: number;
   readonly f: "read" | "write";
@@ -6,19 +6,21 @@ export interface Step {
   readonly value: number | null;
 }
 
-/** The operations in order of time. */
+/** Operations in time order. */
 export type Shape = readonly Step[];
 
 const KEYS = ["x", "y"];
 const MOST_PROCESSES = 3;
 
 /**
- * All histories of `size` operations by at most three processes on at most two keys, up to renaming: the n-th write
- * writes n, processes and keys are numbered as they appear. A read returns nothing, or what some operation writes to its
- * key. With `byClock` all orders in time of the processes' operations; without it only those in which one process
- * follows the other, since models that ignore time cannot distinguish the others.
+ * Enumerates all histories of `size` operations by at most three processes on at most two keys, up to renaming: the nth
+ * write writes n, and processes and keys are numbered in order of appearance. A read returns null or any value written
+ * to its key.
  *
- * Left out, since they distinguish no two models: histories without a read, and values that nobody writes.
+ * With `byClock`, yields all interleavings of the processes. Otherwise the processes run one after another, because
+ * models that ignore time cannot distinguish interleavings.
+ *
+ * Omits histories without a read and reads of unwritten values, because they distinguish no two models.
  */
 export function* shapesOf(size: number, byClock: boolean): Generator<Shape> {
   for (const skeleton of skeletonsOf(size, byClock)) yield* withReadValues(skeleton);
@@ -30,7 +32,7 @@ interface Slot {
   readonly key: string;
 }
 
-/** Processes, operations and keys; the values of reads are still open. */
+/** Enumerates the processes, operations and keys, without read results. */
 function* skeletonsOf(
   size: number,
   byClock: boolean,
@@ -81,8 +83,8 @@ function* fill(
 }
 
 /**
- * The same operations in an order of time that keeps each process's order, and in which a value is written before it is read.
- * The given order stays where it is one. Undefined when there is none: no store can see into the future.
+ * Reorders operations so that every value is written before it is read, preserving the order within each process. An
+ * order that is already valid is unchanged. Returns undefined if no such order exists.
  */
 export function inTime(shape: Shape): Shape | undefined {
   const waiting = shape.slice();
@@ -95,7 +97,7 @@ export function inTime(shape: Shape): Shape | undefined {
   return timed;
 }
 
-/** The earlier operations of its process are done, and so is the write of the value that it reads. */
+/** Returns whether the earlier operations of the step's process and the write that it reads from have completed. */
 function isReady({ process, f, key, value }: Step, earlier: Shape, done: Shape): boolean {
   if (earlier.some((other) => other.process === process)) return false;
   if (f === "write" || value === null) return true;

@@ -2,7 +2,7 @@ import type { Operation, Value } from "../../history/index.ts";
 import type { Shape } from "./history-shapes.ts";
 import type { TransactionShape } from "./transaction-shapes.ts";
 
-/** A call that was answered, and its place in time: slots of one length with a pause between them. */
+/** A completed call in a time slot. Slots have equal length and are separated by gaps. */
 interface TimedCall {
   readonly process: number;
   readonly slot: number;
@@ -15,7 +15,7 @@ interface TimedCall {
 const STEP_US = 1_500;
 const LENGTH_US = 1_000;
 
-/** Each operation ends before the next begins. */
+/** Converts a shape into a sequential history, in which no operations overlap. */
 export function toOperations(shape: Shape): Operation[] {
   return join(
     shape.map(({ process, f, key, value }, slot) => ({
@@ -30,8 +30,9 @@ export function toOperations(shape: Shape): Operation[] {
 }
 
 /**
- * With `inSequence` each transaction ends before the next begins; undefined when one would then read a value that is not written yet.
- * Otherwise all processes work at the same time, each one transaction after another.
+ * Converts a shape into a history. With `inSequence`, transactions do not overlap, and the result is undefined if one
+ * would read a value before it is written. Otherwise the processes run concurrently, each executing its transactions in
+ * order.
  */
 export function toTransactions(shape: TransactionShape, inSequence: boolean): Operation[] | undefined {
   if (inSequence && readsTheFuture(shape)) return undefined;
@@ -55,7 +56,7 @@ function readsTheFuture(shape: TransactionShape): boolean {
   return false;
 }
 
-/** Numbers the entries in order of time. Those of one moment begin, and end, in the order given. */
+/** Numbers the history entries in time order. Calls in the same slot are invoked and completed in the given order. */
 function join(calls: readonly TimedCall[]): Operation[] {
   const inOrder = calls.toSorted((a, b) => a.slot - b.slot);
   return inOrder.map((call, index): Operation => {

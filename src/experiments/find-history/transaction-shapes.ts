@@ -1,7 +1,7 @@
-/** One step of a transaction: a read of a value (null: nothing was written), or a write. */
+/** A read or write within a transaction. A read of null returns the initial value. */
 export type MicroOperation = readonly [f: "r" | "w", key: string, value: number | null];
 
-/** Transactions in order of time, each with the process that made it. */
+/** Transactions in time order, each with its process. */
 export type TransactionShape = readonly {
   readonly process: number;
   readonly steps: readonly MicroOperation[];
@@ -12,23 +12,25 @@ const MOST_TRANSACTIONS = 4;
 
 type Step = readonly [f: "r" | "w", key: string];
 
-/** The steps of a transaction, in this order, each at most once. */
+/** The possible steps of a transaction, in order. Each occurs at most once. */
 const STEPS: readonly Step[] = (["r", "w"] as const).flatMap((f) => KEYS.map((key): Step => [f, key]));
 
 type Skeleton = readonly { readonly process: number; readonly steps: readonly Step[] }[];
 
 /**
- * All histories of at most four transactions with `size` reads and writes together, on at most two keys, those of fewer
- * transactions first. A transaction
- * reads each key at most once, then writes each at most once. The n-th write writes n. A transaction goes on the process before it or
- * on a new one. A read returns nothing, or what another transaction writes.
+ * Enumerates all histories of at most four transactions with `size` reads and writes in total on at most two keys.
+ * Histories with fewer transactions come first.
+ *
+ * A transaction reads each key at most once, then writes each key at most once. The nth write writes n. A transaction
+ * runs on the previous transaction's process or on a new one. A read returns null or a value that another transaction
+ * writes.
  */
 export function* transactionShapesOf(size: number): Generator<TransactionShape> {
   for (let transactions = 1; transactions <= Math.min(size, MOST_TRANSACTIONS); transactions++)
     for (const skeleton of skeletonsOf(size, transactions, [])) yield* withReadValues(skeleton);
 }
 
-/** Continues with `transactions` more transactions, which have `left` steps together. */
+/** Extends `before` with `transactions` more transactions that have `left` steps in total. */
 function* skeletonsOf(left: number, transactions: number, before: Skeleton): Generator<Skeleton> {
   if (transactions === 0) {
     if (left === 0 && before.some(({ steps }) => steps.some(([f]) => f === "r"))) yield before;
@@ -43,7 +45,7 @@ function* skeletonsOf(left: number, transactions: number, before: Skeleton): Gen
   }
 }
 
-/** All transactions of at most `most` steps. */
+/** Enumerates all transactions of at most `maxSteps` steps. */
 function* transactionsOf(most: number): Generator<Skeleton[number]["steps"]> {
   for (let chosen = 1; chosen < 1 << STEPS.length; chosen++) {
     const steps = STEPS.filter((_, index) => (chosen & (1 << index)) !== 0);
@@ -60,7 +62,7 @@ function* withReadValues(skeleton: Skeleton): Generator<TransactionShape> {
   yield* fill(numbered, 0, 0);
 }
 
-/** Gives the reads from here on every value that they could return. */
+/** Enumerates every possible result for the reads from this step onward. */
 function* fill(shape: TransactionShape, at: number, step: number): Generator<TransactionShape> {
   const transaction = shape[at];
   if (transaction === undefined) {

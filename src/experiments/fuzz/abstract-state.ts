@@ -2,12 +2,13 @@ import type { Run } from "../../scenario/index.ts";
 
 type Cluster = Run["cluster"];
 
-/** More requests than a session of a trial makes. */
+/** Upper bound on the number of requests in one session of a trial. */
 const MOST_REQUESTS = 1_000_000;
 
 /**
- * What a moment of a run looks like from afar: of each replica whether it runs, its role, and how its term, the length of its log
- * and the last entry there compare with those of others; and how many links are cut. Replicas are interchangeable.
+ * Returns a coarse summary of the cluster state, used to measure coverage. It contains the number of cut links and, for
+ * each replica, its status, its role, and the rank of its term, log length and last log entry. Replicas are treated as
+ * interchangeable.
  */
 export function abstractState({ nodes, network }: Cluster): string {
   const replicas = nodes.filter(({ isReplica }) => isReplica);
@@ -32,7 +33,7 @@ export function abstractState({ nodes, network }: Cluster): string {
   return `${texts.sort().join("|")}|${cuts}`;
 }
 
-/** The different numbers, the greatest first. */
+/** Returns the distinct numbers in descending order. */
 function ranksOf(numbers: readonly number[]): readonly number[] {
   return Array.from(new Set(numbers)).sort((a, b) => b - a);
 }

@@ -10,7 +10,7 @@ import { brokenBy, TrialRunner, type Broken, type Trial } from "./run-trial.ts";
 import type { DocumentData, Subject } from "./subject.ts";
 import { addTried, NOTHING_TRIED, triedBy, type Tried } from "./tried.ts";
 
-/** Some trials with the same kinds of fault and the same traffic. Plain data: everything that they do follows from it. */
+/** A batch of trials with the same fault kinds and traffic. The job is plain data and fully determines its result. */
 export interface CampaignJob {
   readonly index: number;
   readonly seed: string;
@@ -25,23 +25,26 @@ export interface CampaignResult {
   /** The first violation of each property. */
   readonly finds: readonly Find[];
   readonly tried: Tried;
-  /** Abstract states that were seen. */
+  /** The abstract states reached. */
   readonly states: readonly string[];
-  /** Kinds of fault and message that met in its first trial. */
+  /** The pairs of fault kind and message type that coincided in the first trial. */
   readonly meetings: readonly string[];
 }
 
-/** Share of a campaign's trials that begin at the start; the others branch from a rare moment of an earlier one. */
+/** Fraction of a campaign's trials that run from the start. The others branch from a rare state of an earlier trial. */
 const FROM_START = 0.4;
 
-/** Share of campaigns whose faults follow what happens. */
+/** Fraction of campaigns that inject faults reactively. */
 const PURSUITS = 0.5;
-/** Events between two looks of such a trial: its faults begin while messages are on their way. */
+/**
+ * Number of events between observations of a reactive trial. It is small so that faults start while messages are in
+ * flight.
+ */
 const PURSUIT_LOOKS_EVERY = 2;
 
-/** A violation, with the document that shows it. */
+/** A violation and the scenario that reproduces it. */
 export interface Find extends Broken {
-  /** Its run is valid as long as the violation is there. */
+  /** The scenario. Its run is valid as long as the violation reproduces. */
   readonly data: DocumentData;
 }
 
@@ -96,7 +99,7 @@ interface Attempt {
   readonly run: Trial | undefined;
 }
 
-/** A trial whose faults are drawn before it begins, or before it branches from a rare moment. */
+/** Runs a trial whose faults are generated in advance, either from the start or from a branch point. */
 function attempt(
   { subject, campaign, trial, luck, runner }: Setting,
   moments: RareMoments,
@@ -114,7 +117,7 @@ function attempt(
   return { data, run };
 }
 
-/** A trial whose faults follow what happens in it. */
+/** Runs a trial that injects faults in reaction to state changes. */
 export function pursue({ subject, campaign, trial, luck, runner }: Setting, states: Set<string>): Attempt {
   const data = drawTrial(subject, { ...campaign, trouble: { ...campaign.trouble, kinds: [] } }, trial, luck);
   const pursuit = new Pursuit(subject, campaign, states, luck);

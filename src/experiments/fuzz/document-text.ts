@@ -1,10 +1,10 @@
 import { flowText } from "../../scenario/index.ts";
 import type { DocumentData } from "./subject.ts";
 
-/** Longest line of a document, in characters. */
+/** Maximum line length, in characters. */
 const WIDTH = 100;
 
-/** The order in which a document is best read. */
+/** Preferred order of top-level keys. */
 const ORDER = [
   "lightcone",
   "title",
@@ -17,7 +17,7 @@ const ORDER = [
   "faults",
 ];
 
-/** A document's data as YAML that people can read: what fits stands in one line. */
+/** Formats scenario data as readable YAML. Values that fit on one line use flow style. */
 export function documentText(data: DocumentData): string {
   const rank = (key: string): number => (ORDER.includes(key) ? ORDER.indexOf(key) : ORDER.length);
   const entries = Object.entries(data).sort(([a], [b]) => rank(a) - rank(b));

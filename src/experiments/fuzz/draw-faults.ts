@@ -3,8 +3,8 @@ import { wholeMs, type Luck } from "./random.ts";
 import type { DocumentData } from "./subject.ts";
 
 /**
- * Kinds of fault that a search draws unless it is given others. All of them end, and every program is meant to bear them.
- * Clocks that jump and disks that lie are left out: leases and logs rest on the contrary.
+ * The default fault kinds for fuzzing. All are transient, and every program is expected to tolerate them. Clock jumps
+ * and disks that lose acknowledged writes are excluded, because they break the assumptions of leases and logs.
  */
 export const FAULT_KINDS = [
   "crash",
@@ -22,7 +22,7 @@ export const FAULT_KINDS = [
 
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
-/** Kinds that need two replicas. */
+/** Fault kinds that require at least two replicas. */
 const BETWEEN_REPLICAS: readonly FaultKind[] = [
   "isolate",
   "partition",
@@ -33,29 +33,31 @@ const BETWEEN_REPLICAS: readonly FaultKind[] = [
   "reorder",
 ];
 
-/** The kinds that can happen to a system of so many replicas. */
+/** Returns the fault kinds that apply to a system with this many replicas. */
 export function kindsFor(replicas: number, kinds: readonly FaultKind[] = FAULT_KINDS): readonly FaultKind[] {
   return replicas > 1 ? kinds : kinds.filter((kind) => !BETWEEN_REPLICAS.includes(kind));
 }
 
-/** The faults of one trial. */
+/** The parameters for generating a trial's faults. */
 export interface Trouble {
   readonly kinds: readonly FaultKind[];
   readonly count: number;
-  /** Longest duration of one, µs. */
+  /** Maximum duration of a fault. */
   readonly longestUs: number;
 }
 
 interface Surroundings {
   readonly replicas: readonly string[];
   readonly hasLeader: boolean;
-  /** The first fault begins at once. */
+  /** Whether the first fault starts immediately. */
   readonly isUrgent?: boolean;
-  /** Instants near which something is likely to be under way, µs: half of the faults begin shortly after one. */
+  /**
+   * Times at which messages are likely to be in flight, in microseconds. Half of the faults start shortly after one.
+   */
   readonly instants: readonly number[];
 }
 
-/** Faults in order of time. Each begins after `fromUs`, and has ended by `untilUs`. */
+/** Generates faults in time order. Each starts at or after `fromUs` and ends by `untilUs`. */
 export function drawFaults(
   { kinds, count, longestUs }: Trouble,
   surroundings: Surroundings,
@@ -68,7 +70,7 @@ export function drawFaults(
   const planned = Array.from({ length: count }, (_, index) => {
     const isNow = index === 0 && surroundings.isUrgent === true;
     const atUs = isNow ? fromUs : Math.min(untilUs - 1_000, drawTimeUs(instants, fromUs, untilUs, luck));
-    // The end of one fault is an instant for the next.
+    // Later faults may start near the start or end of this one.
     const forUs = Math.min(luck.lengthUs(5_000, longestUs), untilUs - atUs);
     instants.push(atUs, atUs + forUs);
     return { atUs, forUs, faults: drawFault(luck.pick(kinds), surroundings, luck) };
@@ -85,7 +87,7 @@ function drawTimeUs(instants: readonly number[], fromUs: number, untilUs: number
   return fromUs + wholeMs(luck.below(Math.max(1, untilUs - fromUs)));
 }
 
-/** One fault, or two that belong together. */
+/** Generates one fault, or a pair for a bidirectional cut. */
 function drawFault(
   kind: FaultKind,
   { replicas, hasLeader }: Surroundings,
@@ -117,7 +119,7 @@ function drawFault(
   }
 }
 
-/** From one replica to another, or to several. */
+/** Picks a link from one replica to one or more others. */
 function drawLink(replicas: readonly string[], luck: Luck): readonly [string, string | readonly string[]] {
   const from = luck.pick(replicas);
   const others = replicas.filter((name) => name !== from);

@@ -2,16 +2,16 @@ import { formatDuration } from "../../base/index.ts";
 import type { Luck } from "./random.ts";
 import type { DocumentData, SubjectWorkload } from "./subject.ts";
 
-/** How the clients of one campaign behave. */
+/** The client behavior in one campaign. */
 export interface Traffic {
   readonly clients: number;
   readonly operations: number;
   readonly keys: readonly string[];
-  /** Longest time between two operations, µs. */
+  /** Maximum time between two operations. */
   readonly gapUs: number;
 }
 
-/** Draws the part of an operation that says what is done. `fresh`: a number that no other operation of the script has. */
+/** Generates the action of a scripted operation. `fresh` is a number that no other operation in the script uses. */
 type DrawOperation = (workload: SubjectWorkload, key: string, fresh: number, luck: Luck) => DocumentData;
 
 const register: DrawOperation = ({ mix = { read: 50, write: 40, cas: 10 } }, key, fresh, luck) => {
@@ -58,13 +58,13 @@ const drawers: Readonly<Record<string, DrawOperation>> = {
   }),
 };
 
-/** Numbers left to each operation: a transaction writes several. */
+/** Number of fresh values reserved per transaction, which can write several. */
 const NUMBERS_EACH = 5;
 
-/** Share of operations that begin at the same instant as the one before. */
+/** Fraction of operations that start at the same instant as the previous one. */
 const AT_ONCE = 0.15;
 
-/** Operations spelt out, in order of time, none later than `untilUs`. */
+/** Generates scripted operations in time order, none later than `untilUs`. */
 export function drawScript(
   workload: SubjectWorkload,
   { clients, operations, keys, gapUs }: Traffic,
@@ -85,7 +85,7 @@ export function drawScript(
   return script;
 }
 
-/** An update whose answer shows that the system works again. */
+/** Returns an update whose success shows that the system has recovered. */
 export function lastOperation({ kind, kept }: SubjectWorkload): DocumentData {
   const value = 1_000_000;
   switch (kind) {

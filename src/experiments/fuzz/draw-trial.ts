@@ -7,19 +7,22 @@ import { PROGRESS_CLAIM, progressBy } from "./properties.ts";
 import { highestClientIn, type DocumentData, type Subject } from "./subject.ts";
 
 /**
- * What the trials of one campaign have in common. Each kind of fault is in or out: a kind that is always there hides what others
- * would show (swarm testing; Groce et al., ISSTA 2012).
+ * The configuration shared by the trials of one campaign. Each campaign enables a random subset of fault kinds, because
+ * a kind that is always present can mask bugs that others would expose (swarm testing; Groce et al., ISSTA 2012).
  */
 export interface Campaign {
   readonly traffic: Traffic;
   readonly trouble: Trouble;
   readonly activeUs: number;
-  /** Clients always ask a replica of their own; otherwise the document decides. */
+  /** Whether each client is pinned to one replica. Otherwise the scenario's setting applies. */
   readonly isPinned: boolean;
   readonly settings: readonly (readonly [path: string, value: unknown])[];
 }
 
-/** Time from the end of the last fault to the operation that must succeed, and from there to the end of the run, µs. */
+/**
+ * Time from the end of the last fault to the liveness probe, an operation that must succeed. `REST_US` is the time from
+ * the probe to the end of the run.
+ */
 const RECOVERY_US = 700_000;
 const REST_US = 1_050_000;
 
@@ -36,7 +39,7 @@ export function drawCampaign(
       clients: luck.between(1, 4),
       operations,
       keys: ["x", "y", "z"].slice(0, luck.between(1, 3)),
-      // All at the start, or spread over the time in which faults happen.
+      // Either concentrate the operations at the start, or spread them over the fault period.
       gapUs: luck.chance(0.5) ? luck.spanUs(2_000, spanUs / 4) : wholeMs((2 * spanUs) / operations),
     },
     trouble: {
@@ -49,7 +52,10 @@ export function drawCampaign(
   };
 }
 
-/** One document of a campaign. In the end all faults are over, and one more client asks whether the system works. */
+/**
+ * Generates the scenario of one trial. After all faults have ended, an extra client probes whether the system has
+ * recovered.
+ */
 export function drawTrial(subject: Subject, campaign: Campaign, seed: number, luck: Luck): DocumentData {
   const { activeUs, trouble, settings } = campaign;
   const workload = drawWorkload(subject, campaign, luck);
@@ -72,7 +78,7 @@ export function drawTrial(subject: Subject, campaign: Campaign, seed: number, lu
   );
 }
 
-/** The document of a trial with other faults after a moment: up to there the runs are the same. */
+/** Returns a trial's scenario with new faults after `atUs`. The two runs are identical up to that time. */
 export function branchTrial(
   data: DocumentData,
   atUs: number,

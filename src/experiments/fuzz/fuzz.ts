@@ -9,13 +9,13 @@ import { addTried, NOTHING_TRIED, type Tried } from "./tried.ts";
 export interface FuzzPlan {
   readonly subject: Subject;
   readonly seed: string;
-  /** Runs at most; without end unless given. */
+  /** Maximum number of runs. Default: unlimited. */
   readonly runs?: number;
-  /** Goes on after the first failure. */
+  /** Whether to continue after the first failure. */
   readonly keepsGoing?: boolean;
 }
 
-/** A piece of work for a thread, and its result. Plain data. */
+/** A unit of work for a worker thread, as plain data. */
 export type FuzzJob = { readonly campaign: CampaignJob } | { readonly reduce: ReduceJob };
 export type FuzzAnswer = { readonly campaign: CampaignResult } | { readonly reduced: Failure };
 
@@ -28,30 +28,33 @@ export function runFuzzJob(job: FuzzJob, runner: TrialRunner): FuzzAnswer {
 export interface FuzzResult {
   readonly runs: number;
   readonly events: number;
-  /** One for each set of properties that a smallest scenario violates. */
+  /** One failure for each set of properties that a minimal scenario violates. */
   readonly failures: readonly Failure[];
-  /** A failure that was found and not made small, for want of time. */
+  /** A failure that was found but not shrunk because time ran out. */
   readonly unfinished?: Find;
   readonly tried: Tried;
-  /** Kinds of fault and message that met: `crash × AppendEntries`. */
+  /** The pairs of fault kind and message type that coincided, such as `crash × AppendEntries`. */
   readonly meetings: readonly string[];
-  /** Different abstract states that were seen, and those among them that only the last `lateRuns` runs (a quarter of the campaigns) reached. */
+  /**
+   * The number of distinct abstract states, and how many of them were first reached in the last `lateRuns` runs (the
+   * last quarter of the campaigns).
+   */
   readonly states: { readonly count: number; readonly late: number; readonly lateRuns: number };
 }
 
-/** Trials of one campaign. */
+/** Number of trials per campaign. */
 const TRIALS = 16;
-/** Runs in which a failure is made small, at most. */
+/** Maximum number of runs spent shrinking one failure. */
 const TRIES = 2_000;
 
 /**
- * A search for a run that violates what a document demands. Whoever holds it carries out its jobs, as many at a time as there are
- * threads. What it finds depends on the plan alone: campaigns are taken in their order, and failures are made small one after another.
+ * Searches for a run that violates a scenario's properties. The caller executes the jobs, in parallel if it can. The
+ * result depends only on the plan: campaign results are processed in order, and failures are shrunk one at a time.
  */
 export class Fuzz {
   readonly #plan: FuzzPlan;
   readonly #early = new Map<number, CampaignResult>();
-  /** Finds that wait to be made small. The first one is under way if `#isReducing`. */
+  /** Violations waiting to be shrunk. The first is in progress if `#isReducing` is set. */
   readonly #finds: Find[] = [];
   readonly #failures: Failure[] = [];
   #isReducing = false;
@@ -69,7 +72,7 @@ export class Fuzz {
     this.#plan = plan;
   }
 
-  /** The next job; undefined when there is none before another result, or at all. */
+  /** Returns the next job, or undefined if the search is finished or must wait for a result. */
   next(): FuzzJob | undefined {
     const { seed, subject, runs = Infinity } = this.#plan;
     const [find] = this.#finds;
@@ -82,7 +85,7 @@ export class Fuzz {
     return { campaign: { index: this.#started++, seed, trials, subject } };
   }
 
-  /** Takes results in any order. */
+  /** Accepts a job's result. Results may arrive in any order. */
   take(answer: FuzzAnswer): void {
     if ("reduced" in answer) this.#addFailure(answer.reduced);
     else this.#takeCampaign(answer.campaign);
@@ -132,7 +135,10 @@ export class Fuzz {
     this.#finds.push(...rest.filter(({ property }) => !this.#isKnown(property)));
   }
 
-  /** What a small scenario violates together is one failure. */
+  /**
+   * Returns whether a known failure covers the property. Properties that one minimal scenario violates count as one
+   * failure.
+   */
   #isKnown(property: string): boolean {
     return this.#failures.some(({ properties }) => properties.includes(property));
   }

@@ -7,8 +7,11 @@ import { stuckFind } from "./stuck.ts";
 import { withoutLesson, type DocumentData } from "./subject.ts";
 
 /**
- * Returns the first violation of a check in a scenario's own run (or the lack of progress that a saved failure shows), prepared for shrinking, or undefined if there is none.
- * The preparation takes further runs; `onReproduced` receives the violation before them, for callers that may be interrupted.
+ * Returns the first violation in a scenario's own run, prepared for shrinking, or undefined if there is none. This
+ * includes the lack of progress that a saved failure shows.
+ *
+ * Preparation takes additional runs. `onReproduced` receives the violation before them, for callers that may be
+ * interrupted.
  */
 export function knownFailure(
   scenario: Scenario,
@@ -35,10 +38,16 @@ export function knownFailure(
   return { ...broken, data: shown ?? data };
 }
 
-/** Seeds to try: operations that are spelt out leave other draws to the run. */
+/**
+ * Number of seeds to try. Scripting the operations changes the run's random draws, so the original seed may no longer
+ * fail.
+ */
 const SEEDS = 20;
 
-/** Operations that are spelt out begin at the first replica, so that clients may need one of their own to show the failure. */
+/**
+ * Finds a seed with which the scripted scenario still fails. Scripted operations start at the first replica, so it also
+ * tries sticky targets.
+ */
 function withLuck(data: DocumentData, runner: TrialRunner): DocumentData | undefined {
   const sticky = { ...data, workload: { ...(data["workload"] as DocumentData), target: "sticky" } };
   const others = [data, sticky].flatMap((one) =>

@@ -1,18 +1,18 @@
 import type { DocumentData } from "./subject.ts";
 
-/** The property that a system works again once all faults are over. Every other one is a check's name. */
+/** The liveness property that a system recovers once all faults have ended. All other properties are check names. */
 export const PROGRESS = "progress";
 
 export const PROGRESS_CLAIM = "Operations succeed after the last fault.";
-/** The claim of a saved failure of that property. */
+/** The claim of a saved liveness failure. */
 export const STUCK_CLAIM = "Long after the last fault, no operation succeeds.";
 
-/** The claim's expression, given the client that does nothing but ask once all faults are over. */
+/** Returns the liveness claim's expression, given the client that probes the system after all faults have ended. */
 export function progressBy(client: string): string {
   return `metric(operations-ok of ${client}) > 0`;
 }
 
-/** The document of a trial as a regression test: its run is valid as long as it violates the property. */
+/** Turns a trial's scenario into a regression test, whose run is valid as long as it violates the property. */
 export function expectViolation(data: DocumentData, property: string): DocumentData {
   const { checks: _checks, claims = [], ...rest } = data;
   if (property !== PROGRESS)

@@ -6,20 +6,20 @@ import { wholeMs, type Luck } from "./random.ts";
 import type { Trial } from "./run-trial.ts";
 import type { DocumentData, Subject } from "./subject.ts";
 
-/** Faults that take a single node out. */
+/** Fault kinds that take a single node out of service. */
 const KINDS = ["crash", "pause", "isolate"] as const satisfies readonly FaultKind[];
 
-/** Share of the changes that a fault follows. */
+/** Probability that a state change triggers a fault. */
 const STRIKES = 0.3;
-/** Longest time from a change to its fault, µs: that of about two messages. */
+/** Maximum delay from a state change to its fault: about two message latencies. */
 const LONGEST_DELAY_US = 12_000;
-/** Duration of a fault, µs: long enough for others to notice, and to take over. */
+/** Minimum fault duration. Faults must last long enough for other nodes to detect them and take over. */
 const SHORTEST_US = 50_000;
 const LONGEST_US = 1_200_000;
 
 /**
- * Faults that are drawn while a run goes on. Each takes out whoever leads, shortly after something has changed among the replicas, when
- * messages about the change are still on their way. Faults at random times hardly ever meet several such moments in a row.
+ * Injects faults during a run. Shortly after the replicas change state, while messages about the change are still in
+ * flight, it takes out a node, usually the leader. Faults at random times rarely hit several such windows in a row.
  */
 export class Pursuit {
   readonly #subject: Subject;
@@ -31,7 +31,7 @@ export class Pursuit {
   readonly #states: Set<string>;
   #state = "";
 
-  /** Adds the abstract states that it sees to `states`. */
+  /** Adds each abstract state that it observes to `states`. */
   constructor(subject: Subject, { trouble, activeUs }: Campaign, states: Set<string>, luck: Luck) {
     this.#states = states;
     this.#subject = subject;
@@ -42,7 +42,7 @@ export class Pursuit {
     this.#most = 2 + trouble.count;
   }
 
-  /** As the trial's document lists them. */
+  /** The injected faults, in scenario syntax. */
   get faults(): readonly DocumentData[] {
     return this.#faults;
   }

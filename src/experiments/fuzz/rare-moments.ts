@@ -3,19 +3,19 @@ import type { Luck } from "./random.ts";
 import type { Checkpoint, Trial } from "./run-trial.ts";
 import type { DocumentData } from "./subject.ts";
 
-/** A moment of a trial from which another one can branch. */
+/** A point in a trial from which another trial can branch. */
 export interface Moment {
   readonly data: DocumentData;
   readonly atUs: number;
   readonly checkpoint: Checkpoint;
-  /** Times that its abstract state was seen, in all trials, and that a trial branched from it. */
+  /** Number of times that its abstract state was observed in any trial, plus the number of branches from it. */
   visits: number;
 }
 
-/** The last moments of faults are too late to branch from, µs. */
+/** Margin before the end of the fault period in which it is too late to branch. */
 const LATEST_US = 20_000;
 
-/** The abstract states of a campaign's runs, each with the moment at which it was first seen. */
+/** The abstract states of a campaign's runs, each with the point at which it was first observed. */
 export class RareMoments {
   readonly #untilUs: number;
   readonly #moments = new Map<string, Moment | undefined>();
@@ -39,7 +39,7 @@ export class RareMoments {
     this.#moments.set(state, moment);
   }
 
-  /** One of the moments whose state was seen least. */
+  /** Picks one of the least visited branch points. */
   pick(luck: Luck): Moment | undefined {
     const moments = Array.from(this.#moments.values()).filter((moment) => moment !== undefined);
     if (moments.length === 0) return undefined;

@@ -6,20 +6,20 @@ import { brokenBy, type TrialRunner } from "./run-trial.ts";
 import { isPatient, stuckFind } from "./stuck.ts";
 import type { DocumentData } from "./subject.ts";
 
-/** A failure to be made small. Plain data. */
+/** A failure to shrink, as plain data. */
 export interface ReduceJob {
   readonly find: Find;
-  /** Everything that was demanded: what else does the small scenario violate? */
+  /** All required checks, used to find the other properties that the shrunk scenario violates. */
   readonly demanded: readonly string[];
-  /** Runs at most. */
+  /** Maximum number of runs. */
   readonly tries: number;
 }
 
-/** A failure in its smallest form. */
+/** A shrunk failure. */
 export interface Failure extends Find {
-  /** All properties that it violates, in the order of the document. */
+  /** All violated properties, in scenario order. */
   readonly properties: readonly string[];
-  /** False when the tries ran out: a smaller scenario may fail, too. */
+  /** Whether shrinking finished. If it hit the run limit, a smaller scenario may also fail. */
   readonly isSmallest: boolean;
 }
 
@@ -35,11 +35,11 @@ export function reduce(
     onSmaller?.(property === PROGRESS ? stuckFind(data) : { ...find, ...brokenBy(trial)[0], data }),
   );
   if (property === PROGRESS) return { ...stuckFind(value), properties: [PROGRESS], isSmallest: isDone };
-  // Other checks may no longer apply to the small scenario.
+  // Other checks may no longer apply to the shrunk scenario.
   const broken = brokenBy(runner.run({ ...value, checks: demanded }) ?? runner.run(value)!);
   const properties = broken.map((one) => one.property);
   const shown = broken.find((one) => one.property === property);
-  // A trial gives up a costly check, so it may not confirm a failure that a full run has shown.
+  // A trial aborts expensive checks, so it may not confirm a failure that a full run has shown.
   if (shown === undefined) return { ...find, properties: [property], isSmallest: false };
   const shownAt = { ...expectViolations(value, properties), view: { from: formatDuration(shown.atUs) } };
   return { ...shown, data: shownAt, properties, isSmallest: isDone };

@@ -3,18 +3,24 @@ import { createRun, parseScenario, type Run, type RunResult } from "../../scenar
 import { PROGRESS } from "./properties.ts";
 import type { DocumentData } from "./subject.ts";
 
-/** The name under which a document without a file is read. */
+/** The file name for scenarios that have no file. */
 const FILE = "trial.yaml";
 
-/** Looks at a costly check, each after some thousand steps, until it is given up: many short trials find more than a few long ones. */
+/**
+ * Number of stop polls, each a few thousand steps apart, after which an expensive check is aborted. Many short trials
+ * find more bugs than a few long ones.
+ */
 const LOOKS = 30;
 
-/** Events between two looks at a run: a leader has hardly told others that it is one. */
+/**
+ * Number of events between observations of a run. This is frequent enough to catch a leader that has only just
+ * announced itself.
+ */
 const LOOK_EVERY = 12;
-/** Events up to which a run is looked at. */
+/** Event count after which a run is no longer observed. */
 const LOOK_UNTIL = 50_000;
 
-/** A run of a trial that is over. */
+/** A finished trial run. */
 export interface Trial {
   readonly result: RunResult;
   readonly cluster: Run["cluster"];
@@ -23,21 +29,21 @@ export interface Trial {
 export type Checkpoint = ReturnType<Run["cluster"]["checkpoint"]>;
 
 export interface TrialOptions {
-  /** A moment of a run that only later faults distinguish from this one: it goes on from there. */
+  /** Checkpoint to resume from. It must come from a run that differs from this one only in later faults. */
   readonly from?: Checkpoint;
-  /** Keeps a trace, for those who look at it afterwards. */
+  /** Whether to record a trace for later inspection. */
   readonly isTraced?: boolean;
-  /** Is shown the run now and then. */
+  /** Called periodically to observe the run. */
   readonly onLook?: (cluster: Run["cluster"]) => void;
-  /** Events between two looks. */
+  /** Number of events between observations. */
   readonly lookEvery?: number;
 }
 
-/** Runs documents that are plain data, one after another. The last run's memory is used again. */
+/** Runs scenarios from plain data sequentially, reusing the previous run's memory. */
 export class TrialRunner {
   #used: Run | undefined;
 
-  /** Undefined for a document that is none: a change has taken away something that it needs. */
+  /** Runs a scenario. Returns undefined if it is invalid, as when shrinking has removed something that it needs. */
   run(
     data: DocumentData,
     { from, isTraced = false, onLook, lookEvery = LOOK_EVERY }: TrialOptions = {},
@@ -66,7 +72,7 @@ export class TrialRunner {
 export interface Broken {
   readonly property: string;
   readonly why: string;
-  /** The moment that shows it, µs. */
+  /** The time of the violation. */
   readonly atUs: number;
 }
 
@@ -82,7 +88,10 @@ export function brokenBy({ result, cluster }: Trial): Broken[] {
   ];
 }
 
-/** Of an event that broke an invariant, or completed an operation; the end of the run where there is none. */
+/**
+ * Returns the time of an event that violated an invariant or completed an operation, or the end of the run if there is
+ * none.
+ */
 function timeOf(event: number | undefined, { violations, history, spec }: Run["cluster"]): number {
   const shown = [...violations, ...valuesOf(history)].find((one) => one.event === event);
   return shown?.timeUs ?? spec.untilUs;

@@ -4,9 +4,9 @@ import { PROGRESS, STUCK_CLAIM } from "./properties.ts";
 import { brokenBy, type TrialRunner } from "./run-trial.ts";
 import type { DocumentData } from "./subject.ts";
 
-/** A system that answers none of so many operations, one after another, will not recover by itself. */
+/** Number of consecutive unsuccessful operations after which a system is considered unable to recover. */
 const ATTEMPTS = 12;
-/** Minimum time between two of them, µs. It covers the default timeouts of all programs. */
+/** Minimum time between attempts. It covers the default timeouts of all programs. */
 const MIN_GAP_US = 3_000_000;
 
 /**
@@ -24,12 +24,12 @@ export function confirmStuck(data: DocumentData, runner: TrialRunner): DocumentD
   }
 }
 
-/** Returns the failure that a document with `STUCK_CLAIM` shows at the end of its run. */
+/** Returns the failure that a scenario with `STUCK_CLAIM` shows at the end of its run. */
 export function stuckFind(data: DocumentData): Find {
   return { property: PROGRESS, why: STUCK_CLAIM, atUs: timeOf((data["run"] as DocumentData)["until"]), data };
 }
 
-/** Replaces the last operation of a trial by `ATTEMPTS` copies of it, `gapUs` apart. */
+/** Replaces the last operation of a trial with `ATTEMPTS` copies of it, `gapUs` apart. */
 function withAttempts(data: DocumentData, gapUs: number): DocumentData {
   const workload = data["workload"] as DocumentData;
   const script = workload["script"] as readonly DocumentData[];
@@ -46,7 +46,7 @@ function withAttempts(data: DocumentData, gapUs: number): DocumentData {
   };
 }
 
-/** Returns the time between attempts, µs: twice the longest duration in the settings of the system, its network and its clients. */
+/** Returns the time between attempts: twice the longest duration in the system, network and client settings. */
 function requiredGapUs(data: DocumentData): number {
   const { script: _, ...clients } = (data["workload"] ?? {}) as DocumentData;
   // Durations also occur inside ranges and distributions: `30s..60s`, `uniform(1s, 2min)`.
@@ -56,7 +56,7 @@ function requiredGapUs(data: DocumentData): number {
 
 const QUANTITY = /\d+(?:\.\d+)?(?:e[+-]?\d+)? *[a-zµ]+/g;
 
-/** False for a document that shows no more than that a system needs some time. */
+/** Returns whether a scenario waits long enough to distinguish a stuck system from a slow recovery. */
 export function isPatient(data: DocumentData): boolean {
   const { script = [], clients } = (data["workload"] ?? {}) as Partial<Record<"script" | "clients", unknown>>;
   const attempts = (script as readonly DocumentData[]).filter(

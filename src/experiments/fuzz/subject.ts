@@ -1,38 +1,41 @@
 import { dataOf, parseScenario, storeFacts, type Scenario } from "../../scenario/index.ts";
 
-/** A scenario document as plain data: what its YAML says. */
+/** A scenario as plain data, parsed from its YAML. */
 export type DocumentData = Readonly<Record<string, unknown>>;
 
-/** What a search for failures knows of the document that it searches. Plain data. */
+/** The fuzzer's view of the scenario under test, as plain data. */
 export interface Subject {
-  /** The part of the document that every trial keeps: the systems under test. */
+  /** The sections that every trial preserves: the systems under test. */
   readonly kept: DocumentData;
   readonly replicas: readonly string[];
-  /** The same system with three replicas, where the document has more and allows it: less has to go wrong there. */
+  /**
+   * The same system with three replicas, if the scenario has more and stays valid with three. It takes fewer faults to
+   * expose a bug there.
+   */
   readonly smaller?: Pick<Subject, "kept" | "replicas">;
-  /** A fault can be aimed at whoever leads. */
+  /** Whether a fault can target `leader`. */
   readonly hasLeader: boolean;
   readonly workload: SubjectWorkload | undefined;
-  /** Checks that must hold whatever happens. */
+  /** Checks that must pass in every trial. */
   readonly demanded: readonly string[];
-  /** Checks of the document that a search does not judge, each with the reason. */
+  /** Checks of the scenario that the fuzzer skips, each with the reason. */
   readonly spared: readonly (readonly [name: string, why: string])[];
-  /** Time in which faults can happen, µs. */
+  /** Length of the period in which faults can occur. */
   readonly activeUs: number;
   readonly params: readonly VariedParam[];
 }
 
-/** The clients of a document with a single system. */
+/** The workload of a single-system scenario. */
 export interface SubjectWorkload {
   readonly kind: string;
-  /** Settings of its clients' behaviour, as written. */
+  /** The client settings that trials preserve, as written. */
   readonly kept: DocumentData;
-  /** Weights of its operations, where the document gives some. */
+  /** Operation weights, if the scenario specifies them. */
   readonly mix: Readonly<Record<string, number>> | undefined;
   readonly keys: readonly string[];
 }
 
-/** A declared parameter and values for it, as data. */
+/** A declared parameter and the values to try. */
 export interface VariedParam {
   readonly path: string;
   readonly values: readonly unknown[];
@@ -40,7 +43,7 @@ export interface VariedParam {
 
 const KEPT = ["lightcone", "cluster", "services", "network", "clients"];
 
-/** Settings of a workload that say what is done and when: a trial has a script in their place. */
+/** Workload settings that determine which operations run and when. A trial replaces them with a script. */
 const DRAWN_BY_TRIALS = [
   "clients",
   "rate",
@@ -116,15 +119,18 @@ function smallerOf(
   return isAllowed ? { smaller: { kept: { ...kept, cluster }, replicas: replicas.slice(0, FEW) } } : {};
 }
 
-/** Returns the highest number of a client that these sections name, as in a link from `c7`; 0 if they name none. */
+/**
+ * Returns the highest client number that these sections refer to, such as 7 for a link from `c7`, or 0 if there is
+ * none.
+ */
 export function highestClientIn(kept: DocumentData): number {
   const names = JSON.stringify(kept).matchAll(/"c(\d+)"/g);
   return Array.from(names).reduce((highest, [, number]) => Math.max(highest, Number(number)), 0);
 }
 
 /**
- * A search would find these in no time, and nothing else. Consistency levels are demanded by documents that name them: not every
- * store promises any.
+ * Returns the checks to skip, which would fail immediately and mask other failures. Consistency models are checked only
+ * if the scenario names them, because not every store guarantees one.
  */
 function sparedChecks({ violations, checks, document }: Scenario): Subject["spared"] {
   return checks.flatMap((name): Subject["spared"] => {
@@ -150,8 +156,8 @@ function workloadOf(scenario: Scenario, data: DocumentData): SubjectWorkload | u
 }
 
 /**
- * Parameters of the surroundings. Not a choice among a program's options: some of these decide what it promises, and a
- * document's checks belong to the one that it has.
+ * Returns the network and disk parameters. Program options are not varied, because some determine the program's
+ * guarantees, and the scenario's checks assume the current values.
  */
 function variedParams({ document }: Scenario): VariedParam[] {
   return Object.values(document.params)
@@ -160,7 +166,7 @@ function variedParams({ document }: Scenario): VariedParam[] {
     .filter(({ values }) => values.length > 0);
 }
 
-/** Parts of a document that tell a lesson about its own run, which a derived scenario does not have. */
+/** Top-level keys that describe the lesson for the original run. They do not apply to a derived scenario. */
 const LESSON = [
   "claims",
   "concept",

@@ -1,7 +1,7 @@
 import { isLeadingRole, valuesOf } from "../../base/index.ts";
 import type { Trial } from "./run-trial.ts";
 
-/** What the runs of a search have met, each counted: without it, that nothing was found says nothing. */
+/** Coverage counts for a search. They show how much weight to give a search that found nothing. */
 export interface Tried {
   /** Faults that took effect, by kind. */
   readonly faults: Readonly<Record<string, number>>;
@@ -9,7 +9,7 @@ export interface Tried {
   readonly leaders: number;
   /** Operations by outcome. */
   readonly operations: Readonly<Record<string, number>>;
-  /** By check, the runs in which it gave no verdict. */
+  /** Number of runs in which each check gave no verdict. */
   readonly undecided: Readonly<Record<string, number>>;
 }
 

@@ -1,18 +1,18 @@
 import type { Bounds } from "./bounds.ts";
 
-/** The cost of an event: nothing, or one of what the bounds limit. Operations come last, each by its place. */
+/** The bounded resource that an event consumes, if any. Operation `i` has the cost `Cost.operation + i`. */
 export const Cost = { none: 0, crash: 1, duplicate: 2, timeout: 3, operation: 4 } as const;
 
-/** Bits of a count: it is 100 at most, and there are at most 8 operations. */
+/** Bits per counter. A counter is at most 100, and there are at most 8 operations, so everything fits in 32 bits. */
 const WIDTH = 7;
 const FIELD = (1 << WIDTH) - 1;
 
 /**
- * What has happened of the things that the bounds limit, in one number: seven bits each for crashes, duplicates and time-outs, then
- * one for each operation.
+ * Enforces the bounds on events. The consumption is packed into one integer: seven bits each for crashes, duplicates
+ * and timeouts, then one bit per operation.
  */
 export class Allowance {
-  /** The bounds that have kept something from happening. */
+  /** The bounds that have prevented at least one event. */
   readonly reached = new Set<"maxCrashes" | "maxDuplicates" | "maxTimeouts">();
   readonly #bounds: Bounds;
 
@@ -20,7 +20,7 @@ export class Allowance {
     this.#bounds = bounds;
   }
 
-  /** The number after an event of this cost; −1 where the bounds do not allow it. */
+  /** Returns the packed consumption after an event of this cost, or -1 if the bounds forbid the event. */
   spend(spent: number, cost: number): number {
     if (cost >= Cost.operation) {
       const bit = 1 << (3 * WIDTH + cost - Cost.operation);

@@ -1,32 +1,35 @@
 import type { Operation } from "../../runtime/index.ts";
 
-/** How far orders are explored. */
+/** The limits of the state space to explore. */
 export interface Bounds {
   /**
-   * The messages under way. `once`: each arrives once, at any time; `lossy`: the same, and a loss is a step of its own; `set`: what was
-   * sent stays for ever and arrives any number of times, as in most TLA+ specifications.
+   * The network model.
    *
-   * `late`: as `once`, without steps in which a node ignores what arrives. The state before such a step allows all that the one after it does,
-   * for a message may also never arrive; so no violation of an invariant is missed. What must happen in the end cannot be judged by it.
+   * - `once`: each message is delivered once, at any time.
+   * - `lossy`: like `once`, and dropping a message is a separate step.
+   * - `set`: a message stays in flight and can be delivered any number of times, as in most TLA+ specifications.
+   * - `late`: like `once`, but skips steps in which a node ignores the message. A message may also never arrive, so the
+   *   state before such a step allows everything that the state after it does, and no invariant violation is missed.
+   *   This model cannot check liveness.
    */
   readonly messages: "late" | "once" | "lossy" | "set";
-  /** True where a sync completes with the step that issues it, so that no crash falls between them. */
+  /** Whether an fsync completes in the step that issues it, so that no crash can intervene. */
   readonly isDiskInstant: boolean;
-  /** Each is sent at most once, at any time, to any replica. */
+  /** Client operations. Each is sent at most once, at any time, to any replica. */
   readonly operations: readonly Operation[];
   readonly maxCrashes: number;
-  /** Messages that arrive twice; only where they arrive once. */
+  /** Maximum number of duplicated messages. Does not apply to the `set` model. */
   readonly maxDuplicates: number;
   /**
-   * Timers that fire, of all nodes together. Where that is any number and messages are `late`, two that are alike are not under way to a node at
-   * once: a heartbeat that is repeated for ever would otherwise make states without end.
+   * Maximum number of timers that fire, across all nodes. If it is unlimited and the model is `late`, identical
+   * in-flight messages to a node are merged. Otherwise, repeated heartbeats would make the state space infinite.
    */
   readonly maxTimeouts: number;
   /** The highest term, ballot or epoch. */
   readonly maxTerms: number;
-  /** Commands in the log of one node, the empty ones of leaders among them. */
+  /** Maximum number of commands in one node's log, including leaders' no-op entries. */
   readonly maxEntries: number;
-  /** Interchangeable nodes are not told apart. */
+  /** Whether to use symmetry reduction for interchangeable nodes. */
   readonly isSymmetric: boolean;
 }
 

@@ -10,35 +10,36 @@ import { PairTable } from "./pair-table.ts";
 import { lookAt } from "./past.ts";
 
 /**
- * Numbers that a move takes in `moves`: the next cell, the place of what was sent, the cost, the event, and the look that invariants take
- * at the node, −1 for none.
+ * Number of integers per move in `moves`: the next cell, the offset of the sent messages, the cost, the event, and the
+ * observation for the invariants (-1 for none).
  */
 export const MOVE = 5;
 
 /**
- * A cell is a node with its local state and the messages under way to it, by number. A state of the cluster is one cell for each node.
- * Whatever a cell can do next is written down once, as its moves, so a step of the cluster is a few look-ups.
+ * Interns cells and their transitions. A cell is a node's local state together with its inbox of in-flight messages,
+ * and a cluster state has one cell per node. The moves of each cell are computed once, so a cluster step takes only a
+ * few lookups.
  */
 export class Cells {
   readonly events = new Events();
   readonly localOf = new IntList();
-  /** By cell, the place of its first move; see `endOf`. */
+  /** The offset of each cell's first move. See `endOf`. */
   readonly firstMove = new IntList();
   readonly moves = new IntList();
-  /** Lists of messages: the length, then receiver and message in turn. The list at 0 is empty. */
+  /** Packed message lists: a length, followed by pairs of receiver and message. The list at offset 0 is empty. */
   readonly sent = new IntList();
-  /** The bounds of one node's state that have kept something from happening. */
+  /** The bounds on local state that have prevented at least one step. */
   readonly reached = new Set<"maxTerms" | "maxEntries">();
-  /** A bit for each operation that succeeds in some order. */
+  /** One bit for each operation that succeeds in some interleaving. */
   succeeded = 0;
-  /** The same bits by move, for moves that count only if the bound on timeouts allows them. */
+  /** The same bits by move, for moves that count only if `maxTimeouts` allows them. */
   readonly succeededByTimeout = new Map<number, number>();
-  /** By cell; −1 while nobody has asked. */
+  /** The end offset of each cell's moves, or -1 if the cell is not expanded yet. */
   readonly #endOfMoves = new IntList();
   readonly inboxes = new Inboxes();
-  /** By cell. */
+  /** The inbox of each cell. */
   readonly #inboxOf = new IntList();
-  /** By local state and inbox. */
+  /** Cell IDs by local state and inbox. */
   readonly #numbers = new PairTable();
   readonly #received = new PairTable();
   readonly #steps = new PairTable();
@@ -46,9 +47,9 @@ export class Cells {
   readonly #locals: LocalSteps;
   readonly #bounds: Bounds;
 
-  /** Steps in which a node ignores a message are left out. */
+  /** Whether to skip steps in which a node ignores a message. */
   readonly #areIdleLeftOut: boolean;
-  /** Of messages that are alike only one is under way to a node. */
+  /** Whether identical in-flight messages to a node are merged. */
   readonly #isOneOfAlike: boolean;
 
   constructor(locals: LocalSteps, bounds: Bounds) {
@@ -64,7 +65,7 @@ export class Cells {
     return this.localOf.length;
   }
 
-  /** About how much memory cells, local states and their moves take. */
+  /** Approximate memory used by cells, local states and moves. */
   get bytes(): number {
     const { images } = this.#locals;
     return (
@@ -88,7 +89,7 @@ export class Cells {
     return cell;
   }
 
-  /** The cell once a message is under way to it. */
+  /** Returns the cell that results from adding a message to the inbox. */
   receive(cell: number, message: number): number {
     const known = this.#received.get(cell, message);
     if (known >= 0) return known;
@@ -101,7 +102,7 @@ export class Cells {
     return next;
   }
 
-  /** The messages under way to a cell's node, by number. */
+  /** Returns the IDs of the messages in a cell's inbox. */
   inboxOf(cell: number): readonly number[] {
     return this.inboxes.lists[this.#inboxOf.data[cell]!]!;
   }
@@ -110,7 +111,7 @@ export class Cells {
     return this.events.all[message] as Extract<NodeEvent, { do: "deliver" }>;
   }
 
-  /** The end of a cell's moves, which are written down when first asked for. */
+  /** Returns the end offset of a cell's moves, computing them on first use. */
   endOf(cell: number): number {
     const end = this.#endOfMoves.data[cell]!;
     if (end >= 0) return end;
@@ -165,7 +166,7 @@ export class Cells {
     });
   }
 
-  /** Adds the move by an event after which `inbox` is under way. */
+  /** Adds the move for `event`, after which the node's inbox is `inbox`. */
   #add(cell: number, event: number, inbox: number, cost: number): void {
     const local = this.localOf.data[cell]!;
     const step = this.#stepAt(local, event);
@@ -177,7 +178,7 @@ export class Cells {
     if (cost !== Cost.timeout) this.succeeded |= succeeded;
     const isIdle =
       next === local && sent === 0 && (inbox === this.#inboxOf.data[cell] || this.#areIdleLeftOut);
-    // An operation that a node does not take is as if it had not come yet.
+    // An operation that the node ignores is equivalent to one that has not arrived yet.
     if (isIdle && (isRefused || cost !== Cost.none || this.#areIdleLeftOut)) return;
     if (cost === Cost.timeout && succeeded !== 0) this.succeededByTimeout.set(this.moves.length, succeeded);
     this.moves.push(isIdle ? cell : this.numberOf(next, inbox));
@@ -187,13 +188,16 @@ export class Cells {
     this.moves.push(this.#lookAfter(next, event));
   }
 
-  /** Invariants look at a node after each of its events, as in a run. */
+  /** Returns the observation after an event. As in a run, invariants observe a node after each of its events. */
   #lookAfter(local: number, event: number): number {
     const { do: kind } = this.events.all[event]!;
     return kind === "crash" || kind === "lose" ? -1 : lookAt(local, kind === "restart");
   }
 
-  /** The place of a step in `#stepsTaken`: next local state or −1 beyond the last term, what was sent, 1 if refused, the bits of `succeeded`. */
+  /**
+   * Returns the offset of a step in `#stepsTaken`. Its fields are the next local state (-1 if out of bounds), the sent
+   * messages, 1 if the event was refused, and the `succeeded` bits.
+   */
   #stepAt(local: number, event: number): number {
     const known = this.#steps.get(local, event);
     if (known >= 0) return known;
@@ -215,13 +219,13 @@ export class Cells {
     return true;
   }
 
-  /** The messages of a list, by number, in the order of sending. */
+  /** Returns the message IDs of a list, in send order. */
   messagesIn(list: number): readonly number[] {
     const { data } = this.sent;
     return Array.from({ length: data[list]! }, (_, index) => data[list + 2 + 2 * index]!);
   }
 
-  /** Writes down what a node has sent; the place of the list. */
+  /** Stores the messages that a node sent and returns the offset of the list. */
   listOf(from: NodeId, sent: ReturnType<LocalSteps["step"]>["sent"]): number {
     if (sent.length === 0) return 0;
     const place = this.sent.length;

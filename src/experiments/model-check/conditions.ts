@@ -2,11 +2,11 @@ import { IntList } from "../../base/index.ts";
 import type { RoleCount, StateCondition } from "../../scenario/index.ts";
 import type { Search } from "./search.ts";
 
-/** Whether a condition holds in states of a search. */
+/** Evaluates a state condition on the states of a search. */
 export class Condition {
   readonly #search: Search;
   readonly #counts: readonly RoleCount[];
-  /** By cell and count, 1 where the node is in one of the roles. */
+  /** By cell and role count: 1 if the node has one of the roles. */
   readonly #fits = new IntList();
   #cells = 0;
 

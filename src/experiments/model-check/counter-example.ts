@@ -3,12 +3,12 @@ import type { NodeEvent } from "./node-event.ts";
 import type { PathStep } from "./path.ts";
 import type { Search } from "./search.ts";
 
-/** Sections of a document that its counter-example keeps. */
+/** The scenario sections that a counterexample preserves. */
 const KEPT = ["cluster", "services"] as const;
 
 /**
- * The steps as an ordinary scenario: nothing happens in it but what its fault plan says, one step each millisecond. `what` says what it shows,
- * `check` names the invariant that it breaks, if it is one.
+ * Formats a path as an ordinary scenario with manual scheduling, whose fault plan executes one step per millisecond.
+ * `what` describes the violation, and `check` names the violated invariant, if any.
  */
 export function counterExample(
   scenario: Scenario,
@@ -25,7 +25,7 @@ export function counterExample(
     ...(scenario.concept === "" ? {} : { concept: scenario.concept }),
     summary: what,
     ...Object.fromEntries(KEPT.filter((name) => data[name] !== undefined).map((name) => [name, data[name]])),
-    // Client k asks replica k; nobody begins anything by himself.
+    // Client k calls replica k. No client starts an operation on its own.
     ...(hasOperations
       ? { workload: { clients: scenario.replicas.length, thinkTime: "1s", target: "sticky", retry: false } }
       : {}),
@@ -37,7 +37,7 @@ export function counterExample(
 
 type Entry = Readonly<Record<string, unknown>>;
 
-/** A message that is under way in the written run. */
+/** A message in flight in the generated scenario. */
 interface UnderWay {
   readonly from: string;
   readonly to: string;
@@ -45,7 +45,10 @@ interface UnderWay {
   readonly message: number;
 }
 
-/** Writes steps as entries of a fault plan. It follows what is under way, since a message is known by its place on its link. */
+/**
+ * Converts steps into fault plan entries. It tracks in-flight messages, because a `deliver` fault identifies a message
+ * by its position on the link.
+ */
 class Plan {
   readonly #scenario: Scenario;
   readonly #search: Search;
@@ -83,7 +86,10 @@ class Plan {
     }
   }
 
-  /** Where a message arrives again later and no other copy is under way, this one stays. */
+  /**
+   * Returns a `deliver` fault. If the message is delivered again later and no other copy is in flight, it stays in
+   * flight.
+   */
   #deliver(to: string, message: number, isCopy: boolean): Entry {
     const same = this.#underWay.filter((one) => one.message === message);
     const first = same[0]!;
@@ -117,7 +123,7 @@ class Plan {
   }
 }
 
-/** One section a line, and one fault a line. */
+/** Formats a scenario as YAML, with one line per section and one line per fault. */
 function documentText(data: Entry): string {
   const lines = Object.entries(data).map(([name, value]) =>
     name === "faults" && (value as readonly Entry[]).length > 0

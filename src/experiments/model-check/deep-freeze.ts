@@ -1,4 +1,4 @@
-/** Makes objects and arrays throw when they are written; maps, sets and typed arrays cannot be frozen. */
+/** Recursively freezes objects and arrays so that writes throw. Maps, sets and typed arrays cannot be frozen. */
 export function deepFreeze(value: unknown): void {
   if (typeof value !== "object" || value === null || ArrayBuffer.isView(value) || Object.isFrozen(value))
     return;

@@ -2,12 +2,12 @@ import type { Message, NodeId } from "../../runtime/index.ts";
 import type { NodeEvent } from "./node-event.ts";
 import { valueKey } from "./value-key.ts";
 
-/** Events by number. A message under way is known by the number of its arrival. */
+/** Interns events. An in-flight message is identified by the ID of its delivery event. */
 export class Events {
   readonly all: NodeEvent[] = [];
   readonly #numbers = new Map<string, number>();
 
-  /** `key` is the event's own among those of its kind. */
+  /** Returns the ID of an event. `key` identifies it among events of the same kind. */
   numberOf(event: NodeEvent, key: string): number {
     const name = `${event.do} ${key}`;
     const known = this.#numbers.get(name);

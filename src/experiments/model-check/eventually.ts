@@ -3,17 +3,19 @@ import { MOVE } from "./cells.ts";
 import type { Condition } from "./conditions.ts";
 import type { Search } from "./search.ts";
 
-/** A state in which a condition can no longer come to hold, though it never held on the way to it. */
+/** A state from which a condition can no longer become true, reached by a path on which it never held. */
 export interface Hopeless {
   readonly state: number;
-  /** By state, the one before it on a way on which the condition never holds. */
+  /** Each state's predecessor on a path on which the condition never holds. */
   readonly parents: Int32Array;
 }
 
 /**
- * Judges "eventually" on a search that has seen every state. A way is fair when no step that is possible again and again is passed over for
- * ever; crashes, restarts, losses and duplicates are luck, and need not happen. A fair way without the condition
- * ends among states from which no such step leads to it. Undefined where there is no such way.
+ * Checks an `eventually` property on a completed search. Returns a violation, or undefined if there is none.
+ *
+ * A path is fair if no step that is enabled infinitely often is skipped forever. Crashes, restarts, losses and
+ * duplicates are faults and need not occur. A fair path that never satisfies the condition therefore ends in states
+ * from which no fault-free path leads to it.
  */
 export function findHopeless(search: Search, condition: Condition): Hopeless | undefined {
   const hopeful = findHopeful(search, condition);
@@ -32,7 +34,7 @@ export function findHopeless(search: Search, condition: Condition): Hopeless | u
   return undefined;
 }
 
-/** By state, 1 where the condition holds or can come to hold by ordinary steps. */
+/** Marks with 1 each state in which the condition holds or is reachable without faults. */
 function findHopeful(search: Search, condition: Condition): Uint8Array {
   const { count } = search.table;
   const hopeful = Uint8Array.from({ length: count }, (_, state) => (condition.holds(state) ? 1 : 0));

@@ -15,7 +15,7 @@ import { Search } from "./search.ts";
 
 export type Finding = "holds" | "violated" | "unknown";
 
-/** A property of all orders, and what is known of it. */
+/** A property of all interleavings, and its current result. */
 export interface Property {
   readonly kind: "invariant" | "always" | "sometimes" | "eventually";
   /** The invariant's name, or the condition. */
@@ -23,13 +23,16 @@ export interface Property {
   finding: Finding;
   /** The violation, the reason for `unknown`, or a restriction of `holds`. */
   why?: string;
-  /** Steps of the shortest way to the violation, or to what was to happen sometimes. */
+  /** Length of the shortest counterexample, or of the shortest witness for `sometimes`. */
   steps?: number;
 }
 
 type Asked = Exclude<Property["kind"], "invariant">;
 
-/** Why an exploration has ended: it has seen every state, or a violation, or ran out of something. */
+/**
+ * The reason that model checking ended: all states were explored, a violation was found, a limit was reached, or it was
+ * interrupted.
+ */
 export type ExplorationEnd = "complete" | "violation" | "states" | "memory" | "time" | "interrupted";
 
 export interface ExplorationResult {
@@ -38,10 +41,10 @@ export interface ExplorationResult {
   readonly depth: number;
   readonly bytes: number;
   readonly ended: ExplorationEnd;
-  /** Bounds that have kept something from happening. */
+  /** The bounds that prevented at least one step. */
   readonly reached: readonly string[];
   readonly properties: readonly Property[];
-  /** Nodes of whose random choices only one was explored. */
+  /** Nodes that make random choices, of which only one outcome was explored. */
   readonly lucky: readonly string[];
   /** Settings of the scenario that apply only to runs. */
   readonly ignored: readonly string[];
@@ -60,14 +63,14 @@ const MAX_BATCH = 500;
 const RUN_ONLY_SECTIONS = ["network", "workload", "clients", "faults", "nemesis", "claims"];
 const RUN_ONLY_CLUSTER_KEYS = ["initiallyDown", "clocks"];
 
-/** The exploration of a scenario's cluster: `advance` until it is over, then `finish`. */
+/** Model checks a scenario's cluster. Call `advance` until it returns false, then call `finish`. */
 export class Exploration {
   readonly search: Search;
   readonly #scenario: Scenario;
   readonly #properties: readonly Property[];
-  /** Of properties that are no invariants. */
+  /** The conditions of the properties that are not invariants. */
   readonly #conditions = new Map<Property, Condition>();
-  /** For each invariant, its number of ghosts after the nodes have started. */
+  /** The number of ghost states of each invariant after the nodes have started. */
   readonly #initialGhosts: readonly number[];
   #checked = 0;
   #isViolated = false;
@@ -93,12 +96,12 @@ export class Exploration {
     this.#check();
   }
 
-  /** About how much memory it takes. */
+  /** Approximate memory use. */
   get bytes(): number {
     return this.search.table.bytes + this.search.cells.bytes;
   }
 
-  /** Takes at most `count` states further; false when there is nothing left to do, or something was violated. */
+  /** Expands at most `count` states. Returns false if no states remain or a property is violated. */
   advance(count: number): boolean {
     const { search } = this;
     for (let left = count; left > 0 && !search.isDone && !this.#isViolated; left--) {
@@ -118,7 +121,7 @@ export class Exploration {
     return this.bytes >= limits.bytes ? "memory" : undefined;
   }
 
-  /** `ended`: why it goes no further, where it has neither seen everything nor found a violation. */
+  /** Returns the result. `ended` is the reason to report if the search neither completed nor found a violation. */
   finish(ended: ExplorationEnd): ExplorationResult {
     const { search } = this;
     const isComplete = search.isDone && !this.#isViolated && ended !== "interrupted";
@@ -138,7 +141,7 @@ export class Exploration {
     };
   }
 
-  /** The shortest way to the violation as a scenario document. */
+  /** The shortest counterexample, as scenario text. */
   get counterExample(): string | undefined {
     return this.#counterExample;
   }
@@ -155,7 +158,7 @@ export class Exploration {
     return [...this.search.allowance.reached, ...this.search.cells.reached];
   }
 
-  /** Looks at the states that are new. */
+  /** Checks the properties in newly discovered states. */
   #check(): void {
     const { table, past, replicas } = this.search;
     for (; this.#checked < table.count && !this.#isViolated; this.#checked++) {
@@ -186,10 +189,10 @@ export class Exploration {
     this.#counterExample = counterExample(this.#scenario, this.search, steps, { what: why, ...check });
   }
 
-  /** Every state is known. */
+  /** Decides the remaining properties after all states have been explored. */
   #judgeAll(): void {
     const isCertain = this.search.locals.lucky.size === 0;
-    // A node that may not go on, because of a bound, says nothing about what must happen in the end.
+    // Liveness cannot be decided if a bound has kept a node from making progress.
     const isCut = this.#reached.some((bound) => ["maxTimeouts", "maxTerms", "maxEntries"].includes(bound));
     const operations = this.#scenario.document.modelCheck?.operations ?? [];
     const unsuccessful = operations.flatMap((_, index) =>
@@ -200,7 +203,7 @@ export class Exploration {
     for (const [index, property] of this.#properties.entries()) {
       const { kind, finding } = property;
       if (finding !== "unknown") continue;
-      // Invariants come first, in the order of their watches.
+      // Invariants come first, in the same order as `watches`.
       const watch = this.search.past.watches[index];
       if (watch?.servesClients === true) {
         // If no step changed what the invariant records, it may hold vacuously.

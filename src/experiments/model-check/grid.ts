@@ -1,16 +1,16 @@
 import { grown } from "../../base/index.ts";
 
-/** Whole numbers ≥ 0 by row and column, of which there are `width`; rows grow with the greatest one that was written. */
+/** A table of nonnegative integers with `width` columns. Rows are allocated on demand. */
 export class Grid {
   readonly #width: number;
-  /** Each one more than it is: 0 where there is none. */
+  /** Values are stored plus one, so that 0 means absent. */
   #data: Int32Array = new Int32Array(1_024);
 
   constructor(width: number) {
     this.#width = width;
   }
 
-  /** −1 when there is none. */
+  /** Returns the value, or -1 if there is none. */
   get(row: number, column: number): number {
     const at = row * this.#width + column;
     return at < this.#data.length ? this.#data[at]! - 1 : -1;

@@ -1,8 +1,8 @@
 import { PairTable } from "./pair-table.ts";
 
-/** Messages under way to one node, numbered: the empty inbox is 0. Only which messages there are counts, not since when. */
+/** Interns inboxes: unordered multisets of the messages in flight to one node. The empty inbox has ID 0. */
 export class Inboxes {
-  /** By number, the messages' numbers in rising order. */
+  /** The sorted message IDs of each inbox. */
   readonly lists: (readonly number[])[] = [[]];
   readonly #numbers = new Map([["", 0]]);
   readonly #withOne = new PairTable();

@@ -20,21 +20,23 @@ export interface LocalStep {
   readonly sent: readonly Sent[];
   /** The operations, by index, that succeeded in this step. */
   readonly succeeded: readonly number[];
-  /** The handler has touched nothing: the program does not take this event now. */
+  /** Whether the handler wrote nothing, which means that the program does not accept the event in this state. */
   readonly isRefused: boolean;
 }
 
-/** Steps in which a handler's luck is tried twice. */
+/** Maximum number of steps that are rerun with other random values. */
 const MOST_TRIALS = 2_000;
 
 /**
- * The nodes' local states, numbered from 0, and the program's handlers on them. Whatever the rest of the cluster does, an event has one
- * effect in a local state, so each handler runs once for it.
+ * Interns local node states and runs the program's handlers on them. An event's effect depends only on the local state,
+ * so each handler runs once per state and event.
  */
 export class LocalSteps {
   readonly images: NodeImage[] = [];
   readonly nodeOf: NodeId[] = [];
-  /** Nodes whose programs choose by luck what they do, and not only when: of their choices one is explored. */
+  /**
+   * Nodes whose behavior, and not only timing, depends on randomness. Only one outcome of their choices is explored.
+   */
   readonly lucky = new Set<NodeId>();
   readonly #numbers = new Map<string, number>();
   readonly #specs: readonly NodeSpec[];
@@ -48,7 +50,7 @@ export class LocalSteps {
     this.#isDiskInstant = isDiskInstant;
   }
 
-  /** Number of nodes, clients included. */
+  /** Number of nodes, including clients. */
   get count(): number {
     return this.#specs.length;
   }
@@ -58,14 +60,14 @@ export class LocalSteps {
     return isUp ? this.#specs[this.nodeOf[local]!]!.program.roleOf?.(state) : undefined;
   }
 
-  /** The length of its log; 0 for a program without one. */
+  /** Returns the length of the node's log, or 0 for a program without one. */
   entriesOf(local: number): number {
     const { state, isUp } = this.images[local]!;
     const { program } = this.#specs[this.nodeOf[local]!]!;
     return isUp ? (program.commands?.(state)?.length ?? 0) : 0;
   }
 
-  /** The node after its start. */
+  /** Starts a node and returns its first step. */
   start(node: NodeId): LocalStep {
     const image = createImage();
     const context = this.#contexts[node]!;
@@ -132,7 +134,7 @@ export class LocalSteps {
     return { local: this.numberOf(node, image), sent, succeeded, isRefused: false };
   }
 
-  /** The number of a local state. */
+  /** Returns the ID of a local state, interning it if it is new. */
   numberOf(node: NodeId, image: NodeImage): number {
     image.timers.sort((a, b) => (a.name === b.name ? a.key - b.key : a.name < b.name ? -1 : 1));
     const key = `${node} ${imageKey(image)}`;
@@ -157,7 +159,10 @@ export class LocalSteps {
     context.luck = usual;
   }
 
-  /** A handler that writes what was there already has taken the event; one that only looks has not. */
+  /**
+   * Returns whether the handler only reads its state. It runs on a frozen copy, so even writing an unchanged value
+   * counts as accepting the event.
+   */
   #isRefused(local: number, event: NodeEvent): boolean {
     const node = this.nodeOf[local]!;
     const image = copyImage(this.images[local]!);

@@ -1,6 +1,6 @@
 import type { ClientRequest, Message, NodeId } from "../../runtime/index.ts";
 
-/** One thing that can happen at a node. */
+/** An event at one node. */
 export type NodeEvent =
   | { readonly do: "deliver"; readonly from: NodeId; readonly to: NodeId; readonly message: Message }
   | { readonly do: "timer"; readonly name: string; readonly key: number }

@@ -2,10 +2,10 @@ import { clone, sortedKeys } from "../../base/index.ts";
 import { completeSync, createDisk, loseUnsynced, type DiskState } from "../../runtime/index.ts";
 import { valueKey } from "./value-key.ts";
 
-/** A node as an exploration keeps it: everything that decides what it does next, without times. Plain data. */
+/** A snapshot of everything that determines a node's next step, without times. It is plain data. */
 export interface NodeImage {
   isUp: boolean;
-  /** The program's; undefined while the node is down. */
+  /** The program state, or undefined while the node is down. */
   state: unknown;
   disk: DiskState;
   /** Armed timers, by name and key. */
@@ -22,8 +22,8 @@ export function createImage(): NodeImage {
 }
 
 /**
- * A text that two images of one node share exactly when they are equal. A program's options stand in its state and never
- * change, and no behavior depends on what it has `observed`, so both are left out.
+ * Returns a key that is equal for two images of a node if and only if they are equivalent. It omits `options`, which
+ * never change, and `observed`, on which no behavior depends.
  */
 export function imageKey({ isUp, state, disk, timers }: NodeImage): string {
   if (!isUp) return `down ${diskKey(disk)}`;
@@ -35,7 +35,7 @@ export function imageKey({ isUp, state, disk, timers }: NodeImage): string {
   return text + diskKey(disk);
 }
 
-/** Without a fault a disk is no more than what it holds and what is on its way to it. */
+/** Returns a key for the disk's contents and pending writes. Without disk faults, nothing else matters. */
 function diskKey({ cells, files, pending, syncs }: DiskState): string {
   const waiting = pending.length + syncs.length === 0 ? "" : valueKey([pending, syncs]);
   return `${valueKey(cells)}${valueKey(files)}${waiting}`;
@@ -53,7 +53,7 @@ export function crashImage(image: NodeImage): void {
   forgetCounts(image.disk);
 }
 
-/** The oldest sync completes; its token. */
+/** Completes the oldest fsync and returns its token. */
 export function completeOldest(disk: DiskState): number {
   const { token } = disk.syncs[0]!;
   completeSync(disk);
@@ -61,7 +61,7 @@ export function completeOldest(disk: DiskState): number {
   return token;
 }
 
-/** Numbers the waiting writes from 1: how many there were before makes no difference. */
+/** Renumbers pending writes from 1, so that the number of earlier writes does not distinguish states. */
 function forgetCounts(disk: DiskState): void {
   const done = disk.issued - disk.pending.length;
   if (done === 0) return;

@@ -1,21 +1,22 @@
 import { MOVE } from "./cells.ts";
 import type { Search } from "./search.ts";
 
-/** A move of a node, by the number of its event and its cost, which distinguishes a duplicate from the last delivery. */
+/** A node's move, identified by event and cost. The cost distinguishes a duplicate from the final delivery. */
 interface Taken {
   readonly node: number;
   readonly event: number;
   readonly cost: number;
 }
 
-/** Steps of one order: a run that is longer is taken for one that need not end. */
+/** Maximum length of an interleaving. A longer one is assumed not to terminate. */
 const MOST_DEPTH = 2_000;
 
 /**
- * The number of orders from the start to where nothing can happen any more that differ in what some node sees. Two events at different
- * nodes may change places and make no other order: n messages to n nodes have 1 order, to one node n!.
+ * Counts the complete interleavings that differ in what some node observes. Events at different nodes commute, so n
+ * messages to n nodes have one interleaving, while n messages to one node have n!. Sleep sets (Godefroid 1996) visit
+ * each interleaving once.
  *
- * Sleep sets (Godefroid 1996) take each such order once. −1 when there are more than `most` steps to take, as where a run need not end.
+ * Returns -1 if counting takes more than `maxSteps` steps, as when a run need not terminate.
  */
 export function countOrders(search: Search, most: number): number {
   const start = new Int32Array(search.table.width);
@@ -46,7 +47,7 @@ function countFrom(
       if (sleeping.some((one) => one.node === node && one.event === event && one.cost === cost)) continue;
       if (left.depth === 0) left.steps = 0;
       if (--left.steps < 0) return count;
-      // What was taken here before comes first in another order, unless this move is at the same node.
+      // Moves explored earlier are covered by another interleaving, unless they are at the same node as this move.
       const stillAsleep = sleeping.filter((one) => one.node !== node);
       left.depth--;
       count += countFrom(search, next, stillAsleep, left);

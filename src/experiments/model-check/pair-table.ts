@@ -1,6 +1,9 @@
-/** A table from two whole numbers a, b ≥ 0 to a third ≥ 0, by open addressing: a quarter of the time and memory of a Map. */
+/**
+ * An open-addressing hash table from a pair of nonnegative integers to a nonnegative integer. It takes a quarter of the
+ * time and memory of a Map.
+ */
 export class PairTable {
-  /** Three numbers a slot: a + 1, b, value. */
+  /** Three integers per slot: a + 1, b and the value. */
   #slots = new Int32Array(3 * 1_024);
   #mask = 1_023;
   #size = 0;
@@ -9,7 +12,7 @@ export class PairTable {
     return this.#slots.byteLength;
   }
 
-  /** −1 when there is none. */
+  /** Returns the value, or -1 if there is none. */
   get(a: number, b: number): number {
     const slots = this.#slots;
     const mask = this.#mask;
@@ -21,7 +24,7 @@ export class PairTable {
     }
   }
 
-  /** For a pair that is not in the table yet. */
+  /** Adds a pair, which must not already be in the table. */
   add(a: number, b: number, value: number): void {
     if (2 * ++this.#size > this.#mask) this.#grow();
     this.#insert(a, b, value);

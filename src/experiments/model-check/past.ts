@@ -5,34 +5,34 @@ import type { LocalSteps } from "./local-steps.ts";
 import { PairTable } from "./pair-table.ts";
 import { valueKey } from "./value-key.ts";
 
-/** An invariant over one group, and the ghosts that it can have. */
+/** An invariant over one replica group, with its interned ghost states (history variables). */
 interface Watch {
-  /** `raft/election-safety` */
+  /** The qualified name, such as `raft/election-safety`. */
   readonly name: string;
   readonly invariant: Invariant;
   readonly members: ReadonlySet<number>;
-  /** True if the program handles client operations. */
+  /** Whether the program handles client operations. */
   readonly servesClients: boolean;
   readonly ghosts: unknown[];
   readonly numbers: Map<string, number>;
-  /** From a ghost and a view of a node to the next ghost. */
+  /** Maps a ghost state and a node observation to the next ghost state. */
   readonly next: PairTable;
-  /** The violation in one sentence. */
+  /** A one-sentence description of the violation. */
   message?: string;
 }
 
-/** The ghost of an invariant that was violated; it is not checked any more. */
+/** The ghost state of a violated invariant, which is no longer checked. */
 const BROKEN = 0;
 
-/** Any number for a look at a node: `2 · local state`, one more when it has just restarted. */
+/** Encodes an observation of a node as `2 * local`, plus 1 if the node has just restarted. */
 export function lookAt(local: number, isRestart: boolean): number {
   return 2 * local + (isRestart ? 1 : 0);
 }
 
-/** What the invariants remember of the past, by number, and how each look at a node changes it. */
+/** Interns the combined ghost states of all invariants, and their transitions on each node observation. */
 export class Past {
   readonly watches: readonly Watch[];
-  /** By number, the ghost of each watch. */
+  /** For each combined state, the ghost state of each invariant. */
   readonly #pasts: number[][] = [];
   readonly #numbers = new Map<string, number>();
   readonly #next = new PairTable();
@@ -45,7 +45,7 @@ export class Past {
     this.watches = watchesOf(spec);
   }
 
-  /** The number of the past of a cluster that has not started. */
+  /** Returns the combined ghost state before any node has started. */
   start(): number {
     return this.#numberOf(this.watches.map((watch) => ghostNumber(watch, watch.ghosts[1])));
   }
@@ -59,9 +59,9 @@ export class Past {
     return next;
   }
 
-  /** The first invariant that is violated in a past. */
+  /** Returns the first invariant that is violated in a combined ghost state. */
   brokenIn(past: number): Watch | undefined {
-    // As long as none was, there is nothing to look for.
+    // Fast path: no violation has been recorded yet.
     if (this.watches.every(({ message }) => message === undefined)) return undefined;
     return this.watches[this.#pasts[past]!.indexOf(BROKEN)];
   }
@@ -98,7 +98,7 @@ function ghostNumber({ ghosts, numbers }: Watch, ghost: unknown): number {
   return ghosts.push(ghost) - 1;
 }
 
-/** The invariants that the cluster's checks ask for and its programs promise. */
+/** Returns the invariants that the checks request and that the programs guarantee with their options. */
 function watchesOf({ nodes, invariants }: ClusterSpec): Watch[] {
   return [...replicasByGroup(nodes).values()].flatMap((ids) => {
     const members = ids.map((id) => nodes[id]!);

@@ -2,20 +2,20 @@ import { Cost } from "./allowance.ts";
 import { MOVE } from "./cells.ts";
 import type { Search } from "./search.ts";
 
-/** One step from the start to a state. */
+/** One step on a path from the initial state. */
 export interface PathStep {
   readonly node: number;
-  /** The event's number in `cells.events`. */
+  /** The event's ID in `cells.events`. */
   readonly event: number;
-  /** The message that arrived stays under way. */
+  /** Whether the delivered message stays in flight. */
   readonly isCopy: boolean;
-  /** Messages that the node sent, by number, in order. */
+  /** The IDs of the messages that the node sent, in order. */
   readonly sent: readonly number[];
 }
 
 /**
- * The steps that lead to a state; `parents` has for each state the one before it. Where states stand for others by symmetry, the path
- * goes on from what really happened: each next state is known by what it stands for.
+ * Returns the steps that lead to a state, given each state's predecessor in `parents`. With symmetry reduction, the
+ * path follows concrete states and matches each one by its canonical representative.
  */
 export function pathTo(search: Search, parents: Int32Array, state: number): PathStep[] {
   const states: number[] = [];
@@ -26,7 +26,7 @@ export function pathTo(search: Search, parents: Int32Array, state: number): Path
   return states.reverse().map((next) => stepTo(search, vector, next));
 }
 
-/** Moves `vector` on to a state that `next` stands for. */
+/** Advances `vector` to a state whose representative is `next`. */
 function stepTo(search: Search, vector: Int32Array, next: number): PathStep {
   const { cells, replicas } = search;
   const tried = vector.slice();

@@ -18,8 +18,8 @@ export interface Sent {
 }
 
 /**
- * The way out of a handler while orders are explored: it records what the handler does. Time stands still, so every clock shows its
- * offset; `random` gives what `luck` says.
+ * The handler context for model checking, which records the handler's effects. Time does not advance, so every clock
+ * returns its offset, and `random` returns a fixed value.
  */
 export class RecordingContext implements Context {
   readonly self: NodeId;
@@ -29,9 +29,9 @@ export class RecordingContext implements Context {
   readonly traced = false;
   readonly keepsPast = true;
   readonly disk: Disk;
-  /** 0 ≤ luck < 1 */
+  /** The value that `random` returns, in [0, 1). */
   luck = 0.5;
-  /** Times that a handler asked for luck. */
+  /** Number of random draws that handlers have made. */
   draws = 0;
   sent: Sent[] = [];
   /** The operations, by index, to which the handler responded with `ok`. */
@@ -48,7 +48,7 @@ export class RecordingContext implements Context {
     this.disk = this.#createDisk();
   }
 
-  /** From here on handlers work on this image. */
+  /** Directs the effects of subsequent handlers to `image`. */
   enter(image: NodeImage): void {
     this.#image = image;
     this.sent = [];
@@ -67,12 +67,12 @@ export class RecordingContext implements Context {
     return this.#programOf(group)?.cancels === true;
   }
 
-  /** Exploration ignores `down`. */
+  /** The model checker ignores `initiallyDown`. */
   isStoppedSpare(): boolean {
     return false;
   }
 
-  /** Exploration computes no metrics. */
+  /** The model checker computes no metrics. */
   callsInDoubt(): ReadonlySet<number> {
     return new Set();
   }
@@ -89,7 +89,7 @@ export class RecordingContext implements Context {
       this.succeeded.push(operation);
   }
 
-  /** Clients are no part of what is explored. */
+  /** Records only whether the operation succeeded. Clients are not part of the explored state. */
   respond(to: NodeId, response: ClientResponse): void {
     this.send(to, { ...response, kind: "Response" });
   }

@@ -4,7 +4,7 @@ import { Grid } from "./grid.ts";
 import type { LocalSteps } from "./local-steps.ts";
 import type { NodeImage } from "./node-image.ts";
 
-/** A local state in which nodes have other ids. */
+/** Returns a local state with its node IDs mapped through `to`. */
 export function renamedImage(
   locals: LocalSteps,
   specs: readonly NodeSpec[],
@@ -18,15 +18,15 @@ export function renamedImage(
 }
 
 /**
- * Cells in which one of several nodes has taken the place of another, and those between them have moved by one. Each is known from its first
- * time on.
+ * Permutes the node IDs in cells. Each permutation moves one interchangeable node to an earlier position and shifts the
+ * nodes in between by one. Results are memoized.
  */
 export class Renaming {
   readonly #cells: Cells;
   readonly #locals: LocalSteps;
   readonly #specs: readonly NodeSpec[];
   readonly #nodes: readonly NodeId[];
-  /** By cell, message or local state, and the two places. */
+  /** Memo tables, by cell, local state or message, and by permutation. */
   readonly #movedCells: Grid;
   readonly #movedLocals: Grid;
   readonly #movedMessages: Grid;
@@ -71,7 +71,10 @@ export class Renaming {
     return next;
   }
 
-  /** `way` is a move to an earlier place, or to the next one. */
+  /**
+   * Applies a permutation to one ID. `permutation` encodes the source and destination positions as
+   * `from * nodes.length + to`.
+   */
   #moveId(id: NodeId, way: number): NodeId {
     const place = this.#nodes.indexOf(id);
     const from = Math.floor(way / this.#nodes.length);

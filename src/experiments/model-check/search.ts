@@ -9,8 +9,8 @@ import { surroundingsOf } from "./surroundings.ts";
 import { Symmetry } from "./symmetry.ts";
 
 /**
- * Breadth-first search through the states of a cluster whose network and timers take any time. A state is a vector: a cell for each
- * replica, then the invariants' past and what was spent of the bounds.
+ * Breadth-first search over the states of a cluster with arbitrary message delays and timer durations. A state is a
+ * vector: one cell per replica, then the invariants' ghost state, then the consumed event budget.
  */
 export class Search {
   readonly locals: LocalSteps;
@@ -19,13 +19,13 @@ export class Search {
   readonly allowance: Allowance;
   readonly table: StateTable;
   readonly replicas: number;
-  /** The messages that the nodes' starts have sent: places in `cells.sent`, by node. */
+  /** For each node, the offset in `cells.sent` of the messages that it sent at startup. */
   readonly sentAtStart: readonly number[];
-  /** Steps taken; the start counts as one, as in TLC. */
+  /** Number of transitions taken. The initial state counts as one, as in TLC. */
   transitions = 1;
-  /** States on the longest of the shortest paths. */
+  /** Number of states on the longest shortest path. */
   depth = 1;
-  /** States whose moves were taken. */
+  /** Number of states expanded. */
   expanded = 0;
   #levelEnd = 1;
   readonly #symmetry: Symmetry | undefined;
@@ -52,7 +52,7 @@ export class Search {
     return this.expanded === this.table.count;
   }
 
-  /** Takes the moves of the next state; the states that are new come last in the table. */
+  /** Expands the next state and appends new successors to the table. */
   expandNext(): void {
     const { cells, replicas, table } = this;
     const vector = this.#vector;
@@ -85,7 +85,9 @@ export class Search {
     }
   }
 
-  /** Most moves change one cell and nothing else, and many not even that: they are worth a shorter way. */
+  /**
+   * Fast path for the common move that changes at most one cell and the ghost state. It updates the hash incrementally.
+   */
   #takeAlone(state: number, hash: number, node: number, next: number, look: number): void {
     const vector = this.#vector;
     const factors = this.#factors;
@@ -103,7 +105,10 @@ export class Search {
     vector[replicas] = past;
   }
 
-  /** Makes a state the one after a move of one of its nodes; false, and no state at all, where the bounds forbid it. */
+  /**
+   * Applies a node's move to `vector` in place. Returns false if the bounds forbid it, in which case `vector` must not
+   * be used.
+   */
   take(vector: Int32Array, node: number, move: number): boolean {
     const { replicas } = this;
     const moves = this.cells.moves.data;
@@ -122,7 +127,7 @@ export class Search {
     return true;
   }
 
-  /** The state that stands for this one; −1 when none was reached. */
+  /** Returns the index of the vector's canonical representative, or -1 if it was not reached. */
   stateOf(vector: Int32Array): number {
     if (this.#symmetry === undefined) return this.table.find(vector, this.hash(vector));
     const sorted = vector.slice();
@@ -137,7 +142,7 @@ export class Search {
     return hash;
   }
 
-  /** Everybody has started, and nothing has arrived yet. */
+  /** Adds the initial state, in which all nodes have started and no message has been delivered. */
   #start(): number[] {
     const { cells, locals, past, replicas } = this;
     const vector = this.#vector;

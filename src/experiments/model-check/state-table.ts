@@ -1,17 +1,17 @@
 import { grown } from "../../base/index.ts";
 
 /**
- * The states that were reached: each a vector of whole numbers, in the order in which they were found, with the state before it. An
- * open-addressing table finds them again.
+ * The visited states in discovery order, each an integer vector with a parent pointer. An open-addressing hash table
+ * indexes them.
  */
 export class StateTable {
   readonly width: number;
-  /** The vectors, one after another. */
+  /** The state vectors, concatenated. */
   states: Int32Array;
-  /** By state, the one from which it was first reached; −1 for the first. */
+  /** The state from which each state was first reached, or -1 for the initial state. */
   parents: Int32Array;
   count = 0;
-  /** Two numbers a slot: state + 1, hash. */
+  /** Two integers per slot: state + 1 and the hash. */
   #slots = new Int32Array(2 * 4_096);
   #mask = 4_095;
 
@@ -21,7 +21,7 @@ export class StateTable {
     this.parents = new Int32Array(2_048);
   }
 
-  /** Bytes that the states take, without room that was only reserved. */
+  /** Memory used by the states, excluding spare capacity. */
   get bytes(): number {
     return this.count * 4 * (this.width + 1) + this.#slots.byteLength;
   }
@@ -32,7 +32,7 @@ export class StateTable {
     for (let at = 0; at < width; at++) vector[at] = states[start + at]!;
   }
 
-  /** The place of a state; −1 when it was not reached. */
+  /** Returns the index of a state, or -1 if it was not reached. */
   find(vector: Int32Array, hash: number): number {
     const slots = this.#slots;
     for (let slot = spread(hash) & this.#mask; ; slot = (slot + 1) & this.#mask) {
@@ -42,7 +42,7 @@ export class StateTable {
     }
   }
 
-  /** True when the vector was not there yet; it is the last state then. */
+  /** Appends the vector unless it is already present. Returns whether it was added. */
   add(vector: Int32Array, hash: number, parent: number): boolean {
     const { width } = this;
     const slots = this.#slots;
@@ -93,7 +93,10 @@ export class StateTable {
   }
 }
 
-/** A factor for each place of a vector: its hash is the sum of factor · number, so a change of one place changes it by a difference. */
+/**
+ * Returns a multiplier for each vector position. The hash is the dot product with the vector, so it can be updated
+ * incrementally.
+ */
 export function hashFactors(width: number): Int32Array {
   let factor = 0x9e3779b1;
   return Int32Array.from({ length: width }, () => {

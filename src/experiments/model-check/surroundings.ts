@@ -1,6 +1,6 @@
 import { Groups, type ClusterSpec, type NodeId, type NodeSpec } from "../../runtime/index.ts";
 
-/** The nodes that an exploration works with, as handlers see them. */
+/** The cluster's nodes and groups, as handlers see them during model checking. */
 export interface Surroundings {
   /** Replicas first, then clients, as in the cluster. */
   readonly nodes: readonly NodeSpec[];

@@ -6,38 +6,38 @@ import { imageKey } from "./node-image.ts";
 import { renamedImage, Renaming } from "./renaming.ts";
 import { valueKey } from "./value-key.ts";
 
-/** In the place of a node's id: the one that is looked at, and any other. */
+/** Placeholder IDs for the node being examined and for any other interchangeable node. */
 const THIS = -2;
 const OTHER = -3;
 
 /**
- * Interchangeable nodes: replicas of one program that start alike. States that differ only by which of them is which stand for
- * each other, and the one in which they are sorted is explored.
+ * Symmetry reduction over interchangeable nodes: replicas of one program that start in the same state. States that
+ * differ only by a permutation of these nodes are equivalent, and the sorted one is explored.
  *
- * A node's place follows from its own cell and from what the cells of the other kinds of node say of it. That decides everything, and the
- * number of states is the least possible, where interchangeable nodes know nothing of each other. Elsewhere some states that stand for
- * each other are explored both: that takes time, and misses nothing.
+ * A node's sort key comes from its own cell and from how the cells of non-interchangeable nodes refer to it. If
+ * interchangeable nodes do not refer to each other, the reduction is optimal. Otherwise some equivalent states are
+ * explored more than once, which costs time but misses nothing.
  */
 export class Symmetry {
-  /** Interchangeable nodes in order, at least two. */
+  /** The interchangeable nodes, in order. */
   readonly #alike: readonly NodeId[];
   readonly #others: readonly NodeId[];
   readonly #cells: Cells;
   readonly #locals: LocalSteps;
   readonly #specs: readonly NodeSpec[];
-  /** Numbers of texts: equal ones look alike. */
+  /** Interned signatures. */
   readonly #numbers = new Map<string, number>();
-  /** By cell, local state or message, and node. */
+  /** Memoized signatures, by cell, local state or message, and by node. */
   readonly #looks: Grid;
   readonly #localLooks: Grid;
   readonly #messageLooks: Grid;
   readonly #renaming: Renaming;
-  /** By cell, whether it names one of the interchangeable nodes. */
+  /** Whether each cell refers to an interchangeable node. */
   readonly #naming: Grid;
-  /** By place, what decides the node's place: `#keyWidth` numbers each. */
+  /** The sort key at each position, `#keyWidth` integers each. */
   readonly #keys: Int32Array;
   readonly #keyWidth: number;
-  /** By node. */
+  /** For each node, 1 if it is a twin. See `findTwins`. */
   readonly #twins: Uint8Array;
 
   constructor(cells: Cells, locals: LocalSteps, specs: readonly NodeSpec[], start: Int32Array) {
@@ -65,7 +65,7 @@ export class Symmetry {
     this.#keys = new Int32Array(this.#keyWidth * this.#alike.length);
   }
 
-  /** Puts each node before those that have a greater key. */
+  /** Canonicalizes a state in place by sorting the interchangeable nodes by key. */
   sort(vector: Int32Array): void {
     const count = this.#alike.length;
     for (let place = 0; place < count; place++) this.#readKey(vector, place);
@@ -77,18 +77,18 @@ export class Symmetry {
   }
 
   /**
-   * Finds twins in a sorted state: nodes that could exchange names with the one before them, and nothing would differ. Whatever such a node
-   * does, or sends, the other does as well, so its moves need not be taken.
+   * Finds the twins in a sorted state: nodes that can swap IDs with their predecessor without changing the state. The
+   * predecessor has equivalent moves and messages, so the moves of a twin can be skipped.
    */
   findTwins(vector: Int32Array): void {
     const alike = this.#alike;
     for (let place = 0; place < alike.length; place++) this.#readKey(vector, place);
-    // In a sorted state a node whose key is no greater than the one before it has the same one.
+    // In a sorted state, a key that is not greater than the previous one is equal to it.
     for (let place = 1; place < alike.length; place++)
       this.#twins[alike[place]!] = !this.#isBefore(place - 1, place) && this.#isTwin(vector, place) ? 1 : 0;
   }
 
-  /** True for a move of a twin, and for one by which another node receives what a twin has sent. */
+  /** Returns whether a move belongs to a twin or delivers a message from a twin. */
   isOfTwin(node: NodeId, event: number): boolean {
     if (this.#twins[node] === 1) return true;
     const taken = this.#cells.events.all[event]!;
@@ -124,7 +124,7 @@ export class Symmetry {
     return false;
   }
 
-  /** A number for all that a cell says of a node, whichever that is. */
+  /** Returns a signature of how a cell refers to a node, independent of that node's ID. */
   #lookAt(cell: number, node: NodeId): number {
     const known = this.#looks.get(cell, node);
     if (known >= 0) return known;
@@ -182,7 +182,7 @@ export class Symmetry {
     this.#keys.set(key, to * width);
   }
 
-  /** False for a cell that stays the same when other nodes change places. */
+  /** Returns whether a cell refers to an interchangeable node. If not, permuting other nodes leaves it unchanged. */
   #namesAlike(cell: number): boolean {
     const known = this.#naming.get(cell, 0);
     if (known >= 0) return known === 1;
@@ -196,7 +196,7 @@ export class Symmetry {
   }
 }
 
-/** The most nodes that have the same key. */
+/** Returns the largest group of nodes with the same key. */
 function largestGroup(nodes: readonly NodeId[], keyOf: (node: NodeId) => string): readonly NodeId[] {
   const groups = new Map<string, NodeId[]>();
   for (const node of nodes) groups.set(keyOf(node), [...(groups.get(keyOf(node)) ?? []), node]);

@@ -1,8 +1,8 @@
 import { isAppendList, isDenseMap, isPersistentMap, sortedKeys, valuesOf } from "../../base/index.ts";
 
 /**
- * A text that two plain values share exactly when they are equal. The order of insertion into objects, maps and sets does not count:
- * what a node learnt first and what second is no difference between its states.
+ * Returns a key that is equal for two plain values if and only if they are equal. Insertion order in objects, maps and
+ * sets is ignored, so the order in which a node learned things does not distinguish its states.
  */
 export function valueKey(value: unknown): string {
   switch (typeof value) {

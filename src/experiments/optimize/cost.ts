@@ -12,10 +12,10 @@ import { knownMetric, unwrapMetric } from "../../scenario/index.ts";
 import type { Cost } from "./optimize.ts";
 
 const TERM = /^(?:(\d+(?:\.\d+)?)\s*\*\s*)?(.+)$/;
-/** Hyphens inside a word belong to the names of metrics. */
+/** Hyphens inside a word are part of a metric name. */
 const UNSUPPORTED_OPERATOR = /[*/]|(?:^|\s)-/;
 
-/** Parsers of quantities, with the factor from the engine's unit to that of a cost. */
+/** Quantity parsers, each with the factor that converts the engine's unit to the cost unit. */
 const UNITS = [
   [parseDuration, 1e-6],
   [parseRate, 1e6],
@@ -24,9 +24,11 @@ const UNITS = [
 ] as const;
 
 /**
- * Reads what a setting costs: `replicas`, `3*replicas + slots` over parameters that vary, or a metric, with or without `metric(…)`.
- * Durations count in seconds,
- * rates per second, sizes in bytes and percentages as fractions; the cost is NaN for any other value that is not a number. An error is a sentence.
+ * Parses a cost: a weighted sum of varied parameters, such as `replicas` or `3*replicas + concurrency`, or a metric
+ * with or without `metric(…)`. Returns a sentence on error.
+ *
+ * Durations are measured in seconds, rates per second, sizes in bytes, and percentages as fractions. Any other
+ * non-numeric value makes the cost NaN.
  */
 export function readCost(text: string, varied: readonly string[]): Result<Cost, string> {
   const terms = text.split("+").map((part) => {

@@ -21,7 +21,7 @@ import { shareInterval } from "../statistics/share.ts";
 import type { Estimate } from "../statistics/estimate.ts";
 import type { SweepJob, SweepRow, SweepSet } from "../sweep/sweep.ts";
 
-/** What a setting costs: known from its values, or measured in its runs. */
+/** The cost of a setting, either computed from its values or measured in its runs. */
 export type Cost =
   | { readonly kind: "known"; readonly of: (set: SweepSet) => number }
   | { readonly kind: "metric"; readonly metric: string };
@@ -29,40 +29,52 @@ export type Cost =
 export interface CheapestPlan {
   readonly points: readonly SweepSet[];
   readonly cost: Cost;
-  /** What has to hold, and in which share of the runs. */
+  /** The constraint. It must hold in at least the fraction `share` of the runs. */
   readonly condition: Condition;
   readonly share: number;
   readonly confidence: number;
-  /** Runs of one setting at most. */
+  /** Maximum number of runs per setting. */
   readonly mostRuns: number;
 }
 
-/** A setting as far as it was tried. */
+/** The results so far for one setting. */
 export interface TriedSetting {
   readonly set: SweepSet;
-  /** A measured cost is NaN if every run gave no value or ended in a transient, and Infinity if a run overloaded or left too many requests unserved. */
+  /**
+   * The cost. A measured cost is NaN if every run had no value or ended in a transient, and Infinity if a run was
+   * overloaded or left too many requests unserved.
+   */
   readonly cost: number;
   /** The range of the mean cost, if some runs only bound theirs. `high` may be Infinity; `cost` then uses the lower bounds of those runs. */
   readonly costBounds?: readonly [low: number, high: number];
-  /** Runs that a finite measured cost leaves out because they gave no value or ended in a transient; absent if there are none. */
+  /**
+   * Number of runs excluded from a finite measured cost because they had no value or ended in a transient. Absent if
+   * there are none.
+   */
   readonly missingCosts?: number;
-  /** Why the cost is infinite, in the first run in which it was. */
+  /** The reason for an infinite cost, from the first run that had one. */
   readonly whyUnbounded?: string;
-  /** If the cost is a latency: the requests that succeeded, summed over the runs. */
+  /** For a latency cost, the requests that succeeded, summed over the runs. */
   readonly coverage?: Coverage;
   /** Absent before the first run. */
   readonly requests?: RequestCounts;
   readonly passed: number;
-  /** All runs, including the `undecided` ones, which could not tell whether the objective held. */
+  /** Total number of runs, including `undecided` ones, which could not determine whether the objective held. */
   readonly runs: number;
   readonly undecided: number;
   /** The probability that the objective holds. The interval allows for either outcome of the undecided runs. */
   readonly share?: Estimate;
   /** `holds` and `fails` with the requested confidence; `undecided` if undecided runs rule out both; `open` if more runs are needed. */
   readonly verdict: "holds" | "fails" | "undecided" | "open";
-  /** What one run showed: the first that agrees with the verdict; for an `open` setting, one that held if there is any. It need not be typical. */
+  /**
+   * Evidence from one run, which need not be typical: the first that agrees with the verdict or, for an `open` setting,
+   * one that met the objective if any did.
+   */
   readonly evidence?: string;
-  /** Long runs check the answer and the settings just below it. They do not count in `runs`, and can only turn `holds` into another verdict. */
+  /**
+   * Long runs of the best setting and of slightly cheaper ones. They do not count toward `runs`, and can only change a
+   * `holds` verdict.
+   */
   readonly longRuns?: LongRunResult;
   /** Why `longRuns` is absent, if the first long run was skipped. */
   readonly longRunsSkipped?: string;
@@ -77,7 +89,7 @@ export interface CheapestResult extends Scope {
   readonly kind: "found" | "none" | "inconclusive";
   /** The cheapest setting that meets the objective or, if there is none, the cheapest `open` one that has met it in some runs. */
   readonly best?: TriedSetting;
-  /** All, the cheapest first. */
+  /** All settings, cheapest first. */
   readonly tried: readonly TriedSetting[];
   readonly runs: number;
   /** The number of settings that have not failed and may cost less than `best`; 0 without one. */
@@ -86,18 +98,18 @@ export interface CheapestResult extends Scope {
 
 interface Candidate {
   readonly set: SweepSet;
-  /** The range of the measured cost of each run, in order of seeds; undefined where it is missing or infinite. */
+  /** The range of each run's measured cost, in seed order. Undefined if the cost is missing or infinite. */
   readonly costs: (readonly [low: number, high: number] | undefined)[];
   /** The sums of those ranges. */
   readonly totals: { low: number; high: number };
-  /** The finite costs, and whether a run had an infinite one. */
+  /** Statistics of the finite costs. `isUnbounded` is set if any run had an infinite cost. */
   readonly cost: Moments;
   isUnbounded: boolean;
   whyUnbounded?: string | undefined;
   coverage?: Coverage;
   requests?: RequestCounts;
   passed: number;
-  /** Runs, and those of them that could tell. */
+  /** Total number of runs. `decided` counts those with a definite outcome. */
   runs: number;
   decided: number;
   /** The evidence of the first run with each outcome. */
@@ -108,27 +120,33 @@ interface Candidate {
   longSeeds: number;
 }
 
-/** Runs of each setting in the first round. */
+/** Number of runs per setting in the first round. */
 const FIRST_RUNS = 4;
-/** Runs of a setting before it is given up as undecided. */
+/** Minimum number of runs before a setting is abandoned as undecided. */
 const MIN_RUNS_UNDECIDED = 16;
-/** The number of failing settings, just below the answer in cost, that long runs check for a failure that is only temporary. */
+/**
+ * Maximum number of failing settings, slightly cheaper than the best, that long runs check for a merely temporary
+ * failure.
+ */
 const MAX_PROBES = 4;
 /** Measured costs that differ by less than this fraction count as equal. Without it, no number of runs would resolve a tie. */
 const COST_TOLERANCE = 0.01;
 
 /**
- * The cheapest setting that keeps an objective, by halving: all are tried with a few seeds; those that surely fail drop out; the
- * cheaper half of the rest is tried with twice as many, and so on, until the cheapest one that is left surely holds. The dearer half waits: it
- * comes back when all cheaper ones have failed. All settings have the same seeds, so a lucky one has no advantage. After Karnin, Koren &
- * Somekh, "Almost optimal exploration in multi-armed bandits" (2013).
+ * Finds the cheapest setting that meets an objective, by successive halving (after Karnin, Koren & Somekh, "Almost
+ * optimal exploration in multi-armed bandits", 2013).
+ *
+ * All settings first run with a few seeds, and those that clearly fail are eliminated. The cheaper half of the rest
+ * runs with twice as many seeds, and so on, until the cheapest remaining setting holds with the requested confidence.
+ * The more expensive half is reconsidered if all cheaper settings fail. All settings use the same seeds (common random
+ * numbers).
  */
 export class CheapestSearch implements Experiment {
   readonly #plan: CheapestPlan;
   readonly #candidates: readonly Candidate[];
-  /** Settings that the next round tries. */
+  /** Number of settings to run in the next round. */
   #width: number;
-  /** The setting of each run that was given out last. */
+  /** The candidate for each job of the current batch. */
   #placed: readonly Candidate[] = [];
   #isLong = false;
   #runs = 0;
@@ -233,7 +251,10 @@ export class CheapestSearch implements Experiment {
     });
   }
 
-  /** Returns the interval of the least amount by which `one` costs more than `best`, plus the tolerance; undefined without enough runs. */
+  /**
+   * Returns a confidence interval for the minimum amount by which `one` costs more than `best`, plus the tolerance.
+   * Returns undefined if there are too few runs.
+   */
   #excessOf(one: Candidate, best: Candidate): Pick<Estimate, "low" | "high"> | undefined {
     if (best.totals.high === Infinity) return { low: -Infinity, high: -Infinity };
     const tolerance = COST_TOLERANCE * Math.abs(costOf(best));
@@ -258,10 +279,10 @@ export class CheapestSearch implements Experiment {
     return canSeparate && leader.runs < mostRuns ? [leader] : [];
   }
 
-  /** Returns long runs of the answer, if there is one, and after those, of the settings that mostly fail just below it. */
+  /** Returns long runs of the best setting, if there is one, and then of slightly cheaper settings that mostly fail. */
   #nextLongRuns(best: Candidate | undefined): SweepJob[] {
     const { condition, share, confidence } = this.#plan;
-    // A metric that is 1 or 0 has no time span to move.
+    // A boolean metric has no time span to extend.
     if (condition.kind === "metric") return [];
     if (best !== undefined && this.#verdictOf(best) === "holds")
       best.longRuns ??= new LongRunCheck({ kind: "reliable", probability: share, confidence });
@@ -282,7 +303,7 @@ export class CheapestSearch implements Experiment {
     });
   }
 
-  /** The cheapest first; of equally dear ones, those that hold more often. */
+  /** Returns the candidates, cheapest first. Ties go to the higher success rate. */
   #inOrder(): Candidate[] {
     return this.#candidates.toSorted(
       (one, other) => priceOf(one) - priceOf(other) || other.passed * one.runs - one.passed * other.runs,
@@ -290,15 +311,15 @@ export class CheapestSearch implements Experiment {
   }
 
   /**
-   * Whether the search stays with a setting. It moves past one that is still open after all its runs, unless all of them held: then the
-   * runs are too few to confirm any setting.
+   * Returns whether a setting is still under consideration. One that is still open after its maximum runs is skipped,
+   * unless all of them held: then the run limit is too low to confirm any setting.
    */
   #isContender(one: Candidate): boolean {
     const verdict = this.#verdictOf(one);
     return verdict === "holds" || (verdict === "open" && (!this.#isOver(one) || one.passed === one.runs));
   }
 
-  /** True when more runs are not needed, or not allowed. */
+  /** Returns whether more runs are unnecessary or not allowed. */
   #isOver(one: Candidate): boolean {
     return one.runs >= this.#plan.mostRuns || this.#verdictOf(one) === "holds";
   }
@@ -396,7 +417,7 @@ function formatAnswer(result: CheapestResult, formatSetting: (set: SweepSet) => 
     : `Inconclusive: ${found}, meets the objective${scope}, but the runs do not rule out ${counted(result.rivals, "cheaper combination")}.${confirmation}`;
 }
 
-/** Returns what a measured cost leaves out, in parentheses after a space; empty if there is nothing to report. */
+/** Returns the caveats of a measured cost, in parentheses after a space, or an empty string if there are none. */
 export function formatCostNote({ costBounds, coverage, missingCosts, runs }: TriedSetting): string {
   const bounds = costBounds === undefined ? "" : `the runs only bound it: ${formatBounds(...costBounds)}`;
   const missing = missingCosts === undefined ? "" : `${missingCosts} of ${runs} runs gave no cost`;
@@ -412,7 +433,7 @@ export function formatHeld({ passed, runs, undecided, longRuns }: TriedSetting):
 
 function addCost(candidate: Candidate, row: SweepRow, metric: string): void {
   const bounds = row.metricBounds?.[metric];
-  // A time until an event that did not happen has no value, but leaving it out would drop the most expensive runs.
+  // The time until an event that did not occur has no value, but omitting it would drop the most expensive runs.
   const value = observedValue(row, { kind: "metric", name: metric }) ?? bounds?.[0] ?? null;
   const range = value === null || value === Infinity ? undefined : (bounds ?? ([value, value] as const));
   candidate.costs.push(range);
@@ -432,7 +453,7 @@ function costOf({ cost, isUnbounded }: Candidate): number {
   return isUnbounded ? Infinity : cost.count === 0 ? Number.NaN : cost.mean;
 }
 
-/** An unknown cost, or one without an upper bound, sorts after all finite ones. */
+/** Returns the sort key of a cost. Costs that are unknown or have no upper bound sort after all finite ones. */
 function priceOf(candidate: Candidate): number {
   const cost = costOf(candidate);
   return Number.isNaN(cost) || (cost < Infinity && candidate.totals.high === Infinity)

@@ -3,23 +3,29 @@ import { findRareBranch } from "./rare-branch.ts";
 import { startRun, type RarePath } from "./flux.ts";
 import type { PreparedRare } from "./rare-job.ts";
 
-/** Results of direct simulation, without splitting. An excursion starts above the calm level and ends on return to it. */
+/**
+ * Results of direct simulation, without splitting. An excursion starts when the level exceeds the baseline and ends
+ * when it returns.
+ */
 export interface DirectRun {
   /** Total over all runs. */
   readonly durationUs: number;
-  /** The part of `durationUs` at or below the calm level. */
+  /** The part of `durationUs` spent at or below the baseline. */
   readonly calmUs: number;
   readonly excursions: number;
-  /** For each run that reached the target level, the time when it did. */
+  /** The hitting time of each run that reached the target level. */
   readonly hitsUs: readonly number[];
   readonly maxLevel: number;
-  /** Some high levels, and how many excursions reached each. */
+  /** A few high levels, with the number of excursions that reached each. */
   readonly peaks: readonly { readonly level: number; readonly count: number }[];
   /** Describes a declared random branch that is too rare for runs of this length, if there is one. */
   readonly rareBranch: string | undefined;
   /** The first run, if it reached the target level. */
   readonly path: RarePath | undefined;
-  /** Set if the run was stopped before it used its events. It is then too short to test the assumptions of splitting. */
+  /**
+   * Set if the run was stopped before it used its event budget. It is then too short to test the assumptions of
+   * splitting.
+   */
   readonly isPartial?: true;
 }
 
@@ -28,7 +34,7 @@ const EVENTS_PER_EFFORT = 10_000;
 const MAX_HITS = 1_000;
 /** Ranks of the excursions, by height, whose levels are reported. */
 const PEAK_RANKS = [1, 5, 20, 100];
-/** Length of the run that measures how often each random branch is offered. */
+/** Length of the run that measures how often each random branch can be taken. */
 const BRANCH_SAMPLE_EVENTS = 10_000;
 
 /**
@@ -66,7 +72,7 @@ export function observeDirectly(
   }
 
   heights.sort((one, other) => other - one);
-  // That the next level was never reached is evidence too.
+  // Also report the first level that was never reached, which is evidence too.
   const levels = new Set([
     Math.min(threshold, maxLevel + 1),
     ...PEAK_RANKS.flatMap((rank) => heights[rank - 1] ?? []),

@@ -8,30 +8,30 @@ import {
 import { RandomStreams, Trace, type RandomStream } from "../../kernel/index.ts";
 import { levelReader, type WatchedLevel } from "./watched-level.ts";
 
-/** How long until a level is reached that is hardly ever reached. */
+/** The parameters for estimating the mean time until a gauge reaches a rare level. */
 export interface RarePlan {
   readonly watched: WatchedLevel;
-  /** At or below it the system is well. */
+  /** The baseline. At or below this level, the system is considered healthy. */
   readonly baseline: number;
-  /** The rare level. */
+  /** The target level. */
   readonly threshold: number;
-  /** Branches that are tried from each level on. */
+  /** Number of branches started from each level. */
   readonly splits: number;
 }
 
-/** One estimate. */
+/** The result of one independent splitting run. */
 export interface RareEstimate {
-  /** The probability that the level is reached once the system has left the calm, before it is calm again. */
+  /** The probability that an excursion reaches the target before it returns to the baseline. */
   readonly probability: number;
-  /** Mean time from becoming calm until the next excursion ends, at the calm level or at the target. */
+  /** Mean time from a return to the baseline until the next excursion ends, at the baseline or at the target. */
   readonly cycleUs: number;
   /** The probability for each of the requested probe levels. */
   readonly probes: readonly number[];
   /** The highest level that a branch reached. */
   readonly maxLevel: number;
-  /** True if the estimate was abandoned because the level stopped returning to the calm. */
+  /** Whether the estimate was abandoned because the level stopped returning to the baseline. */
   readonly isStuck: boolean;
-  /** A run that reaches it: its seed, and from when on which other seed decides. None where no branch got there. */
+  /** A run that reaches the target, as a seed and a sequence of reseeds. Absent if no branch reached it. */
   readonly path?: RarePath;
 }
 
@@ -41,7 +41,7 @@ export interface RarePath {
   readonly reachedUs: number;
 }
 
-/** Nobody asks for anything but the level. */
+/** Records nothing, because only the gauge is needed. */
 const NO_RECORDING: Recording = {
   notes: new Set(),
   observer: {
@@ -53,21 +53,24 @@ const NO_RECORDING: Recording = {
   },
 };
 
-/** A run that has just come to a level. */
+/** A run that has just reached a level. */
 interface Arrival {
   readonly seed: string;
   readonly checkpoint: Checkpoint;
   readonly reseeds: RarePath["reseeds"];
 }
 
-/** The share of branches that come from one level to the next, about: fewer make estimates wild, more take more levels. */
+/**
+ * Target fraction of branches that reach the next level. A lower value increases the variance, and a higher one
+ * requires more levels.
+ */
 const PASSING = 0.14;
-/** Branches that choose the next level, as a share of those that count. */
+/** Number of pilot branches that choose the next level, as a fraction of the branches used for the estimate. */
 const SCOUTS = 0.2;
-/** Events within which an excursion has to begin or end. */
+/** Maximum number of events within which an excursion must start or end. */
 const MAX_EXCURSION_EVENTS = 2_000_000;
 
-/** Returns a cluster at time 0 that records nothing, and a reader for its watched level. */
+/** Returns a cluster at time 0 that records nothing, and a function that reads its gauge. */
 export function startRun(
   spec: ClusterSpec,
   { watched }: RarePlan,
@@ -79,12 +82,13 @@ export function startRun(
 }
 
 /**
- * Forward flux sampling (Allen, Frenkel & ten Wolde, J. Chem. Phys. 124, 024102, 2006). The probability that an excursion reaches the
- * target is the product of the probabilities of getting from each level to the next. A branch continues a run that has reached a level,
- * with another seed. Separate branches choose the next level, so the choice does not bias the estimate.
+ * Estimates a rare event by forward flux sampling (Allen, Frenkel & ten Wolde, J. Chem. Phys. 124, 024102, 2006). The
+ * probability that an excursion reaches the target is the product of the probabilities of getting from each level to
+ * the next. A branch continues a run that has reached a level, with another seed. Separate pilot branches choose the
+ * next level, so the choice does not bias the estimate.
  *
- * `probability` and `cycleUs` are both unbiased, and the mean time to the target is E[cycleUs] / E[probability]. The mean of the
- * quotients would be biased.
+ * `probability` and `cycleUs` are both unbiased, and the mean time to the target is E[cycleUs] / E[probability]. The
+ * mean of the quotients would be biased.
  */
 export function estimateRareEvent(
   spec: ClusterSpec,
@@ -137,12 +141,12 @@ class Sampler {
     return { ...common, probability, path: { seed, reseeds, reachedUs: checkpoint.timeUs } };
   }
 
-  /** Returns runs that have just left the calm level, and the mean time that they had spent there. */
+  /** Returns runs that have just exceeded the baseline, and the mean time that they spent at or below it. */
   #leaveCalm(): { readonly arrivals: readonly Arrival[]; readonly calmUs: number } {
     const { baseline, threshold, splits } = this.#plan;
     const arrivals: Arrival[] = [];
     let calmUs = 0;
-    // A system may never recover from the target level, so a new run starts there.
+    // A system may never recover from the target level, so start a new run whenever it is reached.
     for (let run = 0; arrivals.length < splits && !this.#isStuck; run++) {
       const seed = `${this.#seed}.0.${run}`;
       const { cluster, levelOf } = startRun(this.#spec, this.#plan, seed);
@@ -160,7 +164,7 @@ class Sampler {
     return { arrivals, calmUs: calmUs / splits };
   }
 
-  /** The level that about one of seven branches reach. */
+  /** Returns the level that about one in seven pilot branches reaches. */
   #nextLevel(arrivals: readonly Arrival[], level: number): number {
     const { splits, threshold } = this.#plan;
     const highest = Array.from(
@@ -174,7 +178,7 @@ class Sampler {
     return arrivals[Math.floor(this.#random() * arrivals.length)]!;
   }
 
-  /** Goes on from an arrival with other luck, until a level is reached or the system is calm. */
+  /** Continues from an arrival with a new seed, until it reaches the level `until` or returns to the baseline. */
   #branch(
     from: Arrival,
     until: number,

@@ -27,19 +27,19 @@ interface Branch {
   readonly expected: number;
 }
 
-/** A run, and how often it offered each choice. */
+/** A run, with counts of the opportunities for each random choice. */
 interface Sample extends Pick<Run, "scenario" | "cluster"> {
   /** The factor by which the run is extrapolated. */
   readonly scale: number;
   readonly estimand: Estimand;
   /** By node, the requests that a client sent or a replica received. */
   readonly requests: readonly number[];
-  /** The requests of all clients, and the reads among them. */
+  /** Number of requests from all clients. `reads` counts the reads among them. */
   readonly total: number;
   readonly reads: number;
 }
 
-/** The workload options that decide what is drawn how often. */
+/** The workload options that determine how often each choice is drawn. */
 interface Load {
   readonly rate?: number | readonly (readonly [atUs: number, perUs: number])[];
   readonly thinkTime?: Distribution;
@@ -58,7 +58,7 @@ const TIMERS = new Set(
     " ",
   ),
 );
-/** A timer is regular, so fewer periods represent it than `MIN_OCCURRENCES`. */
+/** Timers are regular, so they need fewer samples than `MIN_OCCURRENCES`. */
 const MIN_PERIODS = 10;
 
 /** By kind of note: the reaction that it records, and the occurrences per note. */
@@ -78,11 +78,12 @@ const FEEDBACK_MEASURES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Describes the rarest declared event if it is expected too few times in a run that recorded its history. Such an event can dominate a
- * mean or an extreme without appearing in the sample. The events are the requests of a client group, its operations and unpopular keys,
- * calls with a `share`, the choices of a weighted balancer, timers, message faults, and the tails of all distributions.
+ * Describes the rarest declared event if it is expected too few times in a run that recorded its history. Such an event
+ * can dominate a mean or an extreme without appearing in the sample. The events are the requests of a client group, its
+ * operations and unpopular keys, calls with a `probability`, the choices of a weighted load balancer, timers, message
+ * faults, and the tails of all distributions.
  *
- * @param spanUs - The length of run to extrapolate to; by default the run's own.
+ * @param spanUs - The run length to extrapolate to. Default: the run's own.
  */
 export function findRareBranch(
   run: Run,
@@ -136,10 +137,10 @@ export function findRareReaction(run: Run): string | undefined {
 }
 
 /**
- * Describes a reaction that never occurred, but that could still reject more than `maxFraction` of the requests. By the rule of three,
- * an event that did not occur in a run is expected at most 3 times per run, with 95% confidence.
+ * Describes a reaction that never occurred, but that could still reject more than `maxFraction` of the requests. By the
+ * rule of three, an event that did not occur in a run is expected at most 3 times per run, with 95% confidence.
  *
- * @param stressed - A run under stress. A reaction that has no cause in either run is out of reach.
+ * @param stressed - A run under stress. A reaction that has no cause in either run is considered impossible.
  */
 export function findUnseenOutage(run: Run, stressed: Run, maxFraction: number): string | undefined {
   const { untilUs } = run.cluster.spec;
@@ -159,8 +160,9 @@ export function findUnseenOutage(run: Run, stressed: Run, maxFraction: number): 
 }
 
 /**
- * Describes retries or lease expiries that occur only a few times in the continuation of a run. The load is then within reach of a
- * feedback loop that the run does not sample. Those of the run itself do not count, because most belong to the startup.
+ * Describes retries or redeliveries that occur only a few times in the continuation of a run. The load is then close to
+ * a feedback loop that the run does not sample. Those in the run itself do not count, because most occur during
+ * startup.
  */
 export function findRareFeedback(run: Run, longer: Run): string | undefined {
   const counts = new Map<string, number>();
@@ -277,7 +279,10 @@ function ofClients(group: ClientGroup, sample: Sample): Branch[] {
   return requests * sample.scale < MIN_OCCURRENCES ? [own] : branches;
 }
 
-/** Returns the number of requests that a group is expected to draw in the run; from its settings, because a rare group may send none. */
+/**
+ * Returns the expected number of requests from a group in the run. It uses the group's settings, because a low-rate
+ * group may send none.
+ */
 function expectRequests({ name = "clients", workload, clients }: ClientGroup, sample: Sample): number {
   const { cluster, requests } = sample;
   const { rate = 0, thinkTime, from = 0 } = workload as Load;
@@ -394,7 +399,7 @@ const DISTRIBUTION_KINDS: Readonly<Record<Distribution["kind"], true>> = {
   sum: true,
 };
 
-/** Returns the distributions within a value. A long patience delays no request. */
+/** Returns the distributions within a value. Skips `queueTimeout`, because a long timeout delays no request. */
 function distributionsIn(value: unknown): Distribution[] {
   if (typeof value !== "object" || value === null) return [];
   const distribution = value as Distribution;

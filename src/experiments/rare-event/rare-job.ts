@@ -9,7 +9,10 @@ import { observeDirectly, type DirectRun } from "./direct-run.ts";
 import { estimateRareEvent, type RareEstimate, type RarePath, type RarePlan } from "./flux.ts";
 import { readWatchedLevel } from "./watched-level.ts";
 
-/** What is asked: the level as text, and where it begins and ends. Plain data. */
+/**
+ * The parameters of a rare-event search, as plain data: the gauge as text, its baseline and target levels, and the
+ * branches per level.
+ */
 export interface RareQuestion {
   readonly gauge: string;
   readonly baseline: number;
@@ -32,7 +35,7 @@ export type RareAnswer =
   | { readonly kind: "direct"; readonly run: DirectRun }
   | { readonly kind: "splitting"; readonly seed: string; readonly estimate: RareEstimate };
 
-/** Settings of runs that end when a level is reached and not before, and that measure nothing else. */
+/** Settings for runs that end only when a level is reached and that measure nothing else. */
 const ENDLESS: SweepSource["set"] = [
   ["run.until", "1000000h"],
   ["checks", "[]"],
@@ -51,7 +54,7 @@ export interface PreparedRare {
   readonly seed: string;
   /** The scenario as written, with the settings applied. */
   readonly written: Scenario;
-  /** Extended indefinitely if it is stationary; otherwise as written. */
+  /** The scenario to run: extended indefinitely if it is stationary, otherwise as written. */
   readonly scenario: Scenario;
   readonly spec: ClusterSpec;
   readonly plan: RarePlan;
@@ -114,12 +117,16 @@ export function rareDocument(
   return documentText({ ...data, faults, seed, run: { ...(data["run"] as object), until }, checks: [] });
 }
 
-/** Runs one job after another. The scenario is parsed again only when the question changes. */
+/** Runs jobs sequentially. The scenario is parsed again only when the source or the query changes. */
 export class RareRunner {
   #key = "";
   #prepared: PreparedRare | undefined;
 
-  /** @param shouldStop - Polled during the direct run, which returns a partial result once it is true. */
+  /**
+   * Executes a job.
+   *
+   * @param shouldStop - Polled during the direct run, which returns a partial result once it is true.
+   */
   run({ source, question, seed, probes }: RareJob, shouldStop = (): boolean => false): RareAnswer {
     const key = JSON.stringify([source, question]);
     if (this.#prepared === undefined || key !== this.#key) {

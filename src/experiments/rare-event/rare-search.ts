@@ -8,13 +8,13 @@ import type { RareEstimate, RarePath } from "./flux.ts";
 import type { PreparedRare, RareAnswer, RareJob } from "./rare-job.ts";
 
 export interface RareResult {
-  /** Where `everyS` comes from: hits counted in the direct run, or forward flux sampling. Absent without an estimate. */
+  /** The source of `everyS`: hits counted in the direct run, or forward flux sampling. Absent without an estimate. */
   readonly method?: "direct" | "splitting";
-  /** Why splitting does not apply to this scenario, if it does not. */
+  /** The reason that splitting does not apply to this scenario, if any. */
   readonly inapplicable?: string;
-  /** Without an estimate: why there is none, and what would decide it. */
+  /** If there is no estimate, the reason and a suggested next step. */
   readonly inconclusive?: string;
-  /** What the direct run showed. Absent if it did not start. */
+  /** The results of the direct run. Absent if it did not start. */
   readonly observed?: {
     readonly durationUs: number;
     readonly hits: number;
@@ -23,9 +23,9 @@ export interface RareResult {
   };
   /** Number of splitting estimates. */
   readonly estimates: number;
-  /** The probability that the level is reached before the system is calm again, once it has left the calm. */
+  /** The probability that an excursion reaches the target before it returns to the baseline. */
   readonly probability?: Estimate;
-  /** Mean time from the start of a run until it first reaches the level, s. */
+  /** Mean time from the start of a run until it first reaches the target, in seconds. */
   readonly everyS?: Estimate;
   readonly isPrecise: boolean;
   readonly path?: RarePath;
@@ -39,26 +39,26 @@ interface Limits {
 
 type Finding = Pick<RareResult, "method" | "probability" | "everyS" | "isPrecise">;
 
-/** The search gives up if none of this many estimates reaches the level. */
+/** The search stops if none of this many estimates reaches the target. */
 const MAX_EMPTY_ESTIMATES = 50;
 /** Confidence of both intervals in the comparison of splitting with the direct run. It keeps false alarms rare. */
 const CHECK_CONFIDENCE = 0.999;
 const UNFINISHED = "the direct run did not finish; allow more time";
 
 /**
- * Estimates the mean time until a level is first reached. A direct run comes first, and is the answer if it sees the level often enough. Otherwise
- * independent splitting estimates follow, with the seeds S.1, S.2, … for the seed S, until their mean is precise enough; which of them count does not
- * depend on the order in which they arrive.
+ * Estimates the mean time until a level is first reached. A direct run comes first, and provides the result if it
+ * reaches the level often enough. Otherwise, independent splitting estimates follow, with the seeds S.1, S.2, … for
+ * seed S, until their mean is precise enough. The result does not depend on the order in which they arrive.
  *
- * Splitting assumes a stationary system that forgets its past whenever it is calm. It is not used if the scenario rules that out,
- * or if it disagrees with the direct run about the lower levels that both can measure.
+ * Splitting assumes a stationary system that regenerates whenever it returns to the baseline. It is not used if the
+ * scenario rules that out, or if it disagrees with the direct run on the lower levels that both can measure.
  */
 export class RareSearch {
   readonly #prepared: PreparedRare;
   readonly #limits: Limits;
   #direct: DirectRun | undefined;
   readonly #estimates: RareEstimate[] = [];
-  /** Those that came before earlier ones, by seed. */
+  /** Estimates that arrived out of order, by seed. */
   readonly #early = new Map<string, RareEstimate>();
   #begun = 0;
   #isOver = false;
@@ -68,7 +68,7 @@ export class RareSearch {
     this.#limits = limits;
   }
 
-  /** Returns undefined when the search is over, and while it waits for the direct run. */
+  /** Returns the next job, or undefined if the search is finished or is waiting for the direct run. */
   next(): RareJob | undefined {
     const { source, question, seed } = this.#prepared;
     if (this.#begun === 0) {

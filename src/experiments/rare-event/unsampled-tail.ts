@@ -9,7 +9,7 @@ import type { Distribution } from "../../runtime/index.ts";
 /** Number of times that an outcome must be expected to occur for a run to represent it. */
 export const MIN_OCCURRENCES = 30;
 
-/** What is estimated from the draws: a mean, or the probability of an extreme. */
+/** The quantity estimated from the draws: a mean, or the probability of an extreme. */
 export type Estimand = "mean" | "extreme";
 
 type Point = readonly [probability: number, us: number];
@@ -27,10 +27,11 @@ const NEGLIGIBLE_SQUARE = 0.01;
 const MAX_JUMP = 3;
 
 /**
- * Returns the number of draws that represent the tail of a distribution, to within a factor of 1.25; undefined if `draws` do.
+ * Returns the number of draws needed to represent the tail of a distribution, to within a factor of 1.25, or undefined
+ * if `draws` is enough.
  *
- * The tail consists of the values that are expected fewer than `MIN_OCCURRENCES` times. It matters for a mean if it holds most of the
- * variance, and for an extreme also if it has a jump.
+ * The tail consists of the values that are expected fewer than `MIN_OCCURRENCES` times. It matters for a mean if it
+ * holds most of the variance. For an extreme, it also matters if it has a jump.
  */
 export function drawsNeeded(
   distribution: Distribution,
@@ -61,7 +62,7 @@ function hasJump(points: readonly Point[], tail: number): boolean {
   return false;
 }
 
-/** Returns the moments of the values, each limited to `maxUs`. */
+/** Returns the moments of the values, each capped at `maxUs`. */
 function momentsOf(
   points: readonly Point[],
   maxUs: number,
@@ -122,10 +123,13 @@ function uniformPoints(probability: number, lowUs: number, highUs: number): Poin
   ]);
 }
 
-/** The simulator limits a draw to this value, µs. */
+/** The simulator's upper limit on a sampled duration. */
 const MAX_US = 1e12;
 
-/** Each point stands for a tenth of the remaining upper tail. */
+/**
+ * Discretizes a distribution, given its upper quantile function. Each point represents a tenth of the remaining upper
+ * tail.
+ */
 function quantilePoints(usAt: (tail: number) => number): Point[] {
   const points: Point[] = [];
   for (let tail = 1; tail > MIN_TAIL; tail *= 0.9)

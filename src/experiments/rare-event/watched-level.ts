@@ -1,11 +1,11 @@
 import { err, nearestName, ok, type Result } from "../../base/index.ts";
 import { measureNode, type Cluster, type ClusterSpec, type Node } from "../../runtime/index.ts";
 
-/** A number that a run is watched by: levels of some nodes, added up. */
+/** The gauge that a rare-event search tracks: a sum of measures over some nodes. */
 export interface WatchedLevel {
-  /** By name of a measure. */
+  /** Measure names. */
   readonly measures: readonly string[];
-  /** Names of nodes. */
+  /** Node names. */
   readonly nodes: readonly string[];
 }
 
@@ -36,7 +36,7 @@ function unknown(what: string, name: string, known: readonly string[]): string {
   return `there is no ${what} "${name}"; ${near === undefined ? `there are ${known.join(", ")}` : `did you mean ${near}?`}`;
 }
 
-/** Reads a watched level off a cluster, after any event. */
+/** Returns a function that reads the gauge's current value from a cluster. */
 export function levelReader(cluster: Cluster, { measures, nodes }: WatchedLevel): () => number {
   const watched = cluster.nodes
     .filter(({ name }) => nodes.includes(name))

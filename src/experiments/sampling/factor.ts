@@ -3,14 +3,14 @@ import { parseRange, RANGE_FORMS, rangeValue, type ValueRange } from "../thresho
 import type { SweepSet } from "../sweep/sweep.ts";
 import { linearly, logarithmically, readValues, roundWithin, splitValues } from "./read-values.ts";
 
-/** A parameter of a sample: any value between two, or one of a list. */
+/** A parameter to sample, from either a range or a list. */
 export type Factor = { readonly path: string } & (
   | { readonly kind: "list"; readonly values: readonly string[] }
   | {
       readonly kind: "range";
       readonly range: ValueRange;
       readonly isLogarithmic: boolean;
-      /** Only whole numbers between the ends. */
+      /** Whether only integers in the range are allowed. */
       readonly isWhole: boolean;
     }
 );
@@ -19,7 +19,7 @@ export const FACTOR_FORMS = [RANGE_FORMS[0]!, "log(1ms..1s)", "fifo,lifo"];
 
 const LOGARITHMIC = /^log\s*\(([^,]*)\)$/;
 
-/** Reads `0..0.3`, `log(1ms..1s)` or a list of at least two values. An error is a sentence. */
+/** Parses `0..0.3`, `log(1ms..1s)` or a list of at least two values. Returns a sentence on error. */
 export function readFactor(path: string, text: string): Result<Factor, string> {
   const inside = LOGARITHMIC.exec(text.trim())?.[1];
   if (inside === undefined && splitValues(text).length > 1) {
@@ -37,13 +37,13 @@ export function readFactor(path: string, text: string): Result<Factor, string> {
   return ok({ path, kind: "range", range: range.value, isLogarithmic, isWhole: false });
 }
 
-/** Only whole numbers of a range whose ends are. */
+/** Restricts a range to integers if both of its bounds are integers. */
 export function wholeFactor(factor: Factor): Factor {
   const isPossible = factor.kind === "range" && [factor.range.low, factor.range.high].every(Number.isInteger);
   return isPossible ? { ...factor, isWhole: true } : factor;
 }
 
-/** The value at a share of the way through a factor, 0 ≤ `share` ≤ 1, as a document has it. */
+/** Returns the value at a fraction in [0, 1] of a factor's range or list, in scenario syntax. */
 export function factorValue(factor: Factor, share: number): string {
   if (factor.kind === "list")
     return factor.values[Math.min(factor.values.length - 1, Math.floor(share * factor.values.length))]!;
@@ -60,7 +60,7 @@ export function factorValue(factor: Factor, share: number): string {
   return rangeValue(range, roundWithin(range, linearly(range, share), 6, (range.high - range.low) / 1000));
 }
 
-/** The settings of a point of the unit cube: one share for each factor. */
+/** Converts a point of the unit cube, with one coordinate per factor, into settings. */
 export function pointSettings(factors: readonly Factor[], shares: readonly number[]): SweepSet {
   return factors.map((factor, index) => [factor.path, factorValue(factor, shares[index]!)]);
 }

@@ -1,17 +1,17 @@
 import { err, exp, ln, ok, type Result } from "../../base/index.ts";
 import { parseRange, RANGE_FORMS, rangeValue, type ValueRange } from "../threshold/range.ts";
 
-/** Forms of the values of a parameter that varies. */
+/** Example syntax for the values of a varied parameter. */
 export const VALUES_FORMS = ["0, 0.1, 0.2", "linear(0..0.3, 7)", "log(1ms..1s, 4)"];
 
-/** More values of one parameter are refused: they are a mistyped number. */
+/** Maximum number of values in a series. A larger count is probably a typo. */
 const MOST_VALUES = 10_000;
 
 const SERIES = /^(linear|log)\s*\((.*)\)$/s;
 
 /**
- * Reads the values of one parameter: a list, in which `linear(0..0.3, 7)` stands for seven equally spaced values and
- * `log(1ms..1s, 4)` for four that grow by the same factor. An error is a sentence.
+ * Parses a parameter's list of values. In the list, `linear(0..0.3, 7)` expands to seven equally spaced values, and
+ * `log(1ms..1s, 4)` to four geometrically spaced ones. Returns a sentence on error.
  */
 export function readValues(text: string): Result<readonly string[], string> {
   const values: string[] = [];
@@ -46,7 +46,7 @@ function readSeries(text: string, isLogarithmic: boolean, inside: string): Resul
   );
 }
 
-/** The value at a share of a range, 0 ≤ `share` ≤ 1. */
+/** Returns the value at a fraction in [0, 1] of a range. */
 export function linearly({ low, high }: ValueRange, share: number): number {
   return low + share * (high - low);
 }
@@ -76,7 +76,7 @@ export function roundWithin(
   return Math.min(high, Math.max(low, Number(value.toPrecision(digits))));
 }
 
-/** Divides a list at its commas; those inside parentheses and brackets do not divide. */
+/** Splits a list at commas that are outside parentheses, brackets and braces. */
 export function splitValues(text: string): string[] {
   const values: string[] = [];
   let depth = 0;

@@ -4,7 +4,7 @@ import { difference } from "../statistics/mean.ts";
 import { SimultaneousIntervals } from "../statistics/simultaneous.ts";
 import { factorValue, type Factor } from "./factor.ts";
 
-/** Where a range is sampled, as fractions of it (Morris 1991, p = 4). */
+/** The fractions of a range at which it is sampled (Morris 1991, p = 4). */
 const RANGE_LEVELS = [0, 1 / 3, 2 / 3, 1];
 
 /** Fewer paired observations can all be equal by chance, which would look like an exact effect. */
@@ -12,12 +12,12 @@ export const MIN_WALKS = 5;
 
 /** The largest difference between the means at two levels of a factor, averaged over the other factors and the seeds. */
 export interface MainEffect {
-  /** In the unit of the result, at least 0. */
+  /** The nonnegative effect size, in the unit of the result. */
   readonly size: Estimate;
   /** Indexes of the levels with the lowest and the highest mean. */
   readonly lowest: number;
   readonly highest: number;
-  /** Over the levels in order; `none` if no two levels differ significantly. */
+  /** The trend over the ordered levels, or `none` if no two levels differ significantly. */
   readonly direction: "up" | "down" | "mixed" | "none";
 }
 
@@ -28,12 +28,13 @@ export function screeningLevels(factor: Factor): readonly string[] {
 }
 
 /**
- * Estimates a factor's main effect from elementary effects (Morris 1991) in a radial design (Campolongo, Saltelli and Cariboni 2011).
- * Differences keep their sign until they are averaged, so noise cancels instead of adding up to an effect.
+ * Estimates a factor's main effect from elementary effects (Morris 1991) in a radial design (Campolongo, Saltelli and
+ * Cariboni 2011). Differences keep their sign until they are averaged, so noise cancels instead of adding up to an
+ * effect.
  *
- * @param walks - By independent walk, then by level: the result, or NaN if there is none.
+ * @param walks - The results by independent trajectory, then by level. NaN marks a missing result.
  * @param factors - Number of factors whose intervals must all hold with probability `confidence`.
- * @returns Undefined if no two levels both have results in `MIN_WALKS` walks.
+ * @returns Undefined if no two levels both have results in `MIN_WALKS` trajectories.
  */
 export function mainEffect(
   walks: readonly (readonly number[])[],
@@ -65,7 +66,10 @@ export function mainEffect(
   return { size: { value, low, high }, lowest, highest, direction };
 }
 
-/** Returns the mean spread between the levels within a walk, like Morris's μ*. It includes noise, so it can only rule an effect out. */
+/**
+ * Returns the mean spread between the levels within a trajectory, like Morris's μ*. It includes noise, so it can only
+ * rule an effect out.
+ */
 export function meanSpread(walks: readonly (readonly number[])[]): number {
   const spreads = walks.map((walk) => {
     const values = walk.filter((value) => !Number.isNaN(value)).sort((a, b) => a - b);

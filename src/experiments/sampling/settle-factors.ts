@@ -3,7 +3,10 @@ import { rangeValue } from "../threshold/range.ts";
 import { findVariedConflicts, readCombination, type SweepSource } from "../sweep/sweep.ts";
 import { factorValue, wholeFactor, type Factor } from "./factor.ts";
 
-/** Tries both ends of each factor in the document. One that refuses a fraction takes whole numbers only. */
+/**
+ * Validates both bounds of each factor against the scenario. A factor that rejects a fractional value is restricted to
+ * integers.
+ */
 export function settleFactors(
   source: SweepSource,
   factors: readonly Factor[],

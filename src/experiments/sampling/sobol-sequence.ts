@@ -1,7 +1,7 @@
 import { assert } from "../../base/index.ts";
 
 /**
- * By dimension from the second on: the primitive polynomial as bits, and the first direction numbers. From Joe & Kuo,
+ * The primitive polynomial (as bits) and initial direction numbers for each dimension after the first. From Joe & Kuo,
  * "Constructing Sobol sequences with better two-dimensional projections" (2008), set `new-joe-kuo-6`.
  */
 const DIRECTIONS: readonly (readonly [polynomial: number, first: readonly number[]])[] = [
@@ -52,15 +52,15 @@ const BITS = 32;
 const TO_FRACTION = 1 / 4_294_967_296;
 
 /**
- * Points of the Sobol sequence in the unit cube, `count` of them from the one with the index `from` on; that with the index 0
- * is the origin. They fill the cube more evenly than random ones.
+ * Returns `count` points of the Sobol sequence, starting at index `from`. Index 0 is the origin. The points fill the
+ * unit cube more evenly than random ones.
  */
 export function sobolPoints(dimensions: number, count: number, from = 1): number[][] {
   assert(dimensions <= MOST_DIMENSIONS, `the Sobol sequence has ${MOST_DIMENSIONS} dimensions here`);
   const directions = Array.from({ length: dimensions }, (_, index) => directionsOf(index));
   return Array.from({ length: count }, (_, index) => {
     const at = from + index;
-    // In the order of Gray's code, as Antonov & Saleev have it.
+    // Use Gray code order (Antonov & Saleev).
     const code = at ^ (at >>> 1);
     return directions.map((numbers) => pointAt(numbers, code));
   });
@@ -73,7 +73,7 @@ function pointAt(directions: Uint32Array, code: number): number {
   return (bits >>> 0) * TO_FRACTION;
 }
 
-/** Direction numbers of a dimension as fractions of 2³². */
+/** Returns the direction numbers of a dimension, scaled by 2³². */
 function directionsOf(dimension: number): Uint32Array {
   const numbers = new Uint32Array(BITS);
   if (dimension === 0) return numbers.map((_, index) => 1 << (BITS - 1 - index));

@@ -6,13 +6,16 @@ import { SimultaneousIntervals } from "../statistics/simultaneous.ts";
 
 /** Sobol indices: fractions of the variance of a result's mean over seeds, from 0 to 1. */
 export interface VarianceIndices {
-  /** By group of factors: the first-order index. */
+  /** The first-order index of each group of factors. */
   readonly alone: readonly Estimate[];
-  /** By group of factors: the total index, which includes interactions. */
+  /** The total index of each group of factors, which includes interactions. */
   readonly total: readonly Estimate[];
-  /** Second-order indices: what two groups explain only together. */
+  /** Second-order indices: the variance that two groups explain only together. */
   readonly pairs: readonly { readonly one: number; readonly other: number; readonly share: Estimate }[];
-  /** False if the variance cannot be distinguished from sampling error. Each interval is then 0 to 1, and the values assume that only `detected` groups have an effect. */
+  /**
+   * Whether the variance can be distinguished from sampling error. If not, each interval is 0 to 1, and the values
+   * assume that only `detected` groups have an effect.
+   */
   readonly isResolved: boolean;
   /** Standard deviation of the result between seeds at the same point. It is not part of the variance above. */
   readonly noise: number;
@@ -43,12 +46,13 @@ const aWith = (group: number): number => 2 + 2 * group;
 const bWith = (group: number): number => 3 + 2 * group;
 
 /**
- * Estimates Sobol indices with the symmetric estimators of Azzini, Mara and Rosati (2021), which are products of two differences.
- * Each product takes its two differences from different seeds. Noise is independent between them, so it averages out instead of
- * being squared, and a factor that only changes which random numbers are drawn has an expected index of 0.
+ * Estimates Sobol indices with the symmetric estimators of Azzini, Mara and Rosati (2021), which are products of two
+ * differences. Each product takes its two differences from different seeds. Noise is independent between them, so it
+ * averages out instead of being squared, and a factor that only changes which random numbers are drawn has an expected
+ * index of 0.
  *
  * @param blocks - At least two independent blocks without NaN.
- * @param detected - By group: whether an effect is already known.
+ * @param detected - Whether an effect is already known, by group.
  * @param confidence - Probability that the intervals of one kind hold for all groups together.
  */
 export function varianceIndices(

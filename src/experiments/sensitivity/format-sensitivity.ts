@@ -10,7 +10,7 @@ export interface RankedFactor {
   readonly effect: Effect;
   /** The size of a detected main effect. */
   readonly size?: Estimate;
-  /** The direction of a detected effect, or why there is none to show. */
+  /** The direction of a detected effect, or the reason that there is none. */
   readonly finding: string;
   /** Sobol indices, if the factor has its own. */
   readonly alone?: Estimate;
@@ -53,7 +53,7 @@ function findingOf({ kind }: Factor, effect: Effect, format: (value: number) => 
   if (trend !== undefined) {
     const extremes = `lowest at ${trend.lowestAt}, highest at ${trend.highestAt}`;
     const finding = kind === "list" ? extremes : `${DIRECTIONS[trend.direction]}: ${extremes}`;
-    // The runs that are left out are often the extreme ones.
+    // The excluded runs are often the extreme ones.
     const partial = levels.filter(({ excluded }) => excluded > 0).map(({ value }) => value);
     return partial.length === 0
       ? finding
@@ -78,7 +78,7 @@ const INCONCLUSIVE: Readonly<Record<NonNullable<MetricSensitivity["inconclusive"
     "the variance that the settings cause cannot be distinguished from sampling error, so the estimates assume that undetected settings have no effect. Use more points, more seeds or longer runs",
 };
 
-/** Returns sentences on what limits the results for one metric: excluded runs, noise and failed assumptions. */
+/** Describes the limitations of the results for one metric: excluded runs, noise and violated assumptions. */
 export function sensitivityNotes(
   factors: readonly Factor[],
   { runs, stoppedEarly, examined, metrics }: SensitivityResult,

@@ -2,22 +2,27 @@ import { isCensored } from "../../scenario/index.ts";
 import { observedValue } from "../sweep/cell.ts";
 import type { SweepJob, SweepRow, SweepSet } from "../sweep/sweep.ts";
 
-/** Maximum number of runs handed out at a time; their rows wait in memory. */
+/** Maximum number of runs per batch. Their rows are held in memory. */
 const MAX_BATCH = 5_000;
 
-/** A design of equally large blocks of points. The points of a block share their seeds, and no two blocks do. */
+/**
+ * A design of equally sized blocks of points. Points in a block share their seeds, and different blocks use different
+ * seeds.
+ */
 export interface BlockDesign {
   readonly blocks: number;
   readonly pointsPerBlock: number;
-  /** Independent results per point. They are run one after another, so the scenario is parsed once for all of them. */
+  /**
+   * Number of independent results per point. They run consecutively, so the scenario is parsed once for all of them.
+   */
   readonly replicates: number;
-  /** Runs that are averaged for one result. */
+  /** Number of runs averaged for one result. */
   readonly seeds: number;
   readonly firstSeed: number;
   readonly pointsOf: (block: number) => readonly SweepSet[];
 }
 
-/** Runs the points of a design and collects the means of metrics there. */
+/** Runs the points of a design and collects the metric means at each. */
 export class PointRuns {
   readonly #design: BlockDesign;
   /** By metric, then by point and replicate. */
@@ -42,7 +47,7 @@ export class PointRuns {
     return pointsPerBlock * replicates * seeds;
   }
 
-  /** Returns the next runs, numbered from `firstIndex`; none when all are done. */
+  /** Returns the next runs, numbered from `firstIndex`, or an empty list when all are done. */
   next(firstIndex: number): SweepJob[] {
     const { firstSeed, pointsOf } = this.#design;
     const seeds = this.#design.seeds * this.#design.replicates;

@@ -26,22 +26,27 @@ import type { SweepJob, SweepRow } from "../sweep/sweep.ts";
 export interface SensitivityPlan {
   readonly factors: readonly Factor[];
   readonly metrics: readonly string[];
-  /** Screening walks. Each runs every level of every factor, with the other factors at a random base point. */
+  /**
+   * Number of screening trajectories. Each runs every level of every factor, with the other factors at a random base
+   * point.
+   */
   readonly trajectories: number;
-  /** Base points of the second stage, each of which costs four runs per factor and four more; 0 skips the stage. */
+  /** Number of base points in the second stage, or 0 to skip it. Each costs four runs per factor, plus four. */
   readonly points: number;
-  /** Runs that are averaged at each point. */
+  /** Number of runs averaged at each point. */
   readonly seeds: number;
   readonly confidence: number;
 }
 
 /** The effect of one factor on one metric. */
 export interface Effect {
-  /** `inconclusive`: no effect was detected, but too many of the factor's runs are excluded to say so. */
+  /**
+   * `inconclusive` means that no effect was detected, but too many of the factor's runs are excluded to rule one out.
+   */
   readonly verdict: "detected" | "not-detected" | "inconclusive";
   /** The largest difference between the metric's means at two levels, in its unit. Undefined if too few runs gave a value. */
   readonly size?: Estimate;
-  /** Only if `size` is significant. A factor can also be detected by its total Sobol index alone. */
+  /** Present only if `size` is significant. A factor can also be detected by its total Sobol index alone. */
   readonly trend?: {
     readonly direction: "up" | "down" | "mixed";
     readonly lowestAt: string;
@@ -49,25 +54,25 @@ export interface Effect {
   };
   /** Screening runs by level, and how many of them stopped early, were censored or gave no value. */
   readonly levels: readonly { readonly value: string; readonly runs: number; readonly excluded: number }[];
-  /** True if the factor significantly changes how many runs are excluded. */
+  /** Whether the factor significantly changes how many runs are excluded. */
   readonly decidesExclusion: boolean;
 }
 
-/** What the factors do to one metric. */
+/** The effects of the factors on one metric. */
 export interface MetricSensitivity extends Pick<MeanOfRuns, "missing" | "tooFew" | "coverage"> {
-  /** Runs that are excluded because too many of their requests were in flight at the end; absent if there are none. */
+  /** Number of runs excluded because too many of their requests were in flight at the end. Absent if there are none. */
   readonly censored?: number;
-  /** By factor. */
+  /** The effect of each factor. */
   readonly effects: readonly Effect[];
   /** Indexed like `SensitivityResult.examined`, followed by one entry for all screened-out factors together, if there are any. */
   readonly variance?: VarianceIndices;
-  /** Why the shares of the variance are inconclusive. */
+  /** The reason that the Sobol indices are inconclusive. */
   readonly inconclusive?: "excluded-runs" | "too-few-points" | "sampling-error";
 }
 
 export interface SensitivityResult {
   readonly runs: number;
-  /** Runs that exhausted a budget before their end. They are excluded. */
+  /** Number of runs that reached a limit before their end. They are excluded. */
   readonly stoppedEarly: number;
   /** Indexes of the factors that have Sobol indices of their own. */
   readonly examined: readonly number[];
@@ -82,13 +87,14 @@ const MAX_EXCLUDED_FRACTION = 0.1;
 const MIN_POINTS = 16;
 
 /**
- * Finds which factors change the mean of a metric over seeds, and which interact: first by Morris screening, then by Sobol indices.
- * Screened-out factors keep varying over their ranges as one group, so the indices are fractions of the whole variance and show
- * what screening missed. Every walk and base point has its own seeds, so the intervals include the variation between seeds.
+ * Finds which factors change the mean of a metric over seeds, and which interact: first by Morris screening, then by
+ * Sobol indices. Screened-out factors keep varying over their ranges as one group, so the indices are fractions of the
+ * whole variance and show what screening missed. Every trajectory and base point has its own seeds, so the intervals
+ * include the variation between seeds.
  */
 export class Sensitivity implements Experiment {
   readonly #plan: SensitivityPlan;
-  /** By factor: its levels, and the position of the first one in a walk. */
+  /** Each factor's levels, and the position of the first one in a trajectory. */
   readonly #levels: readonly { readonly values: readonly string[]; readonly offset: number }[];
   readonly #screening: PointRuns;
   readonly #all: Cell;
@@ -173,7 +179,7 @@ export class Sensitivity implements Experiment {
     return { runs, stoppedEarly, examined, metrics: Object.fromEntries(entries) };
   }
 
-  /** The part of each walk in which one factor changes. */
+  /** Returns the part of each trajectory in which one factor changes. */
   #walksOf(factor: number, walks: readonly (readonly number[])[]): number[][] {
     const { values, offset } = this.#levels[factor]!;
     return walks.map((walk) => walk.slice(offset, offset + values.length));
@@ -217,7 +223,7 @@ export class Sensitivity implements Experiment {
     return count > MAX_EXCLUDED_FRACTION * excluded.length * this.#plan.seeds;
   }
 
-  /** The factors that screening cannot rule out for some metric. */
+  /** Returns the factors that screening cannot rule out for at least one metric. */
   #selectFactors(): readonly number[] {
     const { factors, metrics, points } = this.#plan;
     if (points === 0 || factors.length < 2) return [];
@@ -240,7 +246,7 @@ export class Sensitivity implements Experiment {
     return selected.length === factors.length - 1 ? Array.from(factors.keys()) : selected;
   }
 
-  /** Each examined factor by itself, then all others together. */
+  /** One group per examined factor, followed by one group of all the others. */
   get #groups(): (readonly number[])[] {
     const examined = this.#examined ?? [];
     const others = Array.from(this.#plan.factors.keys()).filter((factor) => !examined.includes(factor));
@@ -282,7 +288,7 @@ export class Sensitivity implements Experiment {
     const blocks = all.filter((block) => !block.flat().some(Number.isNaN));
     if (blocks.length < (1 - MAX_EXCLUDED_FRACTION) * all.length) return { inconclusive: "excluded-runs" };
     if (blocks.length < MIN_POINTS) return { inconclusive: "too-few-points" };
-    // No factor changed this metric in any run, so there is no variance to divide.
+    // No factor changed this metric in any run, so there is no variance to decompose.
     if (blocks.flat().every((results) => results.every((value) => difference(value, results[0]!) === 0)))
       return {};
     const detected = this.#groups.map((group) =>
@@ -295,10 +301,13 @@ export class Sensitivity implements Experiment {
   }
 }
 
-/** Returns points of the unit cube: a stretch of the Sobol sequence where it has enough dimensions, or a Latin hypercube. */
+/**
+ * Returns points of the unit cube: a segment of the Sobol sequence if it has enough dimensions, or else a Latin
+ * hypercube.
+ */
 function basePoints(dimensions: number, points: number): readonly number[][] {
   if (dimensions > MOST_DIMENSIONS) return latinHypercube(dimensions, points);
-  // The first points lie in a corner, so the stretch begins at a power of two beyond them.
+  // The first points lie in a corner, so the segment starts at a power of two beyond them.
   let first = 1;
   while (first < points) first *= 2;
   return sobolPoints(dimensions, points, first);

@@ -2,7 +2,7 @@ import { formatDuration, valuesOf } from "../../base/index.ts";
 import type { Run } from "../../scenario/index.ts";
 import { except, type DocumentData } from "../fuzz/subject.ts";
 
-/** Settings by which a workload draws operations. */
+/** Workload settings that generate random operations. */
 const DRAWING = [
   "rate",
   "arrivals",
@@ -16,8 +16,9 @@ const DRAWING = [
 ];
 
 /**
- * The document with the operations that its run began spelt out, so that single ones can be left out. Undefined where there are none
- * to spell out. Its run may be another: values that were drawn for an answer are now given.
+ * Replaces the random workload with a script of the operations that the run started, so that they can be removed
+ * individually. Returns undefined if there is no random workload. The new run may differ, because values that were
+ * drawn in response to a result are now fixed.
  */
 export function asScript(data: DocumentData, cluster: ScriptedRun): DocumentData | undefined {
   const workload = data["workload"] as DocumentData | undefined;
@@ -34,7 +35,7 @@ export function asScript(data: DocumentData, cluster: ScriptedRun): DocumentData
 
 type ScriptedRun = Pick<Run["cluster"], "history" | "nameOf">;
 
-/** `{ write: [x, 3] }`: the inverse of what workloads do with the entries of a script. */
+/** Converts an invocation into a script entry, such as `{ write: [x, 3] }`. */
 function toForm(f: string, key: string, value: unknown): DocumentData {
   if (f === "txn")
     return { txn: (value as readonly (readonly unknown[])[]).map((step) => withoutNull(step)) };

@@ -3,7 +3,10 @@ import { fewer } from "./fewer.ts";
 import { numberIn, numbersIn, renamed, swapped } from "./names.ts";
 import type { Entry, Sketch } from "./sketch.ts";
 
-/** One more client, which asks a replica of its own, in place of faults: what came late through a fault now comes from elsewhere. */
+/**
+ * Replaces faults with an extra client that is pinned to another replica. Reading from another replica can reproduce
+ * the staleness that a fault caused.
+ */
 export function* withClientElsewhere(sketch: Sketch, replicas: readonly string[]): Iterable<Sketch> {
   const workload = sketch.rest["workload"] as DocumentData | undefined;
   const clients = workload?.["clients"] ?? 1;
@@ -19,7 +22,9 @@ export function* withClientElsewhere(sketch: Sketch, replicas: readonly string[]
       }
 }
 
-/** Clients in each other's place, where operations of one instant stay in the order of clients, and values in that of operations. */
+/**
+ * Swaps pairs of clients. Simultaneous operations are then sorted by client, and values are renumbered in order of use.
+ */
 export function* withClientsSwapped(sketch: Sketch): Iterable<Sketch> {
   const { clients = 1 } = (sketch.rest["workload"] ?? {}) as { readonly clients?: unknown };
   if (typeof clients !== "number") return;

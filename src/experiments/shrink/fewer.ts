@@ -1,4 +1,6 @@
-/** A list without some of its items: the longest stretches first, and the last ones of a length first. */
+/**
+ * Yields copies of a list with one contiguous chunk removed: longest chunks first and, for each length, from the end.
+ */
 export function* fewer<T>(list: readonly T[]): Iterable<T[]> {
   for (let length = list.length; length > 0; length = Math.floor(length / 2))
     for (let end = list.length; end > 0; end -= length)

@@ -5,8 +5,8 @@ import type { Sketch } from "./sketch.ts";
 import { complexityOfTimes } from "./timeline.ts";
 
 /**
- * The order of scenarios by size, a total one: fewer faults, fewer operations, fewer nodes, fewer clients, fewer settings, simpler
- * kinds of fault and operation, rounder times; of two that are alike in all this, the one whose text comes first.
+ * Compares scenarios by size, in a total order: fewer faults, then fewer operations, nodes, clients and settings, then
+ * simpler faults and operations, rounder times and smaller values. Ties are broken by seed and text.
  */
 export function isSmaller(one: Sketch, other: Sketch): boolean {
   const [a, b] = [sizesOf(one), sizesOf(other)];

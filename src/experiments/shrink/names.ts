@@ -1,6 +1,9 @@
 import type { DocumentData } from "../fuzz/subject.ts";
 
-/** Plain data with other names: a text that is a name, or a key. Without a new name it goes, and a list or map that it leaves empty. */
+/**
+ * Applies `nameOf` to every string and key in plain data. A name that maps to undefined is removed, along with any list
+ * or map that becomes empty.
+ */
 export function renamed(value: unknown, nameOf: (name: string) => string | undefined): unknown {
   if (typeof value === "string") return nameOf(value);
   if (Array.isArray(value)) {
@@ -15,7 +18,7 @@ export function renamed(value: unknown, nameOf: (name: string) => string | undef
   return entries.length === 0 && Object.keys(value).length > 0 ? undefined : Object.fromEntries(entries);
 }
 
-/** Names without one of them: those above it go down by one, so that `n1` to `nN` have no gap. */
+/** Returns a mapping that removes one numbered name and decrements the higher ones, so that `n1` to `nN` has no gap. */
 export function without(letter: string, gone: number): (name: string) => string | undefined {
   return (name) => {
     const number = numberIn(name, letter);
@@ -24,18 +27,18 @@ export function without(letter: string, gone: number): (name: string) => string 
   };
 }
 
-/** One name becomes another, which becomes it. */
+/** Returns a mapping that swaps two names. */
 export function swapped(one: string, other: string): (name: string) => string {
   return (name) => (name === one ? other : name === other ? one : name);
 }
 
-/** `n3` → 3. */
+/** Returns the number in a name, such as 3 for `n3`. */
 export function numberIn(name: string, letter: string): number | undefined {
   const rest = name.slice(letter.length);
   return name.startsWith(letter) && /^[1-9]\d*$/.test(rest) ? Number(rest) : undefined;
 }
 
-/** All texts in plain data, keys included. */
+/** Returns all strings in plain data, including keys. */
 export function textsIn(value: unknown): string[] {
   if (typeof value === "string") return [value];
   if (Array.isArray(value)) return value.flatMap(textsIn);
@@ -43,7 +46,7 @@ export function textsIn(value: unknown): string[] {
   return Object.entries(value as DocumentData).flatMap(([key, part]) => [key, ...textsIn(part)]);
 }
 
-/** All numbers in plain data. */
+/** Returns all numbers in plain data. */
 export function numbersIn(value: unknown): number[] {
   if (typeof value === "number") return [value];
   return typeof value === "object" && value !== null ? Object.values(value).flatMap(numbersIn) : [];

@@ -9,7 +9,7 @@ import { simplerOperations } from "./simpler-operations.ts";
 import type { Entry, Sketch } from "./sketch.ts";
 import { endingEarlier, withRounderGaps } from "./timeline.ts";
 
-/** Changes that may make a scenario smaller, those first that leave out the most. */
+/** Changes that may shrink a scenario, most aggressive first. */
 const changes: readonly Pass<Sketch>[] = [
   endingEarlier,
   withFewerEntries,
@@ -25,8 +25,8 @@ const changes: readonly Pass<Sketch>[] = [
 ];
 
 /**
- * Ways to make a scenario smaller. The last one makes two changes at once, of which the first alone may lead nowhere: different
- * starts would otherwise end in different places.
+ * The shrink passes for scenarios. The last one applies two changes together, because the first alone may not help.
+ * Without it, different starting points would end in different local minima.
  */
 export const scenarioPasses: readonly Pass<Sketch>[] = [
   ...changes,
@@ -58,7 +58,7 @@ function* withoutReplica(sketch: Sketch): Iterable<Sketch> {
   }
 }
 
-/** A client's operations go with it, or to another client. */
+/** Removes a client. Its operations are either removed or reassigned to another client. */
 function* withoutClient(sketch: Sketch): Iterable<Sketch> {
   const workload = sketch.rest["workload"] as DocumentData | undefined;
   const clients = workload?.["clients"];
@@ -79,7 +79,7 @@ function handOn(entry: Entry, gone: number, heir: number): Entry {
   return client === `c${gone}` ? { ...entry, what: { ...entry.what, client: `c${heir}` } } : entry;
 }
 
-/** Settings without which a document has its usual ones. */
+/** Paths of the maps whose keys can be removed to restore their defaults. */
 const OPTIONAL: readonly (readonly string[])[] = [
   ["network"],
   ["cluster", "disk"],
@@ -96,7 +96,7 @@ function* withoutSetting(sketch: Sketch): Iterable<Sketch> {
   for (const path of OPTIONAL) for (const one of withoutKeyAt(rest, path)) yield { ...sketch, rest: one };
 }
 
-/** A map without one of the keys below a path; `*` is any key. */
+/** Yields copies of `data` without one key of the map at `path`. `*` matches any key. */
 function* withoutKeyAt(data: DocumentData, path: readonly string[]): Iterable<DocumentData> {
   const [key, ...further] = path;
   if (key === undefined) {
@@ -121,7 +121,7 @@ function* withSimplerEntries(sketch: Sketch): Iterable<Sketch> {
       yield { ...sketch, script: sketch.script.with(index, { ...step, what }) };
 }
 
-/** One thing happens in place of another, and the other way round. */
+/** Swaps the actions of two faults or two operations, keeping their times. */
 function* withEntriesSwapped(sketch: Sketch): Iterable<Sketch> {
   const { faults, script } = sketch;
   for (const swappedFaults of withPairsSwapped(faults)) yield { ...sketch, faults: swappedFaults };
@@ -134,7 +134,7 @@ function* withPairsSwapped(list: readonly Entry[]): Iterable<readonly Entry[]> {
       yield list.with(index, { ...entry, what: other.what }).with(before, { ...other, what: entry.what });
 }
 
-/** Nodes, clients and keys in other places: the first names come first. */
+/** Swaps node, client and key names, and merges keys, so that earlier names are preferred. */
 function* withOtherNames(sketch: Sketch): Iterable<Sketch> {
   const used = Array.from(new Set(textsIn([sketch.rest, sketch.faults, sketch.script])));
   for (const letter of ["n", "c"]) {
@@ -153,7 +153,7 @@ function* withOtherNames(sketch: Sketch): Iterable<Sketch> {
   }
 }
 
-/** Written values, in order, are 1, 2, 3; the seed is as low as it can be. */
+/** Lowers the seed, and renumbers written values as 1, 2, 3 in order of use. */
 function* withLowerNumbers(sketch: Sketch): Iterable<Sketch> {
   const seed = Number(sketch.rest["seed"] ?? 1);
   for (let lower = 2; lower < Math.min(seed, 20); lower++)
@@ -169,7 +169,7 @@ function* withLowerNumbers(sketch: Sketch): Iterable<Sketch> {
   }
 }
 
-/** One number in place of another, and the other way round. */
+/** Swaps two numbers throughout a value. */
 function withNumber(value: unknown, one: number, other: number): unknown {
   if (typeof value === "number") return value === one ? other : value === other ? one : value;
   if (Array.isArray(value)) return value.map((item) => withNumber(item, one, other));

@@ -5,8 +5,8 @@ import { shrink, type ShrinkLimits, type Shrunk } from "./shrink.ts";
 import { fromSketch, toSketch } from "./sketch.ts";
 
 /**
- * The smallest scenario whose run still is as the document expects: its checks name the violation that it shows. Every candidate
- * that is acceptable is run.
+ * Shrinks a scenario while its run stays valid, which means that the violation its checks expect still occurs. Only
+ * candidates that pass `accepts` are run.
  */
 export function shrinkScenario(
   data: DocumentData,

@@ -1,23 +1,23 @@
 import { hashValue } from "../../base/index.ts";
 
-/** One way to make a value smaller: candidates in the order in which they are to be tried, each smaller than the value. */
+/** A shrink pass. It yields candidates that are smaller than the value, in the order in which to try them. */
 export type Pass<T> = (value: T) => Iterable<T>;
 
 export interface ShrinkLimits {
-  /** Values to try at most; 20,000 unless given. */
+  /** Maximum number of candidates to try. Default: 20,000. */
   readonly tries?: number;
 }
 
 export interface Shrunk<T> {
   readonly value: T;
   readonly tries: number;
-  /** False when the tries ran out: something smaller may fail, too. */
+  /** Whether shrinking finished. If it hit the limit, a smaller value may also fail. */
   readonly isDone: boolean;
 }
 
 /**
- * The smallest value that still fails, as far as the passes lead: each is repeated until it gives nothing more, and all of them
- * until none does. `value` fails. No value is tried twice.
+ * Returns the smallest failing value that the passes can reach from `value`, which must fail. Each pass is repeated
+ * until it makes no progress, and the passes cycle until none does. No candidate is tried twice.
  */
 export function shrink<T>(
   value: T,

@@ -1,6 +1,6 @@
 import type { DocumentData } from "../fuzz/subject.ts";
 
-/** Faults from the simplest kind to the least simple one. */
+/** Fault kinds, simplest first. */
 const KINDS = [
   "crash",
   "pause",
@@ -19,7 +19,10 @@ export function rankOfFault(what: DocumentData): number {
   return rank < 0 ? KINDS.length : rank;
 }
 
-/** What may do in place of a fault, the simplest first: a simpler kind at one node or link, or the same kind at fewer nodes. */
+/**
+ * Yields replacements for a fault, simplest first: a simpler kind on one node or link, or the same kind with fewer
+ * nodes or a lower probability.
+ */
 export function* simplerFaults(what: DocumentData, replicas: readonly string[]): Iterable<DocumentData> {
   const rank = rankOfFault(what);
   for (const kind of ["crash", "pause", "isolate"])
@@ -31,7 +34,7 @@ export function* simplerFaults(what: DocumentData, replicas: readonly string[]):
   yield* withLowerProbability(what);
 }
 
-/** Lists of nodes without one of them; a list of one is written as that one. */
+/** Removes one node from a list. A single-item list is replaced by its item. */
 function* withFewerNodes(what: DocumentData): Iterable<DocumentData> {
   for (const [key, value] of Object.entries(what))
     for (const fewer of shorterSelectors(value)) yield { ...what, [key]: fewer };

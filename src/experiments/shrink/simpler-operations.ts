@@ -2,7 +2,7 @@ import type { DocumentData } from "../fuzz/subject.ts";
 import { fewer } from "./fewer.ts";
 import { numbersIn } from "./names.ts";
 
-/** What may do in place of an operation: another kind that asks for less, a shorter transaction, the first key. */
+/** Yields replacements for an operation: a simpler kind or a simpler transaction. */
 export function* simplerOperations({ client, ...what }: DocumentData): Iterable<DocumentData> {
   for (const one of simplerForms(what)) yield { client, ...one };
 }
@@ -20,7 +20,10 @@ function* simplerForms(what: DocumentData): Iterable<DocumentData> {
 
 type MicroOperation = readonly [f: string, key: string, value?: unknown];
 
-/** Fewer steps, reads in place of writes; or one more write of what is written, which may do what several others did. */
+/**
+ * Yields transactions with fewer steps, with a read instead of a write, or with a step replaced by another write to a
+ * written key, which may have the effect of several other steps.
+ */
 function* simplerTransactions(steps: readonly MicroOperation[]): Iterable<DocumentData> {
   for (const some of fewer(steps)) if (some.length > 0) yield { txn: some };
   for (const [index, [f, key]] of steps.entries())

@@ -2,8 +2,8 @@ import { formatDuration, parseDuration } from "../../base/index.ts";
 import type { DocumentData } from "../fuzz/subject.ts";
 
 /**
- * A scenario document with its times as numbers, in which making it smaller is easy. Times are those of the plan: a fault or an
- * operation whose time is drawn stays in `rest` as it was written.
+ * A scenario in a form that is convenient to shrink, with numeric times. Faults with random or repeating times stay in
+ * `rest` as written.
  */
 export interface Sketch {
   readonly rest: DocumentData;
@@ -12,11 +12,11 @@ export interface Sketch {
   readonly untilUs: number;
 }
 
-/** A fault or an operation: what it is, and when. */
+/** A timed fault or operation. */
 export interface Entry {
   readonly what: DocumentData;
   readonly atUs: number;
-  /** Duration of a fault, where it ends by itself. */
+  /** The duration of a fault that ends automatically. */
   readonly forUs?: number;
 }
 
@@ -39,7 +39,7 @@ export function toSketch(data: DocumentData): Sketch {
   };
 }
 
-/** Undefined for a time that is drawn, or repeats. */
+/** Converts a fault or operation. Returns undefined if its time is random or repeats. */
 function toEntry({ at, for: span, ...what }: DocumentData): Entry | undefined {
   const [atUs, forUs] = [toUs(at), toUs(span)];
   if (atUs === undefined || (span !== undefined && forUs === undefined) || "every" in what) return undefined;
@@ -69,7 +69,7 @@ export function fromSketch({ rest, faults, script, untilUs }: Sketch): DocumentD
   };
 }
 
-/** `0s`: a bare 0 would have to stand in quotes. */
+/** Formats a time. Zero becomes `0s`, because a bare `0` would need quotes. */
 function toText(us: number): string {
   return us === 0 ? "0s" : formatDuration(us);
 }

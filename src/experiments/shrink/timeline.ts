@@ -1,19 +1,19 @@
 import { complexityOf, rounderThan } from "./round-times.ts";
 import type { Entry, Sketch } from "./sketch.ts";
 
-/** The times between one instant of a plan and the next, µs: from the start to the end of the run. */
+/** Returns the gaps between consecutive instants of the plan, in microseconds, from the start to the end of the run. */
 function gapsOf(sketch: Sketch): readonly number[] {
   const instants = instantsOf(sketch);
   return instants.slice(1).map((atUs, index) => atUs - instants[index]!);
 }
 
-/** The beginnings and ends of all that is planned, each once, with the start and the end of the run. */
+/** Returns the distinct start and end times of all entries and of the run, sorted. */
 function instantsOf({ faults, script, untilUs }: Sketch): readonly number[] {
   const planned = [...faults, ...script].flatMap(({ atUs, forUs = 0 }) => [atUs, atUs + forUs]);
   return Array.from(new Set([0, ...planned, untilUs])).sort((a, b) => a - b);
 }
 
-/** The plan with one gap rounder or shorter: everything after it moves. */
+/** Makes one gap rounder or shorter, shifting everything after it. */
 export function* withRounderGaps(sketch: Sketch): Iterable<Sketch> {
   const instants = instantsOf(sketch);
   for (const [index, fromUs] of instants.slice(0, -1).entries()) {
@@ -25,7 +25,7 @@ export function* withRounderGaps(sketch: Sketch): Iterable<Sketch> {
   }
 }
 
-/** Everything later than `fromUs` happens by so much later. */
+/** Shifts all times after `fromUs` by `byUs`. */
 function moved({ rest, faults, script, untilUs }: Sketch, fromUs: number, byUs: number): Sketch {
   const move = (atUs: number): number => (atUs > fromUs ? atUs + byUs : atUs);
   const moveEntry = ({ what, atUs, forUs }: Entry): Entry => ({
@@ -36,7 +36,7 @@ function moved({ rest, faults, script, untilUs }: Sketch, fromUs: number, byUs: 
   return { rest, faults: faults.map(moveEntry), script: script.map(moveEntry), untilUs: move(untilUs) };
 }
 
-/** The run ends earlier: what was to happen later is left out. */
+/** Ends the run earlier and removes the entries after the new end. */
 export function* endingEarlier(sketch: Sketch): Iterable<Sketch> {
   const { rest, faults, script } = sketch;
   for (const untilUs of instantsOf(sketch).slice(1, -1)) {

@@ -19,8 +19,9 @@ export function seriesMean(values: readonly number[], confidence: number): Estim
   const means = binMeans(values.slice(values.length - batchSize * BATCHES), batchSize);
   const { value, low, high } = correctedInterval(means, confidence);
   if (low === high) return { value, low, high };
-  // With a heavy tail, most series lack their share of the rare large values, and 20 batches are too few to show it. The upper
-  // limit therefore grows with skewness² / sample size, the ratio in Cochran's rule (Sampling Techniques, 1977, §2.15).
+  // With a heavy tail, most series contain too few of the rare large values, and 20 batches are too few to show it. The
+  // upper limit therefore grows with skewness² / sample size, the ratio in Cochran's rule (Sampling Techniques, 1977,
+  // §2.15).
   const skewness = skewnessOf(binsOf(values));
   const allowance = (TAIL_WEIGHT * skewness * skewness) / effectiveSamples(values);
   return { value, low, high: high + (high - value) * allowance };
@@ -50,7 +51,7 @@ function correctedInterval(means: readonly number[], confidence: number): Estima
   return { value, low: value - unskewed(t, bend) * error, high: value - unskewed(-t, bend) * error };
 }
 
-/** Johnson's (1978) t for a skewed distribution, in Hall's (1992) monotone form. */
+/** Returns Johnson's (1978) t for a skewed distribution, in Hall's (1992) monotone form. */
 function unskewed(t: number, bend: number): number {
   return Math.abs(bend) < 1e-9 ? t : (cubeRoot(1 + 6 * bend * (t - bend)) - 1) / (2 * bend);
 }

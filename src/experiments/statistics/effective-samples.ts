@@ -1,14 +1,20 @@
-/** Bins that a long series is averaged into: the work stays small, and a dependence that reaches further than a bin shows. */
+/**
+ * Maximum number of bins that a long series is averaged into. This bounds the work and still reveals correlations
+ * longer than one bin.
+ */
 const MOST_BINS = 2_000;
-/** The window is this many times as long as the dependence found in it (Sokal, "Monte Carlo methods in statistical mechanics", 1997). */
+/**
+ * The summation window, as a multiple of the autocorrelation time found in it (Sokal, "Monte Carlo methods in
+ * statistical mechanics", 1997).
+ */
 const WINDOW = 5;
 /** Lags that are always summed. A weak but long-lived correlation, as in a multi-server queue, would otherwise close the window early. */
 const MIN_LAGS = 25;
 
 /**
- * The number of independent values that would tell as much about the mean as a series whose neighbours depend on each other: its length over
- * its integrated autocorrelation time. Of a long series its bins are counted: the number is then rather too small. Infinity where all values
- * are equal; at most `MOST_BINS`.
+ * Returns the effective sample size of an autocorrelated series: its length divided by its integrated autocorrelation
+ * time. A long series is binned first, so the result errs low and is at most `MOST_BINS`. Returns Infinity if all
+ * values are equal.
  */
 export function effectiveSamples(values: readonly number[]): number {
   const bins = binsOf(values);

@@ -3,8 +3,8 @@ import type { Moments } from "../../base/index.ts";
 import type { Estimate } from "./estimate.ts";
 
 /**
- * The mean with Student's t interval: x̄ ± t · s / √n, for independent values of one distribution whose mean is nearly normal
- * (Law, Simulation Modeling and Analysis, 5th ed., §4.5). Undefined for fewer than two values.
+ * Returns the mean with Student's t interval, x̄ ± t · s / √n (Law, Simulation Modeling and Analysis, 5th ed., §4.5).
+ * Assumes i.i.d. values whose mean is nearly normal. Returns undefined for fewer than two values.
  */
 export function meanInterval({ count, mean, squares }: Moments, confidence: number): Estimate | undefined {
   if (count < 2) return undefined;

@@ -1,12 +1,12 @@
 import binomialCdf from "@stdlib/stats-base-dists-binomial-cdf";
 
 /**
- * The fewest independent values whose largest is an upper bound of the quantile with this confidence: shareⁿ ≤ 1 − confidence
- * (Wilks 1941). With fewer, a sample tells nothing about how large the quantile may be.
+ * Returns the smallest sample size n whose maximum is an upper confidence bound on the quantile p: pⁿ ≤ 1 − confidence
+ * (Wilks 1941). A smaller sample gives no upper bound.
  */
 export function leastValuesFor(share: number, confidence: number): number {
   let count = 1;
-  // By powers of two, then by halves: no logarithm whose last bit could decide.
+  // Use doubling and bisection instead of a logarithm, whose rounding error could change the result.
   while (binomialCdf(count - 1, count, share) < confidence) count *= 2;
   let tooFew = Math.floor(count / 2);
   while (count - tooFew > 1) {

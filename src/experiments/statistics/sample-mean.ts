@@ -15,7 +15,10 @@ export interface SampleMean {
   readonly value: number;
   readonly low?: number;
   readonly high?: number;
-  /** Only if all runs gave the same value: upper confidence limit on the fraction of runs that would give another one. */
+  /**
+   * The upper confidence limit on the fraction of runs that would give a different value. Present only if all runs gave
+   * the same value.
+   */
   readonly maxDifferingFraction?: number;
 }
 
@@ -96,7 +99,7 @@ export function relativeError(tally: Tally, confidence: number): number {
   return Math.max(unseen, Math.max(high - value, value - low) / Math.abs(value));
 }
 
-/** The minimum or maximum, if more than half of the values equal it. */
+/** Returns the minimum or maximum if more than half of the values equal it. */
 function dominantValue(tally: Tally): { readonly value: number; readonly count: number } | undefined {
   if (2 * tally.countAtMin > tally.count) return { value: tally.min, count: tally.countAtMin };
   return 2 * tally.countAtMax > tally.count ? { value: tally.max, count: tally.countAtMax } : undefined;

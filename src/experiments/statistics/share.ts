@@ -2,8 +2,8 @@ import betaQuantile from "@stdlib/stats-base-dists-beta-quantile";
 import type { Estimate } from "./estimate.ts";
 
 /**
- * The share of runs in which something held, with the interval of Clopper & Pearson (1934): exact binomial tails, so it covers
- * at least as often as it says, also for none or all of few runs. Undefined without a run.
+ * Returns a proportion with its exact binomial interval (Clopper & Pearson 1934). The coverage is at least
+ * `confidence`, even for few runs that all agree. Returns undefined if there are no runs.
  */
 export function shareInterval(passed: number, runs: number, confidence: number): Estimate | undefined {
   if (runs === 0) return undefined;
@@ -16,9 +16,9 @@ export function shareInterval(passed: number, runs: number, confidence: number):
 }
 
 /**
- * By how much a share differs between two variants, of pairs that are 1 for yes and 0 for no: the share of pairs that only the other
- * variant won, less the share that only the first did. Each has half of the error allowed (Bonferroni), so the interval covers at least
- * as often as it says, and has a width also where no pair differs.
+ * Returns the difference between two paired proportions, given pairs of 0 and 1: the fraction of pairs in which only
+ * `other` is 1, minus the fraction in which only `one` is. Each fraction gets half of the error probability
+ * (Bonferroni), so the coverage is at least `confidence` and the interval has a nonzero width even if no pair differs.
  */
 export function shareDifferenceInterval(
   pairs: readonly (readonly [one: number, other: number])[],

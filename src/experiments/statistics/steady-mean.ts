@@ -3,7 +3,7 @@ import { effectiveSamples } from "./effective-samples.ts";
 import type { Estimate } from "./estimate.ts";
 import { findWarmUp } from "./warm-up.ts";
 
-/** The mean of a series of `values` after its first `warmUp`, or the length that the series would need. */
+/** The mean of a series after its first `warmUp` values, or the length that the series would need. */
 export type SteadyMean =
   | (Estimate & { readonly kind: "found"; readonly values: number; readonly warmUp: number })
   | { readonly kind: "too-short"; readonly values: number; readonly atLeast: number };

@@ -1,18 +1,18 @@
-/** The beginning of a series that is left out because it still depends on how the run began. */
+/** The warm-up: the prefix of a series that is discarded because it still depends on the initial state. */
 export type WarmUp =
   | { readonly kind: "found"; readonly cut: number; readonly mean: number }
-  /** The smallest error lies in the second half: the series may not have settled at all. `atLeast` values might do. */
+  /** The minimum error is in the second half, so the series may not have converged. `atLeast` is a suggested length. */
   | { readonly kind: "too-short"; readonly values: number; readonly atLeast: number };
 
-/** Values that are averaged first: single ones vary too much. */
+/** Number of values per batch. Individual values are too noisy. */
 const BATCH = 5;
-/** Fewer batches than this show no trend. */
+/** Minimum number of batches needed to detect a trend. */
 const FEWEST_BATCHES = 10;
 
 /**
- * The warm-up by MSER-5 (White, Cobb & Spratt, "A comparison of five steady-state truncation heuristics for simulation", WSC
- * 2000): over means of five values, the cut after which the marginal standard error Σ(x − x̄)² / (n − d)² is smallest. Only cuts
- * in the first half count; where the smallest error is in the second half, the series is too short.
+ * Finds the warm-up with MSER-5 (White, Cobb & Spratt, "A comparison of five steady-state truncation heuristics for
+ * simulation", WSC 2000). Over batch means of five values, it picks the truncation point d that minimizes the marginal
+ * standard error Σ(x − x̄)² / (n − d)². If that point is in the second half, the series is too short.
  */
 export function findWarmUp(values: readonly number[]): WarmUp {
   const batches = Math.floor(values.length / BATCH);
@@ -34,7 +34,7 @@ export function findWarmUp(values: readonly number[]): WarmUp {
     count++;
     mean += before / count;
     squares += before * (value - mean);
-    // The last few are left out: their error is small by chance.
+    // Skip the last few batches, whose error can be small by chance.
     if (count <= BATCH) continue;
     const error = squares / (count * count);
     if (error > least) continue;

@@ -13,10 +13,10 @@ interface LoadSchedule {
 }
 
 /**
- * Returns why a scenario is not stationary (a fault, a nemesis, a script or a load curve), or undefined if it schedules no change.
- * A permanent fault at time 0 is part of the configuration, not a change, unless it repeats.
+ * Returns the reason that a scenario is not stationary (a fault, a nemesis, a script or a load curve), or undefined if
+ * it schedules no change. A permanent fault at time 0 is part of the configuration, unless it repeats.
  *
- * @param groups - The client groups to consider; all by default.
+ * @param groups - The client groups to consider. Default: all.
  */
 export function findScheduledChange(
   scenario: Scenario,
@@ -86,9 +86,9 @@ export function findLateLoad({ document }: Scenario, untilUs: number): string | 
 }
 
 /**
- * Describes a Pareto distribution whose tail is too heavy for a confidence interval of the mean latency, if there is one. A delay has
- * an infinite variance up to shape 2. Waiting behind it costs one more moment (Pollaczek–Khinchine), so for `work` the mean wait is
- * infinite up to shape 2, and its variance up to shape 3.
+ * Describes a Pareto distribution whose tail is too heavy for a confidence interval of the mean latency, if there is
+ * one. A delay has infinite variance up to shape 2. Queueing behind it costs one more moment (Pollaczek–Khinchine), so
+ * for `serviceTime` the mean wait is infinite up to shape 2, and its variance up to shape 3.
  */
 export function findHeavyTail(scenario: Scenario): string | undefined {
   const { network, disk } = compile(scenario);
@@ -110,7 +110,7 @@ function findHeavyShape(value: unknown, maxShape: number): number | undefined {
   if (typeof value !== "object" || value === null) return undefined;
   const distribution = value as Distribution;
   if (distribution.kind === "pareto") return distribution.shape <= maxShape ? distribution.shape : undefined;
-  // A long time between pauses, or a long patience, delays no request.
+  // A long interval between pauses, or a long `queueTimeout`, delays no request.
   return Object.entries(value)
     .filter(([key]) => key !== "interval" && key !== "queueTimeout")
     .map(([key, part]) => findHeavyShape(part, key === "serviceTime" ? 3 : maxShape))

@@ -44,7 +44,10 @@ export type SteadyLatency =
   | (Extract<SteadyMean, { kind: "found" }> & {
       /** Fraction of the group's requests that succeeded. The mean covers only those. */
       readonly successRatio: number;
-      /** Present if the scenario has a feedback that can make it collapse after the run, so that the interval may not last. */
+      /**
+       * Present if the scenario has a feedback loop that can cause a collapse after the run, so that the estimate may
+       * not last.
+       */
       readonly caveat?: string;
     })
   | Inconclusive;
@@ -86,10 +89,11 @@ const MIN_PHASE_VARIANCE = 5;
 const TOO_RARE = "the run is too short to sample a rare event";
 
 /**
- * Estimates the steady-state mean latency of each client group from a finished run that recorded its history. Idle groups are left out.
+ * Estimates the steady-state mean latency of each client group from a finished run that recorded its history. Idle
+ * groups are omitted.
  *
- * @param execute - Advances the pilot run, a continuation of the run and a stress run, each to its end. The pilot is the same scenario with another seed; see `steadyMean`.
- *   It is only created if the main run can give an estimate.
+ * @param execute - Runs the pilot, the continuation and the stress run to completion. The pilot is the same scenario
+ *   with another seed (see `steadyMean`), and is created only if the main run can give an estimate.
  */
 export async function steadyLatencies(
   run: Run,
@@ -157,7 +161,7 @@ function describeMetastability({ cluster }: Run, feedback: readonly string[]): s
   return `The interval describes only the regime observed during the first ${formatDuration(cluster.spec.untilUs)}. A burst of load can sustain itself through ${formatList(feedback)}, so the system may collapse later; \`lightcone rare-event\` estimates how soon.`;
 }
 
-/** Describes how a group fails to return to its estimated state in a stress run; undefined if it returns. */
+/** Describes how a group fails to return to its estimated state in a stress run. Returns undefined if it recovers. */
 function findCollapse(
   mean: Extract<SteadyMean, { kind: "found" }>,
   group: string,
@@ -173,7 +177,9 @@ function findCollapse(
   );
 }
 
-/** Describes how the later requests of a group fare differently from the estimate, whatever the cause; undefined if they do not. */
+/**
+ * Describes how a group's later requests deviate from the estimate, for any reason. Returns undefined if they do not.
+ */
 function findLaterChange(
   { low, high, values }: Extract<SteadyMean, { kind: "found" }>,
   group: string,
@@ -293,7 +299,10 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
   return rare && `${TOO_RARE}: ${rare}`;
 }
 
-/** Returns, by closed-loop group, the mean time between the requests of a client in µs, if it varies too little to randomize their phase. */
+/**
+ * Returns the mean time between a client's requests, in microseconds, for each closed-loop group in which it varies too
+ * little to randomize the phase.
+ */
 function regularCycles({ cluster }: Run, groups: ClientGroups): Map<string, number> {
   const closed = groups.filter(
     ({ workload }) => (workload as { thinkTime?: unknown }).thinkTime !== undefined,
@@ -321,7 +330,7 @@ function measure(requests: readonly Request[], untilUs: number): Latencies | Inc
   if (all.length === 0) return inconclusive("no request succeeded");
   if (isRising(all))
     return inconclusive("latency is still rising at the end: the system is overloaded or still warming up");
-  // Near the end only the fast requests have completed, so that part of the run is left out.
+  // Near the end only the fast requests have completed, so that part of the run is excluded.
   const maxUs = requests.reduce((max, { latencyUs = 0 }) => Math.max(max, latencyUs), 0);
   const early = requests.filter(({ invokeUs }) => invokeUs + maxUs <= untilUs);
   const values = latenciesOf(early);
@@ -338,7 +347,10 @@ function latenciesOf(requests: readonly Request[]): number[] {
   return requests.flatMap(({ latencyUs }) => (latencyUs === undefined ? [] : latencyUs / 1000));
 }
 
-/** Returns true if every value in the last fifth exceeds the mean of the second fifth. The first fifth can contain a finished warm-up. */
+/**
+ * Returns whether every value in the last fifth exceeds the mean of the second fifth. The first fifth can contain a
+ * finished warm-up.
+ */
 function isRising(values: readonly number[]): boolean {
   if (values.length < MIN_VALUES_FOR_TREND) return false;
   const fifth = Math.floor(values.length / 5);

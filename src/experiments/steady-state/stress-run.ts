@@ -14,12 +14,13 @@ const STALLS = 10;
 export interface StressRun {
   readonly run: Run;
   readonly stallUs: number;
-  /** The system has had a quarter of the run to recover by this time, µs. */
+  /** The time by which the system has had a quarter of the run to recover. */
   readonly settledUs: number;
 }
 
 /**
- * Returns a run like `original` in whose first half the servers stall repeatedly. Queues and streams keep running, so that their leases can expire.
+ * Returns a run like `original` in whose first half the servers stall repeatedly. Queues and streams keep running, so
+ * that their visibility and session timeouts can expire.
  *
  * @param longer - A finished continuation of `original`, which provides the fluctuations.
  */
@@ -36,7 +37,7 @@ export function createStressRun(original: Run, longer: Run): StressRun {
   return { run, stallUs, settledUs: 0.75 * untilUs };
 }
 
-/** Returns the most by which the latency of a client group, or the lag of a queue, has exceeded its mean after `fromUs`. */
+/** Returns the largest amount by which a client group's latency or a queue's lag exceeded its mean after `fromUs`. */
 function largestFluctuationUs({ cluster }: Run, fromUs: number): number {
   const entries = valuesOf(cluster.history);
   const latencies = new Map(cluster.spec.nodes.map(({ group }) => [group, [] as number[]]));

@@ -12,39 +12,42 @@ import type { SweepJob, SweepRow, SweepSet } from "./sweep.ts";
 export interface CellSweepPlan {
   /** The combinations of values. */
   readonly points: readonly SweepSet[];
-  /** How often each combination of values is run. */
+  /** The number of runs for each combination. */
   readonly replication: ReplicationPlan;
-  /** One of the values that vary: each combination is compared with the one that has this value and is equal otherwise. */
+  /**
+   * The baseline value of one varied setting. Each combination is compared with the one that has this value and is
+   * otherwise equal.
+   */
   readonly against?: readonly [path: string, value: string];
 }
 
-/** One combination of values. */
+/** The results for one combination of values. */
 export interface CellResult extends ReplicationResult {
   readonly set: SweepSet;
-  /** How it differs from another one, by metric; undefined where it is compared with none. */
+  /** The difference from its baseline, by metric. Undefined if it is not compared. */
   readonly difference?: Readonly<Record<string, MeanDifference>>;
 }
 
 interface SweptCell {
   readonly set: SweepSet;
   readonly replication: Replication;
-  /** Kept only where combinations are compared. */
+  /** Per-seed values, stored only if combinations are compared. */
   readonly values?: ValuesBySeed;
 }
 
-/** Runs that are given out at once, at most: their rows wait in memory. */
+/** Maximum number of runs per batch. Their rows are held in memory. */
 const MOST_AT_ONCE = 50_000;
 
 /**
- * Repeats every combination of values, each until its metrics are precise or as often as the plan says. All have the seeds 1, 2, 3, …:
- * they share their luck, so that differences between them show after fewer runs.
+ * Replicates every combination of values until its metrics are precise enough, or as often as the plan specifies. All
+ * combinations use the seeds 1, 2, 3, … (common random numbers), so differences between them show after fewer runs.
  */
 export class CellSweep implements Experiment {
   readonly #plan: CellSweepPlan;
   readonly #cells: readonly SweptCell[];
-  /** Those that may need more runs. */
+  /** The cells that may need more runs. */
   #open: readonly SweptCell[];
-  /** The cell of each run that was given out last. */
+  /** The cell for each job of the current batch. */
   #placed: readonly SweptCell[] = [];
   #runs = 0;
 
@@ -109,7 +112,7 @@ export class CellSweep implements Experiment {
     });
   }
 
-  /** By index: the combination that has the value of `against` and is equal otherwise; undefined where there is none. */
+  /** Returns the index of each combination's baseline, or undefined if it has none. */
   #comparisons(): readonly (number | undefined)[] {
     const { points, against } = this.#plan;
     if (against === undefined) return [];

@@ -14,25 +14,25 @@ import {
 } from "../statistics/sample-mean.ts";
 import { shareInterval } from "../statistics/share.ts";
 
-/** The results of many runs of one scenario that differ in their seeds only. */
+/** The aggregated results of runs that differ only in their seeds. */
 export interface Cell {
   runs: number;
-  /** Runs that exhausted a budget before their end. */
+  /** Number of runs that reached a limit before their end. */
   stoppedEarly: number;
-  /** Finished runs without a verdict, because they sent no request or no check applied. */
+  /** Number of finished runs without a verdict, because they sent no request or no check applied. */
   vacuous: number;
-  /** By metric: the values of the runs that reached their end. */
+  /** The values from finished runs, by metric. */
   readonly metrics: ReadonlyMap<string, Tally>;
   /** Request coverage by metric, summed over completed runs. Metrics that do not report coverage have no entry. */
   readonly coverage: Map<string, Coverage>;
   /** By metric, the number of runs that only bound its value, and the total width of their bounds. */
   readonly bounded: Map<string, { readonly runs: number; readonly width: number }>;
-  /** By check and by claim. */
+  /** Pass counts by check and by claim. */
   readonly checks: ReadonlyMap<string, Held>;
   readonly claims: ReadonlyMap<string, Held>;
 }
 
-/** Runs in which a check or a claim was `valid`, of those that could decide it. */
+/** The number of runs in which a check or claim was `valid`, out of those that decided it. */
 interface Held {
   passed: number;
   runs: number;
@@ -40,33 +40,39 @@ interface Held {
 
 /** The mean of a metric over runs. */
 export interface MeanOfRuns extends Partial<SampleMean> {
-  /** Runs that the mean is taken over: those that reached their end and gave a value. */
+  /** Number of runs in the mean: those that finished and gave a value. */
   readonly runs: number;
-  /** Runs that reached their end but gave no value. */
+  /** Number of runs that finished but gave no value. */
   readonly missing: number;
-  /** Runs that only bound their value; absent if there are none. The mean treats such a value as exact, or omits it if it is `missing`. */
+  /**
+   * Number of runs that only bound their value, if any. The mean treats such a value as exact, or omits it if it is
+   * `missing`.
+   */
   readonly bounded?: number;
-  /** For a latency or an availability: its requests, summed over the runs that reached their end. */
+  /** The requests behind a latency or availability, summed over finished runs. */
   readonly coverage?: Coverage;
-  /** True if many of those requests were still in flight at the end, so that the mean may be far off. */
+  /** Set if many of those requests were still in flight at the end, so that the mean may be badly biased. */
   readonly isCensored?: true;
-  /** Why a quantile has neither value nor interval. */
+  /** The reason that a quantile has no value or interval. */
   readonly tooFew?: TooFew;
 }
 
-/** The share of runs in which a check or a claim was valid. */
+/** The fraction of runs in which a check or claim was valid. */
 export interface ShareOfRuns extends Partial<Estimate> {
   readonly passed: number;
-  /** Runs that could decide it: neither `unknown` nor `inapplicable`. */
+  /** Number of runs whose verdict was neither `unknown` nor `inapplicable`. */
   readonly runs: number;
 }
 
 export interface CellSummary {
-  /** All runs, including those that stopped early. */
+  /** Total number of runs, including those that stopped early. */
   readonly runs: number;
-  /** Runs that exhausted a budget before their end. They count only where they violated a check. */
+  /** Number of runs that reached a limit before their end. They count only toward checks that they violated. */
   readonly stoppedEarly: number;
-  /** Finished runs without a verdict, because they sent no request or no check applied; absent if there are none. */
+  /**
+   * Number of finished runs without a verdict, because they sent no request or no check applied. Absent if there are
+   * none.
+   */
   readonly vacuous?: number;
   readonly metrics: Readonly<Record<string, MeanOfRuns>>;
   readonly checks: Readonly<Record<string, ShareOfRuns>>;
@@ -115,7 +121,8 @@ export function addRow(cell: Cell, row: SweepRow): void {
 }
 
 /**
- * Returns what a run contributes to statistics: a metric's value, or 1 for a valid check or claim and 0 for an invalid one.
+ * Returns a run's contribution to the statistics: a metric's value, or 1 for a valid check or claim and 0 for an
+ * invalid one.
  *
  * @returns Null if the run gave no value or stopped early. A check that was violated before the run stopped is still 0.
  */
@@ -138,7 +145,7 @@ export function observedBounds(
   return [bounds[0], Number.isFinite(bounds[1]) ? bounds[1] : Infinity];
 }
 
-/** A self-check of the simulator is reported only if it fails. */
+/** Returns whether a check is a simulator self-check that always passed. Self-checks are reported only if they fail. */
 export function isPassingSelfCheck(name: string, shares: readonly ShareOfRuns[]): boolean {
   return isSelfCheck(name) && shares.every(({ passed, runs }) => passed === runs);
 }
@@ -161,7 +168,10 @@ function addVerdict(passed: Held, value: number | null): void {
   passed.runs++;
 }
 
-/** Why a quantile of the runs says too little; undefined where it does not, and for every other metric. */
+/**
+ * Reports that the runs have too few requests to estimate a quantile. Returns undefined if they have enough, or for any
+ * other metric.
+ */
 export function tooFewIn(
   { metrics, coverage }: Cell,
   metric: string,
@@ -215,7 +225,7 @@ function meanOfRuns(cell: Cell, metric: string, confidence: number): MeanOfRuns 
   };
 }
 
-/** The mean of a boolean metric, with an interval that has a width even if all runs agree. */
+/** Returns the mean of a boolean metric, with an interval that has a nonzero width even if all runs agree. */
 function proportion({ count, mean }: Tally, confidence: number): Estimate | undefined {
   return shareInterval(Math.round(mean * count), count, confidence);
 }

@@ -1,8 +1,8 @@
 import type { SweepRow } from "./sweep.ts";
 
-/** The runs of one varied setting, as long as none has shown an effect. */
+/** The runs of one varied setting that has not shown an effect yet. */
 interface Candidate {
-  /** By seed and other settings: the first run. */
+  /** The first run for each combination of seed and other settings. */
   readonly first: Map<string, { readonly value: string; readonly outcome: string }>;
   /** The values that took part in a comparison. */
   readonly compared: Set<string>;
@@ -13,7 +13,7 @@ const MAX_STORED_RUNS = 50_000;
 
 /** Finds varied settings that changed no run, by comparing the runs that have the same seed and differ only in that setting. */
 export class IdenticalRuns {
-  /** By setting; null once it is ruled out. */
+  /** The candidate for each setting, or null once it is ruled out. */
   readonly #candidates = new Map<string, Candidate | null>();
 
   take(rows: readonly SweepRow[]): void {

@@ -4,22 +4,25 @@ import { clampInterval, differenceInterval, type SampleMean } from "../statistic
 import { shareDifferenceInterval } from "../statistics/share.ts";
 import type { SweepRow } from "./sweep.ts";
 
-/** The numbers that runs gave, by metric and seed. */
+/** Run results, by metric and seed. */
 export type ValuesBySeed = Map<string, Map<string, RunValue>>;
 
 interface RunValue {
   readonly value: number;
-  /** Given if the run only bounds the value. */
+  /** Present if the run only bounds the value. */
   readonly bounds: readonly [low: number, high: number] | undefined;
 }
 
-/** By how much the mean of a metric differs between two variants. Without two pairs there is no interval. */
+/** The difference in a metric's mean between two variants. An interval requires at least two pairs. */
 export interface MeanDifference extends Partial<SampleMean> {
-  /** Seeds with which both runs reached their end and gave a value or a bound. */
+  /** Number of seeds for which both runs finished and gave a value or a bound. */
   readonly pairs: number;
-  /** True if either variant left too many requests in flight to be compared. There is no value then. */
+  /** Set if either variant left too many requests in flight to be compared. There is no value in that case. */
   readonly isCensored?: true;
-  /** Pairs in which a run only bounds its value. The interval covers all values within the bounds; there is no value if one is infinite. */
+  /**
+   * Number of pairs in which a run only bounds its value. The interval covers all values within the bounds. There is no
+   * value if a bound is infinite.
+   */
   readonly bounded?: number;
 }
 
@@ -28,7 +31,7 @@ export function recordBySeed(values: ValuesBySeed, row: SweepRow): void {
   if (budget !== undefined) return;
   for (const [name, reported] of Object.entries(metrics)) {
     const bounds = observedBounds(row, name);
-    // Leaving out the runs that ended before their event would drop the largest values.
+    // Omitting the runs that ended before their event would drop the largest values.
     const value = reported ?? bounds?.[0];
     if (value === undefined) continue;
     const ofMetric = values.get(name);
@@ -38,7 +41,7 @@ export function recordBySeed(values: ValuesBySeed, row: SweepRow): void {
   }
 }
 
-/** How much more `other` gives than `one`, run by run with the same seeds. */
+/** Returns the mean of `other - one` for each metric, pairing runs by seed. */
 export function differencesBySeed(
   one: ValuesBySeed,
   other: ValuesBySeed,

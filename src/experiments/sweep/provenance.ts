@@ -2,13 +2,13 @@ import { hashValue } from "../../base/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
 import type { SweepSource } from "./sweep.ts";
 
-/** What an experiment's numbers follow from, with its seeds: the same again gives the same numbers. */
+/** The inputs that, together with the seeds, reproduce an experiment's results. */
 export interface Provenance {
   readonly engine: string;
   readonly file: string;
-  /** A digest of the document's text and of all settings. */
+  /** A hash of the scenario text and all settings. */
   readonly scenario: string;
-  /** By path or parameter. */
+  /** The settings, by path or parameter name. */
   readonly set: Readonly<Record<string, string>>;
 }
 

@@ -9,8 +9,10 @@ export interface TooFew {
 }
 
 /**
- * Why a quantile of each run cannot stand for the system's: of fewer operations, even the slowest is no upper bound of it. Its mean
- * over many runs would be too low, however narrow its interval. `operations` is the mean number that it covers per run.
+ * Reports that the runs have too few operations to estimate a latency quantile. In such a run, even the slowest
+ * operation is not an upper bound on the quantile, so the mean over many runs is biased low regardless of its interval.
+ *
+ * @param operations - The mean number of operations that the metric covers per run.
  */
 export function tooFewFor(metric: string, confidence: number, operations: number): TooFew | undefined {
   const percent = PERCENTILE.exec(metric)?.[1];

@@ -12,50 +12,62 @@ import type { Experiment } from "../experiment.ts";
 import type { SweepColumns } from "./sweep-columns.ts";
 import type { SweepJob, SweepRow } from "./sweep.ts";
 
-/** How often a scenario is repeated. */
+/** The stopping rule for replicating a scenario. */
 export interface ReplicationPlan {
-  /** The probability with which each interval covers the true value, such as 0.95. */
+  /** The confidence level of each interval, such as 0.95. */
   readonly confidence: number;
-  /** The largest half-width of an interval, relative to its mean; without it there are exactly `mostRuns` runs. */
+  /** The maximum half-width of an interval, relative to its mean. If absent, the maximum number of runs is executed. */
   readonly precision?: number;
   readonly mostRuns: number;
-  /** The metrics that must be as precise as that; all unless given. */
+  /** The metrics that must reach the precision. Default: all. */
   readonly metrics?: readonly string[];
 }
 
 export interface ReplicationResult extends CellSummary {
   readonly confidence: number;
   readonly precision?: number;
-  /** True when every metric that counts is as precise as asked; undefined without a precision or without metrics. */
+  /** Whether all required metrics reached the precision. Undefined if there is no precision or no metric. */
   readonly isPrecise?: boolean;
-  /** The metric that is the least precise in proportion to its mean: it needed the most runs. */
+  /** The metric with the largest relative error, which needed the most runs. */
   readonly slowest?: string;
-  /** Metrics for which more runs would not reach the precision: always 0, never a value, wide bounds, or a percentile of too few requests. */
+  /**
+   * Metrics that more runs cannot make precise: those that are always 0, never have a value, have wide bounds, or are
+   * percentiles of too few requests.
+   */
   readonly unattainable?: readonly string[];
 }
 
-/** Before the first look: a small sample whose values are equal by chance would end it at once. */
+/**
+ * Number of runs before the first precision check. A smaller sample could stop early because its values are equal by
+ * chance.
+ */
 const FIRST_LOOK = 30;
-/** Runs after which a metric that is still 0 or without values no longer prolongs the experiment: the event is rarer than about 1%. */
+/**
+ * Number of runs after which a metric that is still 0 or has no values no longer prolongs the experiment. Its event is
+ * then rarer than about 1%.
+ */
 const MAX_RUNS_WITHOUT_EVIDENCE = 300;
-/** Runs from one look to the next, at least, as a share of those that are done. */
+/** Minimum number of runs between precision checks, as a fraction of the completed runs. */
 const BETWEEN_LOOKS = 0.1;
-/** Runs between two looks, at most, as a multiple of those that are done: the first estimates are rough. */
+/**
+ * Maximum number of runs between precision checks, as a multiple of the completed runs. Early estimates of the required
+ * count are rough.
+ */
 const FARTHEST_LOOK = 3;
 
 /**
- * Repeats a scenario with the seeds 1, 2, 3, … until the interval of every metric is narrow enough, or its budget of runs is
- * used up.
+ * Replicates a scenario with the seeds 1, 2, 3, … until every metric's interval is narrow enough or the run limit is
+ * reached.
  *
- * The rule is that of Chow & Robbins (1965), with Law's correction (Simulation Modeling and Analysis, §9.4.1): the half-width is
- * held against γ/(1+γ) of the mean found, so that the error is at most γ of the true one. To stop as soon as an interval happens to be
- * narrow makes it cover too seldom; so there are at least 30 runs, and only a few looks, at numbers that do not depend on who
- * computes them.
+ * Uses the stopping rule of Chow & Robbins (1965) with Law's correction (Simulation Modeling and Analysis, §9.4.1): the
+ * half-width is compared with γ/(1+γ) of the sample mean, so that the error is at most γ of the true mean. Stopping as
+ * soon as an interval happens to be narrow would reduce its coverage. There are therefore at least 30 runs and only a
+ * few checks, at run counts that do not depend on how the runs are executed.
  */
 export class Replication implements Experiment {
   readonly #plan: ReplicationPlan;
   readonly #cell: Cell;
-  /** The number of runs at which it is decided how many more there are. */
+  /** The run count at the next precision check. */
   #look = 0;
 
   constructor(results: SweepColumns["results"], plan: ReplicationPlan) {
@@ -68,7 +80,7 @@ export class Replication implements Experiment {
     return { runs, expected: Math.max(runs, this.#expected()) };
   }
 
-  /** `most`: to be given the runs before the next look in several parts. */
+  /** Returns the runs up to the next precision check, at most `maxJobs` at a time. */
   next(most = Infinity): SweepJob[] {
     const { runs } = this.#cell;
     if (runs >= this.#look) this.#look = this.#nextLook();
@@ -111,7 +123,10 @@ export class Replication implements Experiment {
     return Math.min(mostRuns, Math.max(least, Math.min(most, this.#expected())));
   }
 
-  /** Runs that the slowest metric needs, by what is known of it: the half-width falls with the root of their number. */
+  /**
+   * Estimates the number of runs that the least precise metric needs. The half-width shrinks with the square root of
+   * that number.
+   */
   #expected(): number {
     const { precision, mostRuns } = this.#plan;
     if (precision === undefined) return mostRuns;
@@ -123,7 +138,7 @@ export class Replication implements Experiment {
     return Math.min(mostRuns, Math.max(FIRST_LOOK, Math.ceil(runs * ratio * ratio)));
   }
 
-  /** True when more runs are not needed, or would not help. */
+  /** Returns whether more runs are unnecessary or would not help. */
   #isDone(): boolean {
     const { precision } = this.#plan;
     const slowest = this.#slowest();
@@ -147,7 +162,7 @@ export class Replication implements Experiment {
     return count === 0 || (min === 0 && max === 0 && this.#errorOf(metric) === Infinity);
   }
 
-  /** Infinity until the metric has as many values as the first look needs. */
+  /** Returns a metric's error, or Infinity until it has enough values for the first precision check. */
   #errorOf(metric: string): number {
     const { confidence, mostRuns } = this.#plan;
     const isMeasured = this.#cell.metrics.get(metric)!.count >= Math.min(FIRST_LOOK, mostRuns);
@@ -156,7 +171,7 @@ export class Replication implements Experiment {
       : Infinity;
   }
 
-  /** The least precise of the metrics that more runs can improve. */
+  /** Returns the least precise of the metrics that more runs can improve. */
   #slowest(): { readonly name: string; readonly relative: number } | undefined {
     let slowest: { name: string; relative: number } | undefined;
     for (const name of this.#metrics()) {
@@ -168,7 +183,7 @@ export class Replication implements Experiment {
   }
 }
 
-/** Law's γ/(1+γ). */
+/** Returns Law's adjusted relative error, γ/(1+γ). */
 function boundOf(precision: number): number {
   return precision === Infinity ? Infinity : precision / (1 + precision);
 }

@@ -4,13 +4,13 @@ import { observedBounds } from "./cell.ts";
 import { IdenticalRuns } from "./identical-runs.ts";
 import type { SweepRow } from "./sweep.ts";
 
-/** Counts the runs of an experiment in which faults had no effect. */
+/** Counts of the runs in which faults had no effect. */
 export interface MissedFaultRuns {
-  /** Runs in which at least one entry of `faults` had no effect. */
+  /** Number of runs in which at least one entry of `faults` had no effect. */
   readonly some: number;
-  /** Those of them in which no fault had an effect. */
+  /** Number of those runs in which no fault had an effect. */
   readonly all: number;
-  /** Runs that reached their end. */
+  /** Number of finished runs. */
   readonly total: number;
 }
 
@@ -18,7 +18,7 @@ export interface MissedFaultRuns {
 export class RunWarnings {
   readonly #identical = new IdenticalRuns();
   readonly #missed = { some: 0, all: 0, total: 0 };
-  /** A run in which no fault had an effect if there is one, or else a run with a missed fault. */
+  /** A run in which no fault had an effect if there is one, or else any run with a skipped fault. */
   #example: SweepRow | undefined;
   /** By metric: the number of runs that only bound its value, and the first of them. */
   readonly #bounded = new Map<string, { readonly runs: number; readonly example: SweepRow }>();
@@ -35,7 +35,7 @@ export class RunWarnings {
     }
   }
 
-  /** Undefined if there are no such runs. */
+  /** The counts, or undefined if every fault had an effect in every run. */
   get missedFaultRuns(): MissedFaultRuns | undefined {
     return this.#missed.some === 0 ? undefined : { ...this.#missed };
   }

@@ -7,12 +7,12 @@ export interface Shard {
   readonly of: number;
 }
 
-/** Runs of the whole sweep that are planned at once: the shard's rows of them wait in memory. */
+/** Number of runs of the whole sweep that are planned per batch. The shard's rows for them are held in memory. */
 const PLANNED_AT_ONCE = 50_000;
 
 /**
- * The runs of one shard: of every `of` runs in the order of the sweep it has one, so that all shards have their share of each
- * combination of values.
+ * The runs of one shard. Runs are assigned round-robin in sweep order, so that each combination of values is spread
+ * over all shards.
  */
 export class ShardRuns implements Experiment {
   readonly #vary: Variations;
@@ -50,7 +50,7 @@ export class ShardRuns implements Experiment {
   }
 }
 
-/** The number of runs that a shard has of `all`. */
+/** Returns how many of `all` runs belong to a shard. */
 function runsOfShard(all: number, { number, of }: Shard): number {
   return Math.ceil((all - number + 1) / of);
 }

@@ -12,15 +12,15 @@ import {
 } from "../../scenario/index.ts";
 import type { SweepRow, SweepSet } from "./sweep.ts";
 
-/** The columns of a sweep's CSV that other sweeps do not have. */
+/** The columns that are specific to one sweep. */
 export interface SweepColumns {
-  /** Parameters that vary, in the order of a row's `set`. */
+  /** The varied parameters, in the order of a row's `set`. */
   readonly parameters: readonly string[];
-  /** By parameter; undefined for one that is not a quantity. */
+  /** The quantity of each parameter, or undefined if it is not numeric. */
   readonly quantities: readonly (SettingQuantity | undefined)[];
   /** Metrics that are computed from only some of the requests. */
   readonly withCoverage: readonly string[];
-  /** Each metric, check and claim of any combination. */
+  /** Every metric, check and claim that occurs in any combination. */
   readonly results: readonly Pick<Column, "kind" | "name">[];
 }
 
@@ -41,10 +41,10 @@ const AFTER_RESULTS: readonly TableColumn[] = [
   { name: "budget", type: "text", valueOf: ({ budget }) => budget ?? null },
 ];
 
-/** The columns of a sweep over these scenarios: values that vary may change what is measured and checked. */
+/** Returns the columns of a sweep over these scenarios. The varied values may change which metrics and checks exist. */
 export function sweepColumns(parameters: readonly string[], scenarios: readonly Scenario[]): SweepColumns {
   const results = new Map<string, Pick<Column, "kind" | "name">>();
-  // Claims that say for which settings they hold are not meant for those that a sweep goes through.
+  // Claims that are tied to specific settings do not apply to the settings of a sweep.
   const haveClaims =
     parameters.length === 0 || scenarios.every(({ claimsElsewhere }) => claimsElsewhere.length === 0);
   for (const { kind, name } of scenarios.flatMap(columnsOf))
@@ -115,12 +115,12 @@ export function tableColumns({ parameters, quantities, withCoverage, results }: 
   return [...parameterColumns, ...BEFORE_RESULTS, ...resultColumns, ...AFTER_RESULTS];
 }
 
-/** The header of a sweep's CSV. */
+/** Returns the header of a sweep's CSV. */
 export function csvHeader(columns: SweepColumns): string {
   return csvLine(tableColumns(columns).map(({ name }) => name));
 }
 
-/** Returns one line of CSV per run, without line ends. A missing value is an empty field. */
+/** Returns one line of CSV per run, without line terminators. A missing value is an empty field. */
 export function csvRows(columns: SweepColumns, rows: readonly SweepRow[]): string[] {
   const table = tableColumns(columns);
   return rows.map((row) => csvLine(table.map(({ valueOf }) => String(valueOf(row) ?? ""))));

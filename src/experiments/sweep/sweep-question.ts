@@ -23,16 +23,16 @@ import {
   type Variations,
 } from "./sweep.ts";
 
-/** What a form for sweeps has to know of a document. */
+/** The scenario information that the sweep form needs. */
 export interface Sweepable {
   readonly title: string;
   readonly engine: string;
   readonly params: readonly Param[];
-  /** Document paths that can be varied, too. */
+  /** Additional scenario paths that can be varied. */
   readonly paths: readonly string[];
-  /** Metrics that the document need not name to be measured. */
+  /** Metrics that can be measured even if the scenario does not list them. */
   readonly metrics: readonly string[];
-  /** The faults in words. */
+  /** Descriptions of the faults. */
   readonly faults: readonly string[];
   readonly untilUs: number;
 }
@@ -53,23 +53,23 @@ export function readSweepable(source: SweepSource): Result<Sweepable, readonly I
   });
 }
 
-/** A sweep that can begin. */
+/** A validated sweep that is ready to run. */
 export interface PreparedSweep {
   readonly source: SweepSource;
   readonly columns: SweepColumns;
-  /** Of each metric. */
+  /** The unit of each metric. */
   readonly units: Readonly<Record<string, Unit>>;
-  /** Warnings about metrics that can mislead in at least one of the combinations that were read. */
+  /** Warnings about metrics that can mislead in at least one of the validated combinations. */
   readonly warnings: readonly string[];
 }
 
-/** Combinations that cannot be run. */
+/** The result of validating a sweep that has invalid combinations. */
 export interface RefusedSweep {
-  /** Of the first of them. */
+  /** The errors of the first invalid combination. */
   readonly errors: readonly InputError[];
   readonly refused: number;
   readonly tried: number;
-  /** A few that can be run. */
+  /** A few valid combinations. */
   readonly accepted: readonly SweepSet[];
 }
 
@@ -77,8 +77,8 @@ const MOST_READ = 100;
 const MOST_ACCEPTED = 3;
 
 /**
- * Reads combinations of values before any is run: all, where there are at most `most`; otherwise each value once, and as many
- * combinations spread over all.
+ * Validates combinations of values before any is run. If there are at most `maxCombinations`, it validates all of them.
+ * Otherwise it validates each value once, plus that many combinations spread over the whole sweep.
  */
 export function prepareSweep(
   source: SweepSource,
@@ -113,7 +113,7 @@ export function prepareSweep(
   return ok({ source, columns, units: Object.fromEntries(units), warnings });
 }
 
-/** The golden section: its multiples spread evenly, in step with no number of values. */
+/** The fractional part of the golden ratio. Its multiples spread evenly and do not align with any number of values. */
 const GOLDEN = 0.6180339887498949;
 
 function combinationsToRead(vary: Variations, most: number): SweepSet[] {

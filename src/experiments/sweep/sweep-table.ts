@@ -3,12 +3,12 @@ import type { ResultRecord } from "./provenance.ts";
 import { quantitiesOf, tableColumns, unitsOf, type SweepColumns } from "./sweep-columns.ts";
 import type { SweepRow } from "./sweep.ts";
 
-/** Returns one run as the JSON table has it. */
+/** Returns one run as a row of the JSON table. */
 export function rowObject(columns: SweepColumns, { set, ...row }: SweepRow): object {
   return { parameters: Object.fromEntries(set), quantities: quantitiesOf(columns, set), ...row };
 }
 
-/** Rows in a Parquet row group. Batches of this size give the same file as a single batch. */
+/** Number of rows per Parquet row group. Batches of this size give the same file as a single batch. */
 export const ROWS_PER_BATCH = 5_000;
 
 /**

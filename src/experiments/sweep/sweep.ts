@@ -20,12 +20,12 @@ import {
   type Scenario,
 } from "../../scenario/index.ts";
 
-/** Settings of one run: paths of the document, or names of its parameters, with their values as text. */
+/** The settings of one run: scenario paths or parameter names, with their values as text. */
 export type SweepSet = readonly (readonly [path: string, value: string])[];
 
 /**
- * Parameters that vary, each with all its values. Those marked `together` go through their values side by side, as the points of a sample
- * do, and have the same number of them; all others are combined with each other.
+ * The varied parameters and their values. Those marked `together` have equally many values and advance in lockstep,
+ * like the coordinates of a sample. The rest form a Cartesian product.
  */
 export type Variations = readonly (readonly [
   path: string,
@@ -33,11 +33,11 @@ export type Variations = readonly (readonly [
   together?: "together",
 ])[];
 
-/** A scenario to run many times. Its text travels to workers, which have no files. */
+/** A scenario to run many times. It includes the text because workers have no file access. */
 export interface SweepSource {
   readonly file: string;
   readonly text: string;
-  /** Settings of every run, applied before those that vary. */
+  /** Settings for every run, applied before the varied ones. */
   readonly set: SweepSet;
 }
 
@@ -48,26 +48,30 @@ export const RESERVED_SEED = {
 
 /** One run of a sweep. */
 export interface SweepJob {
-  /** Its index among all runs: rows are given in this order. */
+  /** The job's index among all runs. Rows are reported in this order. */
   readonly index: number;
   readonly seed: string;
   readonly set: SweepSet;
   /**
-   * Set by searches, whose scenario has the condition as its only claim or first metric. Claim and metrics are evaluated as objectives
-   * (`JudgeOptions.isObjective`), and a run that ends during a recovery or another transient is repeated with a later end.
+   * Set by searches, whose scenario has the condition as its only claim or first metric. The claim and metrics are
+   * evaluated as objectives (`JudgeOptions.isObjective`), and a run that ends during a recovery or another transient is
+   * repeated with a later end.
    */
   readonly isSearch?: true;
-  /** In a search: the run is `LONG_RUN` times as long, and the row has `longRun` if the condition can be evaluated in such a run. */
+  /**
+   * Set for a search's long runs, which last `LONG_RUN` times as long. The row has `longRun` if the condition can be
+   * evaluated in such a run.
+   */
   readonly isLong?: true;
 }
 
-/** Jobs of one scenario, as they travel to whoever runs them. */
+/** A batch of jobs for one scenario, as sent to a worker. */
 export interface SweepTask {
   readonly source: SweepSource;
   readonly jobs: readonly SweepJob[];
 }
 
-/** The outcome of one run. Plain data. */
+/** The outcome of one run, as plain data. */
 export interface SweepRow {
   readonly index: number;
   readonly set: SweepSet;
@@ -75,38 +79,40 @@ export interface SweepRow {
   readonly fingerprint: string;
   readonly events: number;
   readonly metrics: RunResult["metrics"];
-  /** By metric, for latencies and availabilities: the requests that the value is computed from. Absent if there is no such metric. */
+  /**
+   * For each latency and availability metric, the requests that it is computed from. Absent if there is no such metric.
+   */
   readonly coverage?: RunResult["coverage"];
-  /** By metric, why it has no value, if the reason is known. */
+  /** The reason for each null metric, if known. */
   readonly whyUnknown?: RunResult["whyUnknown"];
-  /** In a search: by metric, why its value is infinite. */
+  /** The reason for each infinite metric. Present only in a search. */
   readonly whyUnbounded?: RunResult["whyUnbounded"];
-  /** By metric, the range of a value that the run only bounds. */
+  /** Bounds for each metric whose exact value the run does not determine. */
   readonly metricBounds?: RunResult["metricBounds"];
-  /** In a search: the outcomes of the requests of all clients. */
+  /** Request outcomes across all clients. Present only in a search. */
   readonly requests?: RunResult["requests"];
-  /** In a search: the queues, streams and caches that discarded messages or lost writes. */
+  /** The queues, streams and caches that discarded messages or lost writes. Present only in a search. */
   readonly discards?: RunResult["discards"];
-  /** Of each check. */
+  /** The verdict of each check. */
   readonly verdicts: Readonly<Record<string, string>>;
-  /** Of each claim, by the name of its column: its text, numbered where another has the same. */
+  /** The verdict of each claim, by column name: its description, numbered if it is not unique. */
   readonly claims: Readonly<Record<string, string>>;
-  /** Of the whole run, claims and budget included, as `RunResult` has it. */
+  /** The overall verdict as in `RunResult`, which accounts for claims and limits. */
   readonly verdict: RunResult["verdict"];
-  /** The budget that ran out. */
+  /** The limit that stopped the run. */
   readonly budget?: string;
   /** Absent if every entry of `faults` had an effect, or if the run stopped early. */
   readonly missedFault?: MissedEntry;
-  /** In a search: what the condition was evaluated on, or why the run does not decide it. */
+  /** In a search, the values that the condition was evaluated on, or the reason that the run does not decide it. */
   readonly evidence?: string;
-  /** In a search, if the condition holds: describes a backlog that keeps growing and that the condition does not measure. */
+  /** In a search whose condition holds, a description of a growing backlog that the condition does not measure. */
   readonly growingBacklog?: string;
-  /** In a search: the end of a run that had to be extended, as a value of `run.until`. */
+  /** In a search, the `run.until` of a run that had to be extended. */
   readonly extendedTo?: string;
-  /** In a search that does not vary it: the duration of the scenario. */
+  /** In a search, the scenario's duration, unless it is varied. */
   readonly untilUs?: number;
   readonly longRun?: LongRun;
-  /** Why a job with `isLong` has no `longRun`, such as an exceeded budget or a load that had ended. */
+  /** The reason that a job with `isLong` has no `longRun`, such as an exceeded limit or a load that had ended. */
   readonly longRunSkipped?: string;
 }
 
@@ -132,12 +138,12 @@ export function findVariedConflicts(source: SweepSource, varied: readonly string
   return findSettingConflicts({ ...source, set: [] }, { varied, reserved: RESERVED_SEED });
 }
 
-/** Returns the settings of `set` that reach the runs of an experiment that varies `varied`. */
+/** Returns the settings in `set` that remain in effect when an experiment varies `varied`. */
 export function heldSettings(set: SweepSet, params: readonly Param[], varied: readonly string[]): SweepSet {
   return withoutOverridden(set, params, [...varied, "seed"]);
 }
 
-/** Returns the duration of the runs of an experiment, µs; undefined if it is among the `varied` parameters and paths. */
+/** Returns the duration of an experiment's runs, or undefined if it is among the `varied` parameters and paths. */
 export function fixedDurationUs(
   { params, untilUs }: Pick<Scenario, "params" | "untilUs">,
   varied: readonly string[],
@@ -146,7 +152,7 @@ export function fixedDurationUs(
   return paths.includes("run.until") ? undefined : untilUs;
 }
 
-/** The number of combinations of values. */
+/** Returns the number of combinations of values. */
 export function countCombinations(vary: Variations): number {
   const first = vary.findIndex(([, , together]) => together !== undefined);
   return vary.reduce(
@@ -156,7 +162,10 @@ export function countCombinations(vary: Variations): number {
   );
 }
 
-/** The combination with this index, 0 ≤ `index` < `countCombinations(vary)`; the last parameter varies fastest. */
+/**
+ * Returns the combination at `index`, which must be less than `countCombinations(vary)`. The last parameter varies
+ * fastest.
+ */
 export function combinationAt(vary: Variations, index: number): SweepSet {
   let rest = index;
   let point: number | undefined;
@@ -172,12 +181,15 @@ export function combinationAt(vary: Variations, index: number): SweepSet {
     .reverse();
 }
 
-/** All combinations, in their order. */
+/** Returns all combinations in order. */
 export function combinationsOf(vary: Variations): SweepSet[] {
   return Array.from({ length: countCombinations(vary) }, (_, index) => combinationAt(vary, index));
 }
 
-/** The jobs `from` ≤ index < `until` of a sweep: every combination with every seed; seeds vary fastest. */
+/**
+ * Returns the jobs with indexes in [from, until). A sweep runs every combination with every seed, and seeds vary
+ * fastest.
+ */
 export function planSweep(
   vary: Variations,
   seeds: readonly string[],
@@ -194,7 +206,10 @@ export function planSweep(
   return jobs;
 }
 
-/** Reads the scenario with one combination of values; an error names the combination where it may be the cause. */
+/**
+ * Parses the scenario with one combination of values. If the combination has several settings, errors mention it as a
+ * possible cause.
+ */
 export function readCombination(
   { text, file, set: common }: SweepSource,
   set: SweepSet,
@@ -206,7 +221,7 @@ export function readCombination(
   return err(parsed.error.map((error) => ({ ...error, problem: `${error.problem} (with ${values})` })));
 }
 
-/** Runs jobs in order, and reads the scenario once for each combination of values. */
+/** Runs jobs in order, parsing the scenario once per combination of values. */
 export function runJobs(
   source: SweepSource,
   jobs: readonly SweepJob[],
@@ -214,16 +229,16 @@ export function runJobs(
   return new JobRunner().run(source, jobs);
 }
 
-/** Runs jobs one after another. The scenario that was read last is kept for the next ones. */
+/** Runs jobs sequentially and caches the most recently parsed scenario. */
 export class JobRunner {
   #source: SweepSource | undefined;
   #set: SweepSet = [];
   #scenario: Scenario | undefined;
   #claimNames: readonly string[] = [];
-  /** The last run: its memory is used again. */
+  /** The previous run, whose memory is reused. */
   #run: Run | undefined;
 
-  /** The rows of the jobs in order: of all of them, or of at least one when `shouldStop` says so between two runs. */
+  /** Runs the jobs in order and returns their rows. `shouldStop` is polled between runs, so at least one job runs. */
   run(
     source: SweepSource,
     jobs: readonly SweepJob[],
@@ -269,9 +284,10 @@ export class JobRunner {
   }
 
   /**
-   * Evaluates the condition. While a recovery, a transient or unfinished requests leave it open, the run is repeated with the given
-   * multiples of its duration. A longer run is judged as a whole, and over a last time span as long as the original run. Both must
-   * agree: the whole run dilutes averages and inflates counts, and the last span misses earlier events.
+   * Evaluates the condition. While a recovery, a transient or unfinished requests leave it undecided, the run is
+   * repeated with the given multiples of its duration. A longer run is evaluated as a whole, and over a last time span
+   * as long as the original run. Both must agree: the whole run dilutes averages and inflates counts, and the last span
+   * misses earlier events.
    */
   #decide(source: SweepSource, scenario: Scenario, job: SweepJob, factors: readonly number[]): SweepRow {
     const first = this.#execute(scenario, job);
@@ -310,8 +326,9 @@ export class JobRunner {
   }
 
   /**
-   * Repeats a run with a multiple of its duration. If the condition is a claim, the result has it twice: over the whole run and over its
-   * last span. Returns undefined if that run is invalid, and the reason if it stops early.
+   * Repeats a run with a multiple of its duration. If the condition is a claim, the result has it twice: over the whole
+   * run and over its last span. Returns undefined if the longer scenario is invalid, and the reason if the run stops
+   * early.
    */
   #runLonger(source: SweepSource, { untilUs }: Scenario, job: SweepJob, factor: number) {
     const extendedTo = formatDuration(factor * untilUs);
@@ -333,7 +350,7 @@ export class JobRunner {
       seed: job.seed,
       trace: "off",
       record: "least",
-      // An objective depends on the backlogs, and so does a cost, which is a further metric.
+      // Objectives and costs depend on the backlogs. A cost is an additional metric.
       analyzesRecovery: job.isSearch === true && (scenario.claims.length > 0 || scenario.metrics.length > 1),
       ...(used === undefined ? {} : { used }),
     });
@@ -385,7 +402,7 @@ export class JobRunner {
   }
 }
 
-/** Whether a longer run may decide a condition that this one leaves open. */
+/** Returns whether a longer run may decide a condition that this one leaves undecided. */
 function needsLongerRun({ claims: [claim], recovery }: RunResult): boolean {
   const isRecovering = recovery?.kind === "inconclusive" && recovery.needsLongerRun;
   return claim?.isUnconfirmed === true || (isRecovering && (claim?.verdict ?? "unknown") === "unknown");

@@ -2,13 +2,13 @@ import type { InputError, Result } from "../../base/index.ts";
 import type { Scenario } from "../../scenario/index.ts";
 import { combinationAt, readCombination, type SweepSource, type Variations } from "./sweep.ts";
 
-/** The setting that gives a scenario these metrics beside its own; a metric that it has stays where it is. */
+/** Returns a setting that appends metrics to the scenario's own. Metrics that it already has keep their position. */
 export function metricsSetting({ metrics }: Scenario, more: readonly string[]): readonly [string, string] {
   const all = new Set([...metrics.map(({ text }) => text), ...more]);
   return ["metrics", JSON.stringify(Array.from(all))];
 }
 
-/** Adds metrics to those that the first combination has; a scenario that is wrong is refused later. */
+/** Adds metrics to those of the first combination. Other combinations are validated later. */
 export function withMetrics(
   source: Result<SweepSource, readonly InputError[]>,
   metrics: readonly string[],

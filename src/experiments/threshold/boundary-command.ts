@@ -6,12 +6,12 @@ export interface BoundaryQuestion {
   readonly vary: readonly [parameter: string, range: ValueRange];
   readonly condition: string;
   readonly set: readonly (readonly [path: string, value: string])[];
-  /** Of runs in which it has to hold; half unless given. */
+  /** The fraction of runs in which the condition must hold. Default: 0.5. */
   readonly probability?: number;
   readonly precision: number;
   /** Default: 95%. */
   readonly confidence?: number;
-  /** At most. */
+  /** Maximum number of runs. */
   readonly maxRuns: number;
 }
 
@@ -19,7 +19,10 @@ export const USUAL_SHARE = 0.5;
 export const USUAL_PRECISION = 0.02;
 export const USUAL_RUNS = 2_000;
 
-/** The command that finds the same again; `file`: a scenario or run file, or a name of the gallery. Whatever is usual is left out. */
+/**
+ * Returns the command that reproduces a search, omitting default arguments. `file` is a scenario file, a run file or a
+ * gallery name.
+ */
 export function boundaryCommand(
   file: string,
   {

@@ -2,23 +2,23 @@ import normalQuantile from "@stdlib/stats-base-dists-normal-quantile";
 import { fallingBlocks, logLikelihood } from "./isotonic.ts";
 import type { Trials } from "./trials.ts";
 
-/** Values of the parameter between which the boundary lies; undefined where it may lie beyond all that were tried. */
+/** The confidence interval of a threshold. An end is undefined if the threshold may lie beyond all tried values. */
 export interface BoundaryInterval {
   readonly low: number | undefined;
   readonly high: number | undefined;
 }
 
 /**
- * The interval of the value up to which a condition holds in at least a share of the runs, by the likelihood ratio of a response
- * that never rises: a boundary is possible as long as shares of at least this one below it and at most this one above it explain the
- * trials nearly as well as any falling shares do. No curve is assumed.
+ * Returns the confidence interval of the value up to which a condition holds with the given probability. It inverts a
+ * likelihood ratio test for a nonincreasing response and assumes no parametric curve. A threshold is plausible if the
+ * best fit that crosses the probability there explains the trials nearly as well as the best nonincreasing fit.
  *
- * Banerjee & Wellner, "Likelihood ratio tests for monotone functions" (Annals of Statistics 2001); for values on a grid, Tang,
- * Banerjee & Kosorok (2012). The limit is that of χ² with one degree of freedom, the larger of the two that they find, at half of the
- * error allowed: earlier runs decide where later ones are placed and when there are enough, which makes an interval miss more often.
+ * See Banerjee & Wellner, "Likelihood ratio tests for monotone functions" (Annals of Statistics 2001), and for values
+ * on a grid, Tang, Banerjee & Kosorok (2012). The critical value is that of χ² with one degree of freedom, the larger
+ * of their two limits. It is taken at half the allowed error, because adaptive sampling and stopping reduce coverage.
  *
- * Runs that could not tell count against both ends: `low` holds even if none of them held, `high` even if all did. `trials` in
- * ascending order.
+ * Undecided runs widen both ends: `low` is valid even if all of them failed, and `high` even if all of them passed.
+ * `trials` must be in ascending order.
  */
 export function boundaryInterval(
   trials: readonly Trials[],
@@ -38,7 +38,7 @@ export function boundaryInterval(
   return { low, high };
 }
 
-/** The interval by the runs that could tell. */
+/** Returns the interval based only on decided runs. */
 export function decidedInterval(
   trials: readonly Trials[],
   confidence: number,
@@ -48,11 +48,13 @@ export function decidedInterval(
   return likelihoodInterval(trials, share, z);
 }
 
-/** Returns the boundaries whose likelihood ratio is within `z` standard errors of the best one. Ignores undecided runs. */
+/**
+ * Returns the thresholds whose likelihood ratio is within `z` standard errors of the best one. Ignores undecided runs.
+ */
 export function likelihoodInterval(trials: readonly Trials[], share: number, z: number): BoundaryInterval {
   const best = logLikelihood(fallingBlocks(trials));
   const possible: number[] = [];
-  // The boundary lies behind the first `below` values.
+  // Test the hypothesis that the threshold lies after the first `below` values.
   for (let below = 0; below <= trials.length; below++) {
     const likelihood =
       logLikelihood(fallingBlocks(trials.slice(0, below)), share, 1) +

@@ -1,18 +1,18 @@
 import type { Condition } from "./condition.ts";
 import type { ValueRange } from "./range.ts";
 
-/** What is searched for, and how precisely. */
+/** The parameters of a threshold search. */
 export interface BoundaryPlan {
-  /** The parameter or document path that varies. */
+  /** The parameter name or scenario path to vary. */
   readonly parameter: string;
   readonly range: ValueRange;
-  /** True for a parameter that takes whole numbers only. */
+  /** Whether the parameter takes only integers. */
   readonly isWhole: boolean;
   readonly condition: Condition;
-  /** The share of runs in which it holds at the boundary. 0 < share < 1. */
+  /** The probability that the condition holds at the threshold, in (0, 1). */
   readonly share: number;
   readonly confidence: number;
-  /** The largest half-width of the interval, relative to the boundary. */
+  /** The maximum half-width of the interval, relative to the threshold. */
   readonly precision: number;
   readonly mostRuns: number;
 }

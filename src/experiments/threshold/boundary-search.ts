@@ -11,49 +11,63 @@ import { findReversal, type Reversal } from "./reversal.ts";
 import { safeProbability, SafeValueSearch, type SafeValue } from "./safe-value.ts";
 import { addTrial, pool, type Trials } from "./trials.ts";
 
-/** The advice of a recovery verdict about a system that is unhealthy without the fault. */
+/** Matches the advice in a recovery verdict for a system that is unhealthy even without the fault. */
 const BASELINE_ADVICE =
   /\. (Remove [^.]* to get a healthy baseline|If that is normal behavior.*?remove its cause)/;
 
 export interface BoundaryResult extends Scope {
   /**
-   * `found`: the condition holds on one side of `point`. `everywhere`, `nowhere`: in at least the share, or less than it, of the
-   * runs at every value of the range. `not-monotone`: there is more than one boundary. `undecided`: too few runs could tell.
+   * The outcome of the search.
+   *
+   * - `found`: the condition holds on one side of `point`.
+   * - `everywhere`: it holds with at least the requested probability over the whole range.
+   * - `nowhere`: it holds with less than that probability over the whole range.
+   * - `not-monotone`: there is more than one threshold.
+   * - `undecided`: too few runs were decided.
    */
   readonly kind: "found" | "everywhere" | "nowhere" | "not-monotone" | "undecided";
-  /** `up-to`: it holds below the boundary; `from`: above it. */
+  /** Whether the condition holds below the threshold (`up-to`) or above it (`from`). */
   readonly holds: "up-to" | "from";
   readonly confidence: number;
   /** A value short of the threshold at which additional runs confirmed that the condition holds with high probability. */
   readonly safe?: SafeValue;
   /** The requests of the runs at the safe value. */
   readonly requestsAtSafe?: RequestCounts;
-  /** Why there is no safe value although the condition holds in part of the range: none qualifies, or the runs were used up. */
+  /**
+   * The reason that there is no safe value although the condition holds in part of the range: no value qualifies, or
+   * the run limit was reached.
+   */
   readonly noSafeValue?: "unreliable" | "too-few-runs";
-  /** At this value it holds in about the share of runs that was asked for. */
+  /** The estimated threshold, at which the condition holds with about the requested probability. */
   readonly point?: number;
-  /** The interval that covers the boundary; without an end where it may lie beyond the range. */
+  /** The confidence interval of the threshold. An end is absent if it may lie outside the range. */
   readonly low?: number;
   readonly high?: number;
-  /** What the interval assumes of the response: only that it falls, or also that it is a logistic curve near the boundary. */
+  /**
+   * The interval's assumption about the response: only that it is monotonic, or also that it is logistic near the
+   * threshold.
+   */
   readonly assumes?: "falling" | "logistic";
   readonly precision: number;
   readonly isPrecise: boolean;
   readonly reversal?: Reversal;
-  /** Every value that was tried, ascending. */
+  /** All tried values, in ascending order. */
   readonly trials: readonly Trials[];
   readonly runs: number;
-  /** Runs that could not tell whether the condition held: the interval has room for either. */
+  /** Number of runs that did not decide the condition. The interval allows for either outcome. */
   readonly undecided: number;
-  /** Why the last of those could not tell. */
+  /** The reason that the most recent of those runs was undecided. */
   readonly undecidedReason?: string;
-  /** Runs that were repeated with a later end because recovery was still in progress or the run ended in a transient. */
+  /** Number of runs that were repeated with a later end because they ended during a recovery or another transient. */
   readonly extended: number;
   /** Values at which long runs contradict those of the scenario's duration. They are not part of `trials`. */
   readonly contradictions: readonly (LongRunResult & { readonly at: number })[];
-  /** Why the long runs at some value were skipped, if they exceeded the budget or the load had ended. */
+  /** The reason that long runs were skipped at some value: they exceeded a limit, or the load had ended. */
   readonly longRunsSkipped?: string;
-  /** A backlog that the condition does not measure, and that kept growing in the last run in which one did although the condition held. */
+  /**
+   * A growing backlog that the condition does not measure, from the most recent run that had one while the condition
+   * held.
+   */
   readonly growingBacklog?: { readonly at: number; readonly description: string };
 }
 
@@ -68,36 +82,45 @@ interface Probe {
   readonly check: LongRunCheck;
 }
 
-/** Values of the first look over the whole range, and runs at each. */
+/** Number of values in the initial scan of the range. `FIRST_RUNS` is the number of runs at each. */
 const FIRST_VALUES = 9;
 const FIRST_RUNS = 4;
-/** Runs at each value where the first look finds the condition to hold again, to tell chance from a second boundary. */
+/**
+ * Number of additional runs at each value where the initial scan suggests a reversal, to distinguish chance from a
+ * second threshold.
+ */
 const SECOND_RUNS = 12;
-/** A rise that is looked at again: one that may be chance, but not easily. */
+/** The likelihood ratio statistic above which an apparent reversal gets additional runs. */
 const SUSPICIOUS = 5;
-/** Runs of a later look: while the interval is wide; then, and as a share of those that are done. */
+/**
+ * Number of runs per batch while the interval is wide. After that, a batch has at least `NARROW_RUNS` runs and at least
+ * the fraction `MORE_RUNS` of the completed runs.
+ */
 const WIDE_RUNS = 8;
 const NARROW_RUNS = 16;
 const MORE_RUNS = 0.1;
-/** How far from the boundary these are at least where the response is a logistic curve, in widths of it: its slope shows there. */
+/**
+ * Minimum distance of new runs from the threshold for a logistic response, in curve widths. Runs at this distance
+ * reveal the slope.
+ */
 const AWAY = 0.5;
 /** Runs reserved for verifying a safe value, in units of 1 / (1 - safe probability). Enough for about three candidates. */
 const SAFE_RESERVE = 15;
-/** Runs at a value that should be safer than the safe one, but at which a run failed. */
+/** Number of runs at a value that should be safer than the safe value, but at which a run failed. */
 const RECHECK_RUNS = 32;
 /** Long runs probe only values at which this fraction of the runs has the same outcome, so that chance rarely contradicts them. */
 const CLEAR_MAJORITY = 0.75;
 
 /**
- * Searches for the value of a parameter up to which (or from which) a condition holds in at least a share of the runs.
+ * Searches for the parameter value up to which, or from which, a condition holds with a given probability.
  *
- * After a look over the whole range, runs are placed in pairs on both sides of the boundary, as far from it as the interval may
- * reach: there they decide most. Each run has a seed of its own, so runs do not depend on each other. Where the next ones are
- * placed follows from the results alone. The two sides always get the same number: to stop on the side that has decided first would
- * make the interval cover too seldom.
+ * After a scan of the whole range, it samples pairs of values on both sides of the threshold, at about the interval's
+ * half-width, where they are most informative. Each run has its own seed, so the runs are independent, and the next
+ * values depend only on the results. Both sides always get the same number of runs, because stopping on the side that
+ * is decided first would reduce coverage.
  *
- * Then it looks for a safe value (`SafeValueSearch`), and repeats any failure beyond it to see whether the response is monotonic.
- * Long runs check the safe value and both sides of the threshold.
+ * It then looks for a safe value (`SafeValueSearch`), and repeats any failure beyond that value to test whether the
+ * response is monotonic. Long runs check the safe value and both sides of the threshold.
  */
 export class BoundarySearch implements Experiment {
   readonly #plan: BoundaryPlan;
@@ -106,21 +129,21 @@ export class BoundarySearch implements Experiment {
   #placed: readonly number[] = [];
   #runs = 0;
   #undecided = 0;
-  /** True when hardly a run of the last look could tell: more of them would not, either. */
+  /** Whether most runs of the last batch were undecided, so that more runs would not help. */
   #isStuck = false;
-  /** True once values that looked like a second boundary were looked at again. */
+  /** Whether an apparent second threshold has been sampled again. */
   #isSecondLook = false;
   #hasSkirted = false;
-  /** What is known after the last runs. */
+  /** The current estimate. */
   #known: Known | undefined;
-  /** Defined once the boundary is located; `#known` no longer changes then. */
+  /** Defined once the threshold is located. The estimate no longer changes after that. */
   #safe: SafeValueSearch | undefined;
   #undecidedReason: string | undefined;
   #longRunsSkipped: string | undefined;
   #growingBacklog: BoundaryResult["growingBacklog"];
   #extended = 0;
   #scope: Scope = {};
-  /** The check that the last runs belong to, if they were long ones. */
+  /** The check that the current batch belongs to, if it consists of long runs. */
   #probe: Probe | undefined;
   /** Long-run checks that confirm the result on each side of the threshold. Undefined until all other runs are done. */
   #probes: readonly Probe[] | undefined;
@@ -178,7 +201,12 @@ export class BoundarySearch implements Experiment {
     }
   }
 
-  /** @param pending - Finished runs of the current batch, which `take` has not received yet. They do not affect later runs. */
+  /**
+   * Returns the current result.
+   *
+   * @param pending - Finished runs of the current batch, which `take` has not received yet. They do not affect later
+   *   runs.
+   */
   result(pending: readonly Outcome[] = []): BoundaryResult {
     const { confidence, precision } = this.#plan;
     const trials = this.#sorted(this.#probe === undefined ? pending : []);
@@ -226,7 +254,7 @@ export class BoundarySearch implements Experiment {
   /** Returns the check that needs runs next: that of the safe value, then those on each side of the threshold. */
   #nextProbe(): Probe | undefined {
     const known = this.#known;
-    // A metric that is 1 or 0 has no time span to move.
+    // A boolean metric has no time span to extend.
     if (this.#plan.condition.kind === "metric" || known === undefined) return undefined;
     if (this.#reversal(known) !== undefined) return undefined;
     const check = this.#safe?.longRuns;
@@ -265,7 +293,7 @@ export class BoundarySearch implements Experiment {
     if (undecided > runs) return "undecided";
     if (low === range.high) return isFalling ? "everywhere" : "nowhere";
     if (high === range.low) return isFalling ? "nowhere" : "everywhere";
-    // A boundary needs runs with both outcomes.
+    // A threshold requires runs with both outcomes.
     return passed === 0 || passed === runs ? "undecided" : "found";
   }
 
@@ -293,7 +321,7 @@ export class BoundarySearch implements Experiment {
     return findReversal(oriented(trials, isFalling));
   }
 
-  /** The values of the next runs; none when there is nothing left to find out. */
+  /** Returns the parameter values for the next runs, or an empty list when sampling is finished. */
   #place(): readonly number[] {
     if (this.#runs === 0) return firstValues(this.#plan).flatMap((value) => repeated(value, FIRST_RUNS));
     const known = this.#known;
@@ -341,7 +369,7 @@ export class BoundarySearch implements Experiment {
     return repeated(end.at, Math.max(0, Math.max(opposite.runs, safeRuns) - end.runs - end.undecided));
   }
 
-  /** If undecided runs keep the interval wide, places one last look halfway between them and each end of the interval. */
+  /** If undecided runs keep the interval wide, samples once more halfway between them and each end of the interval. */
   #skirtUndecided({ trials, low, high, point, isPrecise }: Known): readonly number[] {
     if (isPrecise || this.#hasSkirted) return [];
     this.#hasSkirted = true;
@@ -360,14 +388,17 @@ export class BoundarySearch implements Experiment {
     );
   }
 
-  /** The runs that locating the boundary may use. It gets all of them if half would be too few for a safe value. */
+  /**
+   * Returns the number of runs available for locating the threshold. It gets all of them if half would be too few to
+   * confirm a safe value.
+   */
   #boundaryBudget(): number {
     const { mostRuns, share } = this.#plan;
     const reserve = Math.round(SAFE_RESERVE / (1 - safeProbability(share)));
     return mostRuns / 2 < reserve / 3 ? mostRuns : mostRuns - Math.min(reserve, Math.floor(mostRuns / 2));
   }
 
-  /** Half of the runs below the boundary, half above it. */
+  /** Returns values for a batch with half of its runs below the threshold and half above it. */
   #pairs({ point, width, low, high, assumes }: Known): readonly number[] {
     const { range, isWhole } = this.#plan;
     const tolerance = toleranceAt(point, this.#plan);
@@ -386,7 +417,7 @@ export class BoundarySearch implements Experiment {
     });
   }
 
-  /** The interval narrows at least with the root of the runs. */
+  /** Estimates the total number of runs. The interval narrows at least with the square root of that number. */
   #expected(): number {
     const { range, mostRuns } = this.#plan;
     if (this.#known === undefined) return mostRuns;
@@ -398,7 +429,7 @@ export class BoundarySearch implements Experiment {
   }
 }
 
-/** Evenly over the range, its ends among them. */
+/** Returns evenly spaced values over the range, including both ends. */
 function firstValues({ range, isWhole }: BoundaryPlan): readonly number[] {
   const step = (range.high - range.low) / (FIRST_VALUES - 1);
   const values = Array.from({ length: FIRST_VALUES }, (_, index) => range.low + index * step);
@@ -414,7 +445,7 @@ function repeated(value: number, times: number): number[] {
   return Array.from({ length: times }, () => value);
 }
 
-/** A reversal with the numbers of runs that held, whichever way the response runs. */
+/** Returns a reversal with the original pass counts, regardless of the response's direction. */
 function asMeasured({ lower, higher }: Reversal, trials: readonly Trials[]): Reversal {
   const measured = (some: readonly Trials[]): readonly Trials[] =>
     some.map(({ at }) => trials.find((one) => one.at === at)!);

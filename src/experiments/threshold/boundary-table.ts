@@ -2,7 +2,7 @@ import { csvLine } from "../../base/index.ts";
 import type { BoundaryResult } from "./boundary-search.ts";
 import { rangeValue, type ValueRange } from "./range.ts";
 
-/** For each value, as CSV: the decided runs, those in which the condition held, and the undecided runs. */
+/** Formats the trials as CSV, with the decided, passing and undecided runs for each value. */
 export function boundaryTable(
   [parameter, range]: readonly [parameter: string, range: ValueRange],
   { trials }: Pick<BoundaryResult, "trials">,

@@ -1,21 +1,23 @@
 import { observedValue } from "../sweep/cell.ts";
 import type { SweepRow } from "../sweep/sweep.ts";
 
-/** What has to hold: an expression as claims have it, or a metric that is 1 or 0. */
+/** A search condition: a claim expression or a boolean metric. */
 export type Condition =
   | { readonly kind: "expression"; readonly text: string }
   | { readonly kind: "metric"; readonly text: string };
 
-/** A metric's name has none of the signs that an expression needs to ask anything. */
+/** Classifies a condition. Every expression contains parentheses or a comparison operator, and no metric name does. */
 export function readCondition(text: string): Condition {
   const trimmed = text.trim();
   return { kind: /[()<>=!]/.test(trimmed) ? "expression" : "metric", text: trimmed };
 }
 
-/** The column of the condition where it is a claim. */
+/** The description, and therefore the column name, of the claim that represents the condition. */
 const SAY = "holds";
 
-/** Settings with which a run measures the condition and nothing else: runs that only count are several times as fast. */
+/**
+ * Returns settings with which a run measures only the condition. Runs that record no history are several times faster.
+ */
 export function conditionSettings({ kind, text }: Condition): (readonly [path: string, value: string])[] {
   const isClaim = kind === "expression";
   return [
@@ -30,7 +32,10 @@ export const RESERVED_BY_CONDITION = Object.fromEntries(
   ["checks", "metrics", "claims"].map((path) => [path, "the runs evaluate only the condition of the search"]),
 );
 
-/** Returns whether the condition held; undefined if the run stopped early, the claim is unknown, or the metric is neither 1 nor 0. */
+/**
+ * Returns whether the condition held, or undefined if the run stopped early, the claim is unknown, or the metric is
+ * neither 1 nor 0.
+ */
 export function hasHeld({ kind, text }: Condition, row: SweepRow): boolean | undefined {
   const value = observedValue(
     row,

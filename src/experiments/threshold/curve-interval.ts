@@ -5,26 +5,33 @@ import { fallingBlocks, logLikelihood } from "./isotonic.ts";
 import { pool, type Trials } from "./trials.ts";
 import { logitOf, softPlus } from "./working-curve.ts";
 
-/** Only trials this near to the boundary count, in widths of the curve: farther away responses have tails of their own. */
+/**
+ * Maximum distance of a trial from the threshold, in curve widths. Farther away, real responses do not have logistic
+ * tails.
+ */
 const NEAR = 2;
-/** A logistic response is taken for another one when falling shares explain the trials better by this much, as twice the logarithm. */
+/** The deviance from the isotonic fit above which the logistic model is rejected. */
 const MISFIT = 12;
 /**
- * Trials within so many widths have one of these shares: with a share for each value, chance alone would refuse the curve that the
- * runs were drawn from, once they are at thirty values.
+ * Trials within this many curve widths are pooled for the isotonic fit. With one probability per value, chance alone
+ * would reject the true curve at about thirty values.
  */
 const GROUP = 0.5;
-/** Halvings of a search: 1/4096 of the trials' range is less than any precision asked for. */
+/**
+ * Number of search iterations. With bisection, this resolves 1/4096 of the trials' range, which is finer than any
+ * requested precision.
+ */
 const HALVINGS = 12;
-/** The steepest curve, in widths of the first fit. */
+/** Maximum slope, relative to that of the initial fit. */
 const STEEPEST = 20;
 
 /**
- * The interval of the value at which a logistic curve has a share, by its profile likelihood (Williams, "Interval estimation of the
- * median lethal dose", Biometrics 1986). It needs fewer runs than the one that assumes no curve. Undefined where the trials near the
- * boundary do not look like one, or do not enclose it. As there, half of the error allowed is set aside for looking many times.
- * `trials` in ascending order; `point`: about where that is;
- * `width`: that of a first fit.
+ * Returns the profile likelihood interval of the value at which a logistic curve reaches the given probability
+ * (Williams, "Interval estimation of the median lethal dose", Biometrics 1986). It needs fewer runs than
+ * `boundaryInterval`, and also reserves half of the allowed error for repeated testing.
+ *
+ * `trials` must be in ascending order. `point` and `width` come from an initial fit. Returns undefined if the nearby
+ * trials do not fit a logistic curve or do not enclose the threshold.
  */
 export function curveInterval(
   trials: readonly Trials[],
@@ -45,7 +52,10 @@ export function curveInterval(
   return { low: lastOutside(first, top, isOutside), high: lastOutside(last, top, isOutside) };
 }
 
-/** The log-likelihood of the best falling curve that has a share, given as its logit, at `at`. Its slope is where the derivative is zero. */
+/**
+ * Returns the log-likelihood of the best decreasing logistic curve that has the given logit at `at`. Finds the slope by
+ * bisection on the derivative.
+ */
 function bestThrough(trials: readonly Trials[], at: number, width: number, logit: number): number {
   const points = trials.map((one) => ({ x: (at - one.at) / width, passed: one.passed, runs: one.runs }));
   let [flat, steep] = [0, STEEPEST];
@@ -64,7 +74,7 @@ function bestThrough(trials: readonly Trials[], at: number, width: number, logit
   );
 }
 
-/** Neighbours less than `span` apart as if they had been at one value. */
+/** Pools neighboring trials that are less than `span` apart. */
 function grouped(trials: readonly Trials[], span: number): readonly Trials[] {
   const groups: Trials[] = [];
   for (const one of trials) {
@@ -75,7 +85,7 @@ function grouped(trials: readonly Trials[], span: number): readonly Trials[] {
   return groups;
 }
 
-/** Where a function with one top is highest. */
+/** Returns the position of the maximum of a unimodal function, by ternary search. */
 function highest(from: number, to: number, valueAt: (at: number) => number): number {
   let [low, high] = [from, to];
   for (let step = 0; step < HALVINGS; step++) {
@@ -86,7 +96,7 @@ function highest(from: number, to: number, valueAt: (at: number) => number): num
   return (low + high) / 2;
 }
 
-/** The value nearest to `inside` that still is outside. */
+/** Returns the value closest to `inside` that is still outside, by bisection. */
 function lastOutside(outside: number, inside: number, isOutside: (at: number) => boolean): number {
   let [out, within] = [outside, inside];
   for (let step = 0; step < HALVINGS; step++) {

@@ -1,12 +1,12 @@
 import { ln } from "../../base/index.ts";
 import type { Trials } from "./trials.ts";
 
-/** Neighbouring values with one share for all of them. */
+/** Adjacent values that are pooled into one proportion. */
 type Block = Pick<Trials, "passed" | "runs">;
 
 /**
- * The most likely shares that never rise from one value to the next: neighbours that rise are pooled (Ayer, Brunk, Ewing, Reid &
- * Silverman 1955). `trials` in ascending order.
+ * Returns the maximum likelihood nonincreasing proportions, by pooling adjacent violators (Ayer, Brunk, Ewing, Reid &
+ * Silverman 1955). `trials` must be in ascending order.
  */
 export function fallingBlocks(trials: readonly Trials[]): readonly Block[] {
   const blocks: Block[] = [];
@@ -27,8 +27,8 @@ export function fallingBlocks(trials: readonly Trials[]): readonly Block[] {
 }
 
 /**
- * The logarithm of the probability of these runs, each block with its own share; one below `least` or above `most` is moved there,
- * which gives the most likely falling shares between the two.
+ * Returns the log-likelihood of the blocks, with each proportion clamped to the given bounds. Clamping gives the best
+ * nonincreasing fit within those bounds.
  */
 export function logLikelihood(blocks: readonly Block[], least = 0, most = 1): number {
   let sum = 0;

@@ -9,21 +9,24 @@ import { curveInterval } from "./curve-interval.ts";
 import { pool, type Trials } from "./trials.ts";
 import { fitCurve, logitOf } from "./working-curve.ts";
 
-/** What trials tell about the boundary. */
+/** The estimate of a threshold from a set of trials. */
 export interface Known extends BoundaryInterval {
-  /** Ascending, as they were measured. */
+  /** The trials as measured, in ascending order. */
   readonly trials: readonly Trials[];
-  /** False for a condition that holds more often at higher values. */
+  /** False if the condition holds more often at higher values. */
   readonly isFalling: boolean;
-  /** The same trials with shares that fall: where they rise, of the runs in which the condition did not hold. */
+  /** The trials with a decreasing response. If the response increases, they count failures instead. */
   readonly falling: readonly Trials[];
   readonly point: number;
-  /** Of the curve around the point. */
+  /** The width of the fitted logistic curve. */
   readonly width: number;
-  /** What the interval assumes of the response: only that it falls, or also that it is a logistic curve near the boundary. */
+  /**
+   * The interval's assumption about the response: only that it is monotonic, or also that it is logistic near the
+   * threshold.
+   */
   readonly assumes: "falling" | "logistic";
   readonly isPrecise: boolean;
-  /** True also where the interval would be as narrow as asked but for runs that could not tell. */
+  /** Whether the interval is narrow enough, or would be without the undecided runs. */
   readonly isSettled: boolean;
 }
 
@@ -75,24 +78,30 @@ export function reconcile(known: Known, trials: readonly Trials[], plan: Boundar
   return { ...known, point: (Math.max(from, plan.range.low) + Math.min(to, plan.range.high)) / 2 };
 }
 
-/** Returns trials whose share falls: for a rising response, those of the condition's negation. */
+/** Returns trials with a decreasing response. For an increasing one, it negates the condition. */
 export function oriented(trials: readonly Trials[], isFalling: boolean): readonly Trials[] {
   return isFalling ? trials : trials.map((one) => ({ ...one, passed: one.runs - one.passed }));
 }
 
-/** Returns the largest half-width. A relative one cannot be reached at 0, so a range that includes 0 has a minimum. */
+/**
+ * Returns the maximum allowed half-width. A relative precision is unattainable at 0, so a range that includes 0 has an
+ * absolute minimum.
+ */
 export function toleranceAt(value: number, { range, precision }: BoundaryPlan): number {
   const minValue = range.low <= 0 && range.high >= 0 ? (range.high - range.low) / 20 : 0;
   return precision * Math.max(Math.abs(value), minValue);
 }
 
-/** An interval with an open end is narrow only if it lies entirely outside the range. */
+/**
+ * Returns whether an interval meets the precision. One with an open end does so only if it lies entirely outside the
+ * range.
+ */
 function isNarrow({ low, high }: BoundaryInterval, plan: BoundaryPlan): boolean {
   if (low === undefined || high === undefined) return low === plan.range.high || high === plan.range.low;
   return (high - low) / 2 <= toleranceAt((low + high) / 2, plan) || (plan.isWhole && high - low <= 1);
 }
 
-/** True unless the condition holds more often at higher values. */
+/** Returns true unless the condition holds more often at higher values. */
 function doesFall(trials: readonly Trials[]): boolean {
   const all = pool(trials);
   if (all.passed === 0 || all.passed === all.runs) return true;

@@ -1,10 +1,10 @@
 import { err, ok, parseDuration, type Result } from "../../base/index.ts";
 
-/** The values of a parameter from one to another, in one unit: `100/s..900/s`. `low` < `high`. */
+/** A range of parameter values in one unit, such as `100/s..900/s`. `low` < `high`. */
 export interface ValueRange {
   readonly low: number;
   readonly high: number;
-  /** Written behind each value: `/s`, `ms`, or nothing. */
+  /** The suffix of each value: `/s`, `ms`, or empty. */
   readonly unit: string;
 }
 
@@ -12,7 +12,9 @@ export const RANGE_FORMS = ["100/s..900/s", "50ms..2s", "0..0.3", "1..64"];
 
 const VALUE = /^(-?(?:\d+(?:\.\d+)?|\.\d+))\s*(\D*)$/;
 
-/** Reads `100/s..900/s`; a unit that is given once is that of both ends. An error is a sentence. */
+/**
+ * Parses a range such as `100/s..900/s`. A unit on only the upper bound applies to both. Returns a sentence on error.
+ */
 export function parseRange(text: string): Result<ValueRange, string> {
   const ends = text.split("..").map((end) => VALUE.exec(end.trim()));
   const [from, to] = ends;
@@ -20,7 +22,7 @@ export function parseRange(text: string): Result<ValueRange, string> {
   const unit = to[2]!;
   const scale = from[2] === "" || from[2] === unit ? 1 : scaleOf(from[2]!, unit);
   if (scale === undefined) return err(`the ends of "${text}" have different units`);
-  // In the smaller unit, so that every value is a plain number of it.
+  // Express both bounds in the smaller unit.
   const range =
     scale <= 1
       ? { low: Number(from[1]), high: Number(to[1]) / scale, unit: from[2] === "" ? unit : from[2]! }
@@ -28,25 +30,25 @@ export function parseRange(text: string): Result<ValueRange, string> {
   return range.low < range.high ? ok(range) : err(`the range "${text}" runs backwards`);
 }
 
-/** How many of one unit of time make up another; undefined for other units. */
+/** Returns the ratio of two time units, or undefined for other units. */
 function scaleOf(one: string, other: string): number | undefined {
   const [a, b] = [parseDuration(`1${one}`), parseDuration(`1${other}`)];
   return a.ok && b.ok ? a.value / b.value : undefined;
 }
 
-/** A value of the range as a document has it. */
+/** Formats a value of the range in scenario syntax. */
 export function rangeValue({ unit }: Pick<ValueRange, "unit">, value: number): string {
   return `${plain(value)}${unit}`;
 }
 
-/** Without the digits that arithmetic leaves behind, and without an exponent. */
+/** Formats a number without floating-point noise or an exponent. */
 function plain(value: number): string {
   const rounded = Number(value.toPrecision(12));
   const text = String(rounded);
   return text.includes("e") ? rounded.toFixed(12).replace(/\.?0+$/, "") : text;
 }
 
-/** Returns the largest round number (1, 2 or 5 times a power of ten) that does not exceed `most`. */
+/** Returns the largest round number (1, 2 or 5 times a power of ten) that does not exceed `limit`. */
 export function roundStep(most: number): number {
   let step = 1;
   while (step > most) step /= 10;

@@ -1,18 +1,18 @@
 import { ln } from "../../base/index.ts";
 import { pool, type Trials } from "./trials.ts";
 
-/** Values at which a condition held clearly more often than at lower ones, though it should hold less and less. */
+/** Evidence against a decreasing response: the condition held significantly more often at `higher` than at `lower`. */
 export interface Reversal {
   readonly lower: readonly Trials[];
   readonly higher: readonly Trials[];
 }
 
-/** A response that falls or stays the same is taken for one that rises with a probability of about 1 in 10,000. */
+/** The critical value of the likelihood ratio statistic. It gives a false positive rate of about 1 in 10,000. */
 const CLEARLY = 16;
 
 /**
- * The clearest rise of a response that should only fall: neighbours on both sides of a value, held against each other by the
- * likelihood ratio of two shares against one (Wilks 1938). Undefined where no rise is clear.
+ * Finds the most significant increase in a response that should only decrease. Compares adjacent groups of values with
+ * a likelihood ratio test of two proportions against one (Wilks 1938). Returns undefined if no increase is significant.
  */
 export function findReversal(trials: readonly Trials[], atLeast = CLEARLY): Reversal | undefined {
   let clearest = atLeast;
@@ -32,7 +32,7 @@ export function findReversal(trials: readonly Trials[], atLeast = CLEARLY): Reve
   return found;
 }
 
-/** The log-likelihood of trials under their own share. */
+/** Returns the log-likelihood of trials at their observed proportion. */
 function ofShare({ passed, runs }: Pick<Trials, "passed" | "runs">): number {
   const lost = runs - passed;
   return (passed === 0 ? 0 : passed * ln(passed / runs)) + (lost === 0 ? 0 : lost * ln(lost / runs));

@@ -9,7 +9,7 @@ import { logitOf } from "./working-curve.ts";
 export interface SafeValue {
   readonly value: number;
   readonly probability: number;
-  /** The runs that confirmed it. A run that could not tell counts as not held. */
+  /** Number of confirmation runs that passed. An undecided run counts as a failure. */
   readonly passed: number;
   readonly runs: number;
   /** Absent if the condition cannot be evaluated in long runs, or the search ended before them. */
@@ -17,21 +17,21 @@ export interface SafeValue {
 }
 
 const MIN_PROBABILITY = 0.95;
-/** Runs per batch. A candidate that is not safe is usually rejected within the first ones. */
+/** Number of runs per batch. An unsafe candidate is usually rejected within the first few runs. */
 const BATCH = 16;
-/** The log-likelihood ratio at which a candidate is given up. */
+/** The log-likelihood ratio at which a candidate is rejected. */
 const REJECT_BELOW = -1;
 
-/** Returns the probability with which the condition has to hold at a safe value. */
+/** Returns the probability with which the condition must hold at a safe value. */
 export function safeProbability(share: number): number {
   return Math.max(MIN_PROBABILITY, share);
 }
 
 /**
- * Searches for a safe value, starting near the boundary and backing off exponentially. The fitted curve only proposes candidates.
- * Each is confirmed with fresh runs by Wald's sequential probability ratio test of the required probability against one with a tenth
- * of the failures, which assumes nothing about the response. The k-th candidate may use 2⁻ᵏ of the allowed error.
- * A candidate that passes is still rejected if long runs contradict it.
+ * Searches for a safe value, starting near the threshold and backing off exponentially. The fitted curve only proposes
+ * candidates. Each is confirmed with fresh runs by Wald's sequential probability ratio test of the required probability
+ * against one with a tenth of the failures, which assumes nothing about the response. The kth candidate may use 2⁻ᵏ of
+ * the allowed error. A candidate that passes is still rejected if long runs contradict it.
  */
 export class SafeValueSearch {
   readonly #plan: BoundaryPlan;
@@ -52,7 +52,7 @@ export class SafeValueSearch {
     this.#direction = isFalling ? -1 : 1;
     this.#error = (1 - confidence) / 2;
     const [edge, far] = isFalling ? [low ?? range.low, range.high] : [high ?? range.high, range.low];
-    // Without a boundary in the range, there is no curve to go by.
+    // Without a threshold in the range, the fitted curve is meaningless.
     const margin = edge === far ? 0 : width * (logitOf(1 - (1 - this.#probability) / 5) - logitOf(share));
     const distance = Math.min(
       Math.max(margin, Math.abs(point - edge)),
@@ -62,7 +62,7 @@ export class SafeValueSearch {
     this.#candidate = edge === far ? far : this.#rounded(point + this.#direction * distance);
   }
 
-  /** Defined once a candidate is confirmed. */
+  /** The safe value, once a candidate is confirmed. */
   get result(): SafeValue | undefined {
     if (this.#candidate === undefined || this.#missingEvidence() > 0) return undefined;
     const longRuns = this.#longRuns?.result;
@@ -70,22 +70,22 @@ export class SafeValueSearch {
     return { value: this.#candidate, probability: this.#probability, ...counts };
   }
 
-  /** The check of the confirmed candidate; undefined while there is none. Call `reject` if it contradicts. */
+  /** The long-run check of the confirmed candidate, if there is one. Call `reject` if it contradicts the candidate. */
   get longRuns(): LongRunCheck | undefined {
     return this.#longRuns;
   }
 
-  /** True if even the safest end of the range was rejected. */
+  /** Whether even the safest end of the range was rejected. */
   get isExhausted(): boolean {
     return this.#candidate === undefined;
   }
 
-  /** The number of further runs if all of them hold. */
+  /** The number of additional runs needed if all of them pass. */
   get remainingRuns(): number {
     return this.isExhausted ? 0 : Math.max(0, Math.ceil(this.#missingEvidence() / this.#evidence(1, 0)));
   }
 
-  /** Returns the values of the next runs; none when the search is over. */
+  /** Returns the values of the next runs, or an empty list when the search is finished. */
   next(): readonly number[] {
     return Array.from({ length: Math.min(BATCH, this.remainingRuns) }, () => this.#candidate!);
   }
@@ -99,12 +99,12 @@ export class SafeValueSearch {
       this.#longRuns = new LongRunCheck({ kind: "reliable", probability: this.#probability, confidence });
   }
 
-  /** Moves on to a safer candidate. */
+  /** Rejects the candidate and moves to a safer one. */
   reject(): void {
     this.#longRuns = undefined;
     const { low, high } = this.#plan.range;
     const remaining = this.#direction < 0 ? this.#candidate! - low : high - this.#candidate!;
-    // The end of the range comes last: it can be useless or undecidable, as a rate of 0 is.
+    // Try the end of the range last, because it can be useless or undecidable, like a rate of 0.
     const stride = remaining > (high - low) / 8 ? Math.min(this.#stride, remaining / 2) : this.#stride;
     const next = this.#rounded(this.#candidate! + this.#direction * stride);
     this.#candidate = next === this.#candidate ? undefined : next;
@@ -117,7 +117,7 @@ export class SafeValueSearch {
     return -ln(this.#error) - this.#evidence(this.#passed, this.#runs - this.#passed);
   }
 
-  /** The log-likelihood ratio. */
+  /** Returns the log-likelihood ratio. */
   #evidence(passed: number, failed: number): number {
     return passed * ln((1 - (1 - this.#probability) / 10) / this.#probability) + failed * ln(1 / 10);
   }

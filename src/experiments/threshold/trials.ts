@@ -1,19 +1,19 @@
-/** Runs at one value of a parameter that could tell whether a condition held, and in how many of them it did. 0 ≤ held ≤ runs. */
+/** The decided runs at one parameter value, and the number in which the condition held. 0 ≤ `held` ≤ `runs`. */
 export interface Trials {
   readonly at: number;
   readonly passed: number;
   readonly runs: number;
-  /** Further runs, which could not tell. */
+  /** Number of additional runs that were undecided. */
   readonly undecided: number;
 }
 
-/** One more run; `didHold` is undefined where it could not tell. */
+/** Returns the trials with one more run. `didHold` is undefined for an undecided run. */
 export function addTrial({ at, passed, runs, undecided }: Trials, didHold: boolean | undefined): Trials {
   if (didHold === undefined) return { at, passed, runs, undecided: undecided + 1 };
   return { at, passed: passed + (didHold ? 1 : 0), runs: runs + 1, undecided };
 }
 
-/** The trials at several values, as if they had been at one. */
+/** Sums the trials at several values. */
 export function pool(trials: readonly Trials[]): Pick<Trials, "passed" | "runs"> {
   let passed = 0;
   let runs = 0;

@@ -1,17 +1,18 @@
 import { exp, ln } from "../../base/index.ts";
 import type { Trials } from "./trials.ts";
 
-/** A logistic curve: the share falls from 1 to 0 around `middle`, the faster the smaller `width` is. */
+/** A logistic curve that falls from 1 to 0 around `middle`. A smaller `width` makes it steeper. */
 export interface WorkingCurve {
   readonly middle: number;
   readonly width: number;
 }
 
-/** Steps of Newton's method; the likelihood of a logistic curve has one top, so a few are enough. */
+/** Maximum number of Newton iterations. The logistic likelihood is concave, so a few are enough. */
 const STEPS = 40;
 
 /**
- * The logistic curve that fits trials best. It tells where the next runs are worth most and which point to name. One imagined run that held at the lower end and one that did not at the upper keep it finite. `low` < `high`.
+ * Fits a logistic curve to the trials by maximum likelihood. The fit provides the point estimate and guides further
+ * sampling. A pseudo-observation of a pass at `low` and a failure at `high` keeps it finite. Requires `low` < `high`.
  */
 export function fitCurve(trials: readonly Trials[], low: number, high: number): WorkingCurve {
   const points = [{ at: low, passed: 1, runs: 1 }, ...trials, { at: high, passed: 0, runs: 1 }].map(
@@ -62,12 +63,12 @@ function newtonStep(points: readonly Point[], a: number, b: number): readonly [n
   return [(bb * byA - ab * byB) / determinant, (aa * byB - ab * byA) / determinant];
 }
 
-/** A logistic curve has this share at `middle − logit · width`. */
+/** Returns the logit of a probability. The curve reaches that probability at `middle - logit * width`. */
 export function logitOf(share: number): number {
   return ln(share / (1 - share));
 }
 
-/** ln(1 + eˣ), without overflow. */
+/** Computes ln(1 + eˣ) without overflow. */
 export function softPlus(x: number): number {
   return x > 0 ? x + ln(1 + exp(-x)) : ln(1 + exp(x));
 }

@@ -1,7 +1,10 @@
 import { decodeUtf8 } from "../../base/index.ts";
 import { SyntaxProblem } from "./source.ts";
 
-/** Reads numbers and text from bytes, one after the other. Past the end it throws where the thing being read began. */
+/**
+ * Reads numbers and text sequentially from a byte array. Reading past the end throws an error located at the start of
+ * the truncated item.
+ */
 export class ByteReader {
   readonly #view: DataView;
   readonly #littleEndian: boolean;
@@ -20,7 +23,7 @@ export class ByteReader {
     return this.#view.getUint8(this.#take(1, what));
   }
 
-  /** An unsigned integer of 64 bits: a number where that holds it exactly, else its decimal text. */
+  /** Reads an unsigned 64-bit integer. Returns it as a decimal string if a number cannot represent it exactly. */
   integer(what: string): number | string {
     const offset = this.#take(8, what);
     const [first, second] = [this.#word(offset), this.#word(offset + 4)];
@@ -29,7 +32,9 @@ export class ByteReader {
     return String(BigInt(high) * 0x100000000n + BigInt(low));
   }
 
-  /** An integer that counts things of at least `size` bytes each, so that there cannot be more than the file has room for. */
+  /**
+   * Reads a count of items that take at least `size` bytes each, and checks that the rest of the file can hold them.
+   */
   count(what: string, size = 1): number {
     const start = this.offset;
     const count = this.integer(what);
@@ -37,7 +42,7 @@ export class ByteReader {
     throw new SyntaxProblem(start, `the file ends inside ${what}, of which it says that there are ${count}`);
   }
 
-  /** UTF-8 text with its length before it. */
+  /** Reads a length-prefixed UTF-8 string. */
   text(what: string): string {
     const length = this.count(what);
     const start = this.#take(length, what);

@@ -2,11 +2,11 @@ import { isJsonLog } from "./json-lines.ts";
 import type { PorcupineFormat } from "./porcupine/read-porcupine.ts";
 import type { SessionFormat } from "./sessions/read-sessions.ts";
 
-/** Formats in which every operation has an entry for its beginning and one for its end. */
+/** Formats with separate invocation and completion entries for each operation. */
 export type EntryFormat = "json-lines" | "edn" | "jepsen-log" | "jepsen-json-log";
 export type HistoryFormat = EntryFormat | PorcupineFormat | SessionFormat;
 
-/** The formats as people call them. */
+/** The display name of each format. */
 export const FORMAT_TITLES: Readonly<Record<HistoryFormat, string>> = {
   "json-lines": "JSON lines",
   edn: "Jepsen EDN",
@@ -23,8 +23,9 @@ export const FORMAT_TITLES: Readonly<Record<HistoryFormat, string>> = {
 };
 
 /**
- * The format by what the text begins with; the file's extension decides only where that could be two.
- * Braces and brackets open JSON when a double quote follows, else EDN; a line with columns or a logger is a log.
+ * Detects the format from the start of the text, using the file extension only to break ties. An opening brace or
+ * bracket indicates JSON if a double quote follows, and EDN otherwise. A line with columns or a logger name indicates a
+ * log.
  */
 export function detectFormat(text: string, fileName: string): EntryFormat {
   const start = /^(?:[\s,]|;[^\n]*(?:\n|$))*/.exec(text.slice(0, 65_536))![0].length;

@@ -7,12 +7,14 @@ import type { StepSyntax } from "./step-reader.ts";
 import { keyText, type Value } from "../value.ts";
 
 /**
- * EDN (github.com/edn-format/edn), as Clojure prints it, read into plain values:
+ * Parses EDN (github.com/edn-format/edn), as printed by Clojure, into plain values:
  *
- * - a keyword is text with its colon (`:timed-out` → `":timed-out"`), a symbol and a character are text;
- * - numbers that a double cannot hold and ratios are kept as text, for rounding could make different values equal;
- * - lists, vectors and sets become arrays, the elements of a set in one order; keys of maps become text;
- * - a tag (`#inst "…"`, `#jepsen.history.Op{…}`) is dropped and its form read as it stands.
+ * - Keywords become strings that include the colon (`:timed-out` becomes `":timed-out"`). Symbols and characters become
+ *   strings.
+ * - Ratios, and numbers that a double cannot represent, remain strings, because rounding could make distinct values
+ *   equal.
+ * - Lists, vectors and sets become arrays, with set elements sorted. Map keys become strings.
+ * - Tags (`#inst "…"`, `#jepsen.history.Op{…}`) are ignored and the tagged form is parsed as is.
  */
 export function readEdnValue(cursor: Cursor, depth = 0): Value {
   skipEdnSpace(cursor, depth);
@@ -45,12 +47,12 @@ function readForm(cursor: Cursor, depth: number): Value {
   }
 }
 
-/** A map whose fields go into `entry`. The cursor stands on its `{`. */
+/** Parses a map into the fields of `entry`. The cursor must be at its `{`. */
 export function readEdnEntry(cursor: Cursor, entry: RawEntry): void {
   readFields(cursor, 0, (name) => readField(entry, name, cursor, readForm));
 }
 
-/** As Clojure prints them. */
+/** The syntax of micro-operations as Clojure prints them. */
 export const EDN_STEPS: StepSyntax = {
   names: [":r ", ":w ", ":append "],
   separate: (cursor) => {
@@ -61,7 +63,7 @@ export const EDN_STEPS: StepSyntax = {
   readValue: readEdnValue,
 };
 
-/** Skips white space, commas, comments and discarded forms (`#_ form`). */
+/** Skips whitespace, commas, comments and discarded forms (`#_ form`). */
 export function skipEdnSpace(cursor: Cursor, depth = 0): void {
   skipBlank(cursor);
   let pending = 0;
@@ -94,7 +96,7 @@ function skipBlank(cursor: Cursor): void {
   cursor.offset = offset;
 }
 
-/** If the cursor stands on a tag such as `#jepsen.history.Op`, moves past it. */
+/** Skips a tag such as `#jepsen.history.Op` if one is at the cursor. */
 export function skipTag(cursor: Cursor, depth = 0): void {
   const match = matchAt(/#:{0,2}[A-Za-z][^\s,;"()[\]{}\\]*/y, cursor);
   if (match === undefined) return;
@@ -140,7 +142,10 @@ function enter(cursor: Cursor, depth: number): number {
   return cursor.offset++;
 }
 
-/** Moves past the closing bracket if it comes next; says where a collection began that is never closed. */
+/**
+ * Consumes the closing bracket if it is next. If the input ends first, throws an error located at the start of the
+ * collection.
+ */
 function isClosed(cursor: Cursor, depth: number, start: number, close: string, what: string): boolean {
   skipEdnSpace(cursor, depth);
   const next = cursor.text[cursor.offset];
@@ -162,7 +167,9 @@ function isClosed(cursor: Cursor, depth: number, start: number, close: string, w
   return false;
 }
 
-/** A form that begins with `#`: a set, a symbolic number such as `##Inf`, a printed pattern, or a tag before its form. */
+/**
+ * Parses a form that starts with `#`: a set, a symbolic number such as `##Inf`, a regular expression, or a tagged form.
+ */
 function readDispatch(cursor: Cursor, depth: number): Value {
   const next = cursor.text[cursor.offset + 1];
   if (next === "{") {
@@ -194,7 +201,10 @@ function readDispatch(cursor: Cursor, depth: number): Value {
   return readEdnValue(cursor, depth + 1);
 }
 
-/** `#<Promise@1f: :pending>`: how older Clojure prints an object that has no notation. It ends in its line. */
+/**
+ * Parses an unreadable object as older Clojure versions print it, such as `#<Promise@1f: :pending>`. It must end on the
+ * same line.
+ */
 function readUnreadable(cursor: Cursor): string {
   const printed = matchAt(/#<(?:[^<>\n]|<[^<>\n]*>)*>/y, cursor);
   if (printed === undefined)
@@ -297,7 +307,10 @@ function readAtom(cursor: Cursor): Value {
   });
 }
 
-/** A keyword, symbol or number ends at white space, a comma, a bracket, a quote or a comment. */
+/**
+ * Returns the end of a keyword, symbol or number, which is delimited by whitespace, a comma, a bracket, a quote or a
+ * comment.
+ */
 function atomEnd(text: string, start: number): number {
   let offset = start + 1;
   for (; offset < text.length; offset++) {
@@ -322,12 +335,12 @@ function readNumber(atom: string, start: number): Value {
   });
 }
 
-/** Hexadecimal and octal integers, as Clojure reads them. */
+/** Parses a hexadecimal or octal integer, as Clojure does. */
 function bigValue(sign: string, digits: string): Value {
   return decimalValue(`${sign === "-" ? "-" : ""}${BigInt(digits)}`);
 }
 
-/** The match of a sticky pattern at the cursor. */
+/** Returns the match of a sticky pattern at the cursor. */
 function matchAt(pattern: RegExp, cursor: Cursor): string | undefined {
   pattern.lastIndex = cursor.offset;
   return pattern.exec(cursor.text)?.[0];

@@ -9,9 +9,9 @@ import { microOperationsOf, TRANSACTION } from "../transaction.ts";
 import type { Value } from "../value.ts";
 
 /**
- * Jepsen's EDN: one vector (or list) of maps, or one map after the other. A map is one entry,
- * `{:process 0, :type :invoke, :f :read, :value nil, :time 12000}`; records (`#jepsen.history.Op{…}`) are maps
- * with a tag. `:time` counts nanoseconds.
+ * Parses a Jepsen EDN history: either a vector or list of maps, or a sequence of top-level maps. Each map is one entry,
+ * such as `{:process 0, :type :invoke, :f :read, :value nil, :time
+ * 12000}`. Records (`#jepsen.history.Op{…}`) are tagged maps. `:time` is in nanoseconds.
  */
 export function readEdn(text: string, onEntry: (entry: RawEntry) => void, columns: StepColumns): void {
   const cursor: Cursor = { text, offset: 0, steps: new StepReader(columns, EDN_STEPS) };
@@ -22,7 +22,9 @@ export function readEdn(text: string, onEntry: (entry: RawEntry) => void, column
   }
 }
 
-/** A history as EDN, one map a line. The inverse of {@link readEdn} for times in whole microseconds. */
+/**
+ * Formats a history as EDN, one map per line. This is the inverse of {@link readEdn} for times in whole microseconds.
+ */
 export function writeEdn(entries: readonly HistoryEntry[]): string {
   return entries.map((entry) => `${entryText(entry)}\n`).join("");
 }
@@ -70,14 +72,14 @@ function entryText(entry: HistoryEntry): string {
   return `{${fields.join(", ")}}`;
 }
 
-/** As Elle reads it: the names of micro-operations are keywords. */
+/** Formats a transaction with keywords as micro-operation names, as Elle expects. */
 function transactionEdn(value: Value): string {
   const steps = microOperationsOf(value);
   if (steps === undefined) return valueEdn(value);
   return `[${steps.map(([f, key, part]) => `[:${f} ${valueEdn(key)} ${valueEdn(part)}]`).join(" ")}]`;
 }
 
-/** A name as a keyword where it can be one, else as text. */
+/** Formats a name as a keyword if possible, or else as a string. */
 function nameText(name: string): string {
   return /^[A-Za-z][A-Za-z0-9_.*+!?<>=-]*$/.test(name) ? `:${name}` : valueEdn(name);
 }
@@ -97,7 +99,7 @@ function valueEdn(value: Value): string {
     .join(", ")}}`;
 }
 
-/** Text that reads back as the same text on any reader: everything but printable ASCII is escaped by number. */
+/** Formats a string literal that any reader parses identically, by escaping all characters outside printable ASCII. */
 function stringEdn(text: string): string {
   const escaped = text.replace(/["\\]|[^\x20-\x7e]/g, (character) =>
     character === '"' || character === "\\"
@@ -107,7 +109,7 @@ function stringEdn(text: string): string {
   return `"${escaped}"`;
 }
 
-/** One EDN form at the start of a text, and where it ends. */
+/** Parses the EDN form at `offset` and returns it with its end offset. */
 export function readLeadingForm(text: string, offset: number): { value: Value; end: number } {
   const cursor: Cursor = { text, offset };
   const value = readEdnValue(cursor);

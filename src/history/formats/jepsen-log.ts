@@ -6,13 +6,14 @@ import { SyntaxProblem } from "./source.ts";
 import { valueText, type Value } from "../value.ts";
 
 /**
- * Jepsen's text log: `INFO  jepsen.util - 0⇥:invoke⇥:read⇥nil`, in columns process, type, f, value and
- * perhaps error. What stands before the logger's name (time, thread, level) does not matter, and Jepsen's
- * `history.txt`, which has the columns alone, is read too.
+ * Parses a Jepsen text log, with lines such as `INFO  jepsen.util - 0⇥:invoke⇥:read⇥nil`. The columns are process,
+ * type, f, value and an optional error. Anything before the logger name (time, thread, level) is ignored. Jepsen's
+ * `history.txt`, which has only the columns, is also accepted.
  *
- * Other messages are skipped with the lines that follow from them: `jepsen.log` begins with the command and the whole test
- * map. Any other line is an error, so that a damaged operation is never lost in silence. `isContinued`: the text goes on with a log,
- * perhaps in the middle of a message.
+ * Other log messages and their continuation lines are skipped, since `jepsen.log` starts with the command line and the
+ * whole test map. Any other line is an error, so that a corrupted operation is never silently dropped.
+ *
+ * @param isContinued - Whether the text continues an earlier log, possibly in the middle of a message.
  */
 export function readJepsenLog(text: string, onEntry: (entry: RawEntry) => void, isContinued = false): void {
   let isInMessage = isContinued;
@@ -26,13 +27,16 @@ export function readJepsenLog(text: string, onEntry: (entry: RawEntry) => void, 
 }
 
 const LOGGER = /-\s+jepsen\.[\w.-]+\s+|\bjepsen\.[\w.-]+\s*(?::|-)\s*/;
-/** The logger's name is looked for so far into a line; patterns that seek in a line of any length may take for ever. */
+/**
+ * The number of characters in which to search for the logger name. Matching against arbitrarily long lines could be
+ * very slow.
+ */
 const MAX_PREFIX = 400;
 const LEVEL = /\b(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)\b/;
-/** Lines of a Java stack trace, which follow a message. */
+/** Matches the lines of a Java stack trace that follows a message. */
 const STACK_TRACE =
   /^(?:\s+at\s|\s*Caused by:|\s*\.\.\. \d+ |[\w.$]+(?:Exception|Error)\b|\s*clojure\.lang\.)/;
-/** A type between two columns: a line that has it is an operation, or was one. */
+/** Matches an entry type between two columns, which marks a line as an operation even if it is corrupted. */
 const OPERATION = /(?:^|\s):(?:invoke|ok|fail|info)\s+:/;
 
 function readLine(
@@ -55,7 +59,7 @@ function readLine(
   });
 }
 
-/** A process, then a column that begins with a colon; or a process alone, when the line was cut off after it. */
+/** Returns whether a line has a process followed by a keyword, or only a process if the line was truncated. */
 function looksLikeOperation(body: string, hasLogger: boolean): boolean {
   if (/^\s*(?:-?\d+|:[\w-]+)\s+:/.test(body)) return !/^\s*:[\w-]+\s+:/.test(body) || OPERATION.test(body);
   return hasLogger && /^-?\d+(?:\s*$|\t)/.test(body);
@@ -65,7 +69,10 @@ function isMessage(line: string, hasLogger: boolean): boolean {
   return hasLogger || STACK_TRACE.test(line) || (LEVEL.test(line) && /\s(?:-|:)\s|:\s|\]\s/.test(line));
 }
 
-/** Reads the columns from `bodyAt` on. False when they end in the text of an error, which may go on in the next lines. */
+/**
+ * Parses the columns starting at `bodyAt`. Returns false if they end in free text, which may continue on the following
+ * lines.
+ */
 function readOperation(
   line: string,
   bodyAt: number,
@@ -90,7 +97,7 @@ function readOperation(
   return isWhole;
 }
 
-/** What is said of a fault need not be a form. */
+/** Parses a nemesis entry, whose description need not be valid EDN. */
 function readFault(entry: RawEntry, columns: RegExpExecArray, line: string): RawEntry {
   setField(entry, "type", columns[2] ?? null, entry.offset);
   setField(entry, "f", columns[3] ?? null, entry.offset);
@@ -98,7 +105,9 @@ function readFault(entry: RawEntry, columns: RegExpExecArray, line: string): Raw
   return entry;
 }
 
-/** One operation as its columns alone, from a log in another form. `offset` is the place of all of it. */
+/**
+ * Parses the columns of one operation embedded in another log format. All fields and errors are located at `offset`.
+ */
 export function readColumns(text: string, offset: number, onEntry: (entry: RawEntry) => void): void {
   const [line] = text.split("\n", 1);
   try {
@@ -112,7 +121,7 @@ export function readColumns(text: string, offset: number, onEntry: (entry: RawEn
   }
 }
 
-/** True for a text that is an operation in columns. */
+/** Returns whether the text is an operation in column format. */
 export function isInColumns(text: string): boolean {
   return looksLikeOperation(text, false) && OPERATION.test(text);
 }
@@ -130,8 +139,8 @@ function requireType(type: string | undefined, offset: number): void {
 }
 
 /**
- * The value column, and after it the error column. A lone keyword in place of a value is the error. Jepsen prints errors as they
- * are, so any text can stand there: then the answer is false.
+ * Parses the value and error columns. A lone keyword in the value column of a `fail` or `info` is the error. Jepsen
+ * prints errors verbatim, so the error may be free text, in which case this returns false.
  */
 function readValue(line: string, at: number, start: number, entry: RawEntry): boolean {
   if (line.slice(at).trim() === "") throw missingColumn(start + line.length, "value", "nil");
@@ -156,7 +165,7 @@ function readValue(line: string, at: number, start: number, entry: RawEntry): bo
   return true;
 }
 
-/** The form that fills the rest of a line; undefined when that is none. */
+/** Parses the rest of a line as a single form, or returns undefined if it is not one. */
 function readWholeForm(line: string, at: number): Value | undefined {
   try {
     const { value, end } = readLeadingForm(line, at);

@@ -7,8 +7,9 @@ import { StepReader } from "./step-reader.ts";
 import type { HistoryEntry } from "../entry.ts";
 
 /**
- * JSON lines: one object a line, `{"type":"invoke","process":0,"f":"read","key":"x","value":null,"timeUs":12}`.
- * An array of such objects is read too, as are objects that span several lines. With `columns` the steps of transactions go there.
+ * Parses JSON Lines with one entry per line, such as
+ * `{"type":"invoke","process":0,"f":"read","key":"x","value":null,"timeUs":12}`. Also accepts an array of entries, and
+ * entries that span several lines. If `columns` is given, transaction steps are stored there.
  */
 export function readJsonLines(text: string, onEntry: (entry: RawEntry) => void, columns?: StepColumns): void {
   const steps = columns === undefined ? {} : { steps: new StepReader(columns, JSON_STEPS) };
@@ -18,12 +19,12 @@ export function readJsonLines(text: string, onEntry: (entry: RawEntry) => void, 
   else readEntries(cursor, onEntry);
 }
 
-/** True for a log of Jepsen's in which each message is an object (`--logging-json`). */
+/** Returns whether the text is a Jepsen log written with `--logging-json`, in which each message is an object. */
 export function isJsonLog(head: string): boolean {
   return /^\[?\s*\{[^\n]*"logger_name"\s*:/.test(head) && /"message"\s*:/.test(head);
 }
 
-/** The operations of such a log: messages that are an operation in columns. */
+/** Parses a Jepsen JSON log, extracting the messages that are operations in column format. */
 export function readJsonLog(text: string, onEntry: (entry: RawEntry) => void): void {
   readJsonLines(text, ({ offset, others }) => {
     const message = others.find(({ name }) => name === "message")?.value;
@@ -31,7 +32,7 @@ export function readJsonLog(text: string, onEntry: (entry: RawEntry) => void): v
   });
 }
 
-/** A history as JSON lines, each ended by a line feed. The inverse of {@link readJsonLines}. */
+/** Formats a history as newline-terminated JSON Lines. This is the inverse of {@link readJsonLines}. */
 export function writeJsonLines(entries: readonly HistoryEntry[]): string {
   return entries.map((entry) => `${JSON.stringify(toJson(entry))}\n`).join("");
 }

@@ -6,20 +6,20 @@ import type { Value } from "../value.ts";
 import type { StepReader, StepSyntax } from "./step-reader.ts";
 import { shared } from "../words.ts";
 
-/** Arrays and objects nested deeper than this are refused. */
+/** The maximum nesting depth of arrays and objects. */
 export const MAX_DEPTH = 64;
 
-/** A place in a text that is being read. Readers move `offset` on. */
+/** A position in the text being parsed. Parsers advance `offset`. */
 export interface Cursor {
   readonly text: string;
   offset: number;
-  /** Left out where no transactions are read. */
+  /** The parser for transaction steps. Omitted if transactions are not parsed. */
   readonly steps?: StepReader;
 }
 
 /**
- * JSON (RFC 8259) with the place of everything that is wrong, which `JSON.parse` tells differently on every
- * engine. Numbers that a double cannot hold are kept as text, see `decimalValue`.
+ * Parses a JSON value (RFC 8259) and reports the exact location of errors, which `JSON.parse` does not do consistently
+ * across engines. Numbers that a double cannot represent remain strings; see `decimalValue`.
  */
 export function readJsonValue(cursor: Cursor, depth = 0): Value {
   skipJsonSpace(cursor);
@@ -42,12 +42,12 @@ export function readJsonValue(cursor: Cursor, depth = 0): Value {
   }
 }
 
-/** An object whose fields go into `entry`. The cursor stands on its `{`. */
+/** Parses an object into the fields of `entry`. The cursor must be at its `{`. */
 export function readJsonEntry(cursor: Cursor, entry: RawEntry): void {
   readJsonFields(cursor, 0, (name) => readField(entry, name, cursor, readJsonValue));
 }
 
-/** As `JSON.stringify` writes them. */
+/** The syntax of micro-operations as `JSON.stringify` writes them. */
 export const JSON_STEPS: StepSyntax = {
   names: ['"r",', '"w",', '"append",'],
   separate: (cursor) => {
@@ -78,7 +78,7 @@ function readObject(cursor: Cursor, depth: number): Value {
   return object;
 }
 
-/** Reads an object. `onField` must move the cursor from the field's value to behind it. */
+/** Parses an object. `onField` must advance the cursor past the field's value. */
 export function readJsonFields(cursor: Cursor, depth: number, onField: (name: string) => void): void {
   const start = cursor.offset;
   checkDepth(cursor, depth);
@@ -118,7 +118,7 @@ function readArray(cursor: Cursor, depth: number): Value {
   }
 }
 
-/** The text of a string in double quotes, on which the cursor stands. The escapes are those of JSON. */
+/** Parses the JSON string literal at the cursor. */
 function readString(cursor: Cursor): string {
   const { text } = cursor;
   const start = cursor.offset;

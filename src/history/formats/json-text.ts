@@ -3,7 +3,10 @@ import { readJsonFields, readJsonValue, skipJsonSpace, type Cursor } from "./jso
 import { createPlaces, errorAt, SyntaxProblem } from "./source.ts";
 import type { Value } from "../value.ts";
 
-/** One JSON value, or what is wrong and where: `JSON.parse` tells that differently on every engine, or not at all. */
+/**
+ * Parses a single JSON value or returns an error with its location, which `JSON.parse` does not report consistently
+ * across engines.
+ */
 export function readJson(text: string, file: string): Result<Value, InputError> {
   const cursor: Cursor = { text, offset: 0 };
   try {
@@ -17,7 +20,10 @@ export function readJson(text: string, file: string): Result<Value, InputError> 
   }
 }
 
-/** The place of the value at `path` in a text that `readJson` can read; of a missing one, where it would belong. */
+/**
+ * Returns the location of the value at `path` in valid JSON text. If the value is missing, returns that of its nearest
+ * ancestor.
+ */
 export function jsonPlace(
   text: string,
   path: readonly PropertyKey[],
@@ -32,7 +38,7 @@ export function jsonPlace(
   return createPlaces("", text).at(cursor.offset);
 }
 
-/** The offset of one child of the object or array that the cursor stands on; the cursor stays. */
+/** Returns the offset of a child of the object or array at the cursor, without moving the cursor. */
 function childOffset({ text, offset }: Cursor, key: string): number | undefined {
   const cursor: Cursor = { text, offset };
   if (text[offset] === "[") return elementOffset(cursor, Number(key));

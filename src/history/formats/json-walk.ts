@@ -2,14 +2,14 @@ import { readJsonValue, skipJsonSpace, type Cursor } from "./json-syntax.ts";
 import { excerpt, SyntaxProblem } from "./source.ts";
 
 /**
- * Walks over the elements of the array that the cursor stands on. `onElement` must move the cursor past the element, so that
- * a large array never has to be held as one value.
+ * Streams the elements of the array at the cursor, so that a large array need not be held in memory. `onElement` must
+ * advance the cursor past each element.
  */
 export function walkArray(cursor: Cursor, what: string, onElement: () => void): void {
   walk(cursor, { open: "[", close: "]", what }, onElement);
 }
 
-/** The same for the fields of an object. */
+/** Streams the fields of the object at the cursor. `onField` must advance the cursor past each value. */
 export function walkObject(cursor: Cursor, what: string, onField: (name: string) => void): void {
   walk(cursor, { open: "{", close: "}", what }, () => {
     const offset = cursor.offset;

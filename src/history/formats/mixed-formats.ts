@@ -1,6 +1,6 @@
 import type { ProblemDetails } from "./source.ts";
 
-/** What one line shows of the format that it is in. */
+/** Patterns that identify a format from a single line. */
 const LINES: readonly (readonly [title: string, pattern: RegExp])[] = [
   ["JSON", /^\s*[[,]?\s*\{\s*"/],
   ["Jepsen EDN", /^\s*[[(]?\s*(?:#[\w.]+\s*)?\{\s*:/],
@@ -9,8 +9,8 @@ const LINES: readonly (readonly [title: string, pattern: RegExp])[] = [
 ];
 
 /**
- * The problem of a file whose format changes at the line in which reading stopped; undefined when it does not. That is how two
- * files look that were joined, or a recorder that was changed between two runs.
+ * Returns an error if the format changes at the line where parsing failed, or else undefined. This typically happens
+ * when two files are concatenated or the recorder changes between runs.
  */
 export function findMixture(
   text: string,

@@ -1,12 +1,12 @@
 import type { Cursor } from "./json-syntax.ts";
 import { valueText, type Value } from "../value.ts";
 
-/** More digits may be more than a double holds. */
+/** A double may not represent longer integers exactly. */
 const MOST_DIGITS = 15;
 
 /**
- * Reads an integer of a few digits, as most numbers are, which ends at a comma, a bracket or white space. Undefined for
- * any other number, and the cursor stays.
+ * Parses a short integer that is followed by a comma, bracket or whitespace. This is the fast path for most numbers.
+ * For anything else, returns undefined without moving the cursor.
  */
 export function readShortInteger(cursor: Cursor): number | undefined {
   const { text, offset: start } = cursor;
@@ -28,8 +28,8 @@ export function readShortInteger(cursor: Cursor): number | undefined {
 }
 
 /**
- * A decimal number as a number where that holds it exactly, otherwise as its text: rounding could make two values equal that
- * differ. `1.50` and `1.5` are one number.
+ * Parses a decimal as a number if a double represents it exactly, and otherwise returns its text, because rounding
+ * could make distinct values equal. `1.50` and `1.5` are the same number.
  */
 export function decimalValue(text: string): Value {
   const value = Number(text);
@@ -38,7 +38,7 @@ export function decimalValue(text: string): Value {
   return digitsOf(String(value)) === digitsOf(text) ? value : text;
 }
 
-/** The significant digits, without sign, point, exponent and zeros at either end. */
+/** Returns the significant digits, without the sign, decimal point, exponent, or leading and trailing zeros. */
 function digitsOf(text: string): string {
   return text
     .replace(/[eE].*$/, "")
@@ -46,7 +46,7 @@ function digitsOf(text: string): string {
     .replace(/^0+|0+$/g, "");
 }
 
-/** The elements of a set in one order, so that equal sets are equal values. */
+/** Sorts the elements of a set canonically, so that equal sets compare as equal values. */
 export function sortedElements(elements: Value[]): Value[] {
   if (elements.every((element) => typeof element === "number")) return elements.sort((a, b) => a - b);
   const texts = new Map(elements.map((element) => [element, valueText(element)]));

@@ -1,7 +1,9 @@
 import { shorten, type InputError } from "../../base/index.ts";
 import { findMixture } from "./mixed-formats.ts";
 
-/** Thrown inside this room's readers at the first thing that cannot be read, and turned into a Result by them. */
+/**
+ * A parse error. The history parsers throw it at the first invalid input and convert it to a `Result` before returning.
+ */
 export class SyntaxProblem extends Error {
   readonly offset: number;
   readonly details: ProblemDetails;
@@ -13,18 +15,18 @@ export class SyntaxProblem extends Error {
   }
 }
 
-/** The optional parts of an InputError. */
+/** The optional fields of an `InputError`. */
 export type ProblemDetails = Pick<InputError, "found" | "accepted" | "nearest">;
 
-/** Turns an offset in a text into line and column. Quick when asked for growing offsets. */
+/** Maps text offsets to lines and columns. Lookups are fast when the offsets increase. */
 export interface Places {
   readonly file: string;
   at(offset: number): { line: number; column: number };
-  /** The place behind the text. */
+  /** Returns the location of the end of the text. */
   end(): { line: number; column: number };
 }
 
-/** `firstLine` is the number of the text's first line in its file. */
+/** Creates a locator for `text`, which starts at line `firstLine` of `file`. */
 export function createPlaces(file: string, text: string, firstLine = 1): Places {
   let line = firstLine;
   let lineStart = 0;
@@ -49,7 +51,7 @@ export function createPlaces(file: string, text: string, firstLine = 1): Places 
   };
 }
 
-/** An InputError at an offset of a text. */
+/** Creates an `InputError` at the given offset. */
 export function errorAt(
   places: Places,
   offset: number,
@@ -59,7 +61,7 @@ export function errorAt(
   return { file: places.file, ...places.at(offset), problem, ...details };
 }
 
-/** Where reading a text stopped, and why. */
+/** Converts a parse error to an `InputError` with a source location. */
 export function errorOf(problem: SyntaxProblem, places: Places, text: string): InputError {
   const mixture = findMixture(text, problem.offset);
   return mixture === undefined
@@ -67,13 +69,13 @@ export function errorOf(problem: SyntaxProblem, places: Places, text: string): I
     : errorAt(places, mixture.start, mixture.problem, mixture.details);
 }
 
-/** The text at an offset, up to the end of its word or line, shortened for a message. */
+/** Returns the word that starts at `offset`, truncated for use in an error message. */
 export function excerpt(text: string, offset: number): string {
   const match = /^[^\s,]+/.exec(text.slice(offset, offset + 40));
   return match === null ? text.slice(offset, offset + 1) : match[0];
 }
 
-/** The line at an offset of a text, shortened for a message. */
+/** Returns the rest of the line from `offset`, truncated for use in an error message. */
 export function excerptOfLine(text: string, offset: number): string {
   return shorten(/^[^\r\n]*/.exec(text.slice(offset, offset + 200))![0].trim());
 }

@@ -1,26 +1,32 @@
 import type { MicroOperation, StepVisitor } from "../transaction.ts";
 import type { Value } from "../value.ts";
 
-/** The names of steps; in columns a name is its place here. */
+/** Micro-operation names. The columns store a name as its index in this array. */
 const STEP_NAMES = ["r", "w", "append"] as const;
 const READ = 0;
 
-/** How a step's value is kept: not at all, as itself, by the length of a list that begins as its key's longest one does, or elsewhere. */
+/**
+ * Encodings of a step's value: null, an inline integer, the length of a prefix of the key's longest list, or an index
+ * into a side table.
+ */
 const FORM = { nothing: 0, integer: 1, beginning: 2, other: 3 } as const;
 
 const PAGE = 1 << 16;
-/** Cells that the steps of one transaction may take. */
+/** Maximum number of cells per transaction. */
 const MOST_CELLS = PAGE >> 4;
 
 /**
- * The steps of many transactions in columns of integers. A long history of lists consists of lists that begin with one another, so
- * of each key the longest is kept, and of a read only how much of it was there.
+ * Compact storage for transaction steps, encoded as integers. In a long list-append history, the lists read from a key
+ * are prefixes of one another. Only the longest list per key is stored, and each read stores a prefix length.
  */
 export class StepColumns {
-  /** Cells, a transaction after the other: the number of its cells, and for each step its key, name and form, and its value. */
+  /**
+   * Encoded transactions, stored consecutively. Each is a cell count followed by two cells per step: the packed key,
+   * name and encoding, then the value.
+   */
   readonly #pages: Int32Array[] = [];
   #used = PAGE;
-  /** The transaction that is being written. */
+  /** Buffer for the transaction being built. */
   readonly #draft = new Int32Array(MOST_CELLS);
   #length = 0;
   readonly #keys: Value[] = [];
@@ -28,12 +34,14 @@ export class StepColumns {
   readonly #longest: Value[][] = [];
   readonly #others: Value[] = [];
 
-  /** Every key in the form in which it stood. */
+  /** All keys, in the form in which they appeared in the input. */
   get keys(): readonly Value[] {
     return this.#keys;
   }
 
-  /** The place from which {@link read} gets the same steps; undefined for a value that is not kept here. */
+  /**
+   * Stores a transaction and returns a handle for {@link read}, or undefined if the value cannot be stored in columns.
+   */
   add(value: Value): number | undefined {
     if (!isKept(value)) return undefined;
     this.begin();
@@ -41,12 +49,12 @@ export class StepColumns {
     return this.finish();
   }
 
-  /** Begins a transaction. One that was not finished is forgotten. */
+  /** Starts a transaction, discarding any unfinished one. */
   begin(): void {
     this.#length = 0;
   }
 
-  /** The number of a key that is text or a number: others are not equal when their values are. */
+  /** Interns a key and returns its ID. The key must be a string or number, because objects do not compare by value. */
   numberOf(key: Value): number {
     const known = this.#numbers.get(key);
     if (known !== undefined) return known;
@@ -64,12 +72,15 @@ export class StepColumns {
     else this.#write(name, key, FORM.other, this.#others.push(value) - 1);
   }
 
-  /** A read of a list whose elements all continued the one before. */
+  /** Adds a read that returned the first `length` elements of the key's longest list. */
   putBeginning(key: number, length: number): void {
     this.#write(READ, key, FORM.beginning, length);
   }
 
-  /** Whether a list that is like the key's longest one up to `at` is so with this element there. The longest one grows with it. */
+  /**
+   * Returns whether `element` matches index `at` of the key's longest list, extending that list if `at` is past its
+   * end. The caller must have matched all earlier elements.
+   */
   continues(key: number, at: number, element: unknown): boolean {
     const longest = this.#longest[key]!;
     if (at < longest.length) return longest[at] === element;
@@ -77,7 +88,7 @@ export class StepColumns {
     return true;
   }
 
-  /** The place of the transaction, or undefined where it has too many steps. */
+  /** Stores the current transaction and returns its handle, or undefined if it has too many steps. */
   finish(): number | undefined {
     const length = this.#length;
     if (length > MOST_CELLS) return undefined;
@@ -101,7 +112,7 @@ export class StepColumns {
     return steps;
   }
 
-  /** The same without a copy of any list. */
+  /** Visits the steps of a transaction without copying any list. */
   visit(place: number, visit: StepVisitor): void {
     const page = this.#pages[Math.floor(place / PAGE)]!;
     const start = (place % PAGE) + 1;
@@ -143,7 +154,9 @@ export function isPlainKey(key: unknown): boolean {
   return typeof key === "string" || typeof key === "number";
 }
 
-/** −0 is told from 0 by those who write a history anew. */
+/**
+ * Returns whether `value` is a 32-bit integer. Excludes -0, which must survive when the history is written back out.
+ */
 function isSmallInteger(value: Value): value is number {
   return typeof value === "number" && (value | 0) === value && !Object.is(value, -0);
 }

@@ -4,31 +4,31 @@ import { SyntaxProblem } from "./source.ts";
 import { isPlainKey, type StepColumns } from "./step-columns.ts";
 import type { Value } from "../value.ts";
 
-/** How a format writes the steps of transactions. */
+/** A format's syntax for transaction steps. */
 export interface StepSyntax {
-  /** By the names' places in `STEP_NAMES`: the name and what stands behind it. */
+  /** Each step name with its trailing separator, indexed like `STEP_NAMES`. */
   readonly names: readonly string[];
-  /** Moves from the end of one element to the next one; false when none follows. */
+  /** Advances from the end of one element to the start of the next. Returns false if there is none. */
   readonly separate: (cursor: Cursor) => boolean;
   readonly readValue: (cursor: Cursor, depth: number) => Value;
 }
 
-/** A list under a key, as it was written last. */
+/** The cached source text of a list read from a key. */
 interface Known {
-  /** Without the closing bracket. */
+  /** Source text without the closing bracket. */
   readonly text: string;
-  /** For each element the length of `text` up to its end. */
+  /** End offset of each element within `text`. */
   readonly ends: readonly number[];
 }
 
-/** So many keys are remembered: those that are written at a time are few. */
+/** Maximum number of cached keys. Only a few keys are active at any time. */
 const MOST_KEYS = 64;
 const [OPEN, CLOSE, COMMA, SPACE] = [0x5b, 0x5d, 0x2c, 0x20];
 
 /**
- * Reads transactions as nearly all long histories have them, right into columns. What a list has in common with the one read before under its
- * key is not read anew: most of such a file consists of that. For one piece of a text: the text of a list that is
- * remembered keeps all of its piece in memory.
+ * Fast path that parses transactions in the common syntax directly into columns. It skips the prefix that a list has in
+ * common with the previous list for the same key, which accounts for most of a long history. Use one instance per text
+ * chunk, because a cached substring retains its whole chunk in memory.
  */
 export class StepReader {
   readonly #columns: StepColumns;
@@ -40,7 +40,10 @@ export class StepReader {
     this.#syntax = syntax;
   }
 
-  /** The place in columns of the transaction at the cursor. Undefined for anything unusual or wrong: then the cursor stays. */
+  /**
+   * Parses the transaction at the cursor and returns its handle in the columns. For unusual or invalid input, returns
+   * undefined and leaves the cursor unchanged.
+   */
   read(cursor: Cursor): number | undefined {
     const start = cursor.offset;
     this.#columns.begin();
@@ -79,7 +82,7 @@ export class StepReader {
     return text.charCodeAt(cursor.offset++) === CLOSE;
   }
 
-  /** The place of the step's name, or −1. */
+  /** Returns the index of the step's name, or -1. */
   #readName(cursor: Cursor): number {
     const { names } = this.#syntax;
     for (let name = 0; name < names.length; name++) {
@@ -94,7 +97,10 @@ export class StepReader {
     return readShortInteger(cursor) ?? this.#syntax.readValue(cursor, 3);
   }
 
-  /** The length of a list that begins as the longest one under its key does, or the other way round; else undefined. */
+  /**
+   * Parses a list and returns its length if it is a prefix or an extension of the key's longest list. Otherwise returns
+   * undefined.
+   */
   #readList(cursor: Cursor, key: number): number | undefined {
     const { text, offset: start } = cursor;
     const known = this.#known.get(key);
@@ -121,12 +127,15 @@ export class StepReader {
   }
 }
 
-/** The number of elements that a list has in common with a known one: all of the known one's, or all of its own. 0 where neither is so. */
+/**
+ * Returns the number of elements that the list at `start` has in common with the cached list if one is a prefix of the
+ * other, and 0 otherwise.
+ */
 function countCommon({ text: known, ends }: Known, text: string, start: number): number {
   const end = start + known.length;
   const next = text.charCodeAt(end);
   const mayGoOn = next === CLOSE || next === COMMA || next === SPACE;
-  // Twenty times as fast as `startsWith`.
+  // About 20 times faster than `startsWith`.
   if (mayGoOn && text.slice(start, end) === known) return ends.length;
   const length = text.indexOf("]", start) - start;
   const count = ends.indexOf(length) + 1;

@@ -1,26 +1,29 @@
-/** A text that may be too large for one string: in pieces of any length, from the beginning each time they are asked for. */
+/**
+ * Text that may be too large for a single string. Each call to `pieces` iterates over chunks of arbitrary length from
+ * the start.
+ */
 export interface TextPieces {
-  /** Bytes of it all, more or less. */
+  /** Approximate total size in bytes. */
   readonly length: number;
   pieces(): Iterable<string>;
 }
 
-/** No engine holds a longer string. */
+/** Approximate limit on string length in JavaScript engines. */
 export const LONGEST_TEXT = 500_000_000;
 
 export function isTextPieces(source: string | Uint8Array | TextPieces): source is TextPieces {
   return typeof source === "object" && "pieces" in source;
 }
 
-/** All in one string; undefined when that would be too long. */
+/** Concatenates all chunks. Returns undefined if the result would be too long for a string. */
 export function joinPieces({ length, pieces }: TextPieces): string | undefined {
   return length > LONGEST_TEXT ? undefined : Array.from(pieces()).join("");
 }
 
-/** A line longer than this is cut: no entry is. */
+/** Longer lines are split. No valid entry is this long. */
 const LONGEST_LINE = 64_000_000;
 
-/** The same text in pieces that end where a line does. */
+/** Rechunks the text so that each chunk ends at a line boundary. */
 export function* wholeLines(pieces: Iterable<string>): Generator<string> {
   let begun: string[] = [];
   let length = 0;

@@ -7,7 +7,7 @@ import { looksLikeTransaction, STEP_LISTS } from "./told-steps.ts";
 import type { Value } from "../value.ts";
 import { withoutColon } from "../words.ts";
 
-/** Names that recorders give to the fields of an entry, in lower case without `_` and `-`, the surest first. */
+/** Aliases for entry fields, in priority order. Names are lowercase, without `_` or `-`. */
 const USUAL: Readonly<Record<FieldName, readonly string[]>> = {
   type: ["event", "phase", "status", "state", "kind", "outcome", "committed"],
   process: ["client", "clientid", "proc", "pid", "worker", "thread", "session", "sessionid", "sid", "p"],
@@ -19,11 +19,11 @@ const USUAL: Readonly<Record<FieldName, readonly string[]>> = {
   error: ["err", "reason"],
 };
 
-/** What is given and what is answered. Each is the value of one kind of entry only. */
+/** Aliases for `value`. Input names apply only to invocations, and output names only to completions. */
 const GIVEN = ["input", "arg", "args", "argument"];
 const ANSWERED = ["output", "result", "ret", "return", "returned", "response", "answer"];
 
-/** Names that may mean a field, and may mean something else: never read, and named in errors. */
+/** Ambiguous aliases. They are never applied, only mentioned in error messages. */
 const PERHAPS: Readonly<Partial<Record<FieldName, readonly string[]>>> = {
   key: ["item", "row"],
   time: ["index"],
@@ -33,26 +33,29 @@ const IN_NANOSECONDS = ["timens", "nanos"];
 
 interface Role {
   readonly field: FieldName;
-  /** Less is surer. */
+  /** Priority. The lowest rank wins. */
   readonly rank: number;
   readonly only?: "given" | "answered" | "steps";
 }
 
 const roles = new Map<string, Role | undefined>();
 
-/** Two clients or two objects may not be told apart by two names of one field, so these may not change within a file. */
+/**
+ * Fields that must use the same name throughout a file. Otherwise, two clients or objects that differ only in the field
+ * name would be merged.
+ */
 const STEADY = ["process", "key"] as const;
 
 /**
- * Reads the fields of a file's entries that have another usual name, such as `client` for `process`.
+ * Resolves field aliases in a file's entries, such as `client` for `process`.
  *
- * Decision: only where the entry has no field of the true name, and where the other name can mean nothing else. Counter-example to
- * reading all that come near: `item` is the object of one recorder, and what another one adds to a set.
+ * An alias applies only if the entry lacks the canonical field and the alias is unambiguous. For example, `item` is not
+ * applied: one recorder uses it for the object, another for the element added to a set.
  */
 export class UsualNames {
   readonly #read = new Map<FieldName, Set<string>>();
   readonly #steady = new Map<FieldName, string>();
-  /** Some time was a number whose unit its name does not tell. */
+  /** Whether any timestamp was a number whose field name does not indicate a unit. */
   hasUnitlessTimes = false;
 
   apply(raw: RawEntry, places: Places): InputError | undefined {
@@ -71,7 +74,7 @@ export class UsualNames {
     return undefined;
   }
 
-  /** One sentence; undefined where every field had its own name. */
+  /** Returns a note listing the aliases that were applied, or undefined if there were none. */
   describe(): string | undefined {
     const pairs = [...this.#read].map(([field, names]) => {
       const quoted = [...names].map((name) => `\`${name}\``).join(" and ");
@@ -96,12 +99,12 @@ export class UsualNames {
 
 function meantBy(field: FieldName, value: Value): Value {
   if (field === "f" && typeof value === "string") return operationName(value);
-  // `committed`
+  // A boolean type comes from the `committed` alias.
   if (field === "type" && typeof value === "boolean") return value ? "ok" : "fail";
   return value;
 }
 
-/** The fields of an entry that are missing under their own names, with the surest other one. */
+/** Maps each missing canonical field to the entry's highest-priority alias for it. */
 function findRoles(raw: RawEntry): Map<FieldName, OtherField> | undefined {
   let found: Map<FieldName, OtherField> | undefined;
   for (const other of raw.others) {
@@ -114,7 +117,10 @@ function findRoles(raw: RawEntry): Map<FieldName, OtherField> | undefined {
   return found;
 }
 
-/** An input is the value of an invocation, an output that of a completion. A transaction has no key of its own. */
+/**
+ * Returns whether an alias applies to this entry. An input alias requires an invocation, an output alias a completion,
+ * and a step-list alias a transaction value.
+ */
 function fits({ field, only }: Role, { fields, others }: RawEntry, { value }: OtherField): boolean {
   if (field === "time") return fields.timeUs === undefined;
   if (only === undefined) return true;
@@ -138,7 +144,7 @@ function findRole(name: string): Role | undefined {
   return ANSWERED.includes(name) ? { field: "value", rank: 10, only: "answered" } : undefined;
 }
 
-/** True when `other` is a usual name for what an entry calls `field`, also one that is not sure enough to be read. */
+/** Returns whether `other` is an alias of `field`, including ambiguous aliases that are never applied. */
 export function isOtherNameOf(field: FieldName, other: string): boolean {
   const name = bareName(other);
   return roleOf(other)?.field === field || (PERHAPS[field]?.includes(name) ?? false);
@@ -148,7 +154,7 @@ function bareName(name: string): string {
   return name.toLowerCase().replace(/[_-]/g, "");
 }
 
-/** Words for the type of an entry. An error may have come after the operation took effect: nobody knows. */
+/** Aliases for entry types. `error` maps to `info` because the operation may have taken effect before the error. */
 const TYPES: Readonly<Record<string, "invoke" | "ok" | "fail" | "info">> = {
   invoke: "invoke",
   invocation: "invoke",
@@ -180,7 +186,7 @@ const TYPES: Readonly<Record<string, "invoke" | "ok" | "fail" | "info">> = {
   pending: "info",
 };
 
-/** The type that a word means; undefined for any other. */
+/** Returns the entry type that `word` denotes, or undefined if it is not recognized. */
 export function entryTypeOf(word: unknown): "invoke" | "ok" | "fail" | "info" | undefined {
   if (typeof word !== "string") return undefined;
   const bare = withoutColon(word);

@@ -3,8 +3,8 @@ import { callerName } from "../caller.ts";
 import type { LocatedEntry } from "../entry.ts";
 
 /**
- * Mistakes in the order of entries: a completion that no invocation of its process waits for, an
- * invocation while the process still waits, a completion of another operation or key than was invoked.
+ * Validates the pairing of invocations and completions. Reports a completion with no open invocation, an invocation
+ * while another is open on the same process, and a completion whose operation or key differs from its invocation.
  */
 export function checkPairing(file: string, entries: readonly LocatedEntry[]): InputError[] {
   const errors: InputError[] = [];

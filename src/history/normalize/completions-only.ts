@@ -3,17 +3,17 @@ import { withoutClock } from "../formats/sessions/session-history.ts";
 import { changeEntry } from "./transaction-entry.ts";
 import { TRANSACTION } from "../transaction.ts";
 
-/** The process of a transaction that names none. */
+/** Placeholder process ID for a transaction that does not specify one. */
 export const UNTOLD_PROCESS = Number.MIN_SAFE_INTEGER;
 
-/** True for a history that tells what each transaction did, and not when it began. Elle accepts such. */
+/** Returns whether the history consists only of transaction completions. Elle accepts such histories. */
 export function hasCompletionsOnly(entries: readonly LocatedEntry[]): boolean {
   return entries.length > 0 && entries.every(({ type, f }) => type !== "invoke" && f === TRANSACTION);
 }
 
 /**
- * The entries of such a history with their invocations: its processes are sessions, and real time is absent, see `withoutClock`.
- * A transaction that names no process is a session of its own.
+ * Adds invocations to a completions-only history. Processes are treated as sessions, with no real-time order (see
+ * `withoutClock`). A transaction without a process gets its own session.
  */
 export function withInvocations(entries: readonly LocatedEntry[]): LocatedEntry[] {
   let free = entries.reduce((most, { process }) => Math.max(most, process), -1) + 1;
@@ -24,7 +24,7 @@ export function withInvocations(entries: readonly LocatedEntry[]): LocatedEntry[
   );
 }
 
-/** Elle's examples leave out the process where one does all. */
+/** Assigns process 0 to entries without a process. Elle's single-process examples omit the field. */
 export function withOneProcess(entries: LocatedEntry[]): LocatedEntry[] {
   if (!entries.some(({ process }) => process === UNTOLD_PROCESS)) return entries;
   return entries.map((entry) =>

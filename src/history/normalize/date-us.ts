@@ -1,7 +1,10 @@
 const DATE =
   /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d):(\d\d)(?:[.,](\d{1,9}))?\s*(?:Z|UTC|([+-])(\d\d):?(\d\d))?$/;
 
-/** A date as ISO 8601 writes it, `2031-02-03T04:05:06.789Z`, in µs since 1970; undefined for any other text. */
+/**
+ * Parses an ISO 8601 timestamp such as `2031-02-03T04:05:06.789Z` into microseconds since the Unix epoch. Returns
+ * undefined for any other text.
+ */
 export function dateUs(text: string): number | undefined {
   const match = DATE.exec(text);
   if (match === null) return undefined;
@@ -19,7 +22,10 @@ export function dateUs(text: string): number | undefined {
   return (minutes * 60 + second) * 1_000_000 + fraction;
 }
 
-/** In the Gregorian calendar. A year that begins in March has its leap day at the end. */
+/**
+ * Converts a Gregorian date to days since the Unix epoch. Years are shifted to start in March, so that the leap day
+ * comes last.
+ */
 function daysSince1970(year: number, month: number, day: number): number {
   const y = month > 2 ? year : year - 1;
   const m = (month + 9) % 12;

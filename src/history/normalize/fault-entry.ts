@@ -1,17 +1,17 @@
 import type { RawEntry } from "./raw-entry.ts";
 import type { Value } from "../value.ts";
 
-/** An entry of the nemesis: a step of fault injection, kept beside the history. */
+/** A nemesis entry: one fault injection step, stored separately from the history. */
 export interface FaultEntry {
-  /** The step's name: `start-partition`, `kill`, … */
+  /** The step's name, such as `start-partition` or `kill`. */
   readonly f: string;
   readonly value: Value;
   readonly timeUs?: number;
-  /** Counts from 1. */
+  /** One-based line number. */
   readonly line: number;
 }
 
-/** Nothing of such an entry has to make sense: what does not is left out. */
+/** Converts a raw nemesis entry. Invalid fields are ignored instead of reported. */
 export function toFaultEntry({ fields }: RawEntry, line: number): FaultEntry {
   const { f, value, time, timeUs } = fields;
   const us = typeof timeUs === "number" ? timeUs : typeof time === "number" ? time / 1000 : undefined;

@@ -4,15 +4,16 @@ import { isKey } from "./raw-entry.ts";
 import { keyText, valueText, type Value } from "../value.ts";
 
 /**
- * Jepsen's `jepsen.independent` runs one test over many keys and writes each value as a pair `[key value]`:
- * a read `[x nil]`, a write `[x 3]`, a cas `[x [1 2]]`.
+ * Detects a history from `jepsen.independent`, which runs one test over many keys and writes each value as a
+ * `[key value]` pair: `[x nil]` for a read, `[x 3]` for a write, `[x [1 2]]` for a cas.
  *
- * Decision: without being told, a history is taken as one of pairs when no entry has a `key`, and every
- * invocation and every `ok` holds a pair whose first part can be a key, and in every `cas` the second part
- * is a pair itself. A history without pairs practically always has an invocation of `read` with the value
- * nil, which decides it. What could be mistaken: a history of nothing but writes of two-element vectors, of
- * which every verdict is `valid` either way. Counter-example that the `cas` rule is for: a history of
- * `cas [1 2]` alone has only pairs, but they are expected and new value of one register.
+ * A history qualifies if no entry has a `key`, every invocation and `ok` holds a pair whose first element is a valid
+ * key, and the second element of every `cas` is itself a pair. Other histories almost always contain a `read`
+ * invocation with the value nil, which rules them out.
+ *
+ * A history that only writes two-element vectors is misdetected, but it is `valid` either way. The `cas` rule prevents
+ * misdetecting a history that contains only `cas [1 2]`, where the pair is the expected and new value of a single
+ * register.
  */
 export function hasIndependentKeys(entries: readonly LocatedEntry[]): boolean {
   return (
@@ -21,7 +22,10 @@ export function hasIndependentKeys(entries: readonly LocatedEntry[]): boolean {
   );
 }
 
-/** Moves the first part of every pair into `key`. An entry that is no pair is an error (only when told to expect them). */
+/**
+ * Moves the first element of each pair into `key`. An invocation or `ok` without a pair is an error, which can happen
+ * only when independent keys were requested explicitly.
+ */
 export function splitIndependentKeys(
   file: string,
   entries: readonly LocatedEntry[],
@@ -36,7 +40,7 @@ export function splitIndependentKeys(
   return { entries: result, errors };
 }
 
-/** Failed and unknown completions often hold an error or nothing where the pair was. */
+/** Returns whether the entry must hold a pair. `fail` and `info` completions often hold an error or null instead. */
 function isConstrained(entry: LocatedEntry): boolean {
   return entry.type === "invoke" || entry.type === "ok";
 }

@@ -2,10 +2,11 @@ import type { StepColumns } from "../formats/step-columns.ts";
 import type { Value } from "../value.ts";
 
 /**
- * Keys that stand in a file as numbers and in quotes.
+ * Detects keys that appear in a file both as a number and as a string.
  *
- * Decision: `1` and `"1"` are one key, and a note says so. Recorders mix the two where a request's key comes out of a path or a
- * form and an answer's does not. Counter-example: a store that tells them apart, whose right answers may look wrong here.
+ * `1` and `"1"` are treated as the same key, and a note reports this. Recorders mix the two when the request's key
+ * comes from a path or form and the response's key does not. The drawback is that a store that distinguishes them may
+ * be reported as incorrect.
  */
 export class KeyForms {
   readonly #seen = new Set<Value>();
@@ -14,7 +15,7 @@ export class KeyForms {
     if (key !== undefined) this.#seen.add(key);
   }
 
-  /** For people: one sentence; undefined where every key has one form. */
+  /** Returns a note for the user, or undefined if no key appears in both forms. */
   describe(steps: StepColumns): string | undefined {
     for (const key of steps.keys) this.#seen.add(key);
     for (const key of this.#seen)

@@ -4,9 +4,9 @@ import { microOperationsOf, TRANSACTION } from "../transaction.ts";
 import type { Value } from "../value.ts";
 
 /**
- * Transactions on independent objects (`jepsen.independent`, or a `key` beside the value): the name of the object becomes part
- * of every key, `["w", "x", 1]` under `a` being `["w", ["a", "x"], 1]`. Otherwise `x` of one object would be taken for `x` of
- * another. Any other entry is answered as it is.
+ * Qualifies the keys of transactions on independent objects (`jepsen.independent`, or an entry with a `key`) with the
+ * object's name. For object `a`, `["w", "x", 1]` becomes `["w", ["a", "x"], 1]`. This separates keys of the same name
+ * in different objects. Other entries are returned unchanged.
  */
 export function withinObjects(entries: LocatedEntry[]): LocatedEntry[] {
   const isKeyed = ({ f, key }: LocatedEntry): boolean => f === TRANSACTION && key !== undefined;

@@ -5,7 +5,7 @@ import { isOtherNameOf } from "./aliases.ts";
 import type { Value } from "../value.ts";
 import { withoutColon } from "../words.ts";
 
-/** The error of an entry without a field that it needs, with what its other fields tell of the reason. */
+/** Creates the error for a missing required field, using the entry's other fields to suggest the cause. */
 export function missing(
   raw: RawEntry,
   places: Places,
@@ -38,7 +38,7 @@ export function missing(
   });
 }
 
-/** True for a list that begins with something that has the fields of an entry. */
+/** Returns whether `value` is a list whose first element looks like a history entry. */
 function holdsEntries(value: Value): boolean {
   const first = Array.isArray(value) ? (value as readonly Value[])[0] : undefined;
   if (typeof first !== "object" || first === null) return false;

@@ -4,9 +4,11 @@ import { microOperationsOf, TRANSACTION } from "../transaction.ts";
 import type { Value } from "../value.ts";
 
 /**
- * Some workloads name a transaction after what it does: `jepsen.tests.long-fork` has `:read` and `:write` whose values
- * are lists of micro-operations. Where every invocation is such a list (every entry, in a history of completions only), all
- * operations are transactions. Any other history is answered as it is.
+ * Renames all operations to transactions if every invocation (every entry, in a completions-only history) is a list of
+ * micro-operations. Other histories are returned unchanged.
+ *
+ * Some workloads name a transaction after what it does. For example, `jepsen.tests.long-fork` uses `:read` and
+ * `:write`.
  */
 export function withNamedTransactions(entries: LocatedEntry[]): LocatedEntry[] {
   if (entries.every(({ f }) => f === TRANSACTION)) return entries;

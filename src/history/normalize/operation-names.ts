@@ -1,4 +1,4 @@
-/** Names that recorders give to operations which the models know, in lower case without `_` and `-`. */
+/** Aliases for the operations that the models support. Names are lowercase, without `_` or `-`. */
 const OPERATIONS: Readonly<Record<string, string>> = {
   set: "write",
   store: "write",
@@ -10,7 +10,7 @@ const OPERATIONS: Readonly<Record<string, string>> = {
   del: "write",
 };
 
-/** The operation that a recorder's own name means; any other name in lower case. */
+/** Returns the canonical operation name for an alias, or the lowercased name if it is not an alias. */
 export function operationName(name: string): string {
   const lower = name.toLowerCase();
   return OPERATIONS[lower.replace(/[_-]/g, "")] ?? lower;

@@ -6,18 +6,18 @@ import { TRANSACTION } from "../transaction.ts";
 import { valueText, type Value } from "../value.ts";
 
 /**
- * The fields of a history that are not read.
+ * Tracks the unrecognized fields of a history.
  *
- * Decision: one that names the object or the time of an entry in other words is an error where it would change the verdict:
- * it names two objects, or its times go back. Counter-example to leaving it out: reads and writes of many objects, recorded
- * with `k` in place of `key`, are taken as those of one, and right answers as wrong.
+ * An unrecognized field that appears to hold the key or timestamp is an error if ignoring it could change the verdict:
+ * it names several objects, or its timestamps decrease. For example, ignoring a key field would merge the operations on
+ * many objects into one and report correct responses as violations.
  */
 export class OtherFields {
   readonly #names = new Set<string>();
   #object: OtherField | undefined;
   #latest: OtherField | undefined;
 
-  /** Looks at one entry after the other, in the order of the file. */
+  /** Inspects an entry. Must be called for each entry in file order. */
   watch({ fields, others }: RawEntry, places: Places): InputError | undefined {
     let problem: InputError | undefined;
     for (const field of others) {
@@ -30,7 +30,7 @@ export class OtherFields {
     return problem;
   }
 
-  /** For people: a sentence with their names; undefined when all fields were read. */
+  /** Returns a note listing the ignored fields, or undefined if there were none. */
   describe(): string | undefined {
     if (this.#names.size === 0) return undefined;
     return `Fields that are not read: ${formatList(Array.from(this.#names, (name) => `\`${shorten(name)}\``))}.`;
@@ -54,7 +54,7 @@ export class OtherFields {
   }
 }
 
-/** Of two numbers, or of two dates such as 2031-02-03T04:05:06Z. */
+/** Compares two numbers or two timestamps such as `2031-02-03T04:05:06Z`. */
 function isBefore(a: Value, b: Value): boolean {
   if (typeof a === "number" && typeof b === "number") return a < b;
   const isDate = (value: Value): value is string =>

@@ -12,18 +12,18 @@ import { entryTypeOf } from "./aliases.ts";
 import { keyText, valueText, type Value } from "../value.ts";
 import { withoutColon } from "../words.ts";
 
-/** The fields that a reader of any format hands over, before anybody has looked at what they hold. */
+/** The fields that every format's parser extracts, before validation. */
 export const FIELD_NAMES = ["type", "process", "f", "key", "value", "time", "timeUs", "error"] as const;
 export type FieldName = (typeof FIELD_NAMES)[number];
 
-/** One entry as it stands in the file. Offsets count UTF-16 units from the start of the text. */
+/** An unvalidated entry as it appears in the file. Offsets are in UTF-16 code units from the start of the text. */
 export interface RawEntry {
   readonly offset: number;
   readonly fields: { [name in FieldName]: Value | undefined };
   readonly offsets: { [name in FieldName]: number };
-  /** The place in columns of a value that is a transaction; the field is null then. */
+  /** Handle of the transaction's steps in the columns. When set, `fields.value` is null. */
   steps: number | undefined;
-  /** Fields that are not read, see `OtherFields`. */
+  /** Unrecognized fields. See `OtherFields`. */
   readonly others: OtherField[];
 }
 
@@ -52,7 +52,7 @@ export function createRawEntry(offset: number): RawEntry {
   };
 }
 
-/** Reads the value of one named field, on which the cursor stands. */
+/** Parses the value at the cursor into the named field. */
 export function readField(
   entry: RawEntry,
   name: string,
@@ -70,7 +70,7 @@ function isNamedTransaction({ fields: { f } }: RawEntry): boolean {
   return typeof f === "string" && withoutColon(f) === TRANSACTION;
 }
 
-/** Files the value of one named field. A leading colon (an EDN keyword) is no part of the name. */
+/** Sets the named field, ignoring the leading colon of an EDN keyword. */
 export function setField(entry: RawEntry, name: string, value: Value, offset: number): void {
   const bare = withoutColon(name);
   if (!isFieldName(bare)) {
@@ -85,7 +85,7 @@ function isFieldName(name: string): name is FieldName {
   return (FIELD_NAMES as readonly string[]).includes(name);
 }
 
-/** Checks one raw entry. The number of a process that has a name is found later, see `numberProcesses`. */
+/** Validates and converts a raw entry. Named processes get their IDs later, in `numberProcesses`. */
 export function toEntry(raw: RawEntry, places: Places): LocatedEntry | InputError {
   const process = readProcess(raw, places);
   if (typeof process === "object") return process;
@@ -103,7 +103,7 @@ export function toEntry(raw: RawEntry, places: Places): LocatedEntry | InputErro
   const error = raw.fields.error ?? undefined;
   const value = readValue(raw, f);
   const { line, column } = places.at(raw.offset);
-  // Written out for the usual entry: a spread costs many times as much as all fields together.
+  // Use plain literals for the common cases. A spread costs many times more than setting all the fields.
   if (typeof process === "number" && error === undefined && index === undefined) {
     if (key === undefined && timeUs === undefined) return { type, process, f, value, line, column };
     if (key === undefined && timeUs !== undefined) return { type, process, f, value, timeUs, line, column };
@@ -126,21 +126,24 @@ export function toEntry(raw: RawEntry, places: Places): LocatedEntry | InputErro
   };
 }
 
-/** True for what {@link toEntry} answers when it found something wrong. */
+/** Returns whether {@link toEntry} returned an error. */
 export function isInputError(entry: LocatedEntry | InputError): entry is InputError {
   return "problem" in entry;
 }
 
 const UNNUMBERED = -1;
 
-/** An integer, or a name. An integer in quotes is the integer: many recorders write every field as text. */
+/**
+ * Returns the process as an integer or a name. A quoted integer counts as an integer, because many recorders write
+ * every field as a string.
+ */
 function readProcess(raw: RawEntry, places: Places): number | string | InputError {
   const { process } = raw.fields;
   const accepted = ["an integer", "a name such as alice"];
   if ((process ?? null) === null && isTransaction(raw)) return UNTOLD_PROCESS;
   if (process === undefined) return missing(raw, places, "process", accepted);
   if (Number.isSafeInteger(process)) return process as number;
-  // An integer beyond 2^53 is a name: another one next to it may be the same number.
+  // Treat an integer beyond 2^53 as a name, because adjacent integers may round to the same number.
   const text = Number.isInteger(process) ? valueText(process) : process;
   const name = typeof text === "string" ? withoutColon(text) : "";
   if (name === "") return wrong(raw, places, "process", "a process is an integer or a name", accepted);
@@ -148,7 +151,7 @@ function readProcess(raw: RawEntry, places: Places): number | string | InputErro
   return isNumber ? Number(name) : name;
 }
 
-/** The name of the nemesis when the entry is its own: nothing else of such an entry has to make sense. */
+/** Returns the nemesis name if the entry belongs to a nemesis. The other fields of such an entry need not be valid. */
 export function nemesisOf({ fields: { process } }: RawEntry): string | undefined {
   const name = typeof process === "string" ? withoutColon(process) : "";
   return isNemesis(name) ? name : undefined;
@@ -156,7 +159,7 @@ export function nemesisOf({ fields: { process } }: RawEntry): string | undefined
 
 function readType(raw: RawEntry, places: Places): EntryType | InputError {
   const { type } = raw.fields;
-  // A line that tells what a transaction did, and nothing of its end.
+  // A transaction without an outcome is assumed to have committed.
   if (type === undefined && isTransaction(raw)) return "ok";
   if (type === undefined) return missing(raw, places, "type", ENTRY_TYPES);
   if (typeof type !== "string")
@@ -179,17 +182,17 @@ function readName(raw: RawEntry, places: Places): string | InputError {
   return name === BROADCAST ? "add" : name;
 }
 
-/** Maelstrom's workload of that name: a message is broadcast, and reads return the set of all. */
+/** The operation of Maelstrom's broadcast workload, in which reads return the set of all broadcast messages. */
 const BROADCAST = "broadcast";
 
-/** Elle's own examples leave out `f`, and `process` where one process does all: a transaction is known by its value. */
+/** Recognizes a transaction by its value. Elle's examples omit `f`, and also `process` when there is only one. */
 function isTransaction(raw: RawEntry): boolean {
   return raw.steps !== undefined || looksLikeTransaction(raw.fields.value ?? null);
 }
 
 /**
- * True for an answer that returns something, and for an invocation that writes something. Counter-example to taking a missing
- * value as nothing: a recorder with the fields `input` and `output`, whose every read would have returned nothing.
+ * Returns whether the entry requires a value: the completion of a read or the invocation of a write. If a missing value
+ * defaulted to null, every read from a recorder that uses other field names would appear to return null.
  */
 function needsValue(type: EntryType, f: string): boolean {
   if (type === "ok") return ["read", "get", "dequeue"].includes(f);
@@ -212,7 +215,7 @@ export function isKey(value: Value): boolean {
   return typeof value !== "object";
 }
 
-/** Jepsen's `time` counts nanoseconds; `timeUs` counts microseconds. */
+/** Returns the timestamp in microseconds. Jepsen's `time` field is in nanoseconds. */
 function readTimeUs(raw: RawEntry, places: Places): number | undefined | InputError {
   const { time, timeUs } = raw.fields;
   if (typeof timeUs === "number" && Number.isFinite(timeUs)) return timeUs;
@@ -221,7 +224,7 @@ function readTimeUs(raw: RawEntry, places: Places): number | undefined | InputEr
   }
   if (time === undefined || time === null) return undefined;
   if (typeof time === "number" && Number.isFinite(time)) return time / 1000;
-  // An integer that a number cannot hold is text here: nanoseconds since 1970, for one.
+  // Integers too large for a number, such as nanoseconds since the Unix epoch, arrive as strings.
   if (typeof time === "string" && /^-?\d{4,}$/.test(time))
     return Number(time.slice(0, -3)) + Number(time.slice(-3)) / 1000;
   const date = typeof time === "string" ? dateUs(time) : undefined;

@@ -1,15 +1,15 @@
 import type { LocatedEntry } from "../entry.ts";
 
-/** The error that a failed cas gets when nothing tells why it failed. */
+/** The error assigned to a failed cas whose cause is unknown. */
 const UNTOLD = "no reason given";
 
 /**
- * Takes a failed `cas` without an error as an answer ("the register held another value") only where nothing else fails
- * without an error.
+ * Marks a failed `cas` that has no error as failing for an unknown reason if other operations also fail without an
+ * error. Otherwise such a `cas` counts as evidence that the register held a different value.
  *
- * Decision: Jepsen's `fail` says "did not take effect", no more. Who records errors leaves one out where the store itself
- * refused the cas. Where reads or writes fail without an error too, that is no sign of anything: a node without a leader
- * refuses all alike. `because` is the first such entry.
+ * Jepsen's `fail` means only that the operation did not take effect. A recorder that logs errors omits the error when
+ * the store rejected the comparison. If reads or writes also fail without an error, the omission proves nothing: a node
+ * without a leader rejects all operations alike. `because` is the first such entry.
  */
 export function withoutDoubtfulRefusals(entries: LocatedEntry[]): {
   entries: LocatedEntry[];

@@ -1,7 +1,10 @@
 import type { InputError } from "../../base/index.ts";
 import type { LocatedEntry } from "../entry.ts";
 
-/** A history in order of time, or why there is none. `isReordered`: the lines of the file were in another order. */
+/**
+ * A history in chronological order, or the errors that prevented ordering it. `isReordered` is true if the file's order
+ * was different.
+ */
 export interface TimeOrder {
   readonly entries: LocatedEntry[];
   readonly isReordered: boolean;
@@ -9,12 +12,12 @@ export interface TimeOrder {
 }
 
 /**
- * The entries in the order in which they happened. That is the order of the file, as long as its times never go back.
+ * Returns the entries in chronological order. This is the file order unless the timestamps decrease somewhere.
  *
- * Decision: where they do, times count and lines do not. Many recorders write both entries of an operation when it
- * completes; by its lines a read that ran during a write then began after it. Between equal times an invocation comes before
- * the completions of other processes, for operations that touch may have overlapped. Where some entries have no
- * time, such a file has no order at all and is refused.
+ * In that case timestamps take precedence. Many recorders write both entries of an operation when it completes, so in
+ * file order a read that overlapped a write would appear to start after it. For equal timestamps, an invocation
+ * precedes the completions of other processes, because the operations may have overlapped. If timestamps decrease and
+ * some entries lack one, the order is undefined and the file is rejected.
  */
 export function orderByTime(file: string, entries: LocatedEntry[]): TimeOrder {
   const back = findStepBack(entries);
@@ -28,7 +31,7 @@ export function orderByTime(file: string, entries: LocatedEntry[]): TimeOrder {
   return { entries: sortByTime(entries), isReordered: true, errors: [] };
 }
 
-/** Entries whose time is before that of an earlier line of the same process. */
+/** Reports each entry whose timestamp is earlier than that of the previous entry of the same process. */
 export function findBackwardProcesses(file: string, entries: readonly LocatedEntry[]): InputError[] {
   const errors: InputError[] = [];
   const latest = new Map<number, LocatedEntry>();
@@ -55,7 +58,7 @@ function findStepBack(
   return undefined;
 }
 
-/** Entries that all have a time, sorted by it; those of each process must be in order already. */
+/** Sorts entries by timestamp. Every entry must have one, and the entries of each process must already be in order. */
 export function sortByTime(entries: readonly LocatedEntry[]): LocatedEntry[] {
   const sorted = entries.toSorted((a, b) => a.timeUs! - b.timeUs!);
   for (let start = 0; start < sorted.length;) {
@@ -67,7 +70,10 @@ export function sortByTime(entries: readonly LocatedEntry[]): LocatedEntry[] {
   return sorted;
 }
 
-/** Each process's own entries stay in order; its first entry of that time stands among the first of the others, and so on. */
+/**
+ * Sorts a range of entries with equal timestamps, preserving the order within each process. The first entries of all
+ * processes come first, then the second entries, and so on. Within each round, invocations precede completions.
+ */
 function sortSimultaneous(sorted: LocatedEntry[], start: number, end: number): void {
   const counts = new Map<number, number>();
   const placed = sorted.slice(start, end).map((entry) => {

@@ -2,7 +2,7 @@ import { operationName } from "./operation-names.ts";
 import type { Value } from "../value.ts";
 import { withoutColon } from "../words.ts";
 
-/** The names of steps, by those that recorders give them. Knossos writes out what Elle shortens. */
+/** Maps step name aliases to canonical names. Knossos spells out the names that Elle abbreviates. */
 const STEP_NAMES: ReadonlyMap<string, string> = new Map([
   ...["r", "read", "get"].map((name) => [name, "r"] as const),
   ...["w", "write", "put"].map((name) => [name, "w"] as const),
@@ -10,14 +10,14 @@ const STEP_NAMES: ReadonlyMap<string, string> = new Map([
 ]);
 const BARE = ["r", "w", "append"];
 
-/** The fields of a step that is an object, in lower case without `_`, the surest first. */
+/** Field names for a step written as an object, in priority order. Names are lowercase, without `_`. */
 const FIELDS = {
   f: ["f", "op", "operation", "type", "action", "t"],
   key: ["key", "k", "variable", "register", "object"],
   value: ["value", "val", "v", "result", "output", "returned"],
 };
 
-/** Fields in which recorders list the steps of a transaction, in lower case without `_` and `-`. */
+/** Field names that recorders use for a transaction's steps. Names are lowercase, without `_` or `-`. */
 export const STEP_LISTS = [
   "ops",
   "operations",
@@ -30,16 +30,16 @@ export const STEP_LISTS = [
 ];
 
 /**
- * A transaction's value as a file has it, with the names of micro-operations bare and short: EDN writes them as keywords,
- * `[:r :x nil]`, some recorders as `read` and `write`, or as objects `{"op":"read","key":"x","value":1}`. Keys and elements stay as they
- * are; a read that says nothing of a value (`[:r :x]`) has none. What is no list of steps stays too.
+ * Normalizes a transaction's micro-operations to the form `["r", key, value]`. Accepts EDN keywords (`[:r :x nil]`),
+ * long names (`read`, `write`) and objects (`{"op":"read","key":"x","value":1}`). A read without a value (`[:r :x]`)
+ * gets null. Keys, elements and values that are not step lists are unchanged.
  */
 export function plainSteps(value: Value): Value {
   if (!isList(value) || value.every(isBare)) return value;
   return value.map((step) => (isNamed(step) ? bareStep(step) : (fromObject(step) ?? step)));
 }
 
-/** True for a list of one or more steps, however they are written. */
+/** Returns whether `value` is a non-empty list of steps in any supported syntax. */
 export function looksLikeTransaction(value: Value): boolean {
   return (
     isList(value) &&
@@ -48,7 +48,7 @@ export function looksLikeTransaction(value: Value): boolean {
   );
 }
 
-/** True for `["r", "x", null]`, which stays as it is. */
+/** Returns whether a step is already normalized, such as `["r", "x", null]`. */
 function isBare(step: Value): boolean {
   return isNamed(step) && step.length === 3 && BARE.includes(step[0]);
 }
@@ -68,7 +68,7 @@ function fromObject(step: Value): Value | undefined {
   const [name, key] = [partOf(FIELDS.f), partOf(FIELDS.key)];
   const f = typeof name === "string" ? shortName(name) : undefined;
   const value = partOf(FIELDS.value);
-  // A write that does not say what it wrote would else have written nothing.
+  // Reject a write without a value, which would otherwise appear to write null.
   if (f === undefined || key === undefined || (f !== "r" && value === undefined)) return undefined;
   return [f, key, value ?? null];
 }

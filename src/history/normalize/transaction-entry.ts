@@ -3,12 +3,14 @@ import type { StepColumns } from "../formats/step-columns.ts";
 import { TRANSACTION, visitValue, type StepVisitor } from "../transaction.ts";
 import type { Value } from "../value.ts";
 
-/** All of an entry but its value. */
+/** All fields of an entry except its value. */
 type Fields = Pick<LocatedEntry, "type" | "process" | "f" | "line" | "column"> & {
   readonly [name in "processName" | "key" | "timeUs" | "error" | "index"]?: LocatedEntry[name] | undefined;
 };
 
-/** An entry whose steps are in columns. Its `value` is a property like any other, and made each time it is asked for. */
+/**
+ * An entry whose steps are stored in columns. `value` is an enumerable own property that is decoded on every access.
+ */
 class TransactionEntry implements LocatedEntry {
   static readonly #value: PropertyDescriptor & ThisType<TransactionEntry> = {
     get(): Value {
@@ -59,24 +61,27 @@ class TransactionEntry implements LocatedEntry {
   }
 }
 
-/** The same entry; that of a transaction with its steps in columns, where they can be, or are `known` to be. */
+/**
+ * Moves a transaction entry's steps into columns if possible, and returns any other entry unchanged. `known` is the
+ * handle of steps that are already stored.
+ */
 export function inColumns(entry: LocatedEntry, steps: StepColumns, known?: number): LocatedEntry {
   const place = known ?? (entry.f === TRANSACTION ? steps.add(entry.value) : undefined);
   return place === undefined ? entry : new TransactionEntry(entry, steps, place);
 }
 
-/** Visits the steps of an entry that is a transaction. */
+/** Visits the steps of a transaction entry. */
 export function visitEntry(entry: HistoryEntry, visit: StepVisitor): void {
   if (entry instanceof TransactionEntry) entry.visitSteps(visit);
   else visitValue(entry.value, visit);
 }
 
-/** True for an entry whose value is made anew each time, and so better asked for when it is needed. */
+/** Returns whether the entry decodes its value on every access. Callers should read such a value only when needed. */
 export function hasColumns(entry: object | undefined): boolean {
   return entry instanceof TransactionEntry;
 }
 
-/** The same entry with another process or type. Steps in columns stay where they are. */
+/** Returns a copy of the entry with a different process or type. Steps stored in columns are not copied. */
 export function changeEntry(
   entry: LocatedEntry,
   changes: Partial<Pick<LocatedEntry, "process" | "type">>,

@@ -1,24 +1,32 @@
-/** An object that begins with plain fields, up to the list of a history. */
+/** Matches the start of an object with scalar fields, up to the array that holds the history. */
 const HEAD =
   /^\s*\{(?:\s*"[^"\\\n]*"\s*:\s*(?:"[^"\\\n]*"|[\w.+-]+)\s*,)*\s*"(?:ops|operations|history|events|entries|records)"\s*:\s*(?=\[\s*\{)/i;
 
-/** True for a text that is one object with the history in it: `{"version": 1, "operations": [{…`. */
+/**
+ * Returns whether the text starts with an object that wraps the history, such as `{"version": 1, "operations": [{…`.
+ */
 export function isWrappedList(head: string): boolean {
   return HEAD.test(head.slice(0, 4096));
 }
 
-/** The list of such a text, at the same place; the rest is blank. Any other text stays as it is. */
+/**
+ * Extracts the array from a wrapper object, replacing the prefix with spaces to preserve source locations. Returns any
+ * other text unchanged.
+ */
 export function unwrapList(text: string): string {
   const match = HEAD.exec(text.slice(0, 4096));
   if (match === null) return text;
   const start = match[0].length;
   const { listEnd, end } = findEnds(text, start);
-  // Lines of which each has such a list, a transaction for one.
+  // This is JSON Lines in which each line has such an array, such as the steps of a transaction.
   if (text.slice(end).trim() !== "") return text;
   return match[0].replace(/[^\n]/g, " ") + text.slice(start, listEnd);
 }
 
-/** Where the array that begins at `start` ends, and where the object around it does; the end of the text for what is not closed. */
+/**
+ * Returns the end offsets of the array that begins at `start` and of the enclosing object. An unclosed array or object
+ * extends to the end of the text.
+ */
 function findEnds(text: string, start: number): { listEnd: number; end: number } {
   const marks = /"(?:[^"\\]|\\.)*"|[[\]{}]/g;
   marks.lastIndex = start;

@@ -1,4 +1,4 @@
-/** What an inconclusive verdict asks the user to change. */
+/** The change that an inconclusive verdict recommends to the user. */
 export interface Advice {
   /** An imperative sentence without a final period. */
   readonly text: string;

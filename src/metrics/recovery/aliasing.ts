@@ -1,17 +1,24 @@
 import { mean } from "../../base/index.ts";
 import { differences } from "./trend.ts";
 
-/** Without aliasing, an empty level is as likely in a regular sample as in an off-grid one. This many in a row are not chance. */
+/**
+ * Without aliasing, a gauge is as likely to be zero in a regular sample as in an off-grid one. This many missed zeros
+ * in a row rule out chance.
+ */
 const MIN_MISSED_ZEROS = 10;
-/** A level is also aliased if, in a window of this many samples, the off-grid ones fall to half of it and vary this many times as much. */
+/**
+ * A gauge is also aliased if, within `WINDOW` samples, the off-grid samples fall to half of the regular value and vary
+ * more than `MIN_VARIATION_RATIO` times as much.
+ */
 const WINDOW = 20;
 const MIN_VARIATION_RATIO = 3;
 
 /**
- * Whether the regular samples of a level ever show a standing backlog that its off-grid samples contradict.
+ * Returns true if the regular samples of a gauge ever show a standing backlog that its off-grid samples contradict.
  *
- * Regular samples time a recovery best. But they meet a workload whose period divides their interval at the same phase each time, so
- * that short batches look constant. Off-grid samples are valid for any workload, but can show a recovery one interval later.
+ * Regular samples give the most accurate recovery time. But if the period of a workload divides the sampling interval,
+ * they always hit the same phase, so short batches look constant. Off-grid samples are valid for any workload, but can
+ * show a recovery one interval later.
  */
 export function isAliased(regular: readonly number[], offGrid: readonly number[]): boolean {
   let [lastZeroRow, missedZeros] = [-1, 0];

@@ -58,22 +58,28 @@ import {
 import { checkSlowMessages } from "./slow-series.ts";
 import { BLOCKS, formatSpan, maximum, nextBinUs } from "./trend.ts";
 
-/** The time for which a system must be observed before it is called down, or healthy under a lasting fault, µs. */
+/**
+ * The minimum observation time before a system is reported as down, or as healthy under a lasting fault, in
+ * microseconds.
+ */
 const MIN_OBSERVATION_US = 5_000_000;
 /** The time for which all signals must stay normal, µs. */
 const MIN_STABLE_US = 2_000_000;
-/** Successful requests that show that a lasting fault is tolerated. */
+/** The number of successful requests required to show that a lasting fault is tolerated. */
 export const MIN_LASTING_SUCCESSES = 20;
 
-/** A system that is normal for this long has gotten over the fault, so a later degradation may have another cause, µs. */
+/**
+ * A system that is normal for this many microseconds has recovered from the fault, so a later degradation may have
+ * another cause.
+ */
 const MIN_HEALTHY_US = 4_000_000;
 /** A healthy period of this length contradicts "no recovery" even if the system is degraded again later, µs. */
 const MIN_RESPITE_US = 10_000_000;
-/** The number of windows of an observation in which a healthy period is looked for. */
+/** The number of windows of an observation that are searched for a healthy period. */
 const MAX_WINDOWS = 64;
-/** Samples of the backlogs after the fault that are needed to see a trend in their second half. */
+/** The number of backlog samples after the fault that are required to detect a trend in their second half. */
 const MIN_SAMPLES = 2 * BLOCKS;
-/** A fault can catch the requests that started up to this long before it, µs. */
+/** A fault can affect requests that started up to this many microseconds before it. */
 const CAUGHT_US = 2 * REQUEST_BIN_US;
 /** The number of faults within a time span that are examined one by one. */
 const MAX_LATER_FAULTS = 16;
@@ -137,8 +143,8 @@ function stoppedTooEarly(group: ClientGroupEvidence, evidence: RecoveryEvidence)
 }
 
 /**
- * Returns the time since which all signals are normal, given the evidence up to a later fault, µs; undefined if the system is
- * degraded at that fault, or if the fault follows too closely to tell.
+ * Returns the time in microseconds since which all signals have been normal, given the evidence up to a later fault.
+ * Returns undefined if the system is degraded at that fault, or if the fault follows too closely to decide.
  */
 export function normalSince(before: RecoveryEvidence): number | undefined {
   if (!isObservable(before)) return undefined;
@@ -148,8 +154,8 @@ export function normalSince(before: RecoveryEvidence): number | undefined {
 }
 
 /**
- * Describes since when the client groups or systems that have not recovered are degraded, if they already were before the last fault.
- * It names the faults since the system was last normal, which need not be the cause.
+ * Describes when the client groups or systems that have not recovered became degraded, if that was before the last
+ * fault. The text lists the faults since the system was last normal, which are not necessarily the cause.
  */
 export function describeOnset(evidence: RecoveryEvidence): string | undefined {
   const degradedOwners = (stage: RecoveryEvidence): Finding["owner"][] =>
@@ -175,7 +181,7 @@ export function describeOnset(evidence: RecoveryEvidence): string | undefined {
   return `the system was already degraded before ${formatInstant(first.endUs + 1)}${after}`;
 }
 
-/** Whether the time between a fault and the next one is long enough to tell if the system is normal. */
+/** Returns true if the time between a fault and the next one is long enough to decide whether the system is normal. */
 export function isObservable(evidence: RecoveryEvidence): boolean {
   const { faultEndUs } = evidence;
   const lastUs = evidence.endUs - CAUGHT_US;
@@ -183,8 +189,11 @@ export function isObservable(evidence: RecoveryEvidence): boolean {
 }
 
 /**
- * A system can be disturbed without a fault: by its own pauses, a burst of arrivals, or cache entries that expire together. One run
- * cannot distinguish that from a delayed effect of the fault, so a relapse is inconclusive unless the system then stays down.
+ * Analyzes the signals after the fault and checks for a relapse.
+ *
+ * A system can be disturbed without a fault: by its own pauses, a burst of arrivals, or cache entries that expire
+ * together. One run cannot distinguish that from a delayed effect of the fault, so a relapse is inconclusive unless the
+ * system then stays down.
  */
 function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   const { faultEndUs, startsUs, endUs } = evidence;
@@ -222,7 +231,7 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   );
 }
 
-/** Returns the first of the faults that finds the system normal, with the recovery time up to then. */
+/** Returns the first fault that starts while the system is normal, and the recovery time up to that fault. */
 function findNewIncident(
   evidence: RecoveryEvidence,
   startsUs: readonly number[],
@@ -258,7 +267,7 @@ export function firstRecoveryTime(
   const minSpanUs = Math.max(
     MIN_OBSERVATION_US,
     retriesUs + Math.max(MIN_HEALTHY_US, retriesUs / 3),
-    // The time before delayed messages are due is not one either.
+    // Neither is the time before delayed messages are due.
     2 * (evidence.delayUs ?? 0),
   );
   for (let spanUs = minSpanUs; faultEndUs + spanUs < toUs; spanUs *= 1.5) {
@@ -332,7 +341,7 @@ function isAnyGrowing(evidence: RecoveryEvidence, symptoms: readonly Finding[]):
   ].some(({ state }) => state === "growing");
 }
 
-/** Returns the first of some times that ends a window of `spanUs` without the symptoms of a system that has not recovered. */
+/** Returns the first time in `endsUs` that ends a window of `spanUs` in which none of the symptoms appear. */
 function findHealthyWindow(
   evidence: RecoveryEvidence,
   symptoms: readonly Finding[],
@@ -393,7 +402,7 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
     states.flatMap((wanted) => [...findings, pendingEvents].filter(({ state }) => state === wanted));
   const degraded = inState("degraded", "growing");
   const [blamed] = withOutages(findings, evidence);
-  // No trend or reaction brings back a system that is down. The lookahead checks that it is the cause.
+  // No trend or pending action restores a system that is down. The lookahead verifies that the outage is the cause.
   const isBlocked = blamed?.outage.isRequired === true;
   // If nothing has succeeded since a lasting fault, a backlog that drains by chance does not explain the outage.
   const isTotalOutage =
@@ -404,7 +413,8 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
       : inState("draining", "improving", "wandering");
   const [symptom] = [...degraded, ...abnormal];
   if (hopeful !== undefined && symptom!.advice === undefined && !isBlocked) {
-    // A level can fall because its work moves to another one, so it does not stand for a growing signal or for its system's backlog.
+    // A gauge can fall because its work moves to another one, so a growing signal or the system's own backlog takes
+    // precedence.
     const isOfSystem = evidence.systems.some(({ name }) => name === hopeful.owner);
     const main =
       hopeful.isHint === true
@@ -473,8 +483,8 @@ function withOutages(
 }
 
 /**
- * Checks all signals. A check takes the effect of a later fault for a random peak or for unrelated work, so a fault that starts before
- * the system is normal gets an observation of its own. That can extend the incident to further faults.
+ * Checks all signals. A check mistakes the effect of a later fault for a random peak or unrelated work, so a fault that
+ * starts before the system is normal is observed separately. This can extend the incident to further faults.
  */
 function checkSignals(evidence: RecoveryEvidence): Finding[] {
   const findings = checkSignalsAfterFault(evidence);
@@ -544,7 +554,10 @@ function isAbnormal({ state, isHint }: Finding): boolean {
   return state !== "normal" && isHint !== true;
 }
 
-/** All signals are normal at the end. They must have been so for long enough, and under load. */
+/**
+ * Returns the verdict when all signals end normal. A recovery requires that they were normal for long enough, and under
+ * load.
+ */
 function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidence): Recovery {
   const { faultEndUs, endUs, isLasting, faults, systems, sampleTimesUs } = evidence;
   const normalFromUs = lastNormalFrom(findings, evidence);
@@ -633,8 +646,8 @@ export function findSilence(evidence: RecoveryEvidence, sinceUs: number): Silenc
 }
 
 /**
- * Without traffic, every signal looks normal. Returns until when a silence that begins at `fromUs` is due to closed-loop clients that
- * wait for a response. Clients that are idle are no evidence of harm.
+ * Returns the time until which a silence that begins at `fromUs` is caused by closed-loop clients waiting for a
+ * response. Without traffic, every signal looks normal. Idle clients are not evidence of harm.
  */
 function endOfBlocking(evidence: RecoveryEvidence, fromUs: number): number {
   const silence = findSilence(evidence, fromUs);
@@ -657,7 +670,7 @@ export function countRequests(
   return series.reduce((sum, { byStart }) => sum + sumBins(byStart, fromUs, toUs)[column], 0);
 }
 
-/** Asks for a longer run because of a finding, and marks a plateau if the finding has no trend. */
+/** Returns an inconclusive verdict that recommends a longer run, and marks a plateau if the finding has no trend. */
 function undecided(evidence: RecoveryEvidence, { state, isAsync }: Finding, reason: string): Recovery {
   const isPlateau = (state === "wandering" || state === "unclear") && evidence.pendingAction === undefined;
   return {

@@ -35,10 +35,13 @@ import {
 
 /** A backlog is normal if it is at its baseline level in at least this fraction of the recent samples. An overloaded queue never is. */
 const MIN_NORMAL_FRACTION = 0.1;
-/** A lasting fault can leave a queue just above its capacity, where it is still short from time to time. */
+/**
+ * A lasting fault can leave a queue just above its capacity, where it is still short from time to time, so a higher
+ * fraction is required.
+ */
 const MIN_NORMAL_FRACTION_IF_LASTING = 0.6;
 
-/** The time for which "not recovered" should hold: 20 times the observation. */
+/** The horizon over which a "not recovered" verdict should hold, in blocks: 20 times the observation. */
 const HORIZON_BLOCKS = 20 * 2 * BLOCKS;
 /** A backlog is held at its bound if it stays above this fraction of its peak. */
 const MIN_PINNED_FRACTION = 0.7;
@@ -54,7 +57,10 @@ const MIN_REMAINING_US = 1_000_000;
 /** A single server with Poisson arrivals has requests waiting for this fraction of the time at a utilization of about 90%. */
 const MAX_WAITING_FRACTION = 0.75;
 
-/** It has them for this fraction of the time at 50%, and 50 servers do at about 90%. */
+/**
+ * A single server has requests waiting for this fraction of the time at a utilization of 50%, and 50 servers do at
+ * about 90%.
+ */
 const MIN_BUSY_FRACTION = 0.25;
 
 /** Under a lasting fault, a backlog may settle higher than before by the number of requests that arrive in this time, µs. */
@@ -63,7 +69,7 @@ const LASTING_SLACK_US = 100_000;
 export const MIN_LAG_US = 500_000;
 /** Two levels of a backlog that differ by no more than this count as the same. */
 export const MIN_EXCESS = 5;
-/** A baseline with fewer samples does not show what is normal. */
+/** The minimum number of samples for a baseline to establish the normal range. */
 const MIN_BASELINE_SAMPLES = 10;
 
 const LOWER_LOAD = changeScenario(
@@ -75,9 +81,9 @@ type Timing = Pick<
   "baselineStartUs" | "faultStartUs" | "faultEndUs" | "endUs" | "sampleTimesUs"
 >;
 
-/** A sampled level, summarized. */
+/** Summary statistics of a sampled gauge. */
 interface Level {
-  /** The samples after the fault, and those of the second half of that time. */
+  /** The samples after the fault. `late` holds those from the second half of that time. */
   readonly after: readonly number[];
   readonly late: readonly number[];
   /** The means of `BLOCKS` blocks of `late`; empty if there are too few samples. */
@@ -89,15 +95,18 @@ interface Level {
   readonly baselineUs: readonly [number, number];
   /** Time of the last sample, µs. */
   readonly lastSampleUs: number;
-  /** Values up to this one are normal. */
+  /** The upper limit of the normal range. */
   readonly normal: number;
-  /** The same for the lowest mean that the baseline leaves plausible. A short baseline can be a single busy period. */
+  /**
+   * The same limit, computed from the lowest plausible baseline mean. A short baseline can consist of a single busy
+   * period.
+   */
   readonly surelyNormal: number;
   readonly baselineMax: number;
   readonly baselineMean: number;
   /** The last sample before the fault. */
   readonly beforeFault: number;
-  /** Only a steady baseline shows what is normal. */
+  /** The quality of the baseline. Only a steady baseline establishes the normal range. */
   readonly baselineState: "short" | "rising" | "steady";
 }
 
@@ -123,7 +132,7 @@ export function checkSystem(
     turnsOver && !hasTrend(level) && (isKnownBounded || isStationary(level) || isStationary(lag))
       ? { ...level, normal: Math.max(level.normal, 2 * mean(level.late) + 1 + slack) }
       : level;
-  // Updates travel to a replica in parallel, so a constant delay holds a Poisson count of them.
+  // Updates travel to a replica in parallel, so with a constant delay the number in flight is Poisson distributed.
   const isReplicating =
     system.isReplicated === true && system.completed.at(-1)! > system.completed.at(-waiting.late.length)!;
   const backlog = checkBacklog(
@@ -199,13 +208,15 @@ export function findReplicationLag(evidence: RecoveryEvidence): string | undefin
   return undefined;
 }
 
-/** Checks a level that may stay above its baseline without harm, and that matters only while it falls. */
+/** Checks a gauge that may harmlessly stay above its baseline and matters only while it falls. */
 export function checkDraining(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   const level = toLevel(values, 0, evidence);
   return isFarAboveBaseline(level) && driftScore(level) < -3 ? draining(label, level) : { state: "normal" };
 }
 
-/** Checks a level that may stay above its baseline without harm, and that matters only while it grows, or is long and drains. */
+/**
+ * Checks a gauge that may harmlessly stay above its baseline and matters only while it grows, or is large and draining.
+ */
 export function checkTrend(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   const level = toLevel(values, 0, evidence);
   if (isGrowing(level)) return growing(label, level);
@@ -213,7 +224,10 @@ export function checkTrend(label: string, values: readonly number[], evidence: R
   return isLong && isDraining(level) ? draining(label, level) : { state: "normal" };
 }
 
-/** Checks the waits for the CPUs, disks and links of a system. No client notices those of asynchronous replication. */
+/**
+ * Checks the waits for the CPUs, disks and links of a system. Clients do not notice the waits of asynchronous
+ * replication.
+ */
 export function checkWaits({ waits }: SystemEvidence, evidence: RecoveryEvidence): Finding[] {
   return waits.flatMap(({ label, waitsUs, mayGrow }) => {
     const level = toLevel(waitsUs, 0, evidence);
@@ -223,7 +237,10 @@ export function checkWaits({ waits }: SystemEvidence, evidence: RecoveryEvidence
   });
 }
 
-/** Times the work that the CPUs, disks and links of a system hold after the fault. Few or no new requests may show it. */
+/**
+ * Measures how long the CPUs, disks and links of a system take to drain their work after the fault. That work may
+ * affect few or no new requests.
+ */
 export function checkDrains({ waits }: SystemEvidence, evidence: RecoveryEvidence): Finding[] {
   return waits.map(({ label, waitsUs }) => {
     const level = toBacklogLevel(waitsUs, 0, evidence, MIN_LAG_US);
@@ -274,8 +291,9 @@ function describeWait(label: string, level: Level): string {
 }
 
 /**
- * Whether a level grows to at least `min`. Growth that accelerates, as when retries set in, has too much variance for `isGrowing`.
- * It counts if the level stays above `min` and ends at its peak, at a multiple of where it began.
+ * Returns true if a gauge grows to at least `min`. Accelerating growth, such as when retries begin, has too much
+ * variance for `isGrowing`. It counts if the gauge stays above `min` and ends at its peak, at a multiple of its initial
+ * value.
  */
 function keepsGrowing(level: Level, min: number): boolean {
   const { late, blocks } = level;
@@ -306,7 +324,7 @@ export function findGrowingBacklog(
     const level = levelOfRun(waitsUs, sampleTimesUs, endUs);
     if (mayGrow && keepsGrowing(level, MIN_REPORTED_WAIT_US)) return describeWait(label, level);
   }
-  // An overloaded resource is the more specific finding.
+  // Replication backlogs are checked last, because an overloaded resource is the more specific finding.
   for (const system of systems.filter(({ isReplicated }) => isReplicated)) {
     const level = levelOfRun(system.backlog, sampleTimesUs, endUs);
     if (keepsGrowing(level, MIN_REPORTED_BACKLOG)) return growing(formatBacklog(system), level).description;
@@ -341,8 +359,8 @@ export function findGrowingInFlight(
 }
 
 /**
- * Whether the first requests completed in the first half of a run. It looks at enough of them to expect 5 that did not, if long
- * service times explained the number in flight at the end.
+ * Returns true if the first requests completed in the first half of the run. It examines enough requests that 5 would
+ * be expected not to, if long service times explained the number in flight at the end.
  */
 function hasServedFirst(byStart: RequestBins, inFlight: number, endUs: number): boolean {
   const { requests, succeeded, failed, lastEndUs } = byStart;
@@ -378,7 +396,10 @@ export function findLargeBacklog(
   return largest && `${formatBacklog(largest)} is ${largest.backlog.at(-1)!} at ${formatInstant(lastUs)}`;
 }
 
-/** A large backlog is normal only if it was steady before the fault and has a bound. Otherwise, it may be the rest of an earlier one. */
+/**
+ * Checks a large backlog. It is normal only if it is bounded and was steady before the fault. Otherwise, it may be the
+ * remainder of an earlier backlog.
+ */
 function checkLargeBacklog(system: SystemEvidence, level: Level, evidence: RecoveryEvidence): Finding {
   const description = findLargeBacklog([system], evidence.sampleTimesUs);
   if (description === undefined) return { state: "normal" };
@@ -451,17 +472,23 @@ function hasTrend(level: Level): boolean {
   return Math.abs(driftScore(level)) > 2;
 }
 
-/** Whether a level fluctuates around a fixed mean. That of a queue at its capacity is a random walk, and a stalled one is constant. */
+/**
+ * Returns true if a gauge fluctuates around a fixed mean. This excludes a queue at its capacity, whose length is a
+ * random walk, and a stalled queue, whose length is constant.
+ */
 function isStationary(level: Level): boolean {
   return standardDeviation(differences(level.late)) > 0 && isMeanReverting(level);
 }
 
-/** Whether the variance of a level is about that of a system without queueing (M/G/∞), whose occupancy is Poisson distributed. */
+/**
+ * Returns true if the variance of a gauge is about that of a system without queueing (M/G/∞), whose occupancy is
+ * Poisson distributed.
+ */
 function isUnqueued({ late }: Level): boolean {
   return standardDeviation(late) <= Math.sqrt(2 * mean(late));
 }
 
-/** Work that met a fault may take this multiple of the longest time that much later work takes. */
+/** Work affected by a fault may take up to this multiple of the longest lag of work that arrives much later. */
 const LATER_LAG_FACTOR = 1.5;
 
 /** Checks the age of the oldest message or key. This detects stalled work that is too little to show in the backlog size. */
@@ -482,7 +509,7 @@ function checkLag(
       description: `${signal} rose steadily ${span}, from ${first!} to ${last!} on average`,
     };
   }
-  // A flush that met the fault becomes overdue after it, when its timeout expires.
+  // A flush that the fault affected becomes overdue only after the fault, when its timeout expires.
   const affectedUs = faultEndUs + (system.defersWrites && !isLasting ? AFTERMATH_US : 0);
   // A baseline can miss rare slow messages. Work that arrives long after all faults are over shows how long they take.
   const unaffectedUs = Math.max(lag.lateFromUs, Math.max(faultEndUs, endOfFaults(evidence)) + AFTERMATH_US);
@@ -518,7 +545,8 @@ function isLagRising(lag: Level): boolean {
   const { blocks, baselineMax } = lag;
   const [first = 0, middle = 0, last = 0] = [blocks[0], blocks[BLOCKS / 2], blocks.at(-1)];
   if (first === 0 || last <= Math.max(baselineMax, MIN_LAG_RISE * first)) return false;
-  // Periodic arrivals are sampled at the same phase, which turns a slope into steps that `isGrowing` takes for noise.
+  // Periodic arrivals are sampled at the same phase, which turns a slope into steps that `isGrowing` mistakes for
+  // noise.
   const isMonotonic = differences(blocks).every((step) => step >= -MAX_LAG_DIP * (last - first));
   return isGrowing(lag) || (isMonotonic && first < middle && middle < last);
 }
@@ -543,13 +571,16 @@ function checkInFlight(label: string, values: readonly number[], evidence: Recov
   if (!isFarAboveBaseline(level)) return { state: "normal" };
   if (isGrowing(level)) return growing(label, level);
   if (driftScore(level) < -3) return draining(label, level);
-  // Without a queue, the level follows the rate and the latency, and has nothing to drain.
+  // Without a queue, the gauge follows the rate and the latency, and has nothing to drain.
   return !isUnqueued(level) && mayDrain(level, false, evidence)
     ? { ...wandering(label, level), isHint: true }
     : { state: "normal" };
 }
 
-/** Delivered messages are not done until they are acknowledged. Like a latency, their number may triple. */
+/**
+ * Checks the number of messages that are delivered but not yet acknowledged. Like a latency, it may triple and still be
+ * normal.
+ */
 function checkUnacknowledged(name: string, level: Level, evidence: RecoveryEvidence): Finding {
   const normal = Math.max(level.normal + level.baselineMean, level.baselineMax);
   return checkBacklog(
@@ -564,7 +595,10 @@ function isFarAboveBaseline({ blocks, after, baselineMax }: Level): boolean {
   return Math.min(blocks.at(-1) ?? 0, after.at(-1) ?? 0) > 2 * baselineMax + 10;
 }
 
-/** A system that was stalled until shortly before the end of the run has had no time to reduce its backlog. */
+/**
+ * Detects a system that was stalled until shortly before the end of the run, and so has had no time to reduce its
+ * backlog.
+ */
 function checkResumed(name: string, completed: readonly number[], evidence: RecoveryEvidence): Finding {
   const { blocks } = toLevel(differences([0, ...completed]), 0, evidence);
   if (blocks.findIndex((rate) => rate > 0) < BLOCKS - 2) return { state: "normal" };
@@ -575,7 +609,7 @@ function checkResumed(name: string, completed: readonly number[], evidence: Reco
   };
 }
 
-/** A rate limit that is using up its burst allowance will start to reject requests. */
+/** Detects a rate limit that is using up its burst allowance and will start to reject requests. */
 function checkBurst(name: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   if (!isGrowing(toLevel(values, 0, evidence))) return { state: "normal" };
   return {
@@ -585,7 +619,7 @@ function checkBurst(name: string, values: readonly number[], evidence: RecoveryE
   };
 }
 
-/** A cache that is still filling takes more and more load off the system behind it. */
+/** Detects a cache that is still filling, and so keeps reducing the load on the system behind it. */
 function checkWarming(name: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   return isFilling(toLevel(values, 0, evidence))
     ? { state: "improving", description: `${name} is still filling`, isHint: true }
@@ -663,7 +697,10 @@ function isRoutine({ after, late, baselineMax }: Level, samples: number): boolea
   );
 }
 
-/** Returns the index at which a backlog that the fault has raised is surely normal or as short as before, given the one at which it is within its limit. */
+/**
+ * Returns the index at which a backlog raised by the fault is certainly normal, or as short as before the fault.
+ * `settled` is the index at which it is within its limit.
+ */
 function endOfDrain({ after, surelyNormal, beforeFault, baselineMean }: Level, settled: number): number {
   if (after[0]! <= beforeFault + Math.max(MIN_EXCESS, baselineMean)) return settled;
   const limit = Math.max(surelyNormal, beforeFault);
@@ -676,7 +713,10 @@ function endOfDrain({ after, surelyNormal, beforeFault, baselineMean }: Level, s
   );
 }
 
-/** Returns when the backlogs that a temporary fault has raised first drain, µs. A part of the run can be too short to show this. */
+/**
+ * Returns the time in microseconds at which the backlogs raised by a temporary fault first drain. A prefix of the run
+ * can be too short to show this.
+ */
 export function endOfRaisedBacklogs(evidence: RecoveryEvidence): number {
   const levels = (evidence.isLasting ? [] : evidence.systems).map(({ backlog }) =>
     toLevel(backlog, 0, evidence),
@@ -685,7 +725,10 @@ export function endOfRaisedBacklogs(evidence: RecoveryEvidence): number {
   return timeOfIndex(maximum(indexes), evidence);
 }
 
-/** Returns when the work that a lasting fault stalled in its first seconds is done, µs. A part of the run can end before its lag stands out. */
+/**
+ * Returns the time in microseconds at which the work that a lasting fault stalled in its first seconds completes. A
+ * prefix of the run can end before this lag is detectable.
+ */
 export function endOfStalledWork(evidence: RecoveryEvidence): number {
   return maximum(
     (evidence.isLasting ? evidence.systems : []).map((system) => {
@@ -695,28 +738,31 @@ export function endOfStalledWork(evidence: RecoveryEvidence): number {
   );
 }
 
-/** Whether a level without a clear trend can return to its baseline by chance. */
+/** Returns true if a gauge without a clear trend can return to its baseline by chance. */
 function mayDrain(level: Level, isDropping: boolean, { isLasting }: RecoveryEvidence): boolean {
   const { late, blocks } = level;
   const peak = maximum(late);
-  // If the level has been low and has risen again more than once, draining does not cure the system.
+  // If the gauge has fallen and risen again more than once, draining does not restore the system.
   const extremes = late
     .filter((value) => value <= 0.5 * peak || value >= 0.75 * peak)
     .map((value) => Number(value > peak / 2));
   if (differences(extremes).filter((step) => step > 0).length >= 2) return false;
   if (driftScore(level) > 2) return false;
-  // A backlog that is huge compared with its fastest plausible decline will not drain in any time worth waiting for.
+  // A backlog that is huge compared with its fastest plausible decline will not drain within the horizon.
   const steps = differences(blocks);
   const fastest = 2 * standardError(steps) - mean(steps);
   if (!isDropping && fastest * HORIZON_BLOCKS < blocks.at(-1)! / 2) return false;
   const isFree = !isDropping && !isMeanReverting(level);
   if (isLasting) return isFree && blocks.at(-1)! < blocks[0]!;
-  // A level that is held at a bound can still escape if its fluctuations are large compared with the bound.
+  // A gauge that is pinned at a bound can still escape if its fluctuations are large compared with the bound.
   const isSmallBound = peak < SMALL_BOUND && mean(late) < 0.95 * peak;
   return isFree || isSmallBound || late.some((value) => value < MIN_PINNED_FRACTION * peak);
 }
 
-/** A variance ratio test. The means of m samples of a random walk change √(2m/3) times as much as the samples do. */
+/**
+ * Tests for mean reversion with a variance ratio. The means of m samples of a random walk change √(2m/3) times as much
+ * as the samples do.
+ */
 function isMeanReverting({ blocks, late }: Level): boolean {
   const ofRandomWalk = standardDeviation(differences(late)) * Math.sqrt((2 * late.length) / (3 * BLOCKS));
   return standardDeviation(differences(blocks)) <= 0.35 * ofRandomWalk;
@@ -743,7 +789,9 @@ function wandering(label: string, level: Level): Finding {
   };
 }
 
-/** Returns the level of the messages or requests that a system discards per 100 ms, whatever the sampling interval. */
+/**
+ * Summarizes the number of messages or requests that a system discards per 100 ms, regardless of the sampling interval.
+ */
 export function toDropLevel({ dropped }: SystemEvidence, evidence: RecoveryEvidence): Level {
   const stepsUs = differences([0, ...evidence.sampleTimesUs]);
   const drops = differences([0, ...dropped]).map(
@@ -774,19 +822,22 @@ function growing(label: string, level: Level): Finding {
     : { state: "growing", description };
 }
 
-/** Returns the time span of a trend and the level at its end. */
+/** Describes the time span of a trend and the value at its end. */
 function describeTrendEnd({ after, lateFromUs, lastSampleUs }: Level): string {
   return `after ${formatInstant(lateFromUs)}, to ${after.at(-1)!} at ${formatInstant(lastSampleUs)}`;
 }
 
-/** Does not predict when the level reaches zero: a sum can fall while one of its parts, such as a partition, grows. */
+/**
+ * Returns a `draining` finding. It does not predict when the gauge reaches zero, because a sum can fall while one of
+ * its parts, such as a partition, grows.
+ */
 function draining(label: string, level: Level): Finding {
   const perUs = -mean(differences(level.blocks)) / level.blockUs;
   const description = `${label} fell by ${formatNumber(perUs * 1e6)} per second ${describeTrendEnd(level)}`;
   return { state: "draining", description };
 }
 
-/** Returns the t statistic of the drift, treating the block means as a random walk. It is 0 for a constant level. */
+/** Returns the t statistic of the drift, treating the block means as a random walk. It is 0 for a constant gauge. */
 function driftScore({ blocks }: Pick<Level, "blocks">): number {
   const steps = differences(blocks);
   const drift = mean(steps);
@@ -814,7 +865,10 @@ function toBacklogLevel(
     : level;
 }
 
-/** Returns the time at which a backlog from before the fault has drained, µs; 0 if there is none. A part of the run can be too short to show this. */
+/**
+ * Returns the time in microseconds at which a backlog from before the fault has drained, or 0 if there is none. A
+ * prefix of the run can be too short to show this.
+ */
 export function endOfEarlierBacklog(evidence: RecoveryEvidence): number {
   const endsUs = evidence.systems.map(({ backlog }) => {
     const { after, normal, baselineMean } = toBacklogLevel(backlog, 0, evidence);
@@ -849,7 +903,8 @@ function toLevel(values: readonly number[], slack: number, evidence: Timing): Le
   const wasGrowing = whole[0]! >= MIN_REPORTED_BACKLOG && driftScore({ blocks: whole }) > 2;
   const isRising =
     wasGrowing || [recent, whole].some((some) => decline(some.toReversed(), 2) > mean(some) / 4 + 5);
-  // A level that was already growing before the fault was not normal then, so only its start is a baseline.
+  // A gauge that was already growing before the fault was not normal then, so only its first samples serve as the
+  // baseline.
   const start = wasGrowing ? 0 : first!;
   const baseline =
     isRising && recent.length >= MIN_BASELINE_SAMPLES
@@ -902,7 +957,7 @@ export function indexAt(timeUs: number, { sampleTimesUs }: Timing): number {
   return countLeading(sampleTimesUs.length, (index) => sampleTimesUs[index]! < timeUs);
 }
 
-/** Returns the time of a sample, counted from the first one after the fault, which stands for the end of the fault. */
+/** Returns the time of a sample. Index 0 is the first sample after the fault and maps to the end of the fault. */
 export function timeOfIndex(index: number, evidence: RecoveryEvidence): number {
   const { sampleTimesUs, faultEndUs } = evidence;
   return index <= 0 ? faultEndUs : sampleTimesUs[indexAt(faultEndUs, evidence) + index]!;

@@ -14,9 +14,9 @@ type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
 /** A queue whose busy periods are all shorter than this cannot distort a recovery time, µs. */
 const MIN_BUSY_US = 2_000_000;
-/** A shorter part of a recovery time is not called uncertain, µs. */
+/** The shortest part of a recovery time that is reported as uncertain, in microseconds. */
 const MIN_UNCERTAIN_US = 1_000_000;
-/** Nor is a backlog that outlasts the recovery time by a smaller fraction of it. */
+/** A backlog must outlast the recovery time by at least this fraction of it to make that time uncertain. */
 const MIN_UNCERTAIN_FRACTION = 0.1;
 /** A peak is not random if it exceeds this multiple of the highest one outside the incident. */
 const MAX_PEAK_FACTOR = 3;
@@ -66,7 +66,7 @@ export function withBusyPeriod(evidence: RecoveryEvidence, recovery: Recovered):
 interface Queue {
   readonly signal: string;
   readonly values: readonly number[];
-  /** A difference between two values that does not count. */
+  /** The largest difference between two values that is ignored as noise. */
   readonly noise: number;
 }
 
@@ -81,7 +81,10 @@ function queuesOf(systems: readonly SystemEvidence[]): Queue[] {
   ]);
 }
 
-/** Whether more than the fraction `noise` of some requests fail in a time span. A busy period only delays them. */
+/**
+ * Returns true if, for any operation, more than the fraction `noise` of the requests in a time span fail. A busy period
+ * only delays requests.
+ */
 export function hasFailures(
   { groups }: RecoveryEvidence,
   fromUs: number,
@@ -131,7 +134,7 @@ function attribute(
   };
   const isCaused = hasGrown || peak >= 0;
   const caused = isCaused ? firstAt(2 * mean(ordinary) + 1, peak + 1) : 0;
-  // A queue that has been empty holds no more work of the fault.
+  // Once a queue has been empty, it holds no more work caused by the fault.
   const unexplained = during.slice(isCaused ? firstAt(0, caused) : 0);
   const drainedUs = (other: readonly number[]): number =>
     sampleTimesUs[values.findIndex((value, at) => at >= end + Math.max(0, peak) && value <= other[at]!)] ??

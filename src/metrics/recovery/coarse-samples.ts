@@ -23,7 +23,7 @@ export function withSamplingBound(evidence: RecoveryEvidence, recovery: Recovere
   const isHidden = longest.timeUs > recoveryTimeUs;
   const resolutionUs = stepAt(Math.max(faultEndUs, normalUs - 1, isHidden ? longest.toUs : 0));
   if (resolutionUs === REQUEST_BIN_US) return recovery;
-  // The system may have been normal between two faults, unseen.
+  // The samples may have missed a normal period between two faults.
   const minRecoveryTimeUs =
     laterFaults === undefined ? Math.max(0, recoveryTimeUs - samplesNeeded(evidence) * resolutionUs) : 0;
   if (!isHidden) return { ...recovery, resolutionUs, minRecoveryTimeUs };
@@ -51,7 +51,10 @@ export function observedAtUs(evidence: RecoveryEvidence, timeUs: number): number
   return evidence.sampleTimesUs[indexAt(timeUs, evidence) + samplesNeeded(evidence) - 1] ?? Infinity;
 }
 
-/** An off-grid sample can be up to one interval older than the regular one that it replaces. */
+/**
+ * Returns the number of samples needed to observe a state. An off-grid sample can be up to one interval older than the
+ * regular sample that it replaces.
+ */
 function samplesNeeded({ systems }: RecoveryEvidence): number {
   return systems.some(({ isOffGrid }) => isOffGrid) ? 2 : 1;
 }

@@ -5,13 +5,17 @@ import type { LongTail } from "./long-tail.ts";
 import type { NormalLatency } from "./slow-series.ts";
 
 /**
- * What the recovery analysis knows about one subgraph of a finished run: client groups and systems that are connected by calls. Each
- * is analyzed separately, so that one cannot hide the state of another. Plain data; times are virtual, in µs.
+ * The input to the recovery analysis for one subgraph of a finished run. A subgraph is a set of client groups and
+ * systems that are connected by calls. Each is analyzed separately, so that one cannot hide the state of another. This
+ * is plain data, and times are virtual microseconds.
  */
 export interface RecoveryEvidence extends LastingEffects {
   /** The client groups and systems of the subgraph. */
   readonly names: ReadonlySet<string>;
-  /** False for a bystander, unless a time span with `from` asks about it. The times are then those of the other subgraphs' faults. */
+  /**
+   * False for a bystander, unless a time span with `from` selects it. The times are then those of the other subgraphs'
+   * faults.
+   */
   readonly isDisturbed: boolean;
   /** True if the run has faults or load changes, but none has had an effect on this subgraph or is still in force there. */
   readonly isBystander: boolean;
@@ -27,11 +31,14 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly intervals: readonly FaultInterval[];
   /** The number of faults, reconfigurations and load changes in all subgraphs. */
   readonly faults: number;
-  /** When those of this subgraph began, in time order, not counting the `rate` curves of clients. */
+  /** The start times of this subgraph's faults and changes, in time order, excluding the `rate` curves of clients. */
   readonly startsUs: readonly number[];
-  /** When those of this subgraph are in force, including the `rate` curves. Unlike `intervals`, a time span with `from` has them. */
+  /**
+   * The periods during which this subgraph's faults and changes are in force, including the `rate` curves. Unlike
+   * `intervals`, this is also set for a time span with `from`.
+   */
   readonly periods: readonly Pick<FaultInterval, "fromUs" | "toUs">[];
-  /** Whether none of them has had an effect. Otherwise, those without an effect are left out. */
+  /** Whether no fault or change has had an effect. If any has, those without an effect are omitted. */
   readonly isWithoutEffect: boolean;
   /** Whether a fault that has had no effect so far is still in force at the end. */
   readonly hasUnusedFault: boolean;
@@ -49,7 +56,10 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly pendingEvents: readonly number[];
   /** Describes a timer, cooldown or scheduled fault that can still change the outcome after the end of the run. */
   readonly pendingAction: string | undefined;
-  /** The longest rate limit window that is overdrawn at the end, µs. A shorter healthy period may be only a part of its cycle. */
+  /**
+   * The longest rate limit window whose limit is exceeded at the end, in microseconds. A shorter healthy period may be
+   * only part of its cycle.
+   */
   readonly cycleUs?: number;
   /** The time that the effect of a fault takes to pass through the delivery delays, µs. */
   readonly delayUs?: number;
@@ -59,7 +69,10 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly failsLikeControlFromUs?: number;
   /** When the signals first returned to normal, µs. Set only if they peak again later and the control run also has peaks. */
   readonly lullFromUs?: number;
-  /** Gives the fraction of requests that fail by chance. An outage then ends where this rate can explain its remaining failures. */
+  /**
+   * Returns the fraction of requests that fail at random. An outage ends where this rate can explain its remaining
+   * failures.
+   */
   readonly randomFailureRate?: (group: string, operation: string) => number;
   /** The systems in the run without the faults, if the recovery takes long enough to need that comparison. */
   readonly controlSystems?: readonly SystemEvidence[];
@@ -71,7 +84,10 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly mask:
     | { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true }
     | undefined;
-  /** For each client group and system that is down or can reach a system that is: the nearest one, preferably a required one. */
+  /**
+   * The nearest unavailable system, preferably a required one, for each client group or system that is down or can
+   * reach one that is down.
+   */
   readonly outages: ReadonlyMap<string, Outage>;
 }
 
@@ -88,11 +104,11 @@ export interface FaultInterval {
   readonly isLoad: boolean;
   /** Whether it pauses only clients, which then send no requests. */
   readonly isClientPause: boolean;
-  /** For a reconfiguration or a load reduction that is undone: its interval if it were not. */
+  /** For a reconfiguration or load reduction that is reverted, the interval that it would have otherwise. */
   readonly withoutUndo?: FaultInterval | undefined;
 }
 
-/** What is still in effect at the end of the run. */
+/** The faults and changes that are still in effect at the end of the run. */
 export interface LastingEffects {
   /** Whether a fault, a reconfiguration or a load change is still in effect. */
   readonly isLasting: boolean;
@@ -113,7 +129,7 @@ export interface Outage {
   readonly isBehindCache: boolean;
   /** Whether every request of some operation needs it: one path has no cache and no call that only some requests make. */
   readonly isRequired: boolean;
-  /** Whether every path to it has a call with a `share`, so that no operation will ever require it. */
+  /** Whether every path to it has a call with a `probability`, so that no operation will ever require it. */
   readonly isOptional: boolean;
 }
 
@@ -121,7 +137,7 @@ export interface Outage {
 export interface ClientGroupEvidence {
   /** For a pool, the name of its first group. */
   readonly name: string;
-  /** Given for a pool: the number of its groups, and those that have sent a request. */
+  /** Set for a pool. `size` is its number of groups, and `members` are those that have sent a request. */
   readonly pool?: { readonly size: number; readonly members: readonly ClientGroupEvidence[] };
   /** The number of clients if each waits for its response before it sends the next request; otherwise 0. */
   readonly closedLoopClients: number;
@@ -167,17 +183,17 @@ export interface SystemEvidence {
   readonly name: string;
   /** Whether it responds before it processes a request, so that its clients do not notice a backlog or a loss. */
   readonly isAsync: boolean;
-  /** Whether it does so for writes only, as a write-behind cache does. */
+  /** Whether it responds early for writes only, as a write-behind cache does. */
   readonly defersWrites: boolean;
   /** Whether its backlog consists of work that it has already acknowledged, such as the unpublished messages of an outbox. */
   readonly holdsAcknowledged: boolean;
-  /** Given if its backlog consists of the updates that the replica furthest behind has not applied. */
+  /** Set if its backlog consists of the updates that the replica furthest behind has not applied. */
   readonly isReplicated?: true;
-  /** Given if its backlog comes from off-grid samples (see `isAliased`). */
+  /** Set if its backlog comes from off-grid samples (see `isAliased`). */
   readonly isOffGrid?: true;
   /** The replicas that lack more than half of that backlog in the last sample. */
   readonly laggingReplicas?: readonly string[];
-  /** With several consumer groups, a message counts once for each. Default: 1. */
+  /** The number of consumer groups. A message counts once for each. Default: 1. */
   readonly consumerGroups?: number;
   readonly backlog: readonly number[];
   /** The maximum over the replicas, µs. */
@@ -185,14 +201,20 @@ export interface SystemEvidence {
   readonly inFlight: readonly number[];
   readonly warmth: readonly number[];
   readonly burst: readonly number[];
-  /** These two are cumulative. */
+  /** `completed` and `dropped` are cumulative. */
   readonly completed: readonly number[];
   readonly dropped: readonly number[];
   /** For an asynchronous system: the parts of `dropped` by `Measure.fate`. They are not truncated with the other samples. */
   readonly droppedByFate?: ReadonlyMap<string, readonly number[]>;
-  /** For an asynchronous system: the level of deliveries whose message is gone and that have had no response. Not truncated either. */
+  /**
+   * For an asynchronous system, the number of deliveries that have had no response and whose message is gone. Not
+   * truncated with the other samples.
+   */
   readonly unconfirmed?: readonly number[];
-  /** The work ahead of each CPU, disk or link that may be overloaded, µs. The label names the node and the resource. */
+  /**
+   * The work queued at each CPU, disk or link that may be overloaded, in microseconds. The label names the node and the
+   * resource.
+   */
   readonly waits: readonly {
     readonly label: string;
     readonly waitsUs: readonly number[];
@@ -201,7 +223,7 @@ export interface SystemEvidence {
   }[];
 }
 
-/** What one signal shows, such as the failure rate of a client group or the length of a queue. */
+/** The assessment of one signal, such as the failure rate of a client group or the length of a queue. */
 export interface Finding {
   /**
    * - `normal`: back at its baseline since `normalFromUs`.

@@ -85,7 +85,7 @@ export function timeRecoveries(
   const normalAfter = (index: number, isOrigin: boolean): number | undefined => {
     const [faultEndUs, nextUs] = [outages[index]!.toUs, outages[index + 1]?.fromUs];
     if (nextUs === undefined) {
-      // An incident that ends with a fault that does not count may have been over before it.
+      // If the incident ends with a fault that is not counted, it may have been over before that fault.
       const last = stage.intervals.find(({ fromUs, toUs }) => fromUs > faultEndUs && toUs === normalUs);
       return (last && normalInControl(faultEndUs, last.fromUs)) ?? normalUs;
     }
@@ -127,7 +127,10 @@ function normalBeforeFault(stage: RecoveryEvidence): number | undefined {
   return normalSince(stage) === undefined ? firstNormalUs(withoutCaught(stage)) : testedNormalUs(stage);
 }
 
-/** The next fault also catches the requests in flight, which must not make the time before it look degraded. */
+/**
+ * Excludes the requests that the next fault catches in flight, so that they do not make the time before it look
+ * degraded.
+ */
 function withoutCaught(before: RecoveryEvidence): RecoveryEvidence {
   return { ...before, endUs: before.endUs - usualDurationUs(before) };
 }

@@ -21,18 +21,18 @@ const SLOW_FACTOR = 20;
 const MIN_SLOW_FACTOR = 5;
 /** Slow requests are a tail if they are at most this fraction of the requests around them. */
 const MAX_TAIL_FRACTION = 0.2;
-/** The number of bins on each side of a slow request that count as around it. */
+/** The number of bins on each side of a slow request that form its neighborhood. */
 const NEIGHBOR_BINS = 10;
-/** Requests that complete this soon after a fault are no sign of a tail, µs. */
+/** Requests that complete within this many microseconds after a fault are not evidence of a tail. */
 const CAUGHT_US = 1_000_000;
 /** A request that takes this multiple of the longest one in the control run is not part of its tail. */
 const OUTLIER_FACTOR = 1.5;
-/** A control run with this many such requests still in flight leaks requests. */
+/** A control run with this many outliers still in flight is considered to leak requests. */
 const MIN_HANGING = 2;
 /** A baseline is censored if more than this fraction of its requests, and at least `MIN_CENSORED`, are in flight at its end. */
 export const MAX_CENSORED_FRACTION = 0.1;
 const MIN_CENSORED = 2;
-/** The increases in the frequency of slow requests for which a scan looks. */
+/** The rate increases of slow requests that the CUSUM test checks for. */
 const RATE_RATIOS = [2, 4, 16, 64, 1024];
 /** The log-likelihood ratio at which an excess is significant. It allows for the many spans and durations that are tried. */
 const MIN_LOG_LIKELIHOOD = 10;
@@ -124,7 +124,10 @@ export function findLongTails(control: RecoveryEvidence): Map<string, LongTail> 
   );
 }
 
-/** Returns the tail of a client group or pool. A pool has the name of its first member, whose own requests that tail does not describe. */
+/**
+ * Returns the tail of a client group or pool. A pool is named after its first member, so the lookup excludes members:
+ * the pool's tail does not describe their requests.
+ */
 export function tailOf(
   group: ClientGroupEvidence,
   { groups, longTails }: RecoveryEvidence,
@@ -133,7 +136,10 @@ export function tailOf(
   return tail !== undefined && groups.includes(group) ? tail : undefined;
 }
 
-/** When the slow requests of a client group stop exceeding its ordinary tail. Times are virtual, in µs. */
+/**
+ * The end of the period in which the slow requests of a client group exceed its normal tail. Times are virtual
+ * microseconds.
+ */
 export interface TailExcess {
   /** The requests that start from this time on are no slower than without the faults. */
   readonly endUs: number;
@@ -154,7 +160,10 @@ export function findTailExcess(
   return completedUs <= (faultEndUs + endUs) / 2 ? { ...excess, completedUs } : undefined;
 }
 
-/** Returns an upper bound of the time for which the requests that are in flight at the end of the fault remain unusually many, µs. */
+/**
+ * Returns an upper bound, in microseconds, on how long an unusual number of the requests in flight at the end of the
+ * fault remain in flight.
+ */
 function excessInFlightUs(
   { operations }: ClientGroupEvidence,
   tail: LongTail,
@@ -270,7 +279,7 @@ function samplesOf({ byStart, byDuration }: RequestSeries, fromUs: number, toUs:
   return samples;
 }
 
-/** The first half of the time before the fault may be a cold start. */
+/** Returns the midpoint of the baseline. Its first half may be a cold start. */
 function baselineFromUs({ baselineStartUs, faultStartUs }: RecoveryEvidence): number {
   return (baselineStartUs + faultStartUs) / 2;
 }

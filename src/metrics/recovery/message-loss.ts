@@ -15,26 +15,32 @@ const JUDGE_BY_STORE = changeScenario(
 );
 const OWN_LOSS_OBJECTIVE = changeScenario("Compare this loss with your own objective");
 
-/** Any steady loss counts if the baseline has none. Otherwise, discarded messages are judged like failed requests. */
+/**
+ * Checks the message loss of a system. Any steady loss counts if the baseline has none. Otherwise, discarded messages
+ * are evaluated like failed requests.
+ */
 export function checkLoss(system: SystemEvidence, evidence: RecoveryEvidence): Finding {
   const finding = checkDiscards(system, evidence);
   return finding.state === "normal" ? (findUnconfirmed(system, evidence) ?? finding) : finding;
 }
 
-/** Reports deliveries without a response that keep accumulating faster than in the baseline. The sender cannot tell whether they are lost. */
+/**
+ * Reports deliveries without a response that keep accumulating faster than in the baseline. The sender cannot know
+ * whether they are lost.
+ */
 function findUnconfirmed(system: SystemEvidence, evidence: RecoveryEvidence): Finding | undefined {
   const { baselineStartUs, faultStartUs, faultEndUs, endUs } = evidence;
   const { unconfirmed = [] } = system;
   const middleUs = (faultEndUs + endUs) / 2;
   const rise = (fromUs: number, toUs: number): number => countIn(unconfirmed, fromUs, toUs, evidence);
   const count = rise(middleUs, endUs);
-  // Late responses make the level fluctuate, so only a new maximum counts.
+  // Late responses make the count fluctuate, so only a new maximum counts.
   const earlier = unconfirmed.slice(indexAt(faultEndUs, evidence), indexAt(middleUs, evidence));
   if (count <= 0 || rise(0, endUs) <= maximum(earlier)) return undefined;
   const before = rise(baselineStartUs, faultStartUs - 1);
   if (before > 0 && !isClearlyFewer((before * (endUs - middleUs)) / (faultStartUs - baselineStartUs), count))
     return undefined;
-  // The leases of the deliveries that a fault hit expire only once, possibly long after it.
+  // The visibility timeouts of the deliveries that a fault affected expire only once, possibly long after the fault.
   const quarterUs = (endUs - faultEndUs) / 4;
   const isSteady = [1, 2].every((back) => rise(endUs - back * quarterUs, endUs - (back - 1) * quarterUs) > 0);
   return {

@@ -14,7 +14,7 @@ export interface Stragglers {
   readonly inFlight: number;
   /** When the last of them completed, or else the end of the run, µs. */
   readonly untilUs: number;
-  /** Given if the clients of all those still in flight have no timeout. */
+  /** Set if none of the requests still in flight has a client timeout. */
   readonly hasNoTimeout?: true;
 }
 
@@ -30,45 +30,69 @@ export type Recovery =
       readonly recoveryTimeUs: number;
       /** Names the event at `faultEndUs`, such as `the end of "pause s1"`. Omitted if the time is 0 or counts from a given `from`. */
       readonly origin?: string;
-      /** Given if faults or changes start between `origin` and the recovery: their number. The recovery time includes them. */
+      /**
+       * The number of faults or changes that start between `origin` and the recovery, if any. The recovery time
+       * includes them.
+       */
       readonly laterFaults?: number;
       /** The signal that determines the recovery time, such as `the backlog of "api"`. Omitted if the time is 0 or no signal matches it. */
       readonly lastSignal?: string;
-      /** Given if requests failed or were unusually slow between the start of the first fault and the last recovery: a clause with the numbers. */
+      /**
+       * A clause with the numbers of requests that failed or were unusually slow between the start of the first fault
+       * and the last recovery, if any.
+       */
       readonly impact?: string;
-      /** Given if no client request was in flight from the start of the first fault to the end of the last. */
+      /** Set if no client request was in flight from the start of the first fault to the end of the last. */
       readonly idleSpan?: { readonly fromUs: number; readonly toUs: number };
-      /** Given if a later fault has a shorter recovery time: the virtual time of the last recovery, µs. */
+      /** The virtual time of the last recovery, in microseconds. Set if a later fault has a shorter recovery time. */
       readonly lastRecoveryUs?: number;
-      /** Given if the run has too many faults to examine each. An earlier one may then have a longer recovery time. */
+      /** Set if the run has too many faults to examine each. An earlier fault may then have a longer recovery time. */
       readonly coversLastFaultOnly?: true;
       /** The number of faults in the run. */
       readonly faults: number;
-      /** Given if no fault had an effect, so that the run shows a healthy system but does not test its recovery. */
+      /** Set if no fault had an effect, so the run shows a healthy system but does not test its recovery. */
       readonly isWithoutEffect?: true;
-      /** Given if backlogs are sampled less often than every 100 ms: their interval, µs. `recoveryTimeUs` is then an upper bound. */
+      /**
+       * The backlog sampling interval in microseconds, if it is longer than 100 ms. `recoveryTimeUs` is then an upper
+       * bound.
+       */
       readonly resolutionUs?: number;
-      /** Given with `resolutionUs`: the lower bound, µs. */
+      /** The lower bound on the recovery time, in microseconds. Set together with `resolutionUs`. */
       readonly minRecoveryTimeUs?: number;
-      /** Given if an unusually long time without requests follows the recovery. A request in it might still have failed. */
+      /**
+       * Set if an unusually long time without requests follows the recovery. A request during that time might still
+       * have failed.
+       */
       readonly silence?: Silence;
-      /** Given if requests from before the recovery remain in flight long after it, for example in a backoff. */
+      /** Set if requests from before the recovery remain in flight long after it, for example in a backoff. */
       readonly stragglers?: Stragglers;
-      /** Given if a fault keeps repeating after the end of the run: a clause that describes it. */
+      /** A clause that describes a fault that keeps repeating after the end of the run, if any. */
       readonly repeatingFault?: string;
-      /** Given if a fault or reconfiguration is still in force at the end. */
+      /** Set if a fault or reconfiguration is still in force at the end. */
       readonly hasLastingFault?: true;
-      /** Given if a message loss or a mean latency stays clearly above its baseline under a lasting fault or load change: a clause with both values. */
+      /**
+       * Set if a message loss or a mean latency stays clearly above its baseline under a lasting fault or load change.
+       * The clause states both values.
+       */
       readonly slowdown?: string;
-      /** Given if there are closed-loop clients and a standing backlog: a clause with its mean. */
+      /** Set if there are closed-loop clients and a standing backlog. The clause states the mean backlog. */
       readonly saturation?: string;
-      /** Given under a lasting fault or reconfiguration: the asynchronous systems. They keep up, but may deliver more slowly than before. */
+      /**
+       * The asynchronous systems, set only under a lasting fault or reconfiguration. They keep up, but may deliver more
+       * slowly than before.
+       */
       readonly asyncSystems?: readonly string[];
-      /** Given if the signals do not cover all replicas of a store: a clause for each such store. */
+      /** One clause for each store whose replicas are not all covered by the signals, if any. */
       readonly unmeasuredReplication?: readonly string[];
-      /** Given if random busy periods or failures make the time uncertain: the virtual times between which the system recovered, µs. */
+      /**
+       * The virtual times in microseconds between which the system recovered. Set if random busy periods or failures
+       * make the time uncertain.
+       */
       readonly busyPeriod?: { readonly signal: string; readonly fromUs: number; readonly toUs: number };
-      /** Given if a continuation of the run to `endUs` has a clearly different recovery time, µs. It omits the later repetitions of any fault with `every`. */
+      /**
+       * Set if continuing the run to `endUs` gives a clearly different recovery time. The continuation omits the later
+       * repetitions of any fault with `every`.
+       */
       readonly lookahead?: {
         readonly endUs: number;
         readonly recoveryTimeUs: number;
@@ -96,7 +120,10 @@ export type Recovery =
       readonly plateau?: string;
       /** True if the plateau is a backlog of work that clients do not wait for. */
       readonly isAsyncPlateau?: true;
-      /** Given if a backlog grows throughout, with and without the faults: the observed time, a lower bound of the recovery time, µs. */
+      /**
+       * The observed time in microseconds, which is a lower bound on the recovery time. Set if a backlog grows
+       * throughout, with and without the faults.
+       */
       readonly overloadedForUs?: number;
     };
 

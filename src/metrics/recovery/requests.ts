@@ -59,25 +59,34 @@ const MIN_GOODPUT = 0.95;
 const MAX_BASELINE_FAILURES = 0.1;
 /** Under a lasting fault, the goodput of closed-loop clients must reach this fraction of its baseline. */
 const MIN_CLOSED_LOOP_GOODPUT = 2 / 3;
-/** Under a lasting fault, new and steady failures up to this rate are normal. Above it, they reach the p99 latency. */
+/**
+ * Under a lasting fault, new and steady failures up to this rate are normal. A higher rate would affect the p99
+ * latency.
+ */
 const MAX_LASTING_FAILURES = 0.01;
 /** A failure rate above this multiple of the tolerated one is clearly elevated. */
 const ELEVATED_FACTOR = 1.5;
 /** Fewer slow requests than this can be a coincidence, whatever their latency. */
 const MIN_SLOW_REQUESTS = 3;
-/** Requests that outlast a recovery by this much more than their usual duration are reported, µs. */
+/**
+ * Requests that outlast a recovery by this many microseconds more than their typical duration are reported as
+ * stragglers.
+ */
 const MIN_STRAGGLER_US = 2_000_000;
-/** Fewer hanging requests than this do not show a leak. */
+/** The minimum number of hanging requests that indicates a leak. */
 const MIN_HANGING = 3;
 /** A baseline without failures is a coincidence, with a probability of 5% or more, if fewer than this many are expected in it. */
 const MIN_EXPECTED_FAILURES = 3;
-/** An outage needs as many excess failures as there are requests in this time, unless it directly follows the fault, µs. */
+/**
+ * An outage requires as many excess failures as there are requests in this many microseconds, unless it directly
+ * follows the fault.
+ */
 const MIN_OUTAGE_US = 500_000;
 /** An outage needs this many failures above the tolerated rate, which is a likelihood ratio of about 1000 to 1. */
 const MIN_EXCESS_FAILURES = 4;
 /** Extra failures required per unit of the background failure rate, which adds noise to the sum: `MIN_LOG_LIKELIHOOD` / (2 × 0.05). */
 const NOISE_PER_BACKGROUND = 70;
-/** The logarithm of those odds. */
+/** The natural logarithm of a likelihood ratio of about 1000 to 1. */
 const MIN_LOG_LIKELIHOOD = 7;
 
 /** Requests in flight may change a quoted failure rate by this fraction of its value. */
@@ -85,9 +94,9 @@ const MAX_CENSORING_BIAS = 0.02;
 
 const SEND_MORE = changeScenario("Keep the clients sending after the fault, or raise their rate");
 
-/** The requests of one client group and operation, with what was normal for them before the fault. */
+/** The requests of one client group and operation, with their baseline from before the fault. */
 interface Stream {
-  /** For messages, such as `read requests of "users"`. */
+  /** The name used in messages, such as `read requests of "users"`. */
   readonly label: string;
   readonly bins: RequestBins;
   /** The same requests by completion time. */
@@ -96,7 +105,10 @@ interface Stream {
   readonly baseline: RequestTotals;
   readonly baselineFromUs: number;
   readonly baselineToUs: number;
-  /** Given if the latency has a long tail. These requests then replace the baseline as the normal latency. */
+  /**
+   * The requests of the control run, set if the latency has a long tail. They then replace the baseline as the normal
+   * latency.
+   */
   readonly control?: ControlRequests | undefined;
   /** See `RecoveryEvidence.randomFailureRate`. */
   readonly randomFailureRate?: number | undefined;
@@ -156,7 +168,7 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
     : [...findings, ...checkAll((stream) => checkTailLatency(stream, evidence))];
 }
 
-/** Leaves out the overdue requests that started from a time on, so that they do not count as failed. */
+/** Omits the overdue requests that started at or after `fromUs`, so that they do not count as failed. */
 function censorFrom(stream: Stream, fromUs: number): Stream {
   const { bins, overdueBeforeUs } = stream;
   const requests = bins.timesUs.map((us, row) =>
@@ -166,8 +178,9 @@ function censorFrom(stream: Stream, fromUs: number): Stream {
 }
 
 /**
- * Returns the decisive findings of one group of a pool, which sticky routing can single out: lasting harm, and an outage that outlasts
- * that of the pool, which ends at `poolNormalUs`. Among many groups, weaker findings occur by chance.
+ * Returns the decisive findings for one group of a pool, which sticky routing can affect on its own: lasting harm, and
+ * an outage that continues past `poolNormalUs`, the end of the pool's outage. Weaker findings are ignored, because they
+ * occur by chance among many groups.
  */
 function checkMember(
   group: ClientGroupEvidence,
@@ -187,7 +200,7 @@ function checkMember(
   return [...goodput, ...[...latency, checkBlockedClients(group, streams, evidence)].filter(isDegraded)];
 }
 
-/** Returns the groups of a pool that are degraded, and that are so by more than the state of the whole pool explains. */
+/** Returns the groups of a pool that are more degraded than the state of the whole pool explains. */
 export function findDegradedMembers(
   group: ClientGroupEvidence,
   evidence: RecoveryEvidence,
@@ -242,7 +255,8 @@ export function checkPooledLatency(evidence: RecoveryEvidence): Finding {
     evidence,
   );
   if (pool.baseline.succeeded < MIN_REQUESTS) return { state: "normal" };
-  // The pooled mean also rises if the slower members send a larger share of the requests than they did in the baseline.
+  // The pooled mean also rises if the slower members send a larger fraction of the requests than they did in the
+  // baseline.
   let [count, expectedUs] = [0, 0];
   for (const { group, operation, bins, completed, baseline } of members) {
     const recent =
@@ -274,9 +288,11 @@ function streamsOf(group: ClientGroupEvidence, evidence: RecoveryEvidence): Stre
 }
 
 /**
- * Gives the abnormal findings of one check, one per operation, a common description, because a verdict quotes only one of them. It
- * names no operation if all have the same symptom, and has the numbers of all their requests, which `checkMerged` checks. Otherwise, it
- * states each symptom once, with the numbers of one operation.
+ * Gives the abnormal findings of one check (one per operation) a common description, because a verdict quotes only one
+ * of them.
+ *
+ * If all operations have the same symptom, the description names none of them and uses the combined numbers from
+ * `checkMerged`. Otherwise, it states each symptom once, with the numbers of one operation.
  */
 function describeTogether(
   findings: Finding[],
@@ -285,7 +301,7 @@ function describeTogether(
   checkMerged: () => Finding,
 ): Finding[] {
   if (findings.filter(({ state }) => state !== "normal").length < 2) return findings;
-  // A small sample of one operation does not matter if another one decides.
+  // A small sample of one operation does not matter if another operation is conclusive.
   const isDecided = findings.some(({ state }) => state === "degraded");
   const descriptions = findings.map(({ description }) =>
     isDecided ? description?.replace(/, but a sample of \d+ is too small to decide$/, "") : description,
@@ -307,7 +323,7 @@ function describeTogether(
   return findings.map((finding) => (finding.state === "normal" ? finding : { ...finding, description }));
 }
 
-/** A lasting fault may have slowed down requests that have no baseline, and nothing shows by how much. */
+/** Reports requests that have no baseline. A lasting fault may have slowed them down by an unknown amount. */
 function checkBaseline(stream: Stream, evidence: RecoveryEvidence): Finding {
   const { label, bins, baseline } = stream;
   const isUsed = sumBins(bins, evidence.faultEndUs, Infinity).succeeded > 0;
@@ -368,7 +384,7 @@ export function usualDurationUs(evidence: RecoveryEvidence): number {
   return maximum(series.map((one) => overdueAgeUs(toStream("", one, evidence).baseline)));
 }
 
-/** Returns the age that a request like these rarely reaches, µs. */
+/** Returns an age, in microseconds, that requests with this latency distribution rarely reach. */
 function overdueAgeUs(totals: RequestTotals, deviationUs = latencyDeviation(totals)): number {
   return MAX_LATENCY_FACTOR * meanLatency(totals) + 4 * deviationUs;
 }
@@ -445,7 +461,7 @@ function checkGoodput(
       description: `none of the ${label} ${formatSpan((faultEndUs + endUs) / 2, endUs)} has completed`,
       ...(!group.isSending && { advice: SEND_MORE }),
     };
-  // Otherwise, clients that have finished leave the verdict to those that are still sending.
+  // Otherwise, if these clients have finished, the verdict depends on the clients that are still sending.
   if (late.known === 0)
     return isAnyClientSending(evidence) ? { state: "normal", normalFromUs: last!.toUs } : stopped;
   const rate = late.failed / late.known;
@@ -570,8 +586,9 @@ function failureRates(stream: Stream, fromUs: number, toUs: number): number[] {
 }
 
 /**
- * Whether the failure rates of the whole observation are well above a limit and not declining. Bursts make them vary too much for a
- * test of three standard errors. A margin takes its place, and the lookahead has to find that margin again in a longer run.
+ * Returns true if the failure rates of the whole observation are well above a limit and not declining. Bursts make them
+ * vary too much for a test of three standard errors, so a fixed margin is used instead. The lookahead must confirm that
+ * margin in a longer run.
  */
 function isSteadilyElevated(rates: readonly number[], limit: number): boolean {
   return (
@@ -599,9 +616,9 @@ function describeFailures(stream: Stream, fromUs: number, endUs: number): string
 }
 
 /**
- * States the fraction of the completed requests from `fromUs` on that failed. Among the latest requests, only the fast outcomes are
- * known. If that biases the fraction, the span ends before the oldest request in flight. If less than half of it would remain, the
- * description counts the requests in flight instead.
+ * Describes the fraction of the completed requests from `fromUs` on that failed. Among the latest requests, only the
+ * fast outcomes are known. If that biases the fraction, the span ends before the oldest request in flight. If less than
+ * half of the span would remain, the description states the number of requests in flight instead.
  */
 function describeFailureRate({ label, bins }: Stream, fromUs: number, endUs: number): string {
   const rateUntil = (toUs: number): number => {
@@ -721,8 +738,9 @@ function hasEnded(
 }
 
 /**
- * Returns the length of the longest gap between two outages, or of the longest stretch within them in which requests failed no more
- * often than since the last one, µs. A good stretch at the end of a run shows nothing unless it is longer.
+ * Returns the length in microseconds of the longest gap between two outages, or of the longest period within them in
+ * which requests failed no more often than since the last one. A healthy period at the end of a run is evidence only if
+ * it is longer.
  */
 function longestLullUs(stream: Stream, outages: readonly Outage[]): number {
   const { timesUs } = stream.bins;
@@ -745,8 +763,10 @@ function longestLullUs(stream: Stream, outages: readonly Outage[]): number {
 }
 
 /**
+ * Checks the mean latency after the fault against its normal value.
+ *
  * @param options.normalUs - The mean latency without a fault.
- * @param options.slowUntilUs - The time from which slow requests are only the system's ordinary tail, if that is known.
+ * @param options.slowUntilUs - The time from which slow requests are only the system's normal tail, if known.
  */
 function checkLatency(
   stream: Stream,
@@ -827,8 +847,9 @@ function checkLatency(
 }
 
 /**
- * Finds the new requests that are slow while requests from before the end of the fault are still in flight, as on an ordered link.
- * That coincidence is evidence enough, so it needs neither a baseline for each operation nor many requests.
+ * Finds new requests that are slow while requests from before the end of the fault are still in flight, as with
+ * head-of-line blocking on an ordered link. This overlap is sufficient evidence, so the check needs neither a baseline
+ * for each operation nor many requests.
  */
 function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding {
   const { baselineStartUs, faultStartUs, faultEndUs, endUs, isLasting } = evidence;
@@ -839,11 +860,11 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   // The baseline can lie between the stall and a later fault.
   const beforeUs = longestWithinUs(byStart, baselineStartUs, faultStartUs);
   const afterUs = maximum(longestUs.filter((_, row) => timesUs[row]! >= untilUs));
-  // A lasting change can raise the usual duration.
+  // A lasting change can raise the typical duration.
   const usualUs = isLasting || beforeUs === 0 ? Math.max(beforeUs, afterUs) : beforeUs;
   const limitUs = MIN_OVERDUE_US + MAX_LATENCY_FACTOR * usualUs;
   const label = `the requests${formatOwner(group)}`;
-  // A part of the run can end during the stall, even before the next request starts.
+  // A prefix of the run can end during the stall, even before the next request starts.
   const ongoing: Finding = { state: "unclear", description: `${label} are still stalled` };
   if (timesUs.at(-1)! < faultEndUs && untilUs > endUs && endUs - faultEndUs > limitUs) return ongoing;
   const slowUntilUs = endOfSlowRequests(byStart, faultEndUs, untilUs, limitUs);
@@ -888,7 +909,10 @@ function longestWithinUs(
   );
 }
 
-/** Updates on their way to a replica count as a backlog even if nothing queues, so they do not explain a latency. */
+/**
+ * Removes the replication backlogs. Updates in transit to a replica count as a backlog even if nothing is queued, so
+ * they do not explain a high latency.
+ */
 function withoutReplicationBacklogs(evidence: RecoveryEvidence): RecoveryEvidence {
   const systems = evidence.systems.map((one) => (one.isReplicated ? { ...one, backlog: [] } : one));
   return { ...evidence, systems };
@@ -905,8 +929,9 @@ function settledLimitUs(bins: RequestBins, evidence: RecoveryEvidence): number {
 }
 
 /**
- * Returns the latency limit for requests that are too rare for `settledLimitUs`, µs: the higher of those that the baseline and the second
- * half of the observation give. It is Infinity if they have too few requests, or if those in the second half do not succeed.
+ * Returns the latency limit in microseconds for requests that are too rare for `settledLimitUs`: the higher of the
+ * limits from the baseline and from the second half of the observation. Returns Infinity if these have too few
+ * requests, or if the requests in the second half do not succeed.
  */
 function sparseLimitUs(stream: Stream, evidence: RecoveryEvidence): number {
   const toUs = unchangedUntilUs(evidence);
@@ -925,7 +950,7 @@ function describeLatency(stream: Stream, fromUs: number, toUs: number): string {
   return `the mean latency of ${label} ${formatSpan(fromUs, toUs)} is ${formatTime(meanLatency(sumBins(bins, fromUs, toUs)))}, ${describeNormal(stream, formatTime(meanLatency(normalOf(stream))))}`;
 }
 
-/** Returns the requests whose latency is normal. */
+/** Returns the requests that define the normal latency: the control run if there is one, otherwise the baseline. */
 function normalOf({ baseline, control }: Stream): RequestTotals {
   return control?.totals ?? baseline;
 }
@@ -969,8 +994,8 @@ export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): 
 }
 
 /**
- * Describes a censored baseline that no control run replaces and that is below the latency from `normalFromUs` on; undefined if there
- * is none. Ordinary requests look slow against it.
+ * Describes a censored baseline whose latency is below the latency from `normalFromUs` on, which makes ordinary
+ * requests look slow. Returns undefined if there is none, or if a control run replaces it.
  */
 export function findLowBaseline(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
   // If requests are normally shorter than this, a backlog has censored the baseline, and the signals show when it has drained.
@@ -1072,7 +1097,10 @@ function latencyBatches(bins: RequestBins, fromUs: number): { fromUs: number; me
   return batches;
 }
 
-/** Requests that hang accumulate, however small their fraction. In a closed loop, each takes a client with it. */
+/**
+ * Detects hanging requests. They accumulate, however small their fraction, and in a closed loop each one blocks a
+ * client.
+ */
 function checkHanging(
   { label, bins, overdueBeforeUs }: Stream,
   group: ClientGroupEvidence,
@@ -1084,7 +1112,7 @@ function checkHanging(
   const inPart = (from: number, to: number): number =>
     spanUs <= 0 ? 0 : countInFlight(bins, fromUs + from * spanUs, fromUs + to * spanUs);
   const hanging = inPart(0, 1);
-  // The end of an outage leaves only old requests in flight, and a long tail of the latency only young ones.
+  // The end of an outage leaves only old requests in flight, and a long latency tail leaves only recent ones.
   const isLeak = hasLastingFault
     ? hanging >= (group.closedLoopClients > 0 ? 1 : MIN_HANGING)
     : hanging >= MIN_HANGING && inPart(0, 1 / 2) > 0 && inPart(1 / 2, 1) > 0;
@@ -1109,8 +1137,8 @@ function checkHanging(
 }
 
 /**
- * Returns until when sparse requests, or a minority of the requests, steadily hang or are slow, µs: 0 if they never do, and Infinity
- * if they still do. A part of the run can be too short to show this.
+ * Returns the time in microseconds until which sparse requests, or a minority of the requests, steadily hang or are
+ * slow: 0 if they never do, and Infinity if they still do. A prefix of the run can be too short to show this.
  */
 export function endOfSteadyHarm(evidence: RecoveryEvidence): number {
   const endsUs = evidence.groups.flatMap((group) =>
@@ -1124,7 +1152,10 @@ export function endOfSteadyHarm(evidence: RecoveryEvidence): number {
   return Math.max(maximum(endsUs), endOfSlowSeries(evidence));
 }
 
-/** Steady failures that began with a fault are damage, such as a few dead keys or clients, even below the tolerated rate. */
+/**
+ * Detects steady failures that began with a fault. Even below the tolerated rate, they indicate damage such as a few
+ * unavailable keys or clients.
+ */
 function checkResidualFailures(stream: Stream, evidence: RecoveryEvidence): Finding {
   const { bins, completed } = stream;
   const { faultStartUs, faultEndUs, endUs, isLasting, isLoadChanged } = evidence;
@@ -1133,7 +1164,7 @@ function checkResidualFailures(stream: Stream, evidence: RecoveryEvidence): Find
     .slice(1)
     .filter((toUs, index) => sumBins(bins, bounds[index]!, toUs).failed > 0);
   const { failed, requests } = sumBins(bins, bounds[0]!, endUs);
-  // A lasting fault may fail as many requests as it may slow down.
+  // A lasting fault is allowed to fail the same fraction of requests that it is allowed to slow down.
   const isTolerated =
     isLasting && (isLoadChanged || !exceeds({ failed, known: requests }, MAX_LASTING_FAILURES, 2));
   if (isTolerated || failed < MIN_REQUESTS || failingBlocks.length < 0.75 * BLOCKS)
@@ -1216,7 +1247,10 @@ export function describeImpact(
   return `${subject} ${symptoms.join(" and ")}${others === "" ? "" : `; other failed requests: ${others}`}`;
 }
 
-/** Returns the requests in flight at `normalUs`, if some remain so for much longer. The signals cover only later requests. */
+/**
+ * Returns the requests in flight at `normalUs`, if some of them remain in flight for much longer. The signals cover
+ * only later requests.
+ */
 export function findStragglers(evidence: RecoveryEvidence, normalUs: number): Stragglers | undefined {
   const atUs = nextBinUs(normalUs);
   let [requests, inFlight, lastEndUs] = [0, 0, 0];
@@ -1260,7 +1294,10 @@ export function hasHangingRequest({ groups, faultEndUs, endUs }: RecoveryEvidenc
   );
 }
 
-/** Whether slow requests follow the fault, and the whole baseline has too few requests to tell whether they are normal. */
+/**
+ * Returns true if slow requests follow the fault and the whole baseline has too few requests to decide whether they are
+ * normal.
+ */
 export function hasUnclassifiedSlowRequests({
   groups,
   baselineStartUs,
@@ -1300,7 +1337,10 @@ export function isBetweenFailures(
   );
 }
 
-/** The requests in flight at the clients are a backlog that includes every queue on their way, whether or not it is measured. */
+/**
+ * Checks the requests in flight at the clients. This backlog includes every queue on their path, whether or not it is
+ * measured.
+ */
 export function checkClientBacklog(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding[] {
   return Array.from(group.operations, ([operation, series]) =>
     checkTrend(formatInFlight(group, operation), inFlightAt(series, evidence.sampleTimesUs), evidence),
@@ -1308,8 +1348,8 @@ export function checkClientBacklog(group: ClientGroupEvidence, evidence: Recover
 }
 
 /**
- * A closed-loop client whose requests time out or are slow sends few of them, so it barely moves a rate or a mean over requests.
- * This check weighs each request by the client time that it takes.
+ * Checks the client time lost to failed and slow requests, weighting each request by its duration. A closed-loop client
+ * whose requests time out or are slow sends few of them, so it barely affects a rate or a mean over requests.
  */
 function checkClientTime(
   { closedLoopClients, stoppedClients }: ClientGroupEvidence,
@@ -1329,14 +1369,14 @@ function checkClientTime(
     }, 0) /
     (closedLoopClients * Math.max(1, toUs - fromUs));
   const before = lostFraction((baselineStartUs + faultStartUs) / 2, faultStartUs, faultStartUs);
-  // A stopped client may have a request in flight, which the system is not to blame for.
+  // A stopped client may have a request in flight, which does not count against the system.
   const tolerated = 1 - MIN_GOODPUT + 2 * before + stoppedClients / closedLoopClients;
-  // The outcomes of the youngest requests are not known yet.
+  // The outcomes of the most recent requests are not known yet.
   const knownUs = Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
   const bounds = blockBounds((faultEndUs + endUs) / 2, Math.max(knownUs, endUs - (endUs - faultEndUs) / 8));
   const fractions = bounds.slice(1).map((toUs, index) => lostFraction(bounds[index]!, toUs));
   const [lost, error] = [mean(fractions), standardError(fractions)];
-  // After a fault that is over, a single slow period is more likely a disturbance of the system's own.
+  // After a fault has ended, a single slow period is more likely caused by the system itself.
   if (mean(fractions.slice(BLOCKS / 2)) <= tolerated || lost - (hasLastingFault ? 0 : 2 * error) <= tolerated)
     return { state: "normal" };
   const description = `the clients${owner} spend ${formatPercent(lost, 1)} of their time ${formatSpan(bounds[0]!, nextBinUs(bounds.at(-1)!))} on requests that fail, hang or are slow`;
@@ -1373,7 +1413,7 @@ function lostTimeUs(
   return sumUs;
 }
 
-/** Closed-loop clients slow down with the system, so their goodput is compared with its baseline. */
+/** Compares the goodput of closed-loop clients with its baseline, because these clients slow down with the system. */
 function checkClosedLoopRate(
   { operations, closedLoopClients: clients, isSending }: ClientGroupEvidence,
   owner: string,
@@ -1421,7 +1461,7 @@ function checkClosedLoopRate(
       description: `${description}, which is a short baseline`,
       advice: LATER_FAULT,
     };
-  // Closed-loop clients give way to a higher load, so only an objective can tell whether their share is enough.
+  // Closed-loop clients lose throughput to a higher load, so only an SLO can decide whether the remainder is enough.
   if (!evidence.hasLastingFault)
     return {
       state: "unclear",
@@ -1514,7 +1554,10 @@ export function lacksNormalLatency(evidence: RecoveryEvidence): boolean {
     );
 }
 
-/** A closed-loop client that waits for a response sends nothing, so its missing goodput does not show as failures. */
+/**
+ * Detects closed-loop clients that are blocked waiting for a response. They send nothing, so their missing goodput does
+ * not appear as failures.
+ */
 function checkBlockedClients(
   group: ClientGroupEvidence,
   streams: readonly Stream[],
@@ -1526,7 +1569,7 @@ function checkBlockedClients(
       (sum, { bins, overdueBeforeUs }) => sum + countInFlight(bins, 0, Math.min(timeUs, overdueBeforeUs)),
       0,
     );
-  // A stopped client does not take its response, so it only seems to be blocked.
+  // A stopped client does not consume its response, so it only appears to be blocked.
   const tolerated = (1 - MIN_GOODPUT) * closedLoopClients + stoppedClients;
   const blocked = blockedSince(endUs - (endUs - faultEndUs) / 8);
   if (closedLoopClients === 0) return { state: "normal" };
@@ -1545,7 +1588,8 @@ function checkBlockedClients(
       usualUs > 0
         ? Math.max(MIN_OVERDUE_US, usualUs) + REQUEST_BIN_US
         : endUs - Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
-    // The group is back when all but the tolerated number of its clients have completed the request that met the fault.
+    // The group has recovered when all but the tolerated number of its clients have completed the request that the
+    // fault affected.
     let unblocked = 0;
     const last = streams
       .flatMap((stream) => requestsAcross(stream, faultEndUs))
@@ -1612,7 +1656,10 @@ function latencyDeviation(totals: RequestTotals): number {
   return Math.sqrt(Math.max(0, totals.latencySquares / Math.max(1, totals.succeeded) - meanUs * meanUs));
 }
 
-/** A few requests give no estimate of the deviation, so it is taken to be twice that of an exponential distribution. */
+/**
+ * Returns the standard deviation of the latency. With too few requests to estimate it, assumes twice that of an
+ * exponential distribution.
+ */
 function assumedDeviation(totals: RequestTotals): number {
   return totals.succeeded < MIN_REQUESTS ? 2 * meanLatency(totals) : latencyDeviation(totals);
 }

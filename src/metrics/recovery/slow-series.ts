@@ -18,7 +18,7 @@ import { formatSpan, maximum } from "./trend.ts";
 
 /** Latency must return to within this multiple of the normal mean. */
 export const MAX_LATENCY_FACTOR = 3;
-/** Fewer requests than this give no usable mean. */
+/** The minimum number of requests for a usable mean. */
 export const MIN_REQUESTS = 10;
 /** A baseline with fewer requests than this can leave single operations without a usable mean. */
 export const SMALL_BASELINE = 3 * MIN_REQUESTS;
@@ -90,7 +90,7 @@ export function mayHaveSlowSeries(evidence: RecoveryEvidence, normalUs: () => nu
   });
   const ofMessages = evidence.systems.flatMap((system) => {
     const baseline = baselineLag(system, evidence);
-    // The control run will have more observations, against which the same outliers are significant.
+    // The control run will have more observations, and the same outliers will be significant against those.
     const normal = { ...baseline, observations: Math.max(baseline.observations, SMALL_BASELINE) };
     return findMessageSeries(system, normal, evidence).map((one) => (one.hasEnded ? one.lastUs : Infinity));
   });
@@ -147,7 +147,10 @@ export function checkSlowMessages(system: SystemEvidence, evidence: RecoveryEvid
   );
 }
 
-/** Returns the series of outliers among the messages that arrive after the fault, if it is plausible. `checkLag` times the earlier ones. */
+/**
+ * Returns the series of outliers among the messages that arrive after the fault, if it is plausible. `checkLag` covers
+ * the earlier messages.
+ */
 function findMessageSeries(
   system: SystemEvidence,
   normal: NormalLatency,
@@ -157,13 +160,16 @@ function findMessageSeries(
   const observed = observeMessages(system, evidence, evidence.faultEndUs);
   const series = locateSeries(observed, referenceFor(observed, normal, evidence));
   if (series.logLikelihood < PLAUSIBLE) return [];
-  // The backlog times the messages that only waited for it to drain.
+  // Messages that only waited for the backlog to drain are already covered by the backlog check.
   return series.lastUs > endOfRaisedBacklogs({ ...evidence, systems: [system] }) + MIN_EXTENSION_US
     ? [series]
     : [];
 }
 
-/** A lasting fault may make many requests slow and still be tolerated, so only outliers against its settled state count. */
+/**
+ * Returns the latency reference for a series. A lasting fault may make many requests slow and still be tolerated, so
+ * only outliers against its settled state count.
+ */
 function referenceFor(
   observed: readonly Observation[],
   normal: NormalLatency,
@@ -215,13 +221,17 @@ function findSeries(group: ClientGroupEvidence, normal: NormalLatency, evidence:
     return { operations, ...locateSeries(observations, reference) };
   };
   const joint = seriesOf(names.length > 1 && isSparse(allRequestsOf(group).byStart, evidence) ? names : []);
-  // A rare operation locates the end of a series less precisely, so it needs evidence of its own to extend the joint one.
+  // A rare operation locates the end of a series less precisely, so it needs separate evidence to extend the joint
+  // series.
   const coveredUs = joint.logLikelihood >= SIGNIFICANT ? joint.lastUs : -Infinity;
   const single = names.map((name) => seriesOf([name], coveredUs));
   return [joint, ...single].filter(({ logLikelihood }) => logLikelihood >= PLAUSIBLE);
 }
 
-/** Leaves out the slow requests, except outliers, that start before an earlier slow one completes. They may only have waited for it. */
+/**
+ * Omits slow requests, other than outliers, that start before an earlier slow request completes. They may only have
+ * been queued behind it.
+ */
 function withoutQueued(observations: readonly Observation[], normal: NormalLatency): Observation[] {
   let busyUntilUs = 0;
   return observations.filter((one) => {
@@ -348,7 +358,10 @@ function observeMessages(
   return observations;
 }
 
-/** Samples do not show the mean latency of short messages, so only outliers count, and only above `MIN_LAG_US`. */
+/**
+ * Summarizes the lag of a system. Samples do not show the mean latency of short-lived messages, so only outliers above
+ * `MIN_LAG_US` count.
+ */
 function summarizeLag(
   system: SystemEvidence,
   evidence: RecoveryEvidence,
@@ -364,7 +377,7 @@ function summarizeLag(
   };
 }
 
-/** The mean of an operation with few observations is at least that of all operations. */
+/** Summarizes the observations. An operation with few observations gets at least the mean of all operations. */
 function summarize(observations: readonly Observation[]): NormalLatency {
   const latenciesOf = (some: readonly Observation[]): number[] => some.map(({ latencyUs }) => latencyUs);
   const all = latenciesOf(observations);

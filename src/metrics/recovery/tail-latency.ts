@@ -18,9 +18,12 @@ import {
 const PERCENTILES = [99, 95];
 /** A percentile may reach this multiple of the reference. */
 const MAX_TAIL_FACTOR = 3;
-/** A smaller reference has no tail. */
+/** The minimum number of requests for a reference to have a usable tail. */
 const MIN_REFERENCE_REQUESTS = 20;
-/** Slow requests have ended if this many more were expected since the last one, which are odds of about 1000 to 1. */
+/**
+ * Slow requests have ended if this many more were expected since the last one, which corresponds to odds of about 1000
+ * to 1.
+ */
 const MIN_MISSING_SLOW = 7;
 /** Slow requests come in busy periods. They count as over after a quiet time of this multiple of the longest gap between busy periods. */
 const LULL_FACTOR = 2;
@@ -31,7 +34,7 @@ const MIN_EXPECTED_SLOW = 3;
 /** An excess must show in this many blocks. Toward the end of a decay, chance decides whether a block has one. */
 const MIN_EXCESS_BLOCKS = 0.75 * BLOCKS;
 
-/** Latencies by completion time, and the time span in which they completed. */
+/** Latency samples, and the time span in which their requests completed. */
 interface Observation {
   readonly samples: readonly LatencySample[];
   readonly fromUs: number;
@@ -124,8 +127,8 @@ function findInitialExcess(
 }
 
 /**
- * Whether an excess, given for each block, is steady or decays, unlike that of separate busy periods. Only the increases from one block
- * to the next estimate its standard error, because a decline is no noise.
+ * Returns true if the per-block excess is steady or decays, unlike that of separate busy periods. Its standard error is
+ * estimated only from the increases between blocks, because a decline is not noise.
  */
 function isSustained(excesses: readonly number[]): boolean {
   const variance = mean(differences(excesses).map((step) => (step > 0 ? step * step : 0)));

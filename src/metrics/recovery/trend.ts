@@ -66,9 +66,9 @@ const SETTLED_VALUES = 10;
 /** A peak within this time after a fault is attributed to the fault, µs. */
 export const AFTERMATH_US = 5_000_000;
 
-/** What a signal is compared with to find out when it settles. */
+/** The reference values that determine when a signal settles. */
 interface Reference {
-  /** Values up to this one are normal. */
+  /** The upper limit of the normal range. */
   readonly normal: number;
   /** The height of the random peaks before the fault; undefined if the baseline is too short to show it. */
   readonly baselineMax: number | undefined;
@@ -79,11 +79,13 @@ interface Reference {
 /**
  * Returns the index at which a signal settles at or below `normal`, or `values.length` if it does not.
  *
- * An excursion is a value far above the random peaks of the signal. After a fault that is over, the signal has settled at its first
- * calm return to normal, unless a later peak is twice as high as an excursion. The baseline gives the height of random peaks, so the
- * result does not depend on the length of the run. Only a peak after the aftermath must also stand out from the last quarter.
+ * An excursion is a value far above the random peaks of the signal. After a fault that has ended, the signal settles at
+ * its first return to normal that no excursion closely follows, unless a later peak is twice as high as an excursion.
+ * The baseline gives the height of random peaks, so the result does not depend on the length of the run. Only a peak
+ * after the aftermath must also stand out from the last quarter.
  *
- * A lasting fault changes the random peaks and can take effect late, so there the signal settles after its last excursion above the last quarter.
+ * A lasting fault changes the random peaks and can take effect late, so the signal then settles after its last
+ * excursion above the last quarter.
  */
 export function settlingIndex(
   values: readonly number[],

@@ -11,15 +11,16 @@ import type { AbdState } from "./state.ts";
 import type { Version } from "./version.ts";
 
 /**
- * An atomic register per key without a leader and without consensus: first a majority is queried, then a majority is updated.
+ * The ABD algorithm: an atomic register per key, without a leader or consensus. Each operation queries a majority, then
+ * updates a majority.
  *
- * Hagit Attiya, Amotz Bar-Noy and Danny Dolev, "Sharing Memory Robustly in Message-Passing Systems", JACM 1995; for
- * several writers, who first ask for the newest tag, Nancy Lynch and Alex Shvartsman, "Robust emulation of shared
- * memory using dynamic quorum-acknowledged broadcasts", FTCS 1997.
+ * Hagit Attiya, Amotz Bar-Noy and Danny Dolev, "Sharing Memory Robustly in Message-Passing Systems", JACM 1995. The
+ * multi-writer extension, in which a writer first queries for the highest tag, is from Nancy Lynch and Alex Shvartsman,
+ * "Robust emulation of shared memory using dynamic quorum-acknowledged broadcasts", FTCS 1997.
  *
- * - A write asks a majority for its newest tag, then sends a majority the value under a larger one.
- * - A read asks a majority, then sends a majority the newest version found, and only then returns it. Without that
- *   second phase two reads, one after the other, may return the new value first and the old one then.
+ * - A write queries a majority for the highest tag, then stores the value on a majority under a higher tag.
+ * - A read queries a majority and writes the newest version back to a majority before returning it. Without the
+ *   write-back, two consecutive reads may return the new value and then the old one.
  */
 export const abd: Program<AbdState, AnyMessage, AbdOptions> = {
   name: "abd",
@@ -71,10 +72,13 @@ function createState(options: AbdOptions): AbdState {
   };
 }
 
-/** After a crash the numbers of earlier calls are unknown: a random one of this many will not meet them again. */
+/**
+ * Range of the random call number that a node restarts from. It is large enough to avoid the numbers used before the
+ * crash.
+ */
 const NUMBERS = 0x4000_0000;
 
-/** Copies are on the disk, calls are not: their clients wait in vain. */
+/** Restores the state from disk. Calls in flight are not persisted, so their clients get no response. */
 function restart({ cells }: Durable, ctx: Context, options: AbdOptions): AbdState {
   const state = createState(options);
   state.lastCall = Math.floor(ctx.random() * NUMBERS);

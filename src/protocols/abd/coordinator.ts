@@ -9,8 +9,11 @@ import { isNewer } from "./version.ts";
 export const RESEND = "resend";
 
 /**
- * An operation that is brought again goes on, or has its answer repeated. A write that another node may have begun, or
- * this one before a crash, is not begun here: done twice, it could overwrite what came between. Nobody knows then.
+ * Handles a client request. A duplicate does not start a second operation, and gets the stored response if there is
+ * one.
+ *
+ * A retried write may already have been started by another node, or by this node before a crash. Executing it twice
+ * could overwrite an intervening write, so the client is redirected and the outcome is indeterminate.
  */
 export function onRequest(state: AbdState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id } = request;
@@ -61,7 +64,9 @@ export function onQueryReply(state: AbdState, from: NodeId, reply: QueryReply, c
   if (hasQuorum(state, call, ctx)) onQueried(state, reply.call, call, ctx);
 }
 
-/** A majority has said what it holds: one of them knows whatever was written or read before. */
+/**
+ * Ends the query phase. The majority includes at least one node that has the result of every earlier read and write.
+ */
 function onQueried(state: AbdState, number: number, call: Call, ctx: Context): void {
   const { f, value } = call.request;
   if (f === "read" && triggersBug(state, "no-write-back")) {
@@ -78,7 +83,10 @@ function onQueried(state: AbdState, number: number, call: Call, ctx: Context): v
   if (f === "read") ask(number, call, ctx);
 }
 
-/** Its own copy is on the disk. Only then are others asked to keep a write: after a crash this node knows of it. */
+/**
+ * Continues a call once the coordinator's own copy is durable. A write is only then sent to the other nodes, so the
+ * coordinator still has it after a crash.
+ */
 export function onOwnCopy(state: AbdState, number: number, ctx: Context): void {
   const call = state.calls.get(number);
   if (call?.phase !== "update") return;
@@ -111,7 +119,7 @@ function hasQuorum(state: AbdState, call: Call, ctx: Context): boolean {
   return length >= majority || (length === majority - 1 && triggersBug(state, "minority-quorum"));
 }
 
-/** Asks the nodes that have not answered this phase. */
+/** Sends the current phase's message to the nodes that have not replied. */
 function ask(number: number, call: Call, ctx: Context): void {
   const { key } = call.request;
   for (const peer of ctx.peers) {
@@ -121,7 +129,7 @@ function ask(number: number, call: Call, ctx: Context): void {
   }
 }
 
-/** The same timer ends the operation after `giveUp`. */
+/** Sets the retransmit timer, which also enforces `operationTimeout`. */
 function scheduleResend({ options }: AbdState, number: number, elapsedUs: number, ctx: Context): void {
   ctx.setTimer(
     RESEND,
@@ -130,7 +138,7 @@ function scheduleResend({ options }: AbdState, number: number, elapsedUs: number
   );
 }
 
-/** Messages may have been lost; and a client does not wait for ever. */
+/** Retransmits the current phase in case messages were lost, or abandons the call after `operationTimeout`. */
 export function onResend(state: AbdState, number: number, ctx: Context): void {
   const call = state.calls.get(number);
   if (call === undefined) return;

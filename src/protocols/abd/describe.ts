@@ -6,7 +6,7 @@ import { SESSION_CELL } from "./replica.ts";
 import type { AbdState } from "./state.ts";
 import { NEVER, type Version } from "./version.ts";
 
-/** More keys and calls than this are not listed. */
+/** Maximum number of keys, and of calls, to list. */
 const MOST_ROWS = 8;
 
 export function describe({ copies, calls }: AbdState, names: NodeNames): NodeDescription {
@@ -27,7 +27,7 @@ export function describe({ copies, calls }: AbdState, names: NodeNames): NodeDes
   };
 }
 
-/** `7 (tag 3 of n1)` */
+/** Formats a version, such as `7 (tag 3 of n1)`. */
 function versionText(version: Version, names: NodeNames): string {
   if (version.number === NEVER.number) return "nothing";
   return `${valueText(version.value)} (tag ${version.number} of ${names(version.writer)})`;

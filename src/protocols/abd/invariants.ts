@@ -3,12 +3,12 @@ import { valueText, type Invariant } from "../../runtime/index.ts";
 import type { AbdState } from "./state.ts";
 import { isNewer, type Version } from "./version.ts";
 
-/** By node and key: the version last seen there. */
+/** The last version observed, by node and key. */
 type Seen = PersistentMap<string, Version>[];
 
 /**
- * The copies of a node that may have changed: the newest one, since an event changes no more than one; all of them at the
- * first look, and after a restart.
+ * Returns the copies that may have changed on a node. An event changes at most one, so this is the most recently set
+ * copy, or all copies on the first check and after a restart.
  */
 function changedCopies({ copies }: AbdState, seen: Seen[number]): Iterable<readonly [string, Version]> {
   if (seen.size === 0) return copies;
@@ -36,7 +36,7 @@ const tagsRise: Invariant<AbdState, Seen> = {
 };
 
 interface Values {
-  /** By key and tag: the value that was first seen under it. */
+  /** The first value observed, by key and tag. */
   readonly byTag: PersistentMap<string, string>;
   readonly seen: Seen;
 }

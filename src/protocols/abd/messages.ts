@@ -6,7 +6,7 @@ import {
 } from "../../runtime/index.ts";
 import type { Version } from "./version.ts";
 
-/** "What do you hold?" The first phase of every read and write. */
+/** Requests a replica's version of a key. This is the first phase of every read and write. */
 export interface Query {
   readonly kind: "Query";
   readonly call: number;
@@ -19,7 +19,10 @@ export interface QueryReply {
   readonly version: Version;
 }
 
-/** "Hold at least this." The second phase: what is written, or what a read is about to return. */
+/**
+ * Requests that a replica store a version unless it has a newer one. This is the second phase: it carries the written
+ * value, or the value that a read is about to return.
+ */
 export interface Update {
   readonly kind: "Update";
   readonly call: number;
@@ -27,7 +30,7 @@ export interface Update {
   readonly version: Version;
 }
 
-/** It is on the replica's disk, or something newer is. */
+/** Acknowledges that the version, or a newer one, is on the replica's disk. */
 export interface UpdateReply {
   readonly kind: "UpdateReply";
   readonly call: number;

@@ -2,29 +2,31 @@ import * as z from "zod";
 import { duration, positiveDuration } from "../../runtime/index.ts";
 
 /**
- * Deliberate mistakes. `no-write-back`: a read returns what it found without seeing to it that a majority holds it.
- * `minority-quorum`: one answer less than a majority is taken for enough.
+ * Injectable bugs.
+ *
+ * - `no-write-back`: a read returns its result without first writing it to a majority.
+ * - `minority-quorum`: one reply fewer than a majority counts as a quorum.
  */
 const BUGS = ["none", "no-write-back", "minority-quorum", "acknowledge-before-sync"] as const;
 
 export interface AbdOptions {
-  /** Time after which a phase asks the nodes again that have not answered, µs. */
+  /** Time between retransmissions to nodes that have not replied, in microseconds. */
   readonly retransmitIntervalUs: number;
-  /** Time after which the coordinator forgets a call without an answer to its client, µs. */
+  /** Time after which the coordinator drops a call without responding to the client, in microseconds. */
   readonly operationTimeoutUs: number;
   readonly bug: (typeof BUGS)[number];
 }
 
-/** The program's options in a scenario. */
+/** Schema of the `abd` options in a scenario. */
 export const abdOptions = z
   .strictObject({
     retransmitInterval: positiveDuration
       .prefault("100ms")
-      .describe("time after which a phase without a majority of answers asks again"),
+      .describe("Time between retransmissions in a phase that does not yet have replies from a majority."),
     operationTimeout: duration
       .prefault("10s")
-      .describe("time after which a coordinator gives an operation up"),
-    bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
+      .describe("Time after which the coordinator abandons an operation without responding to the client."),
+    bug: z.enum(BUGS).default("none").describe("Deliberate bug to inject, for the checkers to find."),
   })
   .transform(({ retransmitInterval, operationTimeout, bug }): AbdOptions => ({
     retransmitIntervalUs: retransmitInterval,

@@ -4,7 +4,7 @@ import type { Query, QueryReply, Update, UpdateReply } from "./messages.ts";
 import type { AbdState } from "./state.ts";
 import { isNewer, NEVER, type Version } from "./version.ts";
 
-/** Cells of the disk: a key's copy, and the newest operation of a session that was begun here. */
+/** Prefixes of the disk cells that hold a key's copy and the ID of a session's latest write started on this node. */
 export const KEY_CELL = "key:";
 export const SESSION_CELL = "session:";
 
@@ -22,14 +22,14 @@ export function onUpdate(state: AbdState, from: NodeId, message: Update, ctx: Co
   else awaitSync(state, message.call, from, ctx);
 }
 
-/** Keeps the newer of two versions; an older one changes nothing, and is acknowledged all the same. */
+/** Stores `version` if it is newer than the local copy. An older version is ignored but still acknowledged. */
 export function adopt(state: AbdState, key: string, version: Version, ctx: Context): void {
   if (!isNewer(version, copyOf(state, key))) return;
   state.copies.set(key, version);
   ctx.disk.write(`${KEY_CELL}${key}`, version);
 }
 
-/** Waits for all writes so far, also for those of another call that are not durable yet. */
+/** Defers an acknowledgment until all disk writes so far are durable, including those of other calls. */
 export function awaitSync(state: AbdState, call: number, to: NodeId, ctx: Context): void {
   state.syncs++;
   state.syncing.push({ sync: state.syncs, call, to });

@@ -4,18 +4,24 @@ import type { BugEvidence } from "../bug.ts";
 import type { AbdOptions } from "./options.ts";
 import type { Version } from "./version.ts";
 
-/** A node: it keeps a copy of every key, and coordinates the operations that clients bring to it. Plain data. */
+/**
+ * The state of a node, as plain data. A node stores a copy of every key and coordinates the operations that clients
+ * send to it.
+ */
 export interface AbdState {
   readonly options: AbdOptions;
   readonly observed: BugEvidence;
   readonly copies: PersistentMap<string, Version>;
-  /** Operations that this node coordinates, by number. */
+  /** Operations that this node is coordinating, by call number. */
   readonly calls: Map<number, Call>;
-  /** Numbers of calls rise, from 0 at the start and from a random number after a crash: no late answer fits a later call. */
+  /**
+   * The latest call number. It counts up from 0, or from a random number after a crash, so a late reply cannot match a
+   * later call.
+   */
   lastCall: number;
-  /** Each session's newest operation here: its call, or the answer that it was given. */
+  /** The latest operation of each session on this node, with its response if it has completed. */
   readonly sessions: PersistentMap<number, Session>;
-  /** Messages and steps that wait for a sync of the disk, oldest first. */
+  /** Acknowledgments that are waiting for an fsync, oldest first. */
   readonly syncing: Waiting[];
   syncs: number;
 }
@@ -24,25 +30,27 @@ export interface AbdState {
 export interface Call {
   readonly request: ClientRequest;
   readonly client: NodeId;
-  /** On this node's clock, µs. */
+  /** Start time on this node's clock, in microseconds. */
   readonly sinceUs: number;
   phase: "query" | "update";
-  /** Nodes that have answered this phase, the coordinator among them once its own copy is on the disk. */
+  /**
+   * Nodes that have replied in this phase. In the update phase, the coordinator counts once its own copy is durable.
+   */
   answered: NodeId[];
-  /** The newest found, then what is written. */
+  /** The newest version found in the query phase, then the version being written. */
   version: Version;
 }
 
 export interface Session {
   readonly id: number;
-  /** Absent while the operation is under way, and for ever when it was cut short by a crash. */
+  /** The response. Absent while the operation is in flight, and permanently if a crash interrupted it. */
   readonly response?: ClientResponse;
 }
 
-/** Done when a sync of this number completes: an answer to another coordinator, or this node's own part in a call. */
+/** An acknowledgment that is due when the fsync numbered `sync` completes. */
 export interface Waiting {
   readonly sync: number;
   readonly call: number;
-  /** Whom to answer; the node itself for a call of its own. */
+  /** The coordinator to acknowledge, which may be this node. */
   readonly to: NodeId;
 }

@@ -1,10 +1,10 @@
 import type { NodeId, Value } from "../../runtime/index.ts";
 
-/** A value and its tag: tags are ordered by number, then by who wrote, then by that writer's own count. */
+/** A value and its tag. Tags are ordered by `number`, then `writer`, then `call`. */
 export interface Version {
   readonly number: number;
   readonly writer: NodeId;
-  /** The number of the writer's call: two of its calls may choose one tag number at the same time. */
+  /** The writer's call number. It breaks the tie when concurrent calls of one writer choose the same tag number. */
   readonly call: number;
   readonly value: Value;
 }

@@ -12,13 +12,14 @@ import { readLogs } from "./storage.ts";
 import { showReady } from "./visibility.ts";
 
 /**
- * A causally consistent key-value store: lazy replication (Ladin, Liskov, Shrira & Ghemawat, TOCS 1992) of registers.
+ * A causally consistent key-value store, using lazy replication of registers (Ladin, Liskov, Shrira & Ghemawat, TOCS
+ * 1992).
  *
- * Every replica takes writes and answers reads out of what it has, without asking anybody. A write carries what its
- * session had seen, as one count of writes a replica (the paper's multipart timestamp), and becomes visible elsewhere only
- * after that. Of concurrent writes to a key the one with the greater Lamport stamp wins everywhere, which makes it the
- * causal+ of COPS (Lloyd, Freedman, Kaminsky & Andersen, SOSP 2011, §3). New writes are sent at once; what was lost on
- * the way is found by comparing digests.
+ * Every replica accepts writes and serves reads from local state, without coordination. A write carries a vector clock
+ * of the writes that its session had seen (the paper's multipart timestamp), and becomes visible on another replica
+ * only after those writes. Among concurrent writes to a key, the highest Lamport timestamp wins on every replica, which
+ * gives the causal+ consistency of COPS (Lloyd, Freedman, Kaminsky & Andersen, SOSP 2011, §3). New writes are broadcast
+ * immediately. Lost writes are repaired by exchanging digests.
  */
 export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
   name: "causal",
@@ -30,7 +31,7 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
     const noWrites = !hasWrites && "no client writes";
     return {
       dependencies: isAlone || noWrites,
-      // Sessions with tokens stamp their own writes, so these can be concurrent at one node.
+      // Sessions with tokens timestamp their own writes, so writes can be concurrent even on a single node.
       conflicts: (!hasSessionTokens && isAlone) || noWrites,
       antiEntropyInterval: isAlone,
       maxBatch: isAlone || noWrites,
@@ -107,7 +108,7 @@ function start(options: CausalOptions, durable: Durable | undefined, ctx: Contex
   return state;
 }
 
-/** Derives the clock, and the requests that were carried out here, from the logs. */
+/** Rebuilds the Lamport clock and the table of accepted requests from the logs. */
 function remember(state: CausalState): void {
   for (const log of state.logs) {
     for (const { origin, number, stamp, session, id } of valuesOf(log)) {

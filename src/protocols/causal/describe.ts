@@ -10,14 +10,14 @@ import { awaitedBy, firstMissing, type Missing } from "./visibility.ts";
 
 type Row = readonly [label: string, value: string];
 
-/** Returns the name of the replica at a position in the group. */
+/** Returns the name of the replica with the given index in the group. */
 type OriginNames = (origin: number) => string;
 
-/** Keys shown, and writes of one message in full. */
+/** Maximum number of keys to list, and of writes to list individually for one message. */
 const MOST_KEYS = 16;
 const MOST_WRITES = 3;
 
-/** A replica for the inspector: what can be read here, and what waits for what. */
+/** Describes a replica for the inspector: its visible data, and the writes and requests that are blocked. */
 export function describe(state: CausalState, names: NodeNames): NodeDescription {
   const origins: OriginNames = (origin) => names(state.replicas[origin]!);
   const received = state.logs.map(({ length }) => length);
@@ -33,7 +33,9 @@ export function describe(state: CausalState, names: NodeNames): NodeDescription 
   };
 }
 
-/** Of each origin the first write that is here and not visible, and those that overtook it. */
+/**
+ * Returns, for each origin, the first received write that is not yet visible and the writes that arrived out of order.
+ */
 function heldWrites(state: CausalState): Write[] {
   return state.logs.flatMap((log, origin) => {
     const next = valueAt(log, state.visible[origin]!);
@@ -69,7 +71,7 @@ function keyRows({ store }: CausalState): Row[] {
   return rows;
 }
 
-/** One message in a few words. */
+/** Returns a short summary of a message. */
 export function describeMessage(
   message: CausalMessage,
   names: NodeNames,
@@ -97,7 +99,7 @@ function writeText(write: Write, origins: OriginNames): string {
   return `${describeWrite(write)}, write ${write.number} of ${origins(write.origin)}${depends === "nothing" ? "" : ` after ${depends}`}`;
 }
 
-/** `n1 3, n3 1`: the number of writes of each. */
+/** Formats the number of writes per replica, such as `n1 3, n3 1`. */
 function countsText(clock: VectorClock, origins: OriginNames): string {
   const counts = clock.flatMap((count, origin) => (count === 0 ? [] : [`${origins(origin)} ${count}`]));
   return counts.length === 0 ? "nothing" : counts.join(", ");

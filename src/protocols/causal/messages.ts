@@ -9,30 +9,33 @@ import {
 import type { LamportStamp } from "../timestamps/lamport.ts";
 import type { VectorClock } from "../timestamps/vector.ts";
 
-/** One write; never changed once made, and shared by all who hold it. `origin` and `number` name it for ever. */
+/** An immutable write, shared by all replicas that hold it. `origin` and `number` identify it permanently. */
 export interface Write extends WrittenValue {
-  /** Position in the group of the replica that took it from a client. */
+  /** Index in the group of the replica that accepted the write from a client. */
   readonly origin: number;
-  /** Counts the writes of its origin from 1. */
+  /** Sequence number among the origin's writes, starting at 1. */
   readonly number: number;
-  /** Writes that must be visible before it: a number for each replica. Earlier ones of its own origin are implied. */
+  /** The writes that must be visible first, as a count per replica. Earlier writes of the same origin are implied. */
   readonly dependencies: VectorClock;
-  /** Of two writes to one key the greater stamp wins, everywhere. Greater than those of all dependencies. */
+  /**
+   * Lamport timestamp, greater than that of every dependency. Between two writes to a key, the greater timestamp wins
+   * on every replica.
+   */
   readonly stamp: LamportStamp;
   readonly key: string;
   readonly session: number;
   readonly id: number;
 }
 
-/** Writes on their way: new ones from their origin, or those that a digest did not have. */
+/** A batch of writes: either new writes from their origin, or the writes missing from a digest. */
 export interface Writes extends Message {
   readonly kind: "Writes";
   readonly writes: readonly Write[];
-  /** The digest that these answer lacks more than fits: another digest is welcome at once. */
+  /** Whether the batch was full, in which case the receiver should immediately send another digest. */
   readonly hasMore: boolean;
 }
 
-/** The number of writes of each replica that the sender has. */
+/** The number of writes that the sender has received from each replica. */
 export interface Digest extends Message {
   readonly kind: "Digest";
   readonly received: VectorClock;
@@ -51,7 +54,9 @@ const HEADER_BYTES = 100;
 const WRITE_BYTES = 64;
 const ENTRY_BYTES = 8;
 
-/** A rough size: what matters is that it grows with the writes, and each write with the number of replicas. */
+/**
+ * Returns an approximate message size. It grows with the number of writes and, per write, with the number of replicas.
+ */
 export function sizeBytes(message: CausalMessage): number {
   switch (message.kind) {
     case "Writes":

@@ -7,7 +7,10 @@ import type { CausalState } from "./state.ts";
 import { keep, syncWrites, takeDurable } from "./storage.ts";
 import { apply, noteHeld, showReady } from "./visibility.ts";
 
-/** Writes are durable: they are shown if their turn has come, this replica's own are sent and answered. */
+/**
+ * Handles a completed fsync. Applies the writes that are ready, and broadcasts and acknowledges this replica's own
+ * writes.
+ */
 export function onWritesDurable(state: CausalState, ctx: Context): void {
   const fresh = takeDurable(state);
   showReady(state, ctx);
@@ -27,7 +30,9 @@ function noteHidden(state: CausalState, fresh: readonly Write[], ctx: Context): 
   }
 }
 
-/** Keeps what is new. A write that overtook an earlier one of its origin waits for that one: logs have no gaps. */
+/**
+ * Stores new writes. A write that overtook an earlier one from the same origin is buffered, so that logs have no gaps.
+ */
 export function onWrites(state: CausalState, from: NodeId, { writes, hasMore }: Writes, ctx: Context): void {
   let isNew = false;
   for (const write of writes) {
@@ -54,7 +59,10 @@ function keepInOrder(state: CausalState, origin: number, ctx: Context): void {
   }
 }
 
-/** Sends this replica's counts of writes to all others (anti-entropy, Demers et al. 1987): those that have more send it. */
+/**
+ * Sends this replica's write counts to all peers, which reply with any missing writes (anti-entropy, Demers et al.
+ * 1987).
+ */
 export function sendDigests(state: CausalState, ctx: Context): void {
   const received = receivedOf(state);
   for (const peer of ctx.peers) ctx.send<Digest>(peer, { kind: "Digest", received });
@@ -65,7 +73,10 @@ function receivedOf({ logs }: CausalState): VectorClock {
   return logs.map(({ length }) => length);
 }
 
-/** Sends the writes that the other lacks, of all origins: so a replica that only this one can reach gets everything, too. */
+/**
+ * Sends the writes that the peer lacks. All origins are included, so a replica that only this one can reach still
+ * receives every write.
+ */
 export function onDigest(state: CausalState, from: NodeId, { received }: Digest, ctx: Context): void {
   const writes: Write[] = [];
   state.logs.forEach((log, origin) => {

@@ -8,14 +8,17 @@ import { keep, syncWrites } from "./storage.ts";
 import { keepsSession, seenBy, tokenAfterWrite, tokenOf, tokenOfAll } from "./token.ts";
 import { firstMissing } from "./visibility.ts";
 
-/** A client asks. It is answered out of what is visible here, as soon as that includes what its session has seen. */
+/**
+ * Handles a client request. It is served from local state as soon as all writes that its session has seen are visible.
+ */
 export function onRequest(state: CausalState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id } = request;
   const refusal = request.f === "cas" ? "unsupported" : refusalOf(request);
   if (refusal !== undefined) {
     ctx.respond(from, { session, id, outcome: "fail", error: refusal });
   } else if (request.token === null && request.f === "write") {
-    // A new session: with a token its write is the same one wherever it is sent next (see `Token`).
+    // Give a new session a token first, so that its write is identical on any replica that it is retried on (see
+    // `Token`).
     ctx.respond(from, { session, id, outcome: "redirect", leader: ctx.self, token: tokenOfAll(state) });
   } else if (firstMissing(state, seenBy(request)) === undefined) {
     carryOut(state, from, request, ctx);
@@ -39,7 +42,10 @@ function answerRead(state: CausalState, client: NodeId, request: ClientRequest, 
   ctx.respond(client, { session, id, outcome: "ok", value, ...token });
 }
 
-/** Makes a write of a request, unless it was made before (the `cid` of lazy replication, as far as one replica goes). */
+/**
+ * Turns a request into a write, unless it is a duplicate. This is the `cid` check of lazy replication, limited to one
+ * replica.
+ */
 function take(state: CausalState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const { index, taken } = state;
   const { session, id } = request;
@@ -60,8 +66,8 @@ function take(state: CausalState, client: NodeId, request: ClientRequest, ctx: C
 }
 
 /**
- * A write depends on everything that its session has seen. A client without a session counts as having seen all that is visible
- * here, which holds for one that always asks this replica.
+ * Creates a write that depends on everything its session has seen. A client without a token is assumed to have seen all
+ * writes visible here, which is accurate if it always uses this replica.
  */
 function toWrite(state: CausalState, request: ClientRequest, number: number, ctx: Context): Write {
   const { index } = state;
@@ -72,12 +78,12 @@ function toWrite(state: CausalState, request: ClientRequest, number: number, ctx
     const stamp = { counter: tickLamport(state.clock), node: index };
     return { ...common, dependencies: state.visible.slice(), stamp };
   }
-  // Sessions count as nodes of their own, behind the replicas.
+  // In timestamps, sessions count as separate nodes, numbered after the replicas.
   const stamp = { counter: tickLamport(token.clock), node: ctx.replicas.length + session };
   return { ...common, dependencies: token.seen, stamp };
 }
 
-/** Answers those whose writes are durable now. */
+/** Responds to the clients whose writes are now durable. */
 export function answerWrites(state: CausalState, ctx: Context): void {
   const { unanswered, index } = state;
   let answered = 0;
@@ -109,7 +115,7 @@ function wait(state: CausalState, client: NodeId, request: ClientRequest, ctx: C
   );
 }
 
-/** Carries out the requests that waited for what is visible now. */
+/** Executes the waiting requests whose dependencies are now visible. */
 export function serveWaiting(state: CausalState, ctx: Context): void {
   if (state.waiting.length === 0) return;
   const { waiting } = state;
@@ -121,7 +127,10 @@ export function serveWaiting(state: CausalState, ctx: Context): void {
   }
 }
 
-/** The request has waited long enough: the origin of the missing write has that write, and all that it depends on. */
+/**
+ * Redirects a request that has exceeded `dependencyTimeout` to the origin of the missing write, which has that write
+ * and all of its dependencies.
+ */
 export function onPatience(state: CausalState, timer: number, ctx: Context): void {
   const place = state.waiting.findIndex((one) => one.timer === timer);
   if (place < 0) return;

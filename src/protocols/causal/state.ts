@@ -4,43 +4,46 @@ import type { LamportStamp } from "../timestamps/lamport.ts";
 import type { CausalOptions } from "./options.ts";
 import type { Write } from "./messages.ts";
 
-/** The state of a replica: plain data. Arrays over replicas are indexed by position in the group, as is the origin of a write. */
+/** The state of a replica, as plain data. Per-replica arrays and write origins use the replica's index in the group. */
 export interface CausalState {
   readonly options: CausalOptions;
-  /** For `untriggeredOptions` only. */
+  /** Observations used only by `untriggeredOptions`. */
   readonly observed: {
-    /** A write arrived before one that it depends on, or a read came while a received write was not yet durable. */
+    /**
+     * Whether a write arrived before one of its dependencies, or a read arrived while a received write was not yet
+     * durable.
+     */
     hasEarlyWrite?: true;
     hasConflict?: true;
-    /** A write from a session with a token was applied. */
+    /** Whether a write from a session with a token was applied. */
     hasSessionWrite?: true;
     hasFullBatch?: true;
   };
-  /** Position of this replica in `replicas`. */
+  /** Index of this replica in `replicas`. */
   readonly index: number;
   readonly replicas: readonly NodeId[];
-  /** By origin: its writes without a gap; number k stands at place k − 1. */
+  /** The writes of each origin, without gaps. Write number k is at index k − 1. */
   readonly logs: readonly AppendList<Write>[];
-  /** By origin: writes that overtook an earlier one on the way, by number. Gone after a crash. */
+  /** Writes that arrived out of order, by origin and number. Lost in a crash. */
   readonly early: readonly Map<number, Write>[];
-  /** By origin: the number of entries of its log on this disk. durable ≤ length of the log */
+  /** The number of durable log entries, by origin. Never exceeds the length of the log. */
   readonly durable: number[];
-  /** By origin: the number of its writes that can be read here (`val_ts` of lazy replication). visible ≤ durable */
+  /** The number of readable writes, by origin (`val_ts` in lazy replication). Never exceeds `durable`. */
   readonly visible: number[];
-  /** Lengths of the logs when the sync under way was issued; null when none is. */
+  /** The log lengths when the pending fsync was issued, or null if no fsync is pending. */
   syncing: readonly number[] | null;
-  /** Lamport clock: no stamp that this replica has heard of is greater. */
+  /** Lamport clock. It is at least as great as every timestamp that this replica has received. */
   clock: number;
   readonly store: PersistentMap<string, Version>;
-  /** Of each session with a token, the id of its newest write that was applied; kept with `conflicts: arrival` only. */
+  /** The ID of the latest applied write of each session with a token. Maintained only with `conflicts: arrival`. */
   readonly applied: PersistentMap<number, number>;
-  /** The newest write that each session had this replica take: a copy of its request is not another write. */
+  /** The latest write that this replica accepted from each session, used to deduplicate requests. */
   readonly taken: PersistentMap<number, Taken>;
-  /** Clients whose writes are on their way to the disk, oldest first. */
+  /** Client writes that are not yet durable, oldest first. */
   unanswered: Asked[];
-  /** Requests of sessions that have seen what is not visible here yet. */
+  /** Requests whose sessions have seen writes that are not yet visible here. */
   waiting: WaitingRequest[];
-  /** Requests that ever waited; also the key of the last one's timer. */
+  /** The total number of requests that have waited, which is also the key of the latest timer. */
   waits: number;
 }
 
@@ -56,7 +59,7 @@ export interface Taken {
 export interface Asked {
   readonly client: NodeId;
   readonly request: ClientRequest;
-  /** Of the write that this replica made of it. */
+  /** Sequence number of the write created for the request. */
   readonly number: number;
 }
 

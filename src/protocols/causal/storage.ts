@@ -4,15 +4,17 @@ import type { Write } from "./messages.ts";
 import type { CausalState } from "./state.ts";
 
 /**
- * Each replica's writes are a file of their own. Nothing is shown, sent on or answered before it is durable: what a
- * client has seen, or another replica has, is there after a crash, and no number is ever given to two writes.
+ * Appends a write to its origin's log, which is a separate file on disk.
+ *
+ * A write is not made visible, forwarded or acknowledged until it is durable. Any write that a client or another
+ * replica has seen therefore survives a crash, and no sequence number is reused.
  */
 export function keep(state: CausalState, write: Write, ctx: Context): void {
   pushTo(state.logs[write.origin]!, write);
   ctx.disk.append(fileOf(write.origin, ctx), write);
 }
 
-/** Makes what was kept durable: now, or with the next sync when one is under way. */
+/** Starts an fsync of the appended writes. If one is already pending, the next fsync covers them. */
 export function syncWrites(state: CausalState, ctx: Context): void {
   if (state.syncing !== null) return;
   const lengths = state.logs.map(({ length }) => length);
@@ -21,7 +23,7 @@ export function syncWrites(state: CausalState, ctx: Context): void {
   ctx.disk.sync(0);
 }
 
-/** The writes that the sync which has just completed made durable, by origin and number. */
+/** Records a completed fsync and returns the writes that it made durable, ordered by origin and number. */
 export function takeDurable(state: CausalState): Write[] {
   const fresh: Write[] = [];
   state.logs.forEach((log, origin) => {
@@ -33,7 +35,7 @@ export function takeDurable(state: CausalState): Write[] {
   return fresh;
 }
 
-/** The logs that a disk holds, by origin; empty ones where it holds none. */
+/** Reads the logs from disk, by origin. A missing file yields an empty log. */
 export function readLogs(durable: Durable | undefined, ctx: Context): AppendList<Write>[] {
   return ctx.replicas.map(
     (_node, origin) =>

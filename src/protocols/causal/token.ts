@@ -3,24 +3,24 @@ import type { VectorClock } from "../timestamps/vector.ts";
 import type { CausalState } from "./state.ts";
 
 /**
- * The token that a session carries from replica to replica: the label of lazy replication (Ladin et al. 1992), `prev` when it is
- * shown with a request.
+ * The token that a session carries between replicas. In lazy replication (Ladin et al. 1992) it is the label, or `prev`
+ * when sent with a request.
  *
- * The clock is there because of retries. A client that hears nothing asks another replica, and then two replicas take
- * one write. Were each to stamp it with its own clock, the copy with the greater stamp could appear after somebody
- * had read the other one and overwritten it: the old value would be back. With stamp and dependencies out of the token,
- * both replicas make the same write, and a copy changes nothing, wherever it comes in.
+ * The token includes a clock because of retries. A client that times out retries on another replica, so two replicas
+ * may accept the same write. If each used its own clock, the copy with the greater timestamp could appear after a
+ * client had read and overwritten the other copy, which would resurrect the old value. Because the timestamp and
+ * dependencies come from the token, both replicas create the same write, and the duplicate has no effect.
  */
 export type Token = {
-  /** So many writes of each replica the session has seen. */
+  /** The number of writes that the session has seen from each replica. */
   readonly seen: VectorClock;
-  /** At least the greatest stamp among them. */
+  /** An upper bound on the timestamps of those writes. */
   readonly clock: number;
 };
 
 const NOTHING_SEEN: VectorClock = [];
 
-/** The token of a session; undefined for a client that keeps none, or whose session is new. */
+/** Returns the request's session token, or undefined if the client does not use tokens or its session is new. */
 export function tokenOf({ token }: ClientRequest): Token | undefined {
   return (token ?? undefined) as Token | undefined;
 }
@@ -33,12 +33,15 @@ export function keepsSession({ token }: ClientRequest): boolean {
   return token !== undefined;
 }
 
-/** For a session that has seen all that is visible here. */
+/** Returns the token for a session that has seen every write visible here. */
 export function tokenOfAll({ visible, clock }: CausalState): Value {
   return { seen: visible.slice(), clock } satisfies Token;
 }
 
-/** For a session that has made write `number` of this replica, and saw nothing new by it. */
+/**
+ * Returns the token for a session that has made write `number` on this replica. A write reveals no other writes to the
+ * session.
+ */
 export function tokenAfterWrite(
   { index, clock }: CausalState,
   request: ClientRequest,

@@ -6,16 +6,18 @@ import { entryOf, includes, type VectorClock } from "../timestamps/vector.ts";
 import type { Write } from "./messages.ts";
 import type { CausalState } from "./state.ts";
 
-/** A write that is not visible: number `number` of `origin`. */
+/** Identifies a write that is not yet visible. */
 export interface Missing {
   readonly origin: number;
   readonly number: number;
 }
 
 /**
- * Shows every durable write whose turn has come: its origin's earlier ones are visible, and all that it depends on.
- * This is the delivery rule of causal broadcast (Birman, Schiper & Stephenson 1991), and when an update is ready in lazy
- * replication (Ladin et al. 1992). What one write shows may be what another waits for, so it goes round until nothing moves.
+ * Applies every durable write whose dependencies, and whose origin's earlier writes, are visible. One write may unblock
+ * another, so the loop runs to a fixed point.
+ *
+ * This is the delivery rule of causal broadcast (Birman, Schiper & Stephenson 1991) and the condition for an update to
+ * be ready in lazy replication (Ladin et al. 1992).
  */
 export function showReady(state: CausalState, ctx?: Context): void {
   for (let shown = true; shown;) {
@@ -37,8 +39,9 @@ function showNext(state: CausalState, origin: number, ctx: Context | undefined):
 }
 
 /**
- * The greater stamp wins, in whatever order they come: so all replicas end alike (causal+, COPS §3). The other rule is
- * that of causal memory (Ahamad et al. 1995), where each replica may end with what came to it last.
+ * Applies a write to the store. With `conflicts: lww`, the greater timestamp wins regardless of arrival order, so all
+ * replicas converge (causal+, COPS §3). With `conflicts: arrival`, each replica keeps the write that it received last,
+ * as in causal memory (Ahamad et al. 1995).
  */
 export function apply(state: CausalState, write: Write, ctx?: Context): void {
   const { key, value, operationId, stamp } = write;
@@ -52,11 +55,14 @@ export function apply(state: CausalState, write: Write, ctx?: Context): void {
   if (!isOver) state.store.set(key, { value, operationId, stamp });
   if (ctx === undefined || held === undefined || state.options.conflicts !== "lww") return;
   if (isOver && held.stamp !== stamp) ctx.noteDiscard(key, write, held);
-  // A write of this replica may lose to one that was here too late to be seen before it.
+  // A local write may lose to a concurrent write that was not yet visible here when the local write was made.
   else if (held.stamp.node === state.index && stamp.node !== state.index) ctx.noteDiscard(key, held, write);
 }
 
-/** The writes of a session with a token are applied in order everywhere, so an older one is a copy from another replica. */
+/**
+ * Returns whether a write is a duplicate, and records it if not. The writes of a session with a token are applied in
+ * order everywhere, so an older ID must be a copy from another replica.
+ */
 function isRepeated({ applied, logs }: CausalState, { session, id, stamp }: Write): boolean {
   if (stamp.node < logs.length) return false;
   if (id <= (applied.get(session) ?? 0)) return true;
@@ -64,7 +70,7 @@ function isRepeated({ applied, logs }: CausalState, { session, id, stamp }: Writ
   return false;
 }
 
-/** The first of `wanted` that is not visible here; undefined when all of it is. */
+/** Returns the first entry of `wanted` that is not visible here, or undefined if all are visible. */
 export function firstMissing({ visible }: CausalState, wanted: VectorClock): Missing | undefined {
   for (let origin = 0; origin < wanted.length; origin++) {
     if (wanted[origin]! > visible[origin]!) return { origin, number: wanted[origin]! };
@@ -72,13 +78,13 @@ export function firstMissing({ visible }: CausalState, wanted: VectorClock): Mis
   return undefined;
 }
 
-/** The first write that a hidden write waits for. */
+/** Returns the first missing write that blocks the given write. */
 export function awaitedBy(state: CausalState, { origin, number, dependencies }: Write): Missing | undefined {
   const before = number - 1 > entryOf(state.visible, origin) ? { origin, number: number - 1 } : undefined;
   return firstMissing(state, dependencies) ?? before;
 }
 
-/** For the diagram: this write is here, and may not be seen. */
+/** Annotates the diagram to show that a write has arrived but is held back. */
 export function noteHeld(state: CausalState, write: Write, ctx: Context): void {
   const missing = awaitedBy(state, write);
   if (missing === undefined) return;

@@ -7,8 +7,8 @@ import { answersAsTail } from "./lease.ts";
 import type { ServerState } from "./state.ts";
 
 /**
- * §2: the tail answers what it has processed. A server that has just become the tail answers all of its Sent; clients
- * that were answered before do not mind.
+ * Responds to clients for the updates that the tail has processed (§2). A server that has just become the tail responds
+ * for its whole Sent list. Clients ignore the duplicates.
  */
 export function answerClients(state: ServerState, ctx: Context): void {
   if (!answersAsTail(state) && !answersEarly(state)) return;
@@ -22,7 +22,7 @@ export function answerClients(state: ServerState, ctx: Context): void {
   }
 }
 
-/** Known-bad: the head answers although no other server has the update. */
+/** Returns whether the `respond-before-tail` bug applies: the head responds before any other server has the update. */
 function answersEarly(state: ServerState): boolean {
   return (
     state.acknowledged < state.applied &&

@@ -15,10 +15,10 @@ import { TIMERS } from "./timers.ts";
 import { onDurable, onUpdate, onUpdateReply } from "./updates.ts";
 
 /**
- * Chain replication: updates enter at the head and pass through all servers, the tail answers.
+ * Chain replication. Updates enter at the head and pass through every server, and the tail responds.
  *
- * Robbert van Renesse and Fred Schneider, "Chain Replication for Supporting High Throughput and Availability", OSDI 2004:
- * § in this folder is a section of it. Leases: Cary Gray and David Cheriton, SOSP 1989.
+ * Robbert van Renesse and Fred Schneider, "Chain Replication for Supporting High Throughput and Availability", OSDI
+ * 2004. Section numbers (§) in this folder refer to that paper. Leases follow Cary Gray and David Cheriton, SOSP 1989.
  */
 export const chain: Program<ChainState, AnyMessage, ChainOptions> = {
   name: "chain",

@@ -1,32 +1,32 @@
 import type { NodeId } from "../../runtime/index.ts";
 
-/** A chain, head first, tail last; each change has the next number. Never changed once made. */
+/** An immutable chain configuration, ordered from head to tail. Each change increments `number`. */
 export interface Configuration {
   readonly number: number;
   readonly members: readonly NodeId[];
-  /** By place: the number of the configuration in which this member came, for the last time. */
+  /** The number of the configuration in which each member last joined. Parallel to `members`. */
   readonly since: readonly number[];
 }
 
-/** No node: who is not there. */
+/** Sentinel for a missing node. */
 export const NOBODY = -1;
 
 export function createConfiguration(members: readonly NodeId[]): Configuration {
   return { number: 1, members, since: members.map(() => 1) };
 }
 
-/** §3: the others stay in order, so what one has received its predecessors have. */
+/** Removes a node (§3). The others stay in order, so a server's predecessors still have every update that it has. */
 export function without({ number, members, since }: Configuration, node: NodeId): Configuration {
   const isOther = (_: unknown, place: number): boolean => members[place] !== node;
   return { number: number + 1, members: members.filter(isOther), since: since.filter(isOther) };
 }
 
-/** §3: a chain is extended behind its tail. */
+/** Adds a node after the current tail (§3). */
 export function extended({ number, members, since }: Configuration, node: NodeId): Configuration {
   return { number: number + 1, members: [...members, node], since: [...since, number + 1] };
 }
 
-/** The number of the configuration in which the node joined; 0 for one that is no member. */
+/** Returns the number of the configuration in which the node joined, or 0 if it is not a member. */
 export function sinceOf({ members, since }: Configuration, node: NodeId): number {
   return since[members.indexOf(node)] ?? 0;
 }
@@ -48,7 +48,7 @@ export function predecessorOf({ members }: Configuration, node: NodeId): NodeId 
   return members[members.indexOf(node) - 1] ?? NOBODY;
 }
 
-/** The role of a server in this chain; a single server is its head, and has the tail's duties, too. */
+/** Returns a server's role in the chain. A sole server is reported as the head but also acts as the tail. */
 export function roleIn(configuration: Configuration, node: NodeId): string {
   if (headOf(configuration) === node) return "head";
   if (tailOf(configuration) === node) return "tail";

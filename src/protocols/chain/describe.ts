@@ -80,7 +80,7 @@ function describeUpdate({ configuration, prevIndex, entries }: Update): string {
   return `chain ${configuration}, ${what} after ${prevIndex}`;
 }
 
-/** The master keeps a chain, a server also whether it has everything. */
+/** Describes a disk cell. The master stores a configuration, and a server also stores whether it has caught up. */
 export function describeCell(_cell: string, value: unknown, names: NodeNames): string {
   const stored = value as Configuration | StoredMember;
   if (!("configuration" in stored)) return chainText(stored, names);

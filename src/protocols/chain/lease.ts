@@ -2,12 +2,12 @@ import { triggersBug } from "../bug.ts";
 import { tailOf } from "./configuration.ts";
 import type { ServerState } from "./state.ts";
 
-/** The server may answer for the chain: the chain has not gone on without it. */
+/** Returns whether the server holds a lease, which guarantees that it has not been removed from the chain. */
 export function holdsLease(state: ServerState): boolean {
   return state.leaseBeat > 0 || triggersBug(state, "ignore-lease");
 }
 
-/** It is the tail, has everything, and may speak. */
+/** Returns whether the server is the tail, has caught up and holds a lease. */
 export function answersAsTail(state: ServerState): boolean {
   return tailOf(state.configuration) === state.self && state.isCurrent && holdsLease(state);
 }

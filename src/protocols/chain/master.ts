@@ -6,7 +6,10 @@ import type { MasterState } from "./state.ts";
 
 const CELL = "chain";
 
-/** The first replica is the master, all others are servers (§3: "a single process ... that never fails"). */
+/**
+ * Returns the master, which is the first replica. All other replicas are servers (§3: "a single process ... that never
+ * fails").
+ */
 export function masterOf(ctx: Context): NodeId {
   return ctx.replicas[0]!;
 }
@@ -33,7 +36,7 @@ export function onHeartbeat(state: MasterState, from: NodeId, message: Heartbeat
   tell(state, from, message.round, message.since === since ? since : 0, ctx);
 }
 
-/** §3: a server that is not heard has failed. The last one that has everything is waited for, however long. */
+/** Removes a server whose heartbeats have timed out (§3). The last server that has caught up is never removed. */
 export function onSilence(state: MasterState, node: NodeId, ctx: Context): void {
   const others = state.current.filter((member) => member !== node);
   if (sinceOf(state.configuration, node) === 0) return;
@@ -45,7 +48,7 @@ export function onSilence(state: MasterState, node: NodeId, ctx: Context): void 
   change(state, without(state.configuration, node), `${ctx.nameOf(node)} is taken out`, ctx);
 }
 
-/** Decides now, and announces the decision when it is on disk. */
+/** Switches to a new configuration, which is published once it is durable. */
 function change(state: MasterState, configuration: Configuration, why: string, ctx: Context): void {
   state.configuration = configuration;
   ctx.note("role", "master", configuration.number);

@@ -10,13 +10,13 @@ import { armLease } from "./timers.ts";
 
 export const MEMBER_CELL = "member";
 
-/** A server's own record on disk. */
+/** A server's membership record on disk. */
 export interface StoredMember {
   readonly configuration: Configuration;
   readonly isCurrent: boolean;
 }
 
-/** Each interval the master and the successor hear of this server. */
+/** Sends the periodic heartbeats to the master and the successor. */
 export function sendHeartbeats(state: ServerState, ctx: Context): void {
   ctx.setTimer("heartbeat", state.options.heartbeatIntervalUs);
   sendHeartbeat(state, ctx);
@@ -43,28 +43,37 @@ export function onChainIs(state: ServerState, message: ChainIs, ctx: Context): v
   answerClients(state, ctx);
 }
 
-/** More heartbeats than are ever under way: lives begin to count at numbers much further apart. */
+/**
+ * Upper bound on the number of heartbeats in flight. The starting numbers of different incarnations are much further
+ * apart.
+ */
 const MOST_UNDER_WAY = 1_000;
 
-/** False for the answer to a heartbeat from before a restart: no timer would end the lease that it seems to give. */
+/**
+ * Returns whether a heartbeat was sent since the last restart. A lease granted for an earlier heartbeat would have no
+ * timer to expire it.
+ */
 function isOfThisLife({ beat }: ServerState, round: number): boolean {
   return round <= beat && round > beat - MOST_UNDER_WAY;
 }
 
-/** The lease lasts as long as the timer of this heartbeat; those before it do not matter any more. */
+/** Extends the lease until the timer of this heartbeat fires, and cancels the timers of earlier heartbeats. */
 function renewLease(state: ServerState, beat: number, ctx: Context): void {
   if (state.leaseBeat > 0)
     for (let earlier = state.leaseBeat; earlier < beat; earlier++) ctx.cancelTimer("lease", earlier);
   state.leaseBeat = beat;
 }
 
-/** The timer of a heartbeat has ended: so has the lease, unless a later heartbeat was answered. */
+/** Handles a heartbeat's lease timer. The lease expires unless a later heartbeat has been acknowledged. */
 export function onLeaseEnd(state: ServerState, beat: number): void {
   state.endedBeat = beat;
   if (state.leaseBeat <= beat) state.leaseBeat = 0;
 }
 
-/** A new chain (§3). A server that was out of it has missed updates, and must catch up before it answers for the chain. */
+/**
+ * Adopts a new configuration (§3). A server that was out of the chain has missed updates and must catch up before it
+ * responds to clients.
+ */
 function adopt(state: ServerState, configuration: Configuration, ctx: Context): void {
   const since = sinceOf(configuration, state.self);
   if (since !== sinceOf(state.configuration, state.self)) {

@@ -8,48 +8,53 @@ import {
 import type { Batch } from "../replicated-log/copying.ts";
 import type { Configuration } from "./configuration.ts";
 
-/** A server to the master: I am there. */
+/** A liveness message from a server to the master. */
 export interface Heartbeat {
   readonly kind: "Heartbeat";
-  /** Of this server; the answer repeats it, and a lease is counted from when the heartbeat left. */
+  /**
+   * The server's heartbeat number, echoed in the reply. A lease is measured from the time that the heartbeat was sent.
+   */
   readonly round: number;
-  /** The configuration in which the server joined, as far as it knows; 0 outside of the chain. */
+  /** The number of the configuration in which the server joined, as far as it knows, or 0 if it is not in the chain. */
   readonly since: number;
-  /** It has all that its predecessors have sent to it or its like. */
+  /** Whether the server has caught up with its predecessors. */
   readonly isCurrent: boolean;
 }
 
-/** The master to a server: the chain as it is. */
+/** The current configuration, sent by the master to a server. */
 export interface ChainIs {
   readonly kind: "ChainIs";
   readonly configuration: Configuration;
-  /** The heartbeat that is answered, 0 for none, and since when the server is a member for which a lease is given. */
+  /**
+   * The heartbeat being acknowledged, or 0 for none. `leaseSince` identifies the membership that the lease is for by
+   * the configuration in which it began.
+   */
   readonly round: number;
   readonly leaseSince: number;
 }
 
-/** A predecessor to its successor: updates in order (§3); without any, a heartbeat. */
+/** Ordered updates from a server to its successor (§3). An empty batch serves as a heartbeat. */
 export interface Update extends Batch {
   readonly kind: "Update";
   readonly configuration: number;
   readonly round: number;
-  /** All that the sender has: what a successor that has just come must reach. */
+  /** The sender's last log index. A successor that has just joined must reach it to catch up. */
   readonly lastIndex: number;
 }
 
-/** A successor to its predecessor. */
+/** A successor's reply to an `Update`. */
 export interface UpdateReply {
   readonly kind: "UpdateReply";
   readonly configuration: number;
   readonly round: number;
   readonly success: boolean;
-  /** Success: stored up to here. Else: ship from here. */
+  /** On success, the last index stored. On failure, the index to resend from. */
   readonly index: number;
-  /** §3: the tail has processed all up to here. */
+  /** The last index that the tail has processed (§3). */
   readonly acknowledged: number;
 }
 
-/** A request on its way to the head or the tail (§2). */
+/** A client request forwarded to the head or the tail (§2). */
 export interface Forward {
   readonly kind: "Forward";
   readonly request: ClientRequest;

@@ -6,10 +6,15 @@ import { answersAsTail, holdsLease } from "./lease.ts";
 import type { Forward } from "./messages.ts";
 import type { ChainState, ServerState } from "./state.ts";
 
-/** A request is passed on at most so often: chains change while it is on its way, and two nodes may name each other. */
+/**
+ * Maximum number of times that a request is forwarded. The chain can change in the meantime, so two nodes may forward
+ * to each other.
+ */
 const MOST_HOPS = 3;
 
-/** §2: updates go to the head and reads to the tail, from any server that was asked; only invalid requests fail. */
+/**
+ * Routes updates to the head and reads to the tail, whichever server receives them (§2). Only invalid requests fail.
+ */
 export function onRequest(
   state: ChainState,
   client: NodeId,
@@ -40,7 +45,10 @@ function answerRead(
   ctx.respond(client, { session, id, outcome: "ok", value: readKey(machine.store, key) });
 }
 
-/** The head gives updates their order. One that comes twice goes in twice, counts once, and is answered by the tail again. */
+/**
+ * Appends an update at the head, which determines the order. A duplicate is appended again but executed only once, and
+ * the tail responds again.
+ */
 function onWrite(
   state: ChainState,
   client: NodeId,

@@ -5,9 +5,11 @@ import type { Update, UpdateReply } from "./messages.ts";
 import type { ServerState } from "./state.ts";
 
 /**
- * Passes on to the successor what it was not sent yet of all that is on this server's disk. What a crash could take away
- * is never passed on, so a server that restarts in its place still has all that its successors have. Nor does a server that
- * has just come pass anything on before it has caught up: what it still has to drop must not seem to match below it.
+ * Sends the successor the durable entries that it has not yet been sent.
+ *
+ * Only durable entries are forwarded, so a server that restarts in the same position still has everything that its
+ * successors have. A server that has just joined forwards nothing until it has caught up, because entries that it has
+ * yet to truncate must not appear to match downstream.
  */
 export function ship(state: ServerState, ctx: Context): void {
   const successor = successorOf(state.configuration, state.self);
@@ -25,7 +27,7 @@ export function ship(state: ServerState, ctx: Context): void {
   });
 }
 
-/** Tells the predecessor what is stored here, and how far the tail is. */
+/** Reports this server's stored index and the tail's progress to the predecessor. */
 export function replyUp(state: ServerState, round: number, ctx: Context): void {
   const predecessor = predecessorOf(state.configuration, state.self);
   if (predecessor === NOBODY) return;

@@ -6,7 +6,10 @@ import { MEMBER_CELL, noteRole, sendHeartbeats, type StoredMember } from "./memb
 import type { ChainOptions } from "./options.ts";
 import type { ChainState } from "./state.ts";
 
-/** All know the first chain, and what they have is all there is. After a crash, what the disk kept. */
+/**
+ * Creates the state of a node, from disk after a crash. On first start, all nodes know the initial chain and every
+ * server is up to date.
+ */
 export function start(options: ChainOptions, ctx: Context, durable?: Durable): ChainState {
   if (masterOf(ctx) === ctx.self) return startMaster(options, ctx, durable);
   const log = createLog(durable);
@@ -28,7 +31,7 @@ export function start(options: ChainOptions, ctx: Context, durable?: Durable): C
     acknowledged: 0,
     progress: { match: 0, next: lastIndex(log) + 1, backRound: 0 },
     round: 0,
-    // An answer to a heartbeat of an earlier life must not be taken for one to a heartbeat of this one.
+    // Start at a random number, so that a reply to a heartbeat from before a restart cannot match a new heartbeat.
     beat: Math.floor(ctx.random() * 1_000_000_000),
     leaseBeat: 0,
     endedBeat: 0,

@@ -8,52 +8,52 @@ import type { ChainOptions } from "./options.ts";
 
 export type ChainState = MasterState | ServerState;
 
-/** The node that decides who is in the chain. It keeps no data. */
+/** The state of the master, which decides the chain's membership and stores no data. */
 export interface MasterState {
   readonly kind: "master";
   readonly options: ChainOptions;
   readonly self: NodeId;
-  /** The latest one that was decided. */
+  /** The latest configuration decided. */
   configuration: Configuration;
-  /** The latest one on disk: only that one is announced. */
+  /** The latest durable configuration. Only this one is sent to servers. */
   published: Configuration;
-  /** Members that said that they have everything; one of them at least stays. */
+  /** Members that have reported being caught up. At least one of them always stays in the chain. */
   current: NodeId[];
 }
 
-/** One server of the chain, or outside of it. Plain data. */
+/** The state of a server, in or out of the chain, as plain data. */
 export interface ServerState {
   readonly kind: "server";
   readonly options: ChainOptions;
   readonly self: NodeId;
   readonly master: NodeId;
-  /** For `untriggeredOptions` only. */
+  /** Observations used only by `untriggeredOptions`. */
   readonly observed: BugEvidence & { hasNonTailRead?: true };
   configuration: Configuration;
-  /** It has all that was acknowledged before it came; on disk, with the configuration. */
+  /** Whether the server has every update acknowledged before it joined. Persisted with the configuration. */
   isCurrent: boolean;
-  /** Not current: the index at which it will be, as its predecessor said; −1 while that is unknown. */
+  /** The index that the server must reach to catch up, as reported by its predecessor, or −1 if unknown. */
   goal: number;
-  /** The sync that makes it current; 0 before the goal is reached. */
+  /** The number of the fsync after which the server has caught up, or 0 until it reaches `goal`. */
   currentSync: number;
 
-  /** The updates that it has processed, which is the paper's Hist; only what is durable is carried out and passed on. */
+  /** The processed updates (`Hist` in the paper). Only durable entries are executed and forwarded. */
   readonly log: DurableLog;
   applied: number;
   machine: SessionStore;
-  /** Its log is its predecessor's up to here, for all it knows in this configuration. */
+  /** The last index known to match the predecessor's log in this configuration. */
   matched: number;
-  /** The tail has processed all up to here; later entries are the paper's Sent. */
+  /** The last index that the tail has processed. Later entries form the paper's `Sent` list. */
   acknowledged: number;
 
-  /** Of its successor, and what was shipped to it so far, counted. */
+  /** The successor's replication progress. `round` counts the batches sent to it. */
   progress: CopyProgress;
   round: number;
 
-  /** Heartbeats to the master, counted from a number that no other life of this node has. */
+  /** The number of the latest heartbeat to the master. Each incarnation of the node starts from a different number. */
   beat: number;
-  /** The lease holds until the timer of this heartbeat ends; 0 while there is none. */
+  /** The heartbeat whose timer ends the current lease, or 0 if there is no lease. */
   leaseBeat: number;
-  /** The last heartbeat whose timer has ended: an answer to it comes too late. */
+  /** The latest heartbeat whose timer has fired. A reply to it no longer grants a lease. */
   endedBeat: number;
 }

@@ -9,7 +9,10 @@ import type { Update, UpdateReply } from "./messages.ts";
 import { replyUp, ship } from "./shipping.ts";
 import type { ServerState } from "./state.ts";
 
-/** §3: updates come from the predecessor, in its order. One of another chain waits until both know the same. */
+/**
+ * Stores updates from the predecessor, in order (§3). A message from another configuration is ignored, and is resent
+ * once both servers agree.
+ */
 export function onUpdate(state: ServerState, from: NodeId, message: Update, ctx: Context): void {
   const { configuration, log } = state;
   if (message.configuration > configuration.number) sendHeartbeat(state, ctx);
@@ -33,8 +36,10 @@ export function onUpdate(state: ServerState, from: NodeId, message: Update, ctx:
 }
 
 /**
- * §3, extending a chain: a server that has come must have all that its predecessor had when it knew of that, for as long it
- * may have been the tail and answered. What the server has beyond that was never passed on by anyone, and goes.
+ * Advances the catch-up of a server that has joined the chain (§3, extending a chain).
+ *
+ * The server needs every update that its predecessor had on learning of the join, because until then the predecessor
+ * may have responded as the tail. Entries beyond the predecessor's log were never forwarded and are truncated.
  */
 function catchUp(state: ServerState, message: Update, ctx: Context): void {
   if (state.isCurrent) return;
@@ -44,7 +49,7 @@ function catchUp(state: ServerState, message: Update, ctx: Context): void {
   cutFrom(state.log, message.lastIndex + 1, ctx);
 }
 
-/** Commands cannot be undone, so those that stay are carried out anew. */
+/** Rolls back the entries from `index` on. Commands cannot be undone, so the remaining ones are replayed. */
 function takeBack(state: ServerState, index: number): void {
   state.matched = Math.min(state.matched, index - 1);
   if (state.applied < index) return;
@@ -53,7 +58,10 @@ function takeBack(state: ServerState, index: number): void {
   state.machine = replay(state.log, index - 1);
 }
 
-/** Updates have reached this server's disk: carries them out, passes them on, and answers or acknowledges. */
+/**
+ * Executes and forwards the updates that have become durable, then responds to clients or acknowledges to the
+ * predecessor.
+ */
 export function onDurable(state: ServerState, sync: number, ctx: Context): void {
   const { log } = state;
   const before = state.applied;
@@ -67,7 +75,10 @@ export function onDurable(state: ServerState, sync: number, ctx: Context): void 
   replyUp(state, 0, ctx);
 }
 
-/** It has reached its goal. It says so when its disk knows, too, for a crash must not make it forget. */
+/**
+ * Marks the server as caught up once it has reached its goal, and returns whether this just happened. The flag is
+ * persisted first so that it survives a crash.
+ */
 function becomeCurrent(state: ServerState, sync: number, ctx: Context): boolean {
   if (state.isCurrent) return false;
   if (state.currentSync > 0) state.isCurrent = sync >= state.currentSync;
@@ -78,12 +89,12 @@ function becomeCurrent(state: ServerState, sync: number, ctx: Context): boolean 
   return state.isCurrent;
 }
 
-/** Its disk has all entries that count, and none after them from before a crash. */
+/** Returns whether all entries up to the goal are durable and no unmatched entries from before a crash remain. */
 function hasReachedGoal({ goal, matched, log }: ServerState): boolean {
   return goal >= 0 && Math.min(matched, log.durable) >= goal && lastIndex(log) <= matched;
 }
 
-/** §3: the successor has stored updates, or the tail has processed some, which leave Sent. */
+/** Handles the successor's reply (§3). Updates that the tail has processed leave the Sent list. */
 export function onUpdateReply(state: ServerState, from: NodeId, message: UpdateReply, ctx: Context): void {
   const { configuration, progress } = state;
   if (message.configuration !== configuration.number || from !== successorOf(configuration, state.self))

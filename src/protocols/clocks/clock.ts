@@ -5,24 +5,24 @@ import { compareVector, increment, merge, type Causality, type VectorClock } fro
 export const CLOCK_NAMES = ["physical", "lamport", "vector", "hybrid"] as const;
 export type ClockName = (typeof CLOCK_NAMES)[number];
 
-/** The stamp of an event; a number is physical time, µs. */
+/** The timestamp of an event. A plain number is physical time in microseconds. */
 export type Stamp = number | LamportStamp | VectorClock | HybridStamp;
 
-/** The place and time of an event: its node, and the reading of the node's physical clock. */
+/** The node on which an event occurs, and that node's physical clock reading. */
 export interface Place {
-  /** Position in the group. */
+  /** Index of the node in the group. */
   readonly node: number;
   readonly physicalUs: number;
 }
 
-/** One way to stamp events. The clock of a node is the stamp of its last event. */
+/** A scheme for timestamping events. A node's clock value is the timestamp of its last event. */
 export interface Clock<S extends Stamp = Stamp> {
   start(place: Place): S;
-  /** A local event, or a send. */
+  /** Returns the timestamp of a local event or a send. */
   tick(last: S, place: Place): S;
-  /** The receipt of a message that carries the stamp of its send. */
+  /** Returns the timestamp for receiving a message that was sent at `sent`. */
   receive(last: S, sent: S, place: Place): S;
-  /** The order of two events by their stamps. */
+  /** Orders two events by their timestamps. */
   compare(a: S, b: S): Causality;
   text(stamp: S): string;
   sizeBytes(stamp: S): number;
@@ -55,7 +55,7 @@ const vector: Clock<VectorClock> = {
   sizeBytes: (stamp) => 8 * stamp.length,
 };
 
-/** As in the paper, l and c share the 64 bits of one physical timestamp. */
+/** Hybrid logical clock. As in the paper, `l` and `c` share the 64 bits of a physical timestamp. */
 const hybrid: Clock<HybridStamp> = {
   start: ({ physicalUs }) => ({ l: physicalUs, c: 0 }),
   tick: (last, { physicalUs }) => tickHybrid(last, physicalUs),

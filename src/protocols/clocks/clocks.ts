@@ -14,34 +14,36 @@ import { clockCondition } from "./invariants/clock-condition.ts";
 import { hybridBound } from "./invariants/hybrid-bound.ts";
 import type { ClocksOptions, ClocksState } from "./state.ts";
 
-/** The only message: it carries its sender's stamp. */
+/** The program's only message, which carries the sender's timestamp. */
 interface Tell extends Message {
   readonly kind: "Tell";
   readonly stamp: Stamp;
   readonly past: VectorClock;
-  /** For people: what the stamp is, in words, and how long. */
+  /** The formatted timestamp and its size, for display. */
   readonly text: string;
   readonly sizeBytes: number;
 }
 
-/** The program's options in a scenario. */
+/** Schema of the `clocks` options in a scenario. */
 export const clocksOptions: z.ZodType<ClocksOptions> = z.strictObject({
   clock: z
     .enum(CLOCK_NAMES)
     .default("lamport")
-    .describe("the clock that stamps events: physical, Lamport, vector or hybrid"),
+    .describe("Clock that timestamps events: physical, Lamport, vector or hybrid logical."),
   interval: positiveDistribution
     .prefault("exponential(100ms)")
-    .describe("time from one event of a node's own to its next"),
+    .describe("Time between the events that a node generates itself."),
   sendProbability: probability
     .prefault(0.5)
-    .describe("share of these events that send a message to a random other node"),
+    .describe("Probability that a generated event sends a message to a random other node."),
 });
 
 /**
- * Nodes that do nothing but let events happen, and stamp them: by a physical clock, a logical one (Lamport 1978), a
- * vector (Fidge 1988, Mattern 1989) or a hybrid logical clock (Kulkarni et al. 2014). What happened before what is known
- * to the looker-on, who counts where stamps are wrong about it, or say more than is true.
+ * Nodes that generate events and timestamp them with a physical clock, a Lamport clock (Lamport 1978), a vector clock
+ * (Fidge 1988, Mattern 1989) or a hybrid logical clock (Kulkarni et al. 2014).
+ *
+ * An observer tracks the true happens-before relation, and counts the cases in which timestamps contradict it or order
+ * concurrent events.
  */
 export const clocks: Program<ClocksState, Tell, ClocksOptions> = {
   name: "clocks",
@@ -89,7 +91,7 @@ function start(options: ClocksOptions, ctx: Context): ClocksState {
   };
 }
 
-/** An event of the node's own: it just happens, or it sends. */
+/** Generates an event, which is either local or a send. */
 function onAct(state: ClocksState, ctx: Context): void {
   const { options } = state;
   const clock = CLOCKS[options.clock];
@@ -141,7 +143,10 @@ function happen(
   }
 }
 
-/** Did the send know of this node's last event? If not, the two are concurrent, and a stamp that orders them made it up. */
+/**
+ * Compares a send with this node's last event. If they are concurrent, records whether their timestamps order them
+ * anyway.
+ */
 function compareWithLast(state: ClocksState, clock: Clock, from: NodeId, sent: Tell, ctx: Context): void {
   if (compareVector(state.past, sent.past) !== "concurrent") return;
   const order = clock.compare(state.stamp, sent.stamp);

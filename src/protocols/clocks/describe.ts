@@ -2,7 +2,7 @@ import type { NodeDescription, NodeNames } from "../../runtime/index.ts";
 import { CLOCKS, millisecondsText } from "./clock.ts";
 import type { ClocksState } from "./state.ts";
 
-/** A node for the inspector: its clock, and what the looker-on found of it. */
+/** Describes a node for the inspector: its clock and the observer's statistics. */
 export function describe(state: ClocksState, names: NodeNames): NodeDescription {
   const clock = CLOCKS[state.options.clock];
   const { stamp, received, from, past, ordered, unordered, backwards } = state;

@@ -8,28 +8,30 @@ export interface ClocksOptions {
   readonly sendProbability: number;
 }
 
-/** The state of a node: plain data. */
+/** The state of a node, as plain data. */
 export interface ClocksState {
   readonly options: ClocksOptions;
-  /** The group. Vector clocks are indexed by position in it. */
+  /** The nodes of the group, in the order of vector clock entries. */
   readonly replicas: readonly NodeId[];
-  /** Events so far. */
+  /** The number of events so far. */
   events: number;
-  /** The stamp of the last event: the node's clock. */
+  /** The timestamp of the last event, which is the node's clock value. */
   stamp: Stamp;
-  /** The stamp of the event before. */
+  /** The timestamp of the event before the last one. */
   previous: Stamp;
-  /** The stamp that came with the message whose receipt the last event was; null for any other event. */
+  /** The message's timestamp if the last event was a receipt, otherwise null. */
   received: Stamp | null;
   from: NodeId;
-  /** The events that really happened before the last one, whatever the clock says. No stamp uses it. */
+  /** The true causal past of the last event, for the observer. It never affects a timestamp. */
   past: VectorClock;
-  /** The physical clock's reading at the last event, and its highest reading so far, µs. */
+  /** The physical clock's reading at the last event and its highest reading so far, in microseconds. */
   physicalUs: number;
   greatestUs: number;
-  /** Pairs of concurrent events that a receipt brought together: those that their stamps put in order, and the others. */
+  /**
+   * Counts of concurrent event pairs found on receipt: those that their timestamps order, and those that they do not.
+   */
   ordered: number;
   unordered: number;
-  /** Messages that were sent, by their stamps, no earlier than they were received. */
+  /** The number of messages whose send timestamp was not before their receive timestamp. */
   backwards: number;
 }

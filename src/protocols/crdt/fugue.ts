@@ -1,22 +1,21 @@
 /**
- * Replicated text: Fugue (Weidner & Kleppmann, "The Art of the Fugue: Minimizing Interleaving in Collaborative Text
- * Editing", 2023), Algorithm 1. Two people who type at one place at once get both their words, one after the other, never
- * letter by letter.
+ * Replicated text, using Algorithm 1 of Fugue (Weidner & Kleppmann, "The Art of the Fugue: Minimizing Interleaving in
+ * Collaborative Text Editing", 2023). Text that two users type concurrently at the same position is not interleaved.
  *
- * The characters are nodes of a tree; the text is its walk: a node's left children, the node, its right children, children
- * of one side in the order of their ids. Deleted ones stay as tombstones, since others may hang below them.
+ * Characters are the nodes of a tree, and the text is its in-order traversal: left children, the node, then right
+ * children, with siblings ordered by ID. Deleted characters remain as tombstones because they may have children.
  *
- * Left out: FugueMax, and the compact form for runs of characters.
+ * FugueMax and the compact encoding of character runs are not implemented.
  */
 export type FugueText = readonly FugueNode[];
 
-/** In the order of the walk, so that equal trees are equal data. */
+/** A node of the tree. Nodes are stored in traversal order, so equal trees have equal representations. */
 export interface FugueNode {
   readonly id: string;
-  /** ROOT, or a node's id. */
+  /** The parent's ID, or `ROOT`. */
   readonly parent: string;
   readonly side: Side;
-  /** One character; null once it is deleted. */
+  /** A single character, or null for a tombstone. */
   readonly character: string | null;
 }
 
@@ -26,11 +25,11 @@ const ROOT = "";
 
 export const EMPTY_TEXT: FugueText = [];
 
-/** Operation-based: delivered in causal order; twice does no harm. */
+/** An effect for operation-based replication. It is idempotent and requires causal delivery. */
 export type TextEffect =
   | {
       readonly do: "insert";
-      /** Unique to this insertion; its n-th character, from 0, has the id `<insertion>.<n>`. */
+      /** Unique ID of the insertion. Its character at index n has the ID `<insertion>.<n>`. */
       readonly insertion: string;
       readonly parent: string;
       readonly side: Side;
@@ -39,8 +38,8 @@ export type TextEffect =
   | { readonly do: "delete"; readonly ids: readonly string[] };
 
 /**
- * The effect of an insertion before the `position`-th visible character, or at the end of a shorter text. Every character
- * after the first is the right child of the one before it, as if typed one by one.
+ * Returns the effect of inserting before the visible character at `position`, or at the end if the text is shorter.
+ * Each character after the first is the right child of the previous one, as if they were typed one by one.
  */
 export function insertionAt(
   text: FugueText,
@@ -58,7 +57,7 @@ export function insertionAt(
   return { do: "insert", insertion, parent: next.id, side: "left", characters };
 }
 
-/** The effect of deleting up to `count` visible characters from the `position`-th on. */
+/** Returns the effect of deleting up to `count` visible characters, starting at `position`. */
 export function deletionAt(
   text: FugueText,
   position: number,
@@ -80,7 +79,7 @@ function insert(text: FugueText, effect: Extract<TextEffect, { do: "insert" }>):
     return { id, parent: `${insertion}.${index - 1}`, side: "right", character };
   });
   if (run.length === 0 || text.some(({ id }) => id === run[0]!.id)) return text;
-  // Siblings need the walk; an only child is directly beside its parent.
+  // An only child is adjacent to its parent. Siblings require a full traversal.
   if (hasChildren(text, parent, side)) return inOrder([...text, ...run]);
   const index = text.findIndex(({ id }) => id === parent);
   return text.toSpliced(side === "left" ? index : index + 1, 0, ...run);
@@ -92,7 +91,7 @@ function remove(text: FugueText, ids: ReadonlySet<string>): FugueText {
   );
 }
 
-/** State-based: the nodes of both, deleted where one says so. */
+/** Merges two states. The result has the nodes of both, and a node deleted in either is deleted. */
 export function mergeTexts(a: FugueText, b: FugueText): FugueText {
   const known = new Set(a.map(({ id }) => id));
   const deleted = b.filter(({ character }) => character === null).map(({ id }) => id);
@@ -105,7 +104,7 @@ export function textOf(text: FugueText): string {
   return text.map(({ character }) => character ?? "").join("");
 }
 
-/** The characters with these ids, in their order. */
+/** Returns the characters with the given IDs, in text order. */
 export function charactersOf(text: FugueText, ids: readonly string[]): string {
   const wanted = new Set(ids);
   return textOf(text.filter(({ id }) => wanted.has(id)));
@@ -119,7 +118,10 @@ function hasChildren(text: FugueText, of: string, on: Side): boolean {
   return text.some(({ parent, side }) => parent === of && side === on);
 }
 
-/** The walk, with a list of what is yet to be done: a text that was typed in one go is as deep as it is long. */
+/**
+ * Sorts nodes into traversal order. Uses an explicit stack, because text typed sequentially forms a tree as deep as the
+ * text is long.
+ */
 function inOrder(nodes: FugueText): FugueText {
   const onLeft = childrenOn("left", nodes);
   const onRight = childrenOn("right", nodes);
@@ -144,7 +146,7 @@ function inOrder(nodes: FugueText): FugueText {
   return ordered;
 }
 
-/** Returns the left or right children of each parent, sorted by id. */
+/** Returns the left or right children of each parent, sorted by ID. */
 function childrenOn(on: Side, nodes: FugueText): ReadonlyMap<string, readonly FugueNode[]> {
   const children = new Map<string, FugueNode[]>();
   for (const node of nodes) {
@@ -157,7 +159,7 @@ function childrenOn(on: Side, nodes: FugueText): ReadonlyMap<string, readonly Fu
   return children;
 }
 
-/** By the numbers in them: as text, replica 10 would come before replica 2. */
+/** Compares IDs numerically. A string comparison would put replica 10 before replica 2. */
 function compareIds({ id: a }: FugueNode, { id: b }: FugueNode): number {
   const others = b.split(".");
   for (const [index, part] of a.split(".").entries()) {

@@ -1,18 +1,20 @@
 import { entryOf, merge, type VectorClock } from "../timestamps/vector.ts";
 
 /**
- * G-counter (Shapiro, Preguiça, Baquero & Zawirski, "A comprehensive study of Convergent and Commutative Replicated Data
- * Types", 2011, specification 6): what each replica has added, by its id; an entry past the end is 0. Only the replica
- * itself raises its entry, so of two entries the greater one is the newer one.
+ * G-counter (Shapiro, Preguiça, Baquero & Zawirski, "A comprehensive study of Convergent and Commutative Replicated
+ * Data Types", 2011, specification 6).
+ *
+ * Holds the total added by each replica, indexed by replica ID. Missing entries are 0. Only a replica itself increases
+ * its entry, so the greater of two entries is the newer one.
  */
 export type GCounter = VectorClock;
 
 export const EMPTY_G_COUNTER: GCounter = [];
 
-/** Operation-based: delivered once each, in any order. */
+/** An effect for operation-based replication. It must be delivered exactly once, in any order. */
 export interface Addition {
   readonly node: number;
-  /** ≥ 0 */
+  /** The amount to add. Must not be negative for a G-counter. */
   readonly amount: number;
 }
 
@@ -23,7 +25,7 @@ export function addTo(counter: GCounter, { node, amount }: Addition): GCounter {
   return next;
 }
 
-/** State-based: the entrywise maximum. */
+/** Merges two states by taking the entrywise maximum. */
 export const mergeGCounters: (a: GCounter, b: GCounter) => GCounter = merge;
 
 export function totalOf(counter: GCounter): number {

@@ -2,8 +2,8 @@ import { valueText, type WrittenValue } from "../../runtime/index.ts";
 import { compareHybrid, type HybridStamp } from "../timestamps/hybrid.ts";
 
 /**
- * LWW-register (Shapiro et al. 2011, specifications 8 and 9): of all assignments the one with the latest stamp stays.
- * Null before the first one. An assignment is the register's whole content, so its effect is a merge.
+ * Last-writer-wins register (Shapiro et al. 2011, specifications 8 and 9). Holds the assignment with the latest
+ * timestamp, or null before the first one. An assignment is the whole state, so applying it is the same as merging.
  */
 export type LwwRegister = Assignment | null;
 
@@ -11,12 +11,18 @@ export interface Assignment extends WrittenValue {
   readonly stamp: Stamp;
 }
 
-/** When, by whatever clock (Lamport's and a physical one leave `c` to ties of their own), and where. */
+/**
+ * The time and node of an assignment, for any kind of clock. Lamport and physical clocks use `c` only to break their
+ * own ties.
+ */
 export interface Stamp extends HybridStamp {
   readonly node: number;
 }
 
-/** Law: commutative, associative, idempotent, as the order is total: by stamp, node, and at last the value's text. */
+/**
+ * Returns the later of two assignments. They are totally ordered by timestamp, node and the value's text, so this
+ * function is commutative, associative and idempotent.
+ */
 export function latestOf(a: LwwRegister, b: LwwRegister): LwwRegister {
   if (a === null || b === null) return a ?? b;
   return compareAssignments(a, b) < 0 ? b : a;

@@ -3,34 +3,35 @@ import { valueText, type Value } from "../../runtime/index.ts";
 import { entryOf, merge, type VectorClock } from "../timestamps/vector.ts";
 
 /**
- * OR-set: a removal takes away the additions that it has seen, so that of a concurrent addition and removal the addition
- * stays (Shapiro et al. 2011, specification 15).
+ * Observed-remove set (Shapiro et al. 2011, specification 15). A removal cancels only the additions that it has
+ * observed, so an addition wins over a concurrent removal.
  *
- * Held without tombstones, as by Bieniusa, Zawirski, Preguiça, Shapiro, Baquero, Balegas & Duarte, "An Optimized
- * Conflict-free Replicated Set" (2012): the tag of an addition is its replica and that replica's count; `seen` says which
- * tags ever were here, so one that is seen and not held has been removed. Of one element only a replica's newest tag is kept.
+ * The representation has no tombstones, following Bieniusa, Zawirski, Preguiça, Shapiro, Baquero, Balegas & Duarte, "An
+ * Optimized Conflict-free Replicated Set" (2012). An addition is tagged with its replica and that replica's counter.
+ * `seen` covers every tag ever received, so a tag that is seen but absent has been removed. Only the newest tag per
+ * replica is stored for each element.
  */
 export interface OrSet {
   readonly seen: VectorClock;
-  /** Sorted by `text`, so that equal sets are equal data. */
+  /** Sorted by `text`, so equal sets have equal representations. */
   readonly members: readonly Member[];
 }
 
 export interface Member {
   readonly element: Value;
   readonly text: string;
-  /** For each replica the count of its addition that is held, 0 for none; not all are 0, and the last is not. */
+  /** The counter of each replica's surviving addition, or 0 for none. Never empty and never ends in 0. */
   readonly tags: VectorClock;
 }
 
 export const EMPTY_OR_SET: OrSet = { seen: [], members: [] };
 
-/** Operation-based: delivered in causal order; twice does no harm. */
+/** An effect for operation-based replication. It is idempotent and requires causal delivery. */
 export type SetEffect =
   | { readonly do: "add"; readonly element: Value; readonly node: number; readonly count: number }
   | { readonly do: "remove"; readonly element: Value; readonly tags: VectorClock };
 
-/** The removal of an element as an effect: the tags that this replica has seen. */
+/** Returns the effect of removing an element, which carries the tags that this replica has observed. */
 export function removalOf(set: OrSet, element: Value): SetEffect {
   return { do: "remove", element, tags: memberOf(set, valueText(element))?.tags ?? [] };
 }
@@ -57,7 +58,7 @@ function remove(set: OrSet, { element, tags }: Extract<SetEffect, { do: "remove"
   return { seen: set.seen, members: withMember(set.members, { element, text, tags: kept }) };
 }
 
-/** State-based. */
+/** Merges two states. */
 export function mergeOrSets(a: OrSet, b: OrSet): OrSet {
   const members: Member[] = [];
   let left = 0;
@@ -79,7 +80,10 @@ export function mergeOrSets(a: OrSet, b: OrSet): OrSet {
   return { seen: merge(a.seen, b.seen), members };
 }
 
-/** A tag stays when both hold it, or when one holds it and the other has never seen it; of a replica's two the newer one. */
+/**
+ * Merges the tags of an element. A tag survives if both sides have it, or if one has it and the other has never seen
+ * it. Of two tags from one replica, the newer one wins.
+ */
 function mergeTags(a: VectorClock, seenByA: VectorClock, b: VectorClock, seenByB: VectorClock): VectorClock {
   const tags: number[] = [];
   for (let node = 0; node < Math.max(a.length, b.length); node++) {
@@ -100,7 +104,7 @@ export function memberOf({ members }: OrSet, text: string): Member | undefined {
   return member?.text === text ? member : undefined;
 }
 
-/** The members with one added, replaced, or taken out when it has no tags. */
+/** Returns `members` with `member` added or replaced, or removed if it has no tags. */
 export function withMember(members: readonly Member[], member: Member): readonly Member[] {
   const index = indexOfText(members, member.text);
   const isThere = members[index]?.text === member.text;

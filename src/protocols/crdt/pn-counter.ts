@@ -7,7 +7,7 @@ import {
   type GCounter,
 } from "./g-counter.ts";
 
-/** PN-counter (Shapiro et al. 2011, specification 7): one G-counter for what was added, one for what was taken away. */
+/** PN-counter (Shapiro et al. 2011, specification 7): one G-counter for increments and one for decrements. */
 export interface PnCounter {
   readonly added: GCounter;
   readonly taken: GCounter;
@@ -15,7 +15,7 @@ export interface PnCounter {
 
 export const EMPTY_PN_COUNTER: PnCounter = { added: EMPTY_G_COUNTER, taken: EMPTY_G_COUNTER };
 
-/** Operation-based: delivered once each, in any order. The amount may be negative. */
+/** Applies an effect, whose amount may be negative. Effects must be delivered exactly once, in any order. */
 export function changeBy({ added, taken }: PnCounter, { node, amount }: Addition): PnCounter {
   return amount < 0
     ? { added, taken: addTo(taken, { node, amount: -amount }) }

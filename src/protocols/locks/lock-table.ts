@@ -1,14 +1,16 @@
 /**
- * Locks on keys, shared and exclusive, with wound-wait against deadlock (Rosenkrantz, Stearns & Lewis, TODS 1978, §3):
- * an older transaction that wants what a younger one holds wounds it, a younger one waits. Who waits is then always
- * younger than whom it waits for, so nobody waits in a circle. Plain data.
+ * Shared and exclusive locks on keys, with wound-wait deadlock prevention (Rosenkrantz, Stearns & Lewis, TODS 1978,
+ * §3). Plain data.
  *
- * An owner is a number, and the smaller one is the older. The table only says who is to be wounded: whoever cannot be
- * aborted any more is waited for, and its program must see to it that it ends.
+ * An older transaction wounds (aborts) a younger one that holds a conflicting lock, and a younger transaction waits for
+ * an older one. Waits therefore cannot form a cycle.
+ *
+ * Owners are numbers, and smaller means older. The table only reports which owners to wound. If one can no longer be
+ * aborted, the requester waits for it, and the program must ensure that it finishes.
  */
 export interface LockTable {
   readonly locks: Map<string, Lock>;
-  /** By owner: the keys that it holds or waits for. */
+  /** The keys that each owner holds or is waiting for. */
   readonly touched: Map<number, Set<string>>;
 }
 
@@ -17,7 +19,7 @@ export type LockMode = "shared" | "exclusive";
 interface Lock {
   /** One exclusive holder, or any number of shared ones. */
   readonly holders: Claim[];
-  /** The oldest first. A holder that waits here wants more than it has. */
+  /** Waiting requests, oldest owner first. A holder in this queue is waiting for an upgrade. */
   readonly queue: Claim[];
 }
 
@@ -35,7 +37,9 @@ export function createLockTable(): LockTable {
   return { locks: new Map(), touched: new Map() };
 }
 
-/** Asks for a lock. When it is not granted the owner waits for it, and `wounded` are the younger ones in its way. */
+/**
+ * Requests a lock. If it is not granted, the owner is queued, and `wounded` lists the younger holders that block it.
+ */
 export function acquire(
   table: LockTable,
   key: string,
@@ -59,7 +63,7 @@ export function acquire(
   };
 }
 
-/** Releases all locks of the owner and ends its waiting; the result is the locks granted by that. */
+/** Releases all of an owner's locks and cancels its waiting requests. Returns the locks granted as a result. */
 export function release(table: LockTable, owner: number): readonly Grant[] {
   const grants: Grant[] = [];
   for (const key of table.touched.get(owner) ?? []) {
@@ -73,13 +77,13 @@ export function release(table: LockTable, owner: number): readonly Grant[] {
   return grants;
 }
 
-/** True when the owner has the lock, in this mode or a stronger one. */
+/** Returns whether the owner holds the lock in the given mode or a stronger one. */
 export function holds(table: LockTable, key: string, owner: number, mode: LockMode): boolean {
   const held = table.locks.get(key)?.holders.find((holder) => holder.owner === owner);
   return held !== undefined && (held.mode === "exclusive" || mode === "shared");
 }
 
-/** The holders of a key, and who waits for it: `T3 exclusive; T5 waits`. */
+/** Describes the holders and waiters of a lock, such as `T3 exclusive; T5 waits`. */
 export function describeLock(table: LockTable, key: string, nameOf: (owner: number) => string): string {
   const { holders, queue } = table.locks.get(key)!;
   const held = holders.map(({ owner, mode }) => `${nameOf(owner)} ${mode}`).join(", ");
@@ -108,7 +112,7 @@ function grant(lock: Lock, claim: Claim): void {
   else held.mode = claim.mode;
 }
 
-/** Once an owner waits it asks for nothing else; a repeated request changes nothing. */
+/** Queues a request by age. A waiting owner makes no other requests, so a second one is a duplicate and is ignored. */
 function enqueue(queue: Claim[], claim: Claim): void {
   if (queue.some(({ owner }) => owner === claim.owner)) return;
   const behind = queue.findIndex(({ owner }) => owner > claim.owner);

@@ -8,7 +8,7 @@ import { valueText } from "../../runtime/index.ts";
 import type { DataType } from "./data-type.ts";
 import { DATA_TYPES, type DataName } from "./data-types.ts";
 
-/** Deliberate mistakes, each in one rule of a data type; a check that does not find them is no check. */
+/** Injectable bugs for testing the checkers. Each breaks one rule of a data type. */
 export const BUGS = ["none", "merge-by-sum", "remove-by-value", "tie-by-arrival", "no-causal-order"] as const;
 
 export type Bug = (typeof BUGS)[number];
@@ -20,13 +20,13 @@ export const REQUIRED_REPLICATION: Readonly<Partial<Record<Bug, "state" | "opera
   "no-causal-order": "operation",
 };
 
-/** The data type, with its mistake if it has one. */
+/** Returns the data type with the given bug injected. */
 export function dataTypeOf(data: DataName, bug: Bug): DataType {
   const type: DataType = DATA_TYPES[data];
   return bug === "none" ? type : { ...type, ...mistakes[bug][data] };
 }
 
-/** The data types that a mistake applies to. */
+/** Returns the names of the data types that a bug applies to. */
 export function dataTypesWith(bug: Exclude<Bug, "none">): readonly string[] {
   return Object.keys(mistakes[bug]);
 }
@@ -47,7 +47,7 @@ const mistakes: Readonly<Record<Exclude<Bug, "none">, Mistakes>> = {
   "no-causal-order": { "or-set": { isCausal: false }, text: { isCausal: false } },
 };
 
-/** Counts a peer's additions again with every merge. */
+/** Incorrect merge that counts a peer's additions again each time. */
 function sum(a: GCounter, b: GCounter): GCounter {
   return Array.from(
     { length: Math.max(a.length, b.length) },
@@ -55,7 +55,7 @@ function sum(a: GCounter, b: GCounter): GCounter {
   );
 }
 
-/** Takes away additions that the remover has not seen. */
+/** Incorrect effect that also removes additions that the remover has not observed. */
 function removeByValue(set: OrSet, effect: SetEffect): OrSet {
   if (effect.do === "add") return DATA_TYPES["or-set"].effect(set, effect) as OrSet;
   const text = valueText(effect.element);
@@ -63,13 +63,13 @@ function removeByValue(set: OrSet, effect: SetEffect): OrSet {
   return { ...set, members: withMember(set.members, { element: effect.element, text, tags: [] }) };
 }
 
-/** Of two assignments of one time, every replica keeps another one. */
+/** Incorrect merge that breaks timestamp ties by arrival order, so replicas can diverge. */
 function lastArrived(held: LwwRegister, arrived: LwwRegister): LwwRegister {
   if (held === null || arrived === null) return held ?? arrived;
   return compareHybrid(arrived.stamp, held.stamp) < 0 ? held : arrived;
 }
 
-/** The rules that a mistake may be in. */
+/** The members of a data type that a bug can override. */
 type Rules<Content, Effect> = Partial<Pick<DataType<Content, Effect>, "effect" | "merge" | "isCausal">>;
 
 function mistake<Content, Effect = unknown>(rules: Rules<Content, Effect>): Rules<unknown, unknown> {

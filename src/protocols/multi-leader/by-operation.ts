@@ -10,20 +10,24 @@ import type { MultiLeaderState } from "./state.ts";
 import { sendDurably } from "./storage.ts";
 
 /**
- * Operation-based replication (Shapiro et al. 2011, §2.3): an update is sent to everyone, and delivered once everywhere.
- * Lost updates are sent again by anti-entropy, as in Bayou (Petersen, Spreitzer, Terry, Theimer & Demers, "Flexible Update
- * Propagation for Weakly Consistent Replication", SOSP 1997): each interval a replica tells a peer how many updates of each
- * origin it has, and is sent what it lacks. So updates of a replica that is down or cut off come by way of others.
+ * Operation-based replication (Shapiro et al. 2011, §2.3). Each update is broadcast and delivered exactly once on every
+ * replica.
  *
- * Delivery keeps the order of each origin; where the data type needs it, the causal order (Birman, Schiper & Stephenson,
- * "Lightweight Causal and Atomic Group Multicast", 1991): first everything that the origin had delivered before.
+ * Anti-entropy repairs lost updates, as in Bayou (Petersen, Spreitzer, Terry, Theimer & Demers, "Flexible Update
+ * Propagation for Weakly Consistent Replication", SOSP 1997). At each gossip interval, a replica sends a peer its
+ * update count per origin, and the peer replies with the missing updates. Updates from a replica that is down or
+ * partitioned thus spread through the others.
+ *
+ * Delivery is FIFO per origin. If the data type requires it, delivery is also causal (Birman, Schiper & Stephenson,
+ * "Lightweight Causal and Atomic Group Multicast", 1991): an update waits for everything that its origin had delivered
+ * before it.
  */
 const UPDATES_FILE = "updates";
 
-/** Of one origin in one message. */
+/** Maximum number of updates per origin in one message. */
 const MOST_UPDATES = 64;
 
-/** An update of this replica is carried out here, and sent to all others. */
+/** Applies a local update and broadcasts it. */
 export function publish(state: MultiLeaderState, update: Update, ctx: Context): void {
   deliver(state, update, ctx);
   for (const peer of ctx.peers) sendDurably(state, peer, { kind: "Updates", updates: [update] }, ctx);
@@ -56,12 +60,12 @@ export function onSummary(state: MultiLeaderState, from: NodeId, { delivered }: 
   if (updates.length > 0) sendDurably(state, from, { kind: "Updates", updates }, ctx);
 }
 
-/** The number of updates of each origin that were delivered here. */
+/** Returns the number of updates delivered here from each origin. */
 export function deliveredOf({ byOperation }: MultiLeaderState): VectorClock {
   return byOperation.logs.map(({ length }) => length);
 }
 
-/** Everything that was delivered before the crash, in the same order. */
+/** Reapplies the updates delivered before a crash, in their original order. */
 export function replay(state: MultiLeaderState, durable: Durable, ctx: Context): void {
   const updates = durable.files[UPDATES_FILE] as AppendList<Update> | undefined;
   for (const update of updates === undefined ? [] : valuesOf(updates)) {
@@ -70,7 +74,7 @@ export function replay(state: MultiLeaderState, durable: Durable, ctx: Context):
   }
 }
 
-/** Delivers one of those that wait; false when all have to wait on. */
+/** Delivers one buffered update. Returns false if none is ready. */
 function deliverOne(state: MultiLeaderState, ctx: Context): boolean {
   const { byOperation } = state;
   const index = byOperation.waiting.findIndex((update) => isDue(state, update));
@@ -101,7 +105,10 @@ function deliver(state: MultiLeaderState, update: Update, ctx: Context): void {
   state.storage.isDirty = true;
 }
 
-/** A request that another replica has carried out counts as answered here, too. */
+/**
+ * Applies an update in memory. Also records its result, so that a retry of a request executed by another replica is
+ * deduplicated here.
+ */
 function take(state: MultiLeaderState, update: Update): void {
   const { byOperation, contents, sessions } = state;
   const { origin, key, effect, session, id, answer } = update;

@@ -7,9 +7,9 @@ import type { Answered, MultiLeaderState } from "./state.ts";
 import { sendDurably } from "./storage.ts";
 
 /**
- * State-based replication (Shapiro et al. 2011, §2.2) with deltas: of all keys, only the contents that changed since the
- * peer's last acknowledgement are sent (Almeida, Shoker & Baquero, "Delta State Replicated Data Types", 2018, Algorithm 2,
- * with a key's whole content as the delta). A message that is lost, or comes twice, or late, does no harm.
+ * State-based replication (Shapiro et al. 2011, §2.2) with deltas. A replica sends only the keys that changed since the
+ * peer's last acknowledgment (Almeida, Shoker & Baquero, "Delta State Replicated Data Types", 2018, Algorithm 2, with a
+ * key's whole state as the delta). Lost, duplicated and delayed messages are harmless.
  */
 export interface Stored {
   readonly key: string;
@@ -19,7 +19,7 @@ export interface Stored {
 
 const COUNT_CELL = "count";
 
-/** An update of this replica, on its disk together with its count and the client's answer. */
+/** Applies a local update and writes it to disk, together with the update count and the client's result. */
 export function changeByUpdate(
   state: MultiLeaderState,
   key: string,
@@ -55,7 +55,7 @@ export function onContents(state: MultiLeaderState, from: NodeId, message: Conte
       continue;
     }
     change(state, key, merged, ctx);
-    // A write of this replica that no other has seen is lost here and nowhere else.
+    // If a local write loses before any peer has seen it, only this replica can record the loss.
     if (typeOf(state).stampOf?.(held)?.node === state.self) noteLoser(state, key, held, ctx);
     hearOf(state, key, ctx);
   }
@@ -71,7 +71,7 @@ export function onContentsReply(
   byState.acknowledged[from] = Math.max(byState.acknowledged[from]!, version);
 }
 
-/** Restores the disk's contents. Peers' acknowledgements are volatile, and are learnt again. */
+/** Restores the state from disk. Acknowledgments from peers are volatile and are collected again. */
 export function recover(state: MultiLeaderState, { cells }: Durable, ctx: Context): void {
   for (const cell of Object.keys(cells)) {
     if (cell === COUNT_CELL) state.count = cells[cell] as number;

@@ -18,7 +18,7 @@ import { sendDurably } from "./storage.ts";
 
 const UNSUPPORTED = "unsupported";
 
-/** Every replica carries out what it is asked, at once and alone; a repeated request is answered as before. */
+/** Executes a client request immediately, without coordination. A duplicate gets the original result. */
 export function onRequest(state: MultiLeaderState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id, f, key } = request;
   if (f === "read") {

@@ -3,14 +3,15 @@ import type { Summary } from "./messages.ts";
 import type { MultiLeaderState } from "./state.ts";
 
 /**
- * A limit on clocks that run ahead: a write with a stamp from the future would win over all later ones. A replica whose
- * clock is more than `maxSkew` ahead of most others' takes no writes, and sends clients to one of those. CockroachDB's
- * nodes go further and stop themselves (`--max-offset`); Cassandra refuses a single write by its stamp
- * (`maximum_timestamp_fail_threshold`).
+ * Returns the clock report to attach to gossip, which is how `maxSkew` is enforced.
  *
- * With its gossip a replica reports its clock, and the receiver's lead as seen at the previous report from there. A message's
- * delay makes a lead look smaller, so a clock within the limit is never taken for a fast one. A replica that is cut off uses
- * the reports that it heard last.
+ * A write with a future timestamp would win over all later writes. A replica whose clock is more than `maxSkew` ahead
+ * of most of its peers therefore redirects writes to one of them. For comparison, CockroachDB nodes shut down
+ * (`--max-offset`), and Cassandra rejects individual writes by timestamp (`maximum_timestamp_fail_threshold`).
+ *
+ * A report contains the sender's clock and the receiver's lead as measured at the receiver's previous report. Message
+ * delay can only make a lead look smaller, so there are no false positives. A partitioned replica uses the last reports
+ * that it received.
  */
 export function clockReport({ leads }: MultiLeaderState, to: NodeId, ctx: Context): Pick<Summary, "clock"> {
   if (leads === undefined) return {};
@@ -26,7 +27,7 @@ export function hearClock(state: MultiLeaderState, from: NodeId, { clock }: Summ
     ctx.note("clock-limit", isAhead ? "its clock is too far ahead: takes no writes" : "takes writes again");
 }
 
-/** A replica for clients to write to instead; undefined while this one's clock is within the limit. */
+/** Returns a replica to redirect writes to, or undefined if this replica's clock is within `maxSkew`. */
 export function replicaInTime(state: MultiLeaderState, ctx: Context): NodeId | undefined {
   return slowerMajority(state, ctx)[0];
 }
@@ -35,7 +36,10 @@ function isTooFarAhead(state: MultiLeaderState, ctx: Context): boolean {
   return slowerMajority(state, ctx).length > 0;
 }
 
-/** The peers that this replica's clock is too far ahead of, if they are more than half of all peers. */
+/**
+ * Returns the peers that this replica's clock leads by more than `maxSkew` if they are a majority of its peers,
+ * otherwise an empty list.
+ */
 function slowerMajority({ options, leads }: MultiLeaderState, ctx: Context): readonly NodeId[] {
   if (leads === undefined) return [];
   const slower = ctx.peers.filter((peer) => (leads.get(peer)?.oursUs ?? 0) > options.maxSkewUs!);

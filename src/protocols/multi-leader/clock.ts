@@ -3,12 +3,12 @@ import type { Stamp } from "../crdt/lww-register.ts";
 import { receiveHybrid, tickHybrid, type HybridStamp } from "../timestamps/hybrid.ts";
 import { receiveLamport, tickLamport } from "../timestamps/lamport.ts";
 
-/** Clocks that stamp writes: the node's physical clock, Lamport's, or a hybrid logical clock. */
+/** The clocks that can timestamp writes: physical, Lamport or hybrid logical. */
 export const CLOCKS = ["physical", "lamport", "hybrid"] as const;
 
 export type ClockKind = (typeof CLOCKS)[number];
 
-/** The clock at a write. A physical clock that has not moved since the last one counts in `c`. */
+/** Advances the clock for a write. A physical clock that has not moved since the previous write increments `c`. */
 export function tick(kind: ClockKind, clock: HybridStamp, ctx: Context): HybridStamp {
   switch (kind) {
     case "lamport":
@@ -22,7 +22,7 @@ export function tick(kind: ClockKind, clock: HybridStamp, ctx: Context): HybridS
   }
 }
 
-/** The clock after hearing of a write; a physical one learns nothing. */
+/** Advances the clock on receiving a write. A physical clock is unaffected. */
 export function hear(kind: ClockKind, clock: HybridStamp, stamp: Stamp, ctx: Context): HybridStamp {
   switch (kind) {
     case "lamport":

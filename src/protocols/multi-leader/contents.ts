@@ -12,7 +12,7 @@ export function typeOf({ options: { crdt, bug } }: MultiLeaderState): DataType {
   return dataTypeOf(crdt, bug);
 }
 
-/** A key's content at this replica; the type's empty content before the first update. */
+/** Returns a key's CRDT state on this replica, which is the empty state before the first update. */
 export function contentOf(state: MultiLeaderState, key: string): unknown {
   return state.contents.get(key) ?? typeOf(state).empty;
 }
@@ -21,7 +21,7 @@ export function valueOf(state: MultiLeaderState, key: string): Value {
   return typeOf(state).valueOf(contentOf(state, key));
 }
 
-/** Of all keys that hold something. */
+/** Returns the value of every key that has been updated. */
 export function valuesOfKeys(state: MultiLeaderState): ReadonlyMap<string, Value> {
   return new Map(Array.from(state.contents.keys(), (key) => [key, valueOf(state, key)]));
 }
@@ -35,7 +35,7 @@ export function observeWriter(state: MultiLeaderState, key: string, incoming: un
   if (compareHybrid(held, other) === 0) triggersBug(state, "tie-by-arrival");
 }
 
-/** Notes the assignment that loses by its stamp; types without stamps lose none. */
+/** Records an assignment that was discarded because of its timestamp. Does nothing for types without timestamps. */
 export function noteLoser(state: MultiLeaderState, key: string, loser: unknown, ctx: Context): void {
   const { stampOf } = typeOf(state);
   const kept = contentOf(state, key);
@@ -44,7 +44,7 @@ export function noteLoser(state: MultiLeaderState, key: string, loser: unknown, 
   ctx.noteDiscard(key, loser as Assignment, kept as Assignment);
 }
 
-/** The clock hears of what a key has come to by updates of others. */
+/** Advances the clock past a key's current timestamp after a remote update. */
 export function hearOf(state: MultiLeaderState, key: string, ctx: Context): void {
   const stamp = typeOf(state).stampOf?.(contentOf(state, key));
   if (stamp !== undefined) state.clock = hear(state.options.clock, state.clock, stamp, ctx);

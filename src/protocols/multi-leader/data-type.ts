@@ -2,43 +2,49 @@ import type { ClientRequest, Value } from "../../runtime/index.ts";
 import type { Stamp } from "../crdt/lww-register.ts";
 
 /**
- * A replicated data type as this program needs it, in both of its forms (Shapiro et al. 2011, §2): contents are plain data
- * that no function changes.
+ * A replicated data type in both its operation-based and state-based forms (Shapiro et al. 2011, §2). Contents are
+ * immutable plain data.
  *
- * Law: `merge` is commutative, associative and idempotent; effects that are concurrent commute; and a content that has all
- * effects is the same whether they came as effects or by merges.
+ * An implementation must satisfy these laws:
+ *
+ * - `merge` is commutative, associative and idempotent.
+ * - Concurrent effects commute.
+ * - The same effects produce the same content, whether they are applied directly or arrive through merges.
  */
 export interface DataType<Content = unknown, Effect = unknown> {
   readonly empty: Content;
-  /** Effects are to be delivered after all that their origin had delivered before them. */
+  /** Whether effects require causal delivery. */
   readonly isCausal: boolean;
-  /** A client's update as an effect on this content; undefined when the type does not support it. */
+  /**
+   * Converts a client's update into an effect on `content`. Returns undefined if the type does not support the
+   * operation.
+   */
   prepare(content: Content, request: ClientRequest, origin: Origin): Prepared<Effect> | undefined;
-  /** Operation-based. */
+  /** Applies an effect, for operation-based replication. */
   effect(content: Content, effect: Effect): Content;
-  /** State-based. */
+  /** Merges two contents, for state-based replication. */
   merge(content: Content, other: Content): Content;
-  /** The value that a client reads. */
+  /** Returns the value that a client reads. */
   valueOf(content: Content): Value;
-  /** The stamp of what it holds, for types that have stamps. */
+  /** Returns the timestamp of the content, for types that have timestamps. */
   stampOf?(content: Content): Stamp | undefined;
 }
 
 export interface Prepared<Effect> {
   readonly effect: Effect;
-  /** The client's answer; its own input unless given. */
+  /** The result returned to the client. Default: the request's value. */
   readonly answer?: Value;
 }
 
-/** The position in its group of the replica that made an update, and the update's number among its own, from 1. */
+/** The source of an update: the replica's index in its group and the update's sequence number there, starting at 1. */
 export interface Origin {
   readonly node: number;
   readonly count: number;
-  /** Drawn from the replica's clock when asked for. */
+  /** Advances the replica's clock and returns a new timestamp. */
   stamp(): Stamp;
 }
 
-/** Joins the functions of one type and forgets which they are: the program handles contents and effects as they come. */
+/** Type-checks a data type and erases its type parameters. The program treats contents and effects as opaque. */
 export function createDataType<Content, Effect>(type: DataType<Content, Effect>): DataType {
   return type;
 }

@@ -84,7 +84,7 @@ const text = createDataType({
   valueOf: textOf,
 });
 
-/** By what a scenario writes under `data`. */
+/** The data types, by value of the `crdt` option. */
 export const DATA_TYPES = {
   "lww-register": lwwRegister,
   "g-counter": gCounter,

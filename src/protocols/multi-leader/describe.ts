@@ -45,12 +45,12 @@ export function describe(state: MultiLeaderState, names: NodeNames): NodeDescrip
   };
 }
 
-/** A document's first words, as far as they fit beside a node. */
+/** Truncates a text to fit next to a node. */
 function startOf(text: string): string {
   return text.length > LONGEST_BRIEF ? `${text.slice(0, LONGEST_BRIEF - 1)}…` : text;
 }
 
-/** `7, stamped 1.605s by n2`; a set as its elements: `bread, milk`. */
+/** Formats a key's value, such as `7, stamped 1.605s by n2`, or `bread, milk` for a set. */
 function contentText(state: MultiLeaderState, key: string, names: NodeNames): string {
   const value = valueOf(state, key);
   const stamp = typeOf(state).stampOf?.(contentOf(state, key));
@@ -64,12 +64,12 @@ function elementText(element: Value): string {
   return typeof element === "string" ? element : valueText(element);
 }
 
-/** A count, or a time with what counts the events that share it. */
+/** Formats a Lamport counter or a time, followed by the logical component if it is not 0. */
 function timeText({ l, c }: HybridStamp, clock: ClockKind): string {
   return `${clock === "lamport" ? l : formatDuration(l)}${c > 0 ? ` + ${c}` : ""}`;
 }
 
-/** `n1 4, n2 7`; those that are 0 are left out. */
+/** Formats counts per node, such as `n1 4, n2 7`, omitting zeros. */
 function countsText(counts: readonly number[], names: NodeNames): string {
   const shown = counts.flatMap((count, node) => (count === 0 ? [] : [`${names(node)} ${count}`]));
   return shown.length === 0 ? "none" : shown.join(", ");
@@ -106,7 +106,7 @@ function originsOf(updates: readonly Update[]): number[] {
   return Array.from(new Set(updates.map(({ origin }) => origin)));
 }
 
-/** A session's cell has its newest answer, a key's its content. */
+/** Describes a disk cell. A session's cell holds its latest result, and a key's cell holds its content. */
 export function describeCell(cell: string, value: unknown): string {
   if (cell.startsWith("session ")) return `request ${(value as Answered).id}`;
   return cell.startsWith("content ") ? `version ${(value as Stored).version}` : String(value);

@@ -7,30 +7,30 @@ import {
 } from "../../runtime/index.ts";
 import type { VectorClock } from "../timestamps/vector.ts";
 
-/** One update, as its origin carried it out. */
+/** An update, as executed by its origin. */
 export interface Update {
   readonly origin: number;
-  /** Its place among the updates of its origin, from 1. */
+  /** Sequence number among the origin's updates, starting at 1. */
   readonly count: number;
-  /** Updates that the origin had delivered before: their number for each replica, its own included. */
+  /** The number of updates from each replica, including itself, that the origin had delivered before this one. */
   readonly after: VectorClock;
   readonly key: string;
   readonly effect: unknown;
-  /** The client's, by which a repeated request is known. */
+  /** The client's session and request ID, used for deduplication. */
   readonly session: number;
   readonly id: number;
   readonly answer: Value;
 }
 
-/** Operation-based: updates on their way, of the sender or passed on. */
+/** A batch of the sender's own or relayed updates, for operation-based replication. */
 export interface Updates {
   readonly kind: "Updates";
   readonly updates: readonly Update[];
 }
 
 /**
- * Operation-based: the updates that the sender has; a receiver with more sends the rest. With `maxSkew` it also carries the
- * sender's clock, and state-based replicas send it, too.
+ * The updates that the sender has delivered, for operation-based replication. The receiver replies with any that are
+ * missing. With `maxSkew`, the message also carries a clock report and is sent in state-based replication too.
  */
 export interface Summary {
   readonly kind: "Summary";
@@ -38,20 +38,22 @@ export interface Summary {
   readonly clock?: ClockReport;
 }
 
-/** The sender's clock, and the lead over it that the receiver's clock had when the sender last heard from it, µs. */
+/**
+ * The sender's clock, and how far the receiver's clock was ahead of it at the receiver's last report, in microseconds.
+ */
 export interface ClockReport {
   readonly localUs: number;
   readonly leadUs: number;
 }
 
-/** State-based: contents that changed at the sender since the receiver's last acknowledgement. */
+/** The contents that changed on the sender since the receiver's last acknowledgment, for state-based replication. */
 export interface Contents {
   readonly kind: "Contents";
   readonly version: number;
   readonly contents: readonly (readonly [key: string, content: unknown])[];
 }
 
-/** State-based: everything up to this version of the receiver's is merged and durable. */
+/** Acknowledges that all contents up to `version` are merged and durable, for state-based replication. */
 export interface ContentsReply {
   readonly kind: "ContentsReply";
   readonly version: number;
@@ -73,7 +75,7 @@ export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageLook>> = {
 const HEADER_BYTES = 100;
 const PART_BYTES = 64;
 
-/** A rough size: what matters is that it grows with what is in it. */
+/** Returns an approximate message size that grows with the payload. */
 export function sizeBytes(message: AnyMessage): number {
   if (message.kind === "Updates") return HEADER_BYTES + PART_BYTES * message.updates.length;
   return HEADER_BYTES + (message.kind === "Contents" ? PART_BYTES * message.contents.length : 0);

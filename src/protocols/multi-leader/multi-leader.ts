@@ -14,7 +14,7 @@ import { restart, start } from "./start.ts";
 import type { MultiLeaderState } from "./state.ts";
 import { onSyncCompleted, syncWrites } from "./storage.ts";
 
-/** Kinds of workload by the type of the data. */
+/** The workload kinds that each data type supports. */
 const WORKLOADS: Readonly<Record<DataName, readonly string[]>> = {
   "lww-register": ["key-value", "write-then-read"],
   "g-counter": ["counter"],
@@ -24,11 +24,11 @@ const WORKLOADS: Readonly<Record<DataName, readonly string[]>> = {
 };
 
 /**
- * Multi-leader replication of conflict-free replicated data types: every replica takes updates and answers at once, and
- * replicas agree later, on what each data type makes of concurrent updates.
+ * Multi-leader replication with conflict-free replicated data types (CRDTs). Every replica accepts updates and responds
+ * without coordination. Replicas converge eventually, and the data type resolves concurrent updates.
  *
  * Marc Shapiro, Nuno Preguiça, Carlos Baquero and Marek Zawirski, "A comprehensive study of Convergent and Commutative
- * Replicated Data Types", 2011; the data types in `../crdt` name their papers.
+ * Replicated Data Types", 2011. Each data type in `../crdt` cites its own sources.
  */
 export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptions> = {
   name: "multi-leader",

@@ -7,29 +7,29 @@ import { DATA_TYPES, type DataName } from "./data-types.ts";
 
 const DATA = Object.keys(DATA_TYPES) as [DataName, ...DataName[]];
 
-/** The options as a scenario writes them. */
+/** Schema of the `multi-leader` options in a scenario. */
 export const multiLeaderOptions = z
   .strictObject({
-    crdt: z.enum(DATA).default("lww-register").describe("what each key holds"),
+    crdt: z.enum(DATA).default("lww-register").describe("Conflict-free replicated data type (CRDT) that each key holds."),
     replication: z
       .enum(["state", "operation"])
       .default("operation")
       .describe(
-        "operation: each update goes to all replicas; state: contents that changed are merged by gossip",
+        "Replication mode. With `operation`, each update is broadcast to all replicas. With `state`, replicas gossip and merge the state of changed keys.",
       ),
     clock: z
       .enum(CLOCKS)
       .default("physical")
-      .describe("what decides which write is the last one (lww-register)"),
+      .describe("Clock that timestamps writes to determine the last writer. Applies only to `crdt: lww-register`."),
     maxSkew: duration
       .optional()
       .describe(
-        "a replica whose clock is more than this ahead of most others' takes no writes (lww-register); no limit unless given",
+        "Maximum clock skew. A replica whose clock is further ahead of most of its peers redirects writes. Applies only to `crdt: lww-register`. Default: no limit.",
       ),
     gossipInterval: positiveDuration
       .prefault("50ms")
-      .describe("time between a replica's gossip, each time with the next peer in turn"),
-    bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checks to find"),
+      .describe("Time between a replica's gossip rounds. Each round contacts the next peer in round-robin order."),
+    bug: z.enum(BUGS).default("none").describe("Deliberate bug to inject, for the checkers to find."),
   })
   .transform(({ gossipInterval, maxSkew, ...rest }) => {
     const limit: { readonly maxSkewUs?: number } = maxSkew === undefined ? {} : { maxSkewUs: maxSkew };
@@ -38,7 +38,7 @@ export const multiLeaderOptions = z
 
 export type MultiLeaderOptions = z.output<typeof multiLeaderOptions>;
 
-/** A mistake that the chosen data type cannot make; a limit on clocks that decide nothing. */
+/** Reports a `bug` that does not apply to the chosen data type, and a `maxSkew` when physical time is not used. */
 export function multiLeaderProblems(options: MultiLeaderOptions): readonly OptionProblem[] {
   return [...bugProblems(options), ...skewProblems(options)];
 }

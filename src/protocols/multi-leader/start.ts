@@ -25,7 +25,7 @@ export function start(options: MultiLeaderOptions, ctx: Context): MultiLeaderSta
   };
 }
 
-/** After a crash a replica has what its disk kept; the rest comes back by gossip. */
+/** Restores a replica from disk after a crash. Gossip recovers the rest. */
 export function restart(durable: Durable, ctx: Context, options: MultiLeaderOptions): MultiLeaderState {
   const state = start(options, ctx);
   if (options.replication === "state") {

@@ -5,34 +5,34 @@ import type { BugEvidence } from "../bug.ts";
 import type { AnyMessage, Update } from "./messages.ts";
 import type { MultiLeaderOptions } from "./options.ts";
 
-/** One replica: plain data. */
+/** The state of a replica, as plain data. */
 export interface MultiLeaderState {
   readonly options: MultiLeaderOptions;
   readonly self: NodeId;
-  /** For `untriggeredOptions` only. */
+  /** Observations used only by `untriggeredOptions`. */
   readonly observed: BugEvidence & { hasSeveralWriters?: true; hasRedirected?: true };
-  /** The content of each key, in the form of its data type; contents are never changed, only replaced. */
+  /** The CRDT state of each key. Values are replaced, never mutated. */
   readonly contents: PersistentMap<string, unknown>;
-  /** The newest request of each session that was carried out, and its answer. */
+  /** The latest executed request of each session and its result. */
   readonly sessions: PersistentMap<number, Answered>;
-  /** This replica's own updates so far. */
+  /** The number of updates that originated on this replica. */
   count: number;
-  /** Of the last write, or what was heard since; by the clock of the options. */
+  /** The current value of the clock selected by the `clock` option. */
   clock: HybridStamp;
-  /** The clocks of the others, as far as they were heard; only with `maxSkew`. */
+  /** The last measured clock offset to each peer. Present only with `maxSkew`. */
   readonly leads?: Map<NodeId, Lead>;
-  /** Rounds of gossip so far; they go to the peers in turn. */
+  /** The number of gossip rounds so far, used to pick peers in round-robin order. */
   rounds: number;
   readonly storage: Storage;
   readonly byOperation: ByOperation;
   readonly byState: ByState;
 }
 
-/** Two clocks, µs. Each lead is less than the true one by a message's delay. */
+/** The offset between two clocks, in microseconds. Each lead underestimates the true one by a message delay. */
 export interface Lead {
-  /** The peer's lead over this replica, as seen here. */
+  /** The peer's lead over this replica, as measured here. */
   readonly theirsUs: number;
-  /** This replica's lead over the peer, as the peer saw it. */
+  /** This replica's lead over the peer, as measured by the peer. */
   readonly oursUs: number;
 }
 
@@ -41,29 +41,29 @@ export interface Answered {
   readonly value: Value;
 }
 
-/** Operation-based replication. */
+/** State for operation-based replication. */
 export interface ByOperation {
-  /** Every update that was delivered here, by its origin: the n-th has count n + 1. */
+  /** All delivered updates, by origin. The update at index n has count n + 1. */
   readonly logs: AppendList<Update>[];
-  /** Updates that came before one that they depend on. */
+  /** Updates that arrived before one of their dependencies. */
   readonly waiting: Update[];
 }
 
-/** State-based replication. */
+/** State for state-based replication. */
 export interface ByState {
-  /** Rises with every change of a content; survives a crash as far as it was ever sent. */
+  /** A counter that increases with every change. Any version that has been sent survives a crash. */
   version: number;
-  /** For each key the version of its last change. */
+  /** The version of the last change to each key. */
   readonly changed: PersistentMap<string, number>;
-  /** The version that each replica has acknowledged, by its id: 0 ≤ acknowledged ≤ version. */
+  /** The version that each peer has acknowledged, by node ID. Always in [0, `version`]. */
   readonly acknowledged: number[];
 }
 
-/** Messages and writes that wait for the disk. */
+/** Pending fsyncs and the messages that are waiting for them. */
 export interface Storage {
   issued: number;
   completed: number;
-  /** There are writes that no sync covers. */
+  /** Whether there are writes that no issued fsync covers. */
   isDirty: boolean;
   outbox: { readonly sync: number; readonly to: NodeId; readonly message: AnyMessage }[];
 }

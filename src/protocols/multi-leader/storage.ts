@@ -3,9 +3,10 @@ import type { AnyMessage } from "./messages.ts";
 import type { MultiLeaderState, Storage } from "./state.ts";
 
 /**
- * Nothing leaves a replica that is not on its disk: an answer would promise what a crash takes back, and an update that
- * others have would be followed by another one of the same count. What is sent waits for the sync that covers all writes
- * so far; one sync is under way at a time.
+ * Creates the storage state.
+ *
+ * Outgoing messages wait for an fsync that covers all earlier writes. Otherwise a crash could lose an acknowledged
+ * update, or cause a sequence number that peers have seen to be reused. At most one fsync is in flight.
  */
 export function createStorage(): Storage {
   return { issued: 0, completed: 0, isDirty: false, outbox: [] };
@@ -18,7 +19,7 @@ export function sendDurably(state: MultiLeaderState, to: NodeId, message: AnyMes
   else storage.outbox.push({ sync, to, message });
 }
 
-/** Makes what was written durable: now, or with the next sync when one is under way. */
+/** Starts an fsync if there are new writes. If one is already in flight, the next fsync covers them. */
 export function syncWrites({ storage }: MultiLeaderState, ctx: Context): void {
   if (!storage.isDirty || storage.issued !== storage.completed) return;
   storage.isDirty = false;

@@ -6,7 +6,7 @@ import { stepDown } from "./proposer.ts";
 import type { PaxosState } from "./state.ts";
 import { sendWhenDurable, toPromise, writePromise, writeVote } from "./storage.ts";
 
-/** Phase 1b (§2.2, P1a): promise, unless something higher was promised before. */
+/** Handles phase 1b (§2.2, P1a). Promises the ballot unless a higher one has been promised. */
 export function onPrepare(
   state: PaxosState,
   from: NodeId,
@@ -21,7 +21,7 @@ export function onPrepare(
   sendWhenDurable(state, from, toPromise(state, ballot, slot), ctx);
 }
 
-/** Phase 2b: vote, unless something higher was promised (P1a). */
+/** Handles phase 2b. Votes for the proposal unless a higher ballot has been promised (P1a). */
 export function onAccept(state: PaxosState, from: NodeId, message: Accept, ctx: Context): void {
   const { ballot, slot, command } = message;
   if (isLower(ballot, state.promised) && !triggersBug(state, "accept-anything")) {
@@ -34,8 +34,8 @@ export function onAccept(state: PaxosState, from: NodeId, message: Accept, ctx: 
 }
 
 /**
- * A vote promises as much as a promise does. A distinguished proposer that is outbid gives way at once; otherwise a node learns that
- * its own ballot is lost when it is refused.
+ * Records a promise, which a vote also implies. A distinguished proposer steps down as soon as it sees a higher ballot.
+ * With `proposers: any`, a node learns that its ballot has lost only from a `Nack`.
  */
 function promise(state: PaxosState, from: NodeId, ballot: Ballot, ctx: Context): void {
   state.round = Math.max(state.round, ballot.round);

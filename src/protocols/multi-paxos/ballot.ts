@@ -1,12 +1,12 @@
 import type { NodeId } from "../../runtime/index.ts";
 
-/** A proposal's number (§2.2): rounds first, then proposers, so that no two proposers share one. */
+/** A proposal number (§2.2), ordered by round and then by proposer, so that each is unique to one proposer. */
 export interface Ballot {
   readonly round: number;
   readonly node: NodeId;
 }
 
-/** Lower than every proposal's. */
+/** A ballot lower than that of any proposal. */
 export const NO_BALLOT: Ballot = { round: 0, node: -1 };
 
 export function isLower(a: Ballot, b: Ballot): boolean {

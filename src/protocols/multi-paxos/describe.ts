@@ -6,7 +6,7 @@ import type { AnyMessage, Command } from "./messages.ts";
 import type { PaxosOptions } from "./options.ts";
 import type { PaxosState } from "./state.ts";
 
-/** Newest entries of the log that are shown. */
+/** Maximum number of recent log entries to show. */
 const MOST_CELLS = 12;
 
 export function describe(state: PaxosState, names: NodeNames): NodeDescription {
@@ -29,7 +29,7 @@ export function describe(state: PaxosState, names: NodeNames): NodeDescription {
   };
 }
 
-/** A distinguished proposer leads and the others follow it; where anyone proposes nobody does either. */
+/** Role names by phase. With `proposers: any`, there are no leaders or followers. */
 const ROLES: Readonly<Record<PaxosOptions["proposers"], Readonly<Record<PaxosState["phase"], string>>>> = {
   distinguished: { leading: "leader", preparing: "candidate", idle: "follower" },
   any: { leading: "proposer", preparing: "preparing", idle: "acceptor" },
@@ -39,7 +39,7 @@ export function roleOf({ phase, ballot, round, options }: PaxosState): Role {
   return { role: ROLES[options.proposers][phase], term: phase === "idle" ? round : ballot.round };
 }
 
-/** Chosen commands, then those that this acceptor has voted for. */
+/** Returns the chosen commands, followed by those that this acceptor has voted for. */
 function cells({ log, accepted }: PaxosState): LogCell[] {
   const chosen: LogCell[] = [];
   for (let index = Math.max(1, log.length - MOST_CELLS + 1); index <= log.length; index++) {

@@ -5,7 +5,7 @@ import { isSameCommand, type Accepted, type Command } from "./messages.ts";
 import type { PaxosState } from "./state.ts";
 
 interface Logs {
-  /** By slot − 1: the command that was first carried out there. */
+  /** The first command executed in each slot on any node. Slot i is at index i − 1. */
   readonly first: AppendList<Command>;
   /** The number of entries of each node's log that were checked. */
   readonly seen: number[];
@@ -31,14 +31,14 @@ const oneCommandASlot: Invariant<PaxosState, Logs> = {
   },
 };
 
-/** The highest promise seen at each node, through crashes too: what was promised aloud is on the disk. */
+/** Tracks the highest promise that each node has sent, across crashes. A promise must be durable before it is sent. */
 const promisesHold: Invariant<PaxosState, { readonly spoken: Ballot[] }> = {
   name: "promise-durability",
   says: "What an acceptor has promised, to a proposer that heard of it, it has not forgotten.",
   source: "Lamport, Paxos Made Simple, §2.2, P1a",
   ghost: (nodes) => ({ spoken: new Array<Ballot>(nodes).fill(NO_BALLOT) }),
   check({ spoken }, state, node, names) {
-    // A promise is aloud when nothing of it waits for the disk.
+    // The promise has been sent once no message is waiting for the disk.
     if (isLower(state.promised, spoken[node]!))
       return `${names(node)} has promised ballot ${spoken[node]!.round}, and knows of ${state.promised.round} only`;
     if (state.outbox.length === 0) spoken[node] = state.promised;
@@ -47,12 +47,12 @@ const promisesHold: Invariant<PaxosState, { readonly spoken: Ballot[] }> = {
 };
 
 interface Votes {
-  /** By slot: the highest ballot whose command a majority has voted for, with that command. */
+  /** The vote that first reached a majority, by slot. */
   readonly chosen: PersistentMap<number, Accepted>;
-  /** By slot, as long as nothing is chosen there: who has voted for which ballot. */
+  /** The voters for each ballot, for slots with no chosen command yet. */
   readonly votes: Map<number, { readonly ballot: Ballot; readonly voters: number[] }[]>;
   readonly replicas: number;
-  /** By node: votes looked at, by slot. */
+  /** The votes already counted, by node and slot. */
   readonly seen: PersistentMap<number, Accepted>[];
 }
 
@@ -79,7 +79,10 @@ const votesKeepWhatIsChosen: Invariant<PaxosState, Votes> = {
   onRestart: ({ seen }, node) => seen[node]!.clear(),
 };
 
-/** A vote that nobody was told of counts for nothing: a crash may still take it back. */
+/**
+ * Returns whether a vote is still waiting for an fsync. Such a vote has not been sent and does not count, because a
+ * crash could undo it.
+ */
 function waitsForDisk({ outbox }: PaxosState, slot: number, { ballot }: Accepted): boolean {
   return outbox.some(
     ({ message }) =>
@@ -87,7 +90,7 @@ function waitsForDisk({ outbox }: PaxosState, slot: number, { ballot }: Accepted
   );
 }
 
-/** True when the vote is against what is chosen. */
+/** Tallies a vote and returns whether it contradicts the chosen command. */
 function countVote({ chosen, votes, replicas }: Votes, slot: number, vote: Accepted, node: number): boolean {
   const known = chosen.get(slot);
   if (known !== undefined && isLower(known.ballot, vote.ballot))

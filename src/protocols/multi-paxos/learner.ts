@@ -5,7 +5,7 @@ import type { Chosen, Command, Learn } from "./messages.ts";
 import type { PaxosState } from "./state.ts";
 import { writeChosen } from "./storage.ts";
 
-/** Commands in one answer to a node that lags behind. */
+/** Maximum number of commands in one reply to a lagging node. */
 const MOST_COMMANDS = 64;
 
 export function onChosen(state: PaxosState, from: NodeId, { slot, commands }: Chosen, ctx: Context): void {
@@ -15,7 +15,7 @@ export function onChosen(state: PaxosState, from: NodeId, { slot, commands }: Ch
   if (isPartOfMore || hasGap) ctx.send<Learn>(from, { kind: "Learn", slot: state.log.length + 1 });
 }
 
-/** A chosen command is carried out as soon as all commands before it are (§3). */
+/** Records chosen commands and executes each one as soon as all earlier slots have been executed (§3). */
 export function learn(state: PaxosState, slot: number, commands: readonly Command[], ctx: Context): void {
   commands.forEach((command, index) => {
     if (slot + index > state.log.length) state.ahead.set(slot + index, command);
@@ -29,7 +29,7 @@ export function learn(state: PaxosState, slot: number, commands: readonly Comman
   }
 }
 
-/** The node that the client asked answers it, whichever node proposed the command. */
+/** Executes a command. The node that received the request responds to the client, whichever node proposed it. */
 function carryOut(state: PaxosState, command: Exclude<Command, null>, ctx: Context): void {
   const answer = executeOnce(state.machine, command);
   const waiting = state.clients.get(command.session);

@@ -6,7 +6,7 @@ import {
 } from "../../runtime/index.ts";
 import type { Ballot } from "./ballot.ts";
 
-/** The command of a slot of the log: a client's request, or null for a no-op (§3: a gap is filled with one). */
+/** The content of a log slot: a client request, or null for a no-op that fills a gap (§3). */
 export type Command = ClientRequest | null;
 
 export function isSameCommand(a: Command, b: Command): boolean {
@@ -20,19 +20,22 @@ export interface Accepted {
   readonly command: Command;
 }
 
-/** Phase 1a (§2.2), for all slots from `from` on at once (§3). */
+/** Phase 1a (§2.2), covering all slots starting at `from` in one message (§3). */
 export interface Prepare {
   readonly kind: "Prepare";
   readonly ballot: Ballot;
   readonly from: number;
 }
 
-/** Phase 1b: the acceptor will accept nothing lower, and this is what it has accepted beyond what it knows to be chosen. */
+/**
+ * Phase 1b. The acceptor promises to reject lower ballots, and reports its votes for slots that it does not know to be
+ * chosen.
+ */
 export interface Promise {
   readonly kind: "Promise";
   readonly ballot: Ballot;
   readonly accepted: readonly (readonly [slot: number, accepted: Accepted])[];
-  /** It knows slots 1 to this to be chosen. */
+  /** The acceptor knows that all slots up to this one are chosen. */
   readonly learned: number;
 }
 
@@ -51,27 +54,30 @@ export interface AcceptReply {
   readonly slot: number;
 }
 
-/** "I have promised a higher one" (§2.4: ignoring would do, telling is faster). */
+/**
+ * A rejection from an acceptor that has promised a higher ballot. Ignoring the request would be correct but slower
+ * (§2.4).
+ */
 export interface Nack {
   readonly kind: "Nack";
   readonly ballot: Ballot;
   readonly promised: Ballot;
 }
 
-/** Phase 3, §2.3: slots from `slot` on are chosen, and hold these commands. */
+/** Announces the commands chosen for consecutive slots, starting at `slot` (§2.3). */
 export interface Chosen {
   readonly kind: "Chosen";
   readonly slot: number;
   readonly commands: readonly Command[];
 }
 
-/** "What was chosen from here on?" */
+/** Requests the chosen commands, starting at `slot`. */
 export interface Learn {
   readonly kind: "Learn";
   readonly slot: number;
 }
 
-/** The distinguished proposer lives (§2.4), and knows slots 1 to `learned` to be chosen. */
+/** Announces that the distinguished proposer is alive (§2.4) and that all slots up to `learned` are chosen. */
 export interface Heartbeat {
   readonly kind: "Heartbeat";
   readonly ballot: Ballot;

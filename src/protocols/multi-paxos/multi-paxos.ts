@@ -22,10 +22,12 @@ import { createState, readState } from "./storage.ts";
 import { armTimeout, HEARTBEAT, RESEND, RETRY, TIMEOUT, TIMERS } from "./timers.ts";
 
 /**
- * A replicated log in which each slot is an instance of Paxos, phase 1 of all of them done at once.
+ * Multi-Paxos: a replicated log in which each slot is a Paxos instance and a single phase 1 covers all slots.
  *
- * Leslie Lamport, "Paxos Made Simple", 2001: a § in this folder is a section of it. Beside Raft: any node may lead, whatever its
- * log lacks, since phase 1 tells it what may have been chosen; slots may be chosen out of order, and gaps are filled with no-ops.
+ * Leslie Lamport, "Paxos Made Simple", 2001. Section numbers (§) in this folder refer to that paper.
+ *
+ * Unlike in Raft, a node with an incomplete log can lead, because phase 1 reveals every command that may have been
+ * chosen. Slots can be chosen out of order, and gaps are filled with no-ops.
  */
 export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
   name: "multi-paxos",
@@ -142,7 +144,7 @@ function onTimer(state: PaxosState, name: string, ctx: Context): void {
   }
 }
 
-/** Messages that waited for the disk leave; a node's own promise and vote count now. */
+/** Sends the messages that were waiting for this fsync. The node's own promises and votes are counted at this point. */
 function onDisk(state: PaxosState, token: number, ctx: Context): void {
   while (state.outbox.length > 0 && state.outbox[0]!.sync <= token) {
     const { to, message } = state.outbox.shift()!;

@@ -8,54 +8,63 @@ import {
 } from "../../runtime/index.ts";
 
 /**
- * Deliberate mistakes. `forget-promise`: promises and votes are not on the disk. `ignore-accepted`: a proposer proposes its own
- * command although a promise has reported another. `accept-anything`: an acceptor forgets what it promised when it votes.
+ * Injectable bugs.
+ *
+ * - `forget-promise`: promises and votes are not written to disk.
+ * - `ignore-accepted`: a proposer proposes its own command even though a promise reported another.
+ * - `accept-anything`: an acceptor ignores its promise when it votes.
  */
 const BUGS = ["none", "forget-promise", "ignore-accepted", "accept-anything"] as const;
 
 export interface PaxosOptions {
-  /** `distinguished`: one proposer at a time, the others redirect (§2.4). `anyone`: the node that is asked proposes. */
+  /**
+   * With `distinguished`, one node proposes and the others redirect (§2.4). With `any`, the node that receives a
+   * request proposes it.
+   */
   readonly proposers: "distinguished" | "any";
   readonly heartbeatIntervalUs: number;
-  /** The time without a heartbeat after which a node makes itself the distinguished proposer; drawn afresh each time. */
+  /**
+   * Time without a heartbeat after which a node tries to become the distinguished proposer. Sampled each time the timer
+   * is set.
+   */
   readonly electionTimeoutUs: readonly [shortest: number, longest: number];
-  /** From being refused to the next try. */
+  /** Delay between a rejection and the next attempt. */
   readonly backoff: Distribution;
-  /** A phase that lacks answers asks again after this. */
+  /** Time between retransmissions in a phase that is missing replies. */
   readonly retransmitIntervalUs: number;
-  /** The replica that prepares first of all, at once. */
+  /** The replica that starts phase 1 immediately at startup. */
   readonly initialLeader?: string | undefined;
   readonly bug: (typeof BUGS)[number];
 }
 
-/** The program's options in a scenario. */
+/** Schema of the `multi-paxos` options in a scenario. */
 export const paxosOptions = z
   .strictObject({
     proposers: z
       .enum(["distinguished", "any"])
       .default("distinguished")
       .describe(
-        "distinguished: one node proposes and the others redirect; anyone: the node that is asked proposes",
+        "Which nodes propose. With `distinguished`, one node proposes and the others redirect clients to it. With `any`, the node that receives a request proposes it.",
       ),
     heartbeatInterval: positiveDuration
       .prefault("50ms")
-      .describe("time between heartbeats of the distinguished proposer"),
+      .describe("Time between heartbeats from the distinguished proposer."),
     electionTimeout: positiveDurationRange
       .prefault("150ms..300ms")
-      .describe("time without a heartbeat after which a node makes itself the distinguished proposer"),
+      .describe("Time without a heartbeat after which a node tries to become the distinguished proposer. Sampled uniformly from this range."),
     backoff: distribution
       .prefault("exponential(50ms)")
-      .describe("anyone: time from a rejection to the next attempt"),
+      .describe("Delay between a rejection and the next attempt. Applies only to `proposers: any`."),
     retransmitInterval: positiveDuration
       .prefault("100ms")
-      .describe("time after which a phase without a majority of answers asks again"),
+      .describe("Time between retransmissions in a phase that does not yet have replies from a majority."),
     initialLeader: z
       .string()
       .optional()
       .describe(
-        "distinguished: the node that starts phase 1 immediately; by default, the first node whose timeout expires",
+        "Name of the node that starts phase 1 immediately. Applies only to `proposers: distinguished`. Default: the first node whose election timeout expires.",
       ),
-    bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
+    bug: z.enum(BUGS).default("none").describe("Deliberate bug to inject, for the checkers to find."),
   })
   .transform(({ heartbeatInterval, electionTimeout, retransmitInterval, ...rest }): PaxosOptions => ({
     ...rest,
@@ -64,7 +73,7 @@ export const paxosOptions = z
     retransmitIntervalUs: retransmitInterval,
   }));
 
-/** Problems of the options that depend on the replicas' names. */
+/** Validates the options against the replica names. */
 export function paxosProblems(
   { initialLeader }: PaxosOptions,
   replicas: readonly string[],

@@ -18,7 +18,7 @@ import type { PaxosState } from "./state.ts";
 import { sendWhenDurable, toPromise, writePromise, writeVote } from "./storage.ts";
 import { armTimeout, HEARTBEAT, RESEND, RETRY } from "./timers.ts";
 
-/** Phase 1a, for every slot that is not known to be chosen (§3). Its own acceptor promises like the others. */
+/** Starts phase 1a for all slots not known to be chosen (§3). The node's own acceptor promises like any other. */
 export function prepare(state: PaxosState, ctx: Context): void {
   state.round++;
   state.ballot = { round: state.round, node: ctx.self };
@@ -36,7 +36,7 @@ export function prepare(state: PaxosState, ctx: Context): void {
   ask(state, ctx);
 }
 
-/** Asks the nodes that have not answered this phase, now and repeatedly. */
+/** Sends the current phase's messages to the nodes that have not replied, and schedules a retransmission. */
 function ask(state: PaxosState, ctx: Context): void {
   const { ballot } = state;
   if (state.phase === "preparing") {
@@ -54,7 +54,7 @@ function ask(state: PaxosState, ctx: Context): void {
   ctx.setTimer(RESEND, state.options.retransmitIntervalUs);
 }
 
-/** Others know more slots to be chosen. */
+/** Returns whether another node has reported chosen slots that this node has not learned. */
 function isBehind({ log, chosenUpTo }: PaxosState): boolean {
   return log.length < chosenUpTo;
 }
@@ -79,8 +79,8 @@ export function onPromise(state: PaxosState, from: NodeId, message: Promise, ctx
 }
 
 /**
- * Phase 2a. P2c: a slot for which a promise reported votes gets the command of the highest of them. Slots below that nobody has
- * voted in are filled with no-ops (§3), so that what was chosen above can be carried out.
+ * Starts phase 2a. A slot with reported votes gets the command of the highest-ballot vote (P2c). Earlier slots without
+ * votes are filled with no-ops (§3), so that later commands can be executed.
  */
 function lead(state: PaxosState, ctx: Context): void {
   state.phase = "leading";
@@ -101,13 +101,16 @@ function isProposed({ proposals }: PaxosState, request: ClientRequest): boolean 
   return Array.from(proposals.values()).some(({ command }) => isSameCommand(command, request));
 }
 
-/** The last slot for which a promise has reported a vote. */
+/** Returns the last slot for which a promise reported a vote. */
 function lastReported(state: PaxosState): number {
   const last = Array.from(state.reported.keys()).reduce((most, slot) => Math.max(most, slot), 0);
   return last > 0 && state.pending.length > 0 && triggersBug(state, "ignore-accepted") ? 0 : last;
 }
 
-/** One command, in the next free slot. The node's own acceptor votes as the others do: not if it has promised more since. */
+/**
+ * Proposes a command in the next free slot. The node's own acceptor votes for it unless it has since promised a higher
+ * ballot.
+ */
 export function propose(state: PaxosState, command: Command, ctx: Context): void {
   const { ballot } = state;
   const slot = state.nextSlot++;
@@ -120,7 +123,7 @@ export function propose(state: PaxosState, command: Command, ctx: Context): void
   ctx.setTimer(RESEND, state.options.retransmitIntervalUs);
 }
 
-/** Phase 2b, as the proposer hears of it: what a majority has voted for is chosen. */
+/** Counts a phase 2b vote. A command is chosen once a majority has voted for it. */
 export function onAcceptReply(state: PaxosState, from: NodeId, reply: AcceptReply, ctx: Context): void {
   if (state.phase !== "leading" || !isSameBallot(reply.ballot, state.ballot)) return;
   const proposal = state.proposals.get(reply.slot);
@@ -134,7 +137,7 @@ export function onAcceptReply(state: PaxosState, from: NodeId, reply: AcceptRepl
   learn(state, reply.slot, commands, ctx);
 }
 
-/** Somebody has promised a higher ballot. */
+/** Steps down when an acceptor rejects the current ballot. */
 export function onNack(state: PaxosState, { ballot, promised }: Nack, ctx: Context): void {
   state.round = Math.max(state.round, promised.round);
   if (state.phase === "idle" || !isSameBallot(ballot, state.ballot)) return;
@@ -142,8 +145,10 @@ export function onNack(state: PaxosState, { ballot, promised }: Nack, ctx: Conte
 }
 
 /**
- * Outbid. Where anyone proposes, what is not chosen yet waits for another try, after a while; otherwise the clients go on to the new
- * proposer. Sessions see to it that a command which is chosen twice counts once.
+ * Abandons the current ballot after a higher one has preempted it.
+ *
+ * With `proposers: any`, unfinished requests are retried after a backoff. Otherwise their clients are redirected to the
+ * new proposer. Sessions ensure that a command chosen twice is executed only once.
  */
 export function stepDown(state: PaxosState, to: NodeId, ctx: Context): void {
   const unfinished = Array.from(state.proposals.values(), ({ command }) => command);
@@ -164,13 +169,13 @@ export function stepDown(state: PaxosState, to: NodeId, ctx: Context): void {
   if (state.pending.length > 0) ctx.setTimer(RETRY, ctx.drawUs(state.options.backoff));
 }
 
-/** A request may have been proposed in several slots, one ballot after the other. */
+/** Removes no-ops and duplicates. Successive ballots may have proposed the same request in several slots. */
 function withoutRepeats(commands: readonly Command[]): ClientRequest[] {
   const requests = commands.filter((command) => command !== null);
   return requests.filter((one, index) => requests.findIndex((other) => isSameCommand(one, other)) === index);
 }
 
-/** Brought here by a client that still waits. */
+/** Returns whether the request's client is still waiting for a response from this node. */
 function isOwn({ clients }: PaxosState, { session, id }: ClientRequest): boolean {
   return clients.get(session)?.id === id;
 }
@@ -189,7 +194,7 @@ function redirect(state: PaxosState, request: ClientRequest, ctx: Context): void
   });
 }
 
-/** §2.4: the others hear that there is a distinguished proposer. */
+/** Sends the distinguished proposer's heartbeat (§2.4). */
 export function beat(state: PaxosState, ctx: Context): void {
   const message: Heartbeat = { kind: "Heartbeat", ballot: state.ballot, learned: state.log.length };
   for (const peer of ctx.peers) ctx.send(peer, message);

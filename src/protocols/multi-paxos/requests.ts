@@ -5,7 +5,7 @@ import { prepare, propose } from "./proposer.ts";
 import type { PaxosState } from "./state.ts";
 import { RETRY } from "./timers.ts";
 
-/** A client asks; every operation, a read too, is a command in the log. */
+/** Handles a client request. Every operation, including a read, goes through the log. */
 export function onRequest(state: PaxosState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id } = request;
   const refusal = refusalOf(request);
@@ -37,7 +37,7 @@ function take(state: PaxosState, from: NodeId, request: ClientRequest, ctx: Cont
   if (state.phase === "idle" && isFirst) onRetry(state, ctx);
 }
 
-/** Another try, if there is still something to propose. */
+/** Starts phase 1 again if there are still requests to propose. */
 export function onRetry(state: PaxosState, ctx: Context): void {
   ctx.cancelTimer(RETRY);
   if (state.phase === "idle" && state.pending.length > 0) prepare(state, ctx);

@@ -6,43 +6,46 @@ import type { Ballot } from "./ballot.ts";
 import type { Accepted, Command, PaxosMessage } from "./messages.ts";
 import type { PaxosOptions } from "./options.ts";
 
-/** A node is proposer, acceptor and learner at once (§2.5). Plain data. */
+/** The state of a node, as plain data. Each node is a proposer, an acceptor and a learner (§2.5). */
 export interface PaxosState {
   readonly options: PaxosOptions;
   readonly observed: BugEvidence;
 
-  // The acceptor; on the disk.
+  // Acceptor state, which is durable.
   promised: Ballot;
-  /** Votes for slots that are not known to be chosen; `slot > log.length`. */
+  /** Votes for slots that are not known to be chosen (`slot > log.length`). */
   readonly accepted: Map<number, Accepted>;
 
-  // The learner.
-  /** Slot i + 1 is at i: chosen without a gap, and carried out. */
+  // Learner state.
+  /** The gapless prefix of chosen commands, all of which have been executed. Slot i + 1 is at index i. */
   readonly log: AppendList<Command>;
-  /** Chosen beyond a gap. */
+  /** Commands chosen for slots after a gap. */
   readonly ahead: Map<number, Command>;
   readonly machine: SessionStore;
 
-  // The proposer.
+  // Proposer state.
   phase: "idle" | "preparing" | "leading";
   ballot: Ballot;
-  /** Phase 1: who has promised, the highest vote that each slot was reported with, and what is known to be chosen. */
+  /**
+   * Phase 1 results: the nodes that have promised, the highest vote reported for each slot, and the last slot known to
+   * be chosen.
+   */
   promisedBy: NodeId[];
   readonly reported: Map<number, Accepted>;
   chosenUpTo: number;
-  /** Phase 2: what is proposed and not chosen yet. */
+  /** Phase 2 proposals that are not yet chosen, by slot. */
   readonly proposals: Map<number, Proposal>;
   nextSlot: number;
-  /** Requests that wait for phase 1. */
+  /** Requests that are waiting for phase 1 to complete. */
   pending: ClientRequest[];
-  /** By session, the client that waits for the answer to its newest request. */
+  /** The client that is waiting for each session's latest request. */
   readonly clients: Map<number, Waiting>;
 
-  /** The highest round heard of. */
+  /** The highest round seen. */
   round: number;
   /** The distinguished proposer, as far as this node knows. */
   leader: NodeId | undefined;
-  /** Messages and steps that wait for a sync of the disk, oldest first. */
+  /** Messages that are waiting for an fsync, oldest first. */
   readonly outbox: Outgoing[];
   syncs: number;
 }
@@ -57,7 +60,10 @@ export interface Waiting {
   readonly client: NodeId;
 }
 
-/** A message that leaves when a sync of this number completes; to the node itself: its own promise or vote counts then. */
+/**
+ * A message that is sent when the fsync numbered `sync` completes. A message to the node itself is its own promise or
+ * vote.
+ */
 export interface Outgoing {
   readonly sync: number;
   readonly to: NodeId;

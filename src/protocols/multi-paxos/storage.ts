@@ -8,8 +8,10 @@ import type { PaxosOptions } from "./options.ts";
 import type { PaxosState } from "./state.ts";
 
 /**
- * An acceptor must not forget its promise and its votes (§2.2: "an acceptor records … in stable storage before"). What was
- * chosen is written too, so that a node that restarts need not learn it all again; losing that does no harm.
+ * Names of the disk cell and files.
+ *
+ * An acceptor must not forget its promise or its votes (§2.2: "an acceptor records … in stable storage before"). Chosen
+ * commands are also stored, so that a restarted node need not relearn them, but losing them is harmless.
  */
 const PROMISE_CELL = "promised";
 const VOTES_FILE = "votes";
@@ -72,13 +74,13 @@ export function writeChosen(state: PaxosState, command: Command, ctx: Context): 
   ctx.disk.append(CHOSEN_FILE, command);
 }
 
-/** Phase 1b: the answer to a proposer about the slots from `from` on. */
+/** Builds the phase 1b reply for the slots starting at `from`. */
 export function toPromise(state: PaxosState, ballot: Ballot, from: number): Promise {
   const accepted = Array.from(state.accepted).filter(([slot]) => slot >= from);
   return { kind: "Promise", ballot, accepted, learned: state.log.length };
 }
 
-/** Sends when everything written so far is on the disk. */
+/** Sends a message once all disk writes so far are durable. */
 export function sendWhenDurable(state: PaxosState, to: NodeId, message: PaxosMessage, ctx: Context): void {
   state.syncs++;
   state.outbox.push({ sync: state.syncs, to, message });

@@ -7,7 +7,7 @@ export const RESEND = "resend";
 export const RETRY = "retry";
 export const TIMERS: readonly string[] = [HEARTBEAT, TIMEOUT, RESEND, RETRY];
 
-/** Random, so that two nodes seldom stand up together. */
+/** Sets the election timer. It is randomized so that two nodes rarely start phase 1 at the same time. */
 export function armTimeout({ options }: PaxosState, ctx: Context): void {
   const [shortestUs, longestUs] = options.electionTimeoutUs;
   ctx.setTimer(TIMEOUT, shortestUs + (longestUs - shortestUs) * ctx.random());

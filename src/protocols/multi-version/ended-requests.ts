@@ -2,15 +2,17 @@ import type { PersistentMap } from "../../base/index.ts";
 import type { ClientRequest, Context, NodeId, Value } from "../../runtime/index.ts";
 
 /**
- * By session, how its newest request that has ended ended. Every copy of a request gets the same answer for ever, also
- * the one that it was aborted: whoever is told so must be sure that no other copy is carried out.
+ * The outcome of each session's latest finished request.
+ *
+ * Every duplicate of a request gets the same response, even if it is an abort. A client that receives an abort must be
+ * sure that no other copy of the request will be executed.
  */
 export type EndedRequests = PersistentMap<number, Ending>;
 
 export interface Ending {
   readonly session: number;
   readonly id: number;
-  /** The answer; undefined for an abort. */
+  /** The result, or undefined if the request was aborted. */
   readonly value?: Value;
 }
 
@@ -24,7 +26,10 @@ export function respond({ session, id, value }: Ending, client: NodeId, ctx: Con
   else ctx.respond(client, { session, id, outcome: "ok", value });
 }
 
-/** True when the request has ended, and is answered again, or when its session has gone on to a later one. */
+/**
+ * Resends the response if the request has already finished. Returns true in that case, or if its session has moved on
+ * to a later request.
+ */
 export function respondTo(
   ended: EndedRequests,
   { session, id }: ClientRequest,

@@ -1,8 +1,10 @@
 import type { ClientRequest, Message, MessageLook, NodeId } from "../../runtime/index.ts";
 
 /**
- * A request on its way from the node that was asked to the one that carries it out, which answers the client itself. A
- * redirect would make a second attempt of it, and a client does not believe an abort after several (decision 13).
+ * A request forwarded to the node that executes it, which responds to the client directly.
+ *
+ * A redirect would count as a second attempt, and a client does not treat an abort as definite after several attempts
+ * (decision 13).
  */
 export interface Forward extends Message {
   readonly kind: "Forward";

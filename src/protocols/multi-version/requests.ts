@@ -10,8 +10,8 @@ import {
 } from "../../runtime/index.ts";
 
 /**
- * The micro-operations of a request; undefined when a store of transactions cannot do it. A `read` and a `write`
- * of one key are transactions of one step.
+ * Returns the micro-operations of a request, or undefined if a transactional store does not support it. A single-key
+ * `read` or `write` is a one-step transaction.
  */
 export function stepsOf({ f, key, value }: ClientRequest): readonly MicroOperation[] | undefined {
   if (f === TRANSACTION) return microOperationsOf(value);
@@ -19,18 +19,18 @@ export function stepsOf({ f, key, value }: ClientRequest): readonly MicroOperati
   return f === "write" ? [["w", key, value]] : undefined;
 }
 
-/** The answer to the client: the steps with reads filled in, or the value of the one key. */
+/** Returns the result for the client: the steps with reads filled in, or the value for a single-key operation. */
 export function answerOf({ f }: ClientRequest, results: readonly MicroOperation[]): Value {
   return f === TRANSACTION ? results : results[0]![2];
 }
 
-/** The list with an element at its end. */
+/** Returns a copy of the list with `element` appended. */
 export function appended(list: Value, element: Value): Value {
   if (list === null) return [element];
   return Array.isArray(list) ? [...(list as readonly Value[]), element] : [list, element];
 }
 
-/** `r x, append y 3`, `read x`; an answer by its outcome. */
+/** Describes a request, such as `r x, append y 3` or `read x`, or the outcome of a response. */
 export function describeClientMessage(message: ClientRequest | ClientReply): string {
   return message.kind === "Request" ? describeOperation(message) : (message.error ?? message.outcome);
 }

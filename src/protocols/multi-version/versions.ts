@@ -1,7 +1,7 @@
 import { PersistentMap } from "../../base/index.ts";
 import { valueText, type Value } from "../../runtime/index.ts";
 
-/** By key, its committed versions, oldest first; those that no read can ask for any more are left out. */
+/** The committed versions of each key, oldest first. Versions that no read can reach are pruned. */
 export type Versions = PersistentMap<string, readonly Version[]>;
 
 export interface Version {
@@ -9,7 +9,7 @@ export interface Version {
   readonly value: Value;
 }
 
-/** A key's value in its newest version, or in the newest one up to a timestamp; null before its first one. */
+/** Returns a key's newest value with a timestamp of at most `upTo`, or null if there is none. */
 export function committedValue(versions: Versions, key: string, upTo = Infinity): Value {
   const list = versions.get(key);
   if (list === undefined) return null;
@@ -17,12 +17,12 @@ export function committedValue(versions: Versions, key: string, upTo = Infinity)
   return null;
 }
 
-/** The timestamp of a key's newest version, 0 before its first one. */
+/** Returns the timestamp of a key's newest version, or 0 if there is none. */
 export function newestTimestamp(versions: Versions, key: string): number {
   return versions.get(key)?.at(-1)?.timestamp ?? 0;
 }
 
-/** Adds a version; those that no snapshot from `oldest` on can see are dropped. */
+/** Adds a version and prunes those that no snapshot at or after `oldest` can see. */
 export function addVersion(versions: Versions, key: string, version: Version, oldest: number): void {
   const list = [...(versions.get(key) ?? []), version];
   let seen = 0;
@@ -34,7 +34,7 @@ export function newestValues(versions: Versions): ReadonlyMap<string, Value> {
   return new Map(Array.from(versions, ([key, list]) => [key, list.at(-1)!.value] as const));
 }
 
-/** `5 at 3, 4 at 2`: the newest first. */
+/** Describes the last three versions, newest first, such as `5 at 3, 4 at 2`. */
 export function describeVersions(list: readonly Version[]): string {
   return list
     .slice(-3)

@@ -10,12 +10,15 @@ interface Ping extends Message {
   readonly kind: "Ping";
 }
 
-/** The program's options in a scenario. */
+/** Schema of the `ping` options in a scenario. */
 export const pingOptions = z.strictObject({
-  interval: duration.prefault("10ms").describe("time that a node holds the token"),
+  interval: duration.prefault("10ms").describe("Time that a node holds the token before passing it on."),
 });
 
-/** The smallest whole program: nodes pass a token around a ring. One message, one timer, nothing durable. Copy it. */
+/**
+ * A minimal program in which nodes pass a token around a ring. It has one message, one timer and no durable state. Use
+ * it as a template.
+ */
 export const ping: Program<PingState, Ping, z.output<typeof pingOptions>> = {
   name: "ping",
   messages: { Ping: { family: "other" } },

@@ -6,8 +6,10 @@ import type { PrimaryBackupOptions } from "./options.ts";
 import type { PrimaryBackupState, Progress } from "./state.ts";
 
 /**
- * Acknowledges what enough disks have, the primary's own among them. Only through an entry of its own epoch: an earlier
- * one may be on many disks and still be overwritten by a log that ends later (Raft's Figure 8 holds here, too).
+ * Acknowledges the entries that are durable on the primary and on enough backups.
+ *
+ * Only an entry of the current epoch can advance the acknowledged index. An entry from an earlier epoch may be widely
+ * replicated and still be overwritten by a more recent log, as in Figure 8 of the Raft paper.
  */
 export function acknowledge(state: PrimaryBackupState, ctx: Context): void {
   skipSilent(state, ctx);
@@ -18,7 +20,7 @@ export function acknowledge(state: PrimaryBackupState, ctx: Context): void {
   carryOut(state, index, ctx);
 }
 
-/** Carries out entries in order, up to and with `index`; the node that appended them answers. */
+/** Executes entries in order, through `index`. The primary that appended an entry responds to its client. */
 export function carryOut(state: PrimaryBackupState, index: number, ctx: Context): void {
   while (state.acknowledged < index) {
     state.acknowledged++;
@@ -30,18 +32,21 @@ export function carryOut(state: PrimaryBackupState, index: number, ctx: Context)
   }
 }
 
-/** The number of backups that a write waits for. Sync: all; semi-sync: the number given, or enough for a majority with the primary. */
+/**
+ * Returns the number of backups that a write waits for: all in `sync` mode, and in `semi-sync` mode either `acks` or
+ * enough to form a majority with the primary.
+ */
 export function neededAcks({ options, replicas }: PrimaryBackupState): number {
   return acksOf(options, replicas.length);
 }
 
-/** The same before a run. */
+/** Computes `neededAcks` from the options alone, for use before a run. */
 export function acksOf({ mode, acks }: PrimaryBackupOptions, replicas: number): number {
   if (mode === "async") return 0;
   return mode === "sync" ? replicas - 1 : Math.min(replicas - 1, acks ?? Math.floor(replicas / 2));
 }
 
-/** The highest index that as many backups have as are waited for. */
+/** Returns the highest index that the required number of backups have stored. */
 function backedUpTo(state: PrimaryBackupState, ctx: Context): number {
   const heard = ctx.peers.map((peer) => state.progress[peer]!).filter(({ isSkipped }) => !isSkipped);
   const needed = Math.min(neededAcks(state), heard.length);
@@ -54,7 +59,7 @@ function backedUp(state: PrimaryBackupState, { match, next }: Progress): number 
   return next - 1 !== match && triggersBug(state, "ack-before-backup") ? next - 1 : match;
 }
 
-/** A silent backup is not waited for until it answers again, if the options say so. */
+/** With `unreachable: skip`, stops waiting for a silent backup until it replies again. */
 function skipSilent(state: PrimaryBackupState, ctx: Context): void {
   if (state.options.unreachable === "block") return;
   for (const peer of ctx.peers) {
@@ -67,7 +72,7 @@ function skipSilent(state: PrimaryBackupState, ctx: Context): void {
   }
 }
 
-/** Returns for how long each backup that the primary would skip has been silent. */
+/** Returns how long each backup that the primary could skip has been silent. */
 export function skipCountdowns(state: PrimaryBackupState, localUs: number): Countdown[] {
   if (state.role !== "primary" || state.options.unreachable === "block") return [];
   return state.progress.flatMap(({ heardUs, isSkipped }) =>

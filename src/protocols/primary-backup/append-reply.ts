@@ -8,7 +8,7 @@ import { shipTo } from "./replication.ts";
 import { adoptEpoch, becomeBackup } from "./roles.ts";
 import { NOBODY, type PrimaryBackupState } from "./state.ts";
 
-/** A backup has answered: the primary's side. */
+/** Handles a backup's reply on the primary. */
 export function onAppendReply(
   state: PrimaryBackupState,
   from: NodeId,

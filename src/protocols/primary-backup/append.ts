@@ -8,11 +8,12 @@ import { adoptEpoch, becomeBackup } from "./roles.ts";
 import type { PrimaryBackupState } from "./state.ts";
 import { armFailover } from "./timers.ts";
 
-/** A primary ships its log: the backup's side. */
+/** Handles the primary's log entries on a backup. */
 export function onAppend(state: PrimaryBackupState, from: NodeId, message: Append, ctx: Context): void {
   if (message.epoch < state.epoch && !obeysEarlier(state)) {
     ctx.note("fenced", `refuses ${ctx.nameOf(from)} of epoch ${message.epoch}`, message.epoch);
-    // The sender may lead again by now, in this very epoch: its round of an earlier one confirms nothing.
+    // The sender may since have become primary of this epoch. Reply with round 0, so that a round from its earlier
+    // epoch confirms nothing.
     reply(state, from, { ...message, round: 0 }, { epoch: state.epoch, success: false, index: 0 }, ctx);
     return;
   }
@@ -30,22 +31,23 @@ export function onAppend(state: PrimaryBackupState, from: NodeId, message: Appen
 }
 
 /**
- * Fencing: whoever has promised a later epoch, or heard of one, obeys no earlier one. Without it a backup obeys whom it
- * hears, and only a primary stands against an earlier one.
+ * Returns whether this node accepts entries from an earlier epoch. With fencing, no node does. Without it, a backup
+ * follows any primary that it hears from.
  */
 function obeysEarlier(state: PrimaryBackupState): boolean {
   return state.role === "backup" && (!state.options.fencing || triggersBug(state, "ignore-epoch"));
 }
 
 function obey(state: PrimaryBackupState, from: NodeId, { epoch }: Append, ctx: Context): void {
-  // A promoted candidate keeps copying the log but does not withdraw: the others may already have deposed this primary for it.
+  // A promoted candidate keeps copying the log but does not withdraw, because other nodes may already have deposed this
+  // primary in its favor.
   if (state.promotion !== undefined && epoch === state.epoch) return;
   if (epoch > state.epoch) adoptEpoch(state, epoch, ctx);
   if (state.role === "backup" && state.primary === from) armFailover(state, ctx);
   else becomeBackup(state, from, ctx);
 }
 
-/** Commands of removed entries cannot be undone, so the remaining ones are carried out anew. */
+/** Rolls back the entries from `index` on. Commands cannot be undone, so the remaining ones are replayed. */
 function takeBack(state: PrimaryBackupState, index: number, ctx: Context): void {
   const count = lastIndex(state.log) - index + 1;
   const lost = Math.max(0, state.acknowledged - index + 1);
@@ -56,7 +58,7 @@ function takeBack(state: PrimaryBackupState, index: number, ctx: Context): void 
   state.machine = replay(state.log, index - 1);
 }
 
-/** Leaves when all that it speaks of is on disk. */
+/** Sends an `AppendReply` once everything that it reports is durable. */
 function reply(
   state: PrimaryBackupState,
   to: NodeId,

@@ -36,7 +36,7 @@ function candidateRows({ role, promises }: PrimaryBackupState, names: NodeNames)
   return role === "candidate" ? [["promised by", promises.map(names).join(" ")]] : [];
 }
 
-/** One message in a few words. A place in a log is written index/epoch. */
+/** Returns a short summary of a message. Log positions are written as index/epoch. */
 export function describeMessage(message: AnyMessage, names: NodeNames): string {
   switch (message.kind) {
     case "Append":

@@ -6,27 +6,27 @@ import {
 } from "../../runtime/index.ts";
 import type { Batch } from "../replicated-log/copying.ts";
 
-/** The primary ships its log; without entries it is a heartbeat. */
+/** Log entries from the primary. An empty batch serves as a heartbeat. */
 export interface Append extends Batch {
   readonly kind: "Append";
   readonly epoch: number;
-  /** Counts what this primary ships; the reply repeats it. */
+  /** The primary's send counter, echoed in the reply. */
   readonly round: number;
-  /** Entries up to here are acknowledged. */
+  /** The last acknowledged index. */
   readonly acknowledged: number;
 }
 
 export interface AppendReply {
   readonly kind: "AppendReply";
-  /** Later than the primary's: it is deposed. */
+  /** The backup's epoch. If it is later than the primary's, the primary has been deposed. */
   readonly epoch: number;
   readonly round: number;
   readonly success: boolean;
-  /** Success: the log is the primary's, and durable, up to here. Else: ship from here. */
+  /** On success, the last index that matches the primary's log and is durable. On failure, the index to resend from. */
   readonly index: number;
 }
 
-/** A backup would lead this epoch, with a log that ends so. */
+/** A backup's request to become primary of `epoch`, with the position of its last log entry. */
 export interface Takeover {
   readonly kind: "Takeover";
   readonly epoch: number;
@@ -34,7 +34,10 @@ export interface Takeover {
   readonly lastEpoch: number;
 }
 
-/** Granted: from now on this node ignores earlier epochs. Refused: its log has more, or `epoch` is later. */
+/**
+ * The reply to a `Takeover`. If granted, the sender ignores earlier epochs from now on. It refuses if its log is more
+ * recent or its epoch is later.
+ */
 export interface TakeoverReply {
   readonly kind: "TakeoverReply";
   readonly epoch: number;

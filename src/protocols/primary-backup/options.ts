@@ -1,15 +1,18 @@
 import * as z from "zod";
 import { positiveDuration, wholeNumber, type OptionProblem } from "../../runtime/index.ts";
 
-/** The backups that must have a write on disk before it is acknowledged. */
+/** Replication modes, which determine how many backups must persist a write before it is acknowledged. */
 const MODES = ["sync", "semi-sync", "async"] as const;
 
-/** Deliberate mistakes, each one line at the rule it breaks. */
+/** Injectable bugs. Each is a single line next to the rule that it breaks. */
 const BUGS = ["none", "ack-before-backup", "ignore-epoch", "shorter-log-takes-over"] as const;
 
 export interface PrimaryBackupOptions {
   readonly mode: (typeof MODES)[number];
-  /** Semi-synchronous: backups that must acknowledge; with the primary a majority unless given. */
+  /**
+   * The number of backups that must acknowledge in `semi-sync` mode. Default: enough to form a majority with the
+   * primary.
+   */
   readonly acks?: number | undefined;
   readonly unreachable: "block" | "skip";
   readonly failover: "manual" | "automatic";
@@ -17,58 +20,58 @@ export interface PrimaryBackupOptions {
   readonly failoverTimeoutUs: number;
   readonly fencing: boolean;
   readonly reads: "primary" | "any";
-  /** The replica that leads the first epoch; the first one unless given. */
+  /** The primary of the first epoch. Default: the first replica. */
   readonly initialPrimary?: string | undefined;
   readonly bug: (typeof BUGS)[number];
 }
 
-/** The program's options in a scenario. */
+/** Schema of the `primary-backup` options in a scenario. */
 export const primaryBackupOptions = z
   .strictObject({
     mode: z
       .enum(MODES)
       .default("semi-sync")
       .describe(
-        "backups that must have a write on disk before it is acknowledged: all (sync), some (semi-sync) or none (async)",
+        "Which backups must have a write on disk before it is acknowledged: all (`sync`), the number set by `acks` (`semi-sync`) or none (`async`).",
       ),
     acks: wholeNumber(0)
       .optional()
       .describe(
-        "semi-sync: number of backups that a write waits for (default: enough for a majority with the primary). Unlike `mode: async`, 0 still confirms each read at the primary with a majority if `fencing` is on",
+        "Number of backups that a write waits for with `mode: semi-sync`. Unlike `mode: async`, a value of 0 still confirms each read at the primary with a majority if `fencing` is enabled. Default: enough to form a majority with the primary.",
       ),
     unreachable: z
       .enum(["block", "skip"])
       .default("block")
       .describe(
-        "a backup that was silent for the failover timeout: block, writes wait for it; skip, they do not",
+        "Handling of a backup that has been silent for `failoverTimeout`. With `block`, writes keep waiting for it. With `skip`, they proceed without it.",
       ),
     failover: z
       .enum(["manual", "automatic"])
       .default("automatic")
       .describe(
-        "automatic: a backup takes over when the primary is silent; manual: when an operator asks it to promote",
+        "Failover mode. With `automatic`, a backup takes over when the primary is silent. With `manual`, a backup takes over only when it receives the `promote` admin command.",
       ),
-    heartbeatInterval: positiveDuration.prefault("50ms").describe("time between a primary's heartbeats"),
+    heartbeatInterval: positiveDuration.prefault("50ms").describe("Time between the primary's heartbeats."),
     failoverTimeout: positiveDuration
       .prefault("300ms")
       .describe(
-        "time without a heartbeat after which the next backup in order takes over; half of it more for each further backup",
+        "Time without a heartbeat after which the next backup in order takes over. Each subsequent backup waits an additional half of this time.",
       ),
     fencing: z
       .boolean()
       .default(true)
       .describe(
-        "a takeover needs the promises of a majority; a node that has promised ignores earlier epochs",
+        "Whether a takeover requires promises from a majority. A node that has promised ignores earlier epochs.",
       ),
     reads: z
       .enum(["primary", "any"])
       .default("primary")
-      .describe("replicas that answer reads; a backup may return old values"),
+      .describe("Which replicas serve reads. With `any`, a backup may return stale values."),
     initialPrimary: z
       .string()
       .optional()
-      .describe("the primary at the start; the first replica unless given"),
-    bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
+      .describe("Name of the initial primary. Default: the first replica."),
+    bug: z.enum(BUGS).default("none").describe("Deliberate bug to inject, for the checkers to find."),
   })
   .transform(({ heartbeatInterval, failoverTimeout, ...rest }): PrimaryBackupOptions => ({
     heartbeatIntervalUs: heartbeatInterval,
@@ -76,7 +79,7 @@ export const primaryBackupOptions = z
     ...rest,
   }));
 
-/** Problems of the options that depend on the replicas' names. */
+/** Validates the options against the list of replicas. */
 export function primaryBackupProblems(
   { acks, initialPrimary }: PrimaryBackupOptions,
   replicas: readonly string[],

@@ -17,17 +17,19 @@ import type { PrimaryBackupState } from "./state.ts";
 import { onEpochDurable, onFailoverTimeout, onTakeover, onTakeoverReply, startTakeover } from "./takeover.ts";
 import { hasLongSilence, TIMERS } from "./timers.ts";
 
-/** The request that an operator can make of a backup. */
+/** The admin command that makes a backup take over. */
 const PROMOTE = "promote";
 
 /**
- * Primary and backups: one node orders all writes and ships its log to the others.
+ * Primary-backup replication. One node orders all writes and ships its log to the others. The terms sync, semi-sync and
+ * async follow MySQL and PostgreSQL.
  *
- * Peter Alsberg and John Day, "A Principle for Resilient Sharing of Distributed Resources", ICSE 1976: a client is
- * answered when a second host has the update. Navin Budhiraja, Keith Marzullo, Fred Schneider and Sam Toueg, "The
- * Primary-Backup Approach", 1993: at most one primary at any time, and what that costs. Barbara Liskov and James Cowling,
- * "Viewstamped Replication Revisited", 2012, §4.2: numbered epochs (there: views) that a majority agrees to, and the log
- * with the latest epoch and the most entries wins. Sync, semi-sync and async are the words of MySQL and PostgreSQL.
+ * - Peter Alsberg and John Day, "A Principle for Resilient Sharing of Distributed Resources", ICSE 1976: the client
+ *   gets its response once a second host has the update.
+ * - Navin Budhiraja, Keith Marzullo, Fred Schneider and Sam Toueg, "The Primary-Backup Approach", 1993: at most one
+ *   primary at any time, and the cost of that guarantee.
+ * - Barbara Liskov and James Cowling, "Viewstamped Replication Revisited", 2012, §4.2: a majority agrees on numbered
+ *   epochs (views), and the log with the latest epoch and the most entries wins.
  */
 export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBackupOptions> = {
   name: "primary-backup",

@@ -5,9 +5,11 @@ import { ship } from "./replication.ts";
 import { majorityOf, type PrimaryBackupState } from "./state.ts";
 
 /**
- * A read at the primary. With fencing, and unless nobody is asked before an answer anyway, it waits until a majority has
- * obeyed something that was shipped after the read came: then no later epoch has acknowledged anything. Without fencing it
- * is answered at once, whoever else may lead by now.
+ * Handles a read on the primary.
+ *
+ * With fencing, except in `async` mode, the read waits until a majority has accepted a message sent after the read
+ * arrived. This proves that no later epoch has acknowledged a write. Otherwise the read is served without confirmation,
+ * even if another node has become primary.
  */
 export function onReadAtPrimary(
   state: PrimaryBackupState,
@@ -20,7 +22,10 @@ export function onReadAtPrimary(
   answerConfirmedReads(state, ctx);
 }
 
-/** Answers the reads whose turn it is; while a round for reads is under way, later ones gather for the next. */
+/**
+ * Responds to the reads that have been confirmed. Reads that arrive during a confirmation round are batched into the
+ * next one.
+ */
 export function answerConfirmedReads(state: PrimaryBackupState, ctx: Context): void {
   if (state.waitingReads.length === 0 || state.acknowledged < state.firstIndex) return;
   const confirmed = mustConfirm(state) ? confirmedRound(state, ctx) : Infinity;
@@ -34,7 +39,7 @@ export function answerConfirmedReads(state: PrimaryBackupState, ctx: Context): v
   for (const read of state.waitingReads) read.round = state.round;
 }
 
-/** Answers from what this node has carried out. */
+/** Serves a read from this node's state machine. */
 export function answerRead(
   { machine, log, acknowledged }: PrimaryBackupState,
   client: NodeId,
@@ -49,7 +54,7 @@ function mustConfirm({ options, replicas }: PrimaryBackupState): boolean {
   return options.fencing && options.mode !== "async" && replicas.length > 1;
 }
 
-/** The latest round that a majority has obeyed, this node among it. */
+/** Returns the latest round that a majority, including this node, has accepted. */
 function confirmedRound(state: PrimaryBackupState, ctx: Context): number {
   const rounds = ctx.peers.map((peer) => state.progress[peer]!.obeyedRound).sort((a, b) => b - a);
   return rounds[majorityOf(state) - 2]!;

@@ -1,7 +1,7 @@
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { NOBODY } from "./state.ts";
 
-/** Not here: names the primary if one is known, and never the node itself. */
+/** Redirects a client. The response names the primary if it is known and is not this node. */
 export function redirect(primary: NodeId, client: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id } = request;
   const isKnown = primary !== NOBODY && primary !== ctx.self;

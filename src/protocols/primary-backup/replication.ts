@@ -5,14 +5,17 @@ import { acknowledge } from "./acknowledge.ts";
 import type { Append } from "./messages.ts";
 import type { PrimaryBackupState } from "./state.ts";
 
-/** Each interval every backup hears from the primary and gets the entries it lacks; a backup that was silent too long may be skipped. */
+/**
+ * Sends each backup a periodic heartbeat with any entries that it is missing, and may skip backups that have been
+ * silent too long.
+ */
 export function sendHeartbeats(state: PrimaryBackupState, ctx: Context): void {
   ctx.setTimer("heartbeat", state.options.heartbeatIntervalUs);
   ship(state, ctx);
   acknowledge(state, ctx);
 }
 
-/** Ships to every backup what it was not sent yet. Backups that are equally far get the same message. */
+/** Sends every backup the entries that it has not yet been sent. Backups at the same index share one message. */
 export function ship(state: PrimaryBackupState, ctx: Context): void {
   state.round++;
   let message: Append | undefined;
@@ -24,7 +27,7 @@ export function ship(state: PrimaryBackupState, ctx: Context): void {
   }
 }
 
-/** Ships to one backup, which is behind. */
+/** Sends entries to a single lagging backup. */
 export function shipTo(state: PrimaryBackupState, peer: NodeId, ctx: Context): void {
   state.round++;
   const progress = state.progress[peer]!;

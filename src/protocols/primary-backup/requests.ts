@@ -8,7 +8,7 @@ import { ship } from "./replication.ts";
 import { adoptEpoch, becomeBackup } from "./roles.ts";
 import { ownerOf, type PrimaryBackupState } from "./state.ts";
 
-/** A client asks. Only what can never be carried out fails. */
+/** Handles a client request. Only requests that can never be executed fail. */
 export function onRequest(
   state: PrimaryBackupState,
   from: NodeId,
@@ -32,7 +32,7 @@ export function onRequest(
   }
 }
 
-/** A token is the place in the log that its session has seen; a client that brings one of a later epoch has fenced this node. */
+/** Returns the log position that a session has seen. A token from a later epoch fences the node that receives it. */
 function positionOf(token: Value | undefined): readonly [epoch: number, index: number] {
   return Array.isArray(token) ? (token as [number, number]) : [0, 0];
 }
@@ -46,7 +46,10 @@ function hasSeen({ log, acknowledged }: PrimaryBackupState, epoch: number, index
   return index <= acknowledged && epochAt(log, index) === epoch;
 }
 
-/** A request that was carried out before gets the answer it had; one that still waits goes in twice, and counts once. */
+/**
+ * Appends a write. A duplicate of an executed request gets the original result. A duplicate of a pending request is
+ * appended again but executed only once.
+ */
 function write(state: PrimaryBackupState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const known = state.machine.sessions.get(request.session);
   if (known !== undefined && known.id >= request.id) {

@@ -7,7 +7,10 @@ import { armFailover } from "./timers.ts";
 
 export const EPOCH_CELL = "epoch";
 
-/** A candidate's term is the epoch that it asks for, which it adopts only after a majority has promised. */
+/**
+ * Returns the node's role and term. A candidate's term is the epoch that it is requesting, which it adopts only after a
+ * majority has promised.
+ */
 export function roleOf({ role, epoch, asking }: PrimaryBackupState): Role {
   return { role, term: role === "candidate" ? asking : epoch };
 }
@@ -17,7 +20,7 @@ export function noteRole(state: PrimaryBackupState, ctx: Context): void {
   ctx.note("role", role, term);
 }
 
-/** Nothing that waits for the disk on behalf of an earlier epoch may leave any more. */
+/** Moves to a new epoch and drops any messages from earlier epochs that are waiting for the disk. */
 export function adoptEpoch(state: PrimaryBackupState, epoch: number, ctx: Context): void {
   state.epoch = epoch;
   state.log.held = [];
@@ -26,7 +29,10 @@ export function adoptEpoch(state: PrimaryBackupState, epoch: number, ctx: Contex
   if (state.role === "backup") noteRole(state, ctx);
 }
 
-/** This node leads its epoch: an entry marks where it begins, for only what is shipped in it tells what is acknowledged. */
+/**
+ * Makes this node the primary of its epoch. It appends a no-op, because only an entry of the current epoch can
+ * establish which earlier entries are acknowledged.
+ */
 export function becomePrimary(state: PrimaryBackupState, ctx: Context): void {
   state.firstIndex = lastIndex(state.log) + 1;
   append(state.log, { epoch: state.epoch, command: null, client: NOBODY }, ctx);
@@ -35,7 +41,7 @@ export function becomePrimary(state: PrimaryBackupState, ctx: Context): void {
   ctx.note("elected", `takes over in epoch ${state.epoch}`, state.epoch);
 }
 
-/** The primary of the first epoch has nothing before it. */
+/** Takes on the primary role. The primary of the first epoch calls this directly, because it has no earlier entries. */
 export function lead(state: PrimaryBackupState, ctx: Context): void {
   state.role = "primary";
   state.primary = state.self;
@@ -51,8 +57,10 @@ export function lead(state: PrimaryBackupState, ctx: Context): void {
 }
 
 /**
- * This node obeys `primary`, or waits for one. A deposed primary answers no more: what it appended may yet be kept by
- * its successor, or not, and it will not know; reads change nothing, so their clients are sent on.
+ * Becomes a backup of `primary`, or waits for a primary if none is known.
+ *
+ * A deposed primary does not respond to pending writes, because it cannot know whether its successor will retain them.
+ * Pending reads have no side effects, so their clients are redirected.
  */
 export function becomeBackup(state: PrimaryBackupState, primary: NodeId, ctx: Context): void {
   const hasChanged = state.role !== "backup";

@@ -6,7 +6,10 @@ import { becomeBackup, EPOCH_CELL, lead, noteRole } from "./roles.ts";
 import { NOBODY, ownerOf, type PrimaryBackupState } from "./state.ts";
 import { armTakeover } from "./timers.ts";
 
-/** All know the primary of the first epoch, which is its place. */
+/**
+ * Creates the initial state. Every node knows the initial primary, whose position among the replicas is the first epoch
+ * number.
+ */
 export function start(options: PrimaryBackupOptions, ctx: Context): PrimaryBackupState {
   const state = createState(options, createLog(), firstEpoch(options, ctx), ctx);
   if (ownerOf(state.epoch, ctx.replicas) === ctx.self) lead(state, ctx);
@@ -18,8 +21,8 @@ export function start(options: PrimaryBackupOptions, ctx: Context): PrimaryBacku
 }
 
 /**
- * After a crash a node obeys whom it hears. One that was primary waits for that as long as any, and then takes over
- * again, in a new epoch: its backups may have entries that its own disk had not kept.
+ * Restores a node as a backup after a crash. A former primary waits longer than any other node and then takes over in a
+ * new epoch, because its backups may have entries that it lost.
  */
 export function restart(durable: Durable, ctx: Context, options: PrimaryBackupOptions): PrimaryBackupState {
   const log = createLog(durable);

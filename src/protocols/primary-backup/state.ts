@@ -5,60 +5,69 @@ import type { SessionStore } from "../state-machines/sessions.ts";
 import type { BugEvidence } from "../bug.ts";
 import type { PrimaryBackupOptions } from "./options.ts";
 
-/** No node: the primary while none is known. */
+/** Sentinel for a missing node, such as an unknown primary. */
 export const NOBODY = -1;
 
-/** One replica. Plain data. */
+/** The state of a replica, as plain data. */
 export interface PrimaryBackupState {
   readonly options: PrimaryBackupOptions;
   readonly self: NodeId;
-  /** For `untriggeredOptions` only. */
+  /** Observations used only by `untriggeredOptions`. */
   readonly observed: BugEvidence & {
     hasLogEntry?: boolean;
     hasPrimaryRead?: boolean;
     hasTakeover?: boolean;
     hasSkipped?: true;
     hasBackupRead?: true;
-    /** When this node last became a backup or heard from its primary, on the monotonic clock, µs. */
+    /** Monotonic time at which this node last became a backup or heard from its primary, in microseconds. */
     heardUs?: number;
-    /** An earlier wait for the primary lasted at least `failoverTimeout`. */
+    /** Whether an earlier wait for the primary lasted at least `failoverTimeout`. */
     hasLongSilence?: true;
   };
   readonly replicas: readonly NodeId[];
-  /** A candidate asks for the promises that fencing wants. */
+  /** The node's role. A candidate is collecting the promises that fencing requires. */
   role: "primary" | "backup" | "candidate";
-  /** The latest epoch that this node knows of; on disk before it is acted on. */
+  /** The latest epoch that this node knows. It is persisted before the node acts on it. */
   epoch: number;
-  /** The sync that puts it there. */
+  /** The number of the fsync that persists `epoch`. */
   epochSync: number;
-  /** Whom this node obeys, or names to clients. */
+  /** The primary that this node follows and redirects clients to. */
   primary: NodeId;
   readonly log: DurableLog;
-  /** Entries up to here are acknowledged; what is, is carried out: 0 ≤ acknowledged ≤ lastIndex. */
+  /** The last acknowledged index, in [0, last log index]. All entries up to it have been executed. */
   acknowledged: number;
   machine: SessionStore;
 
-  /** The epoch that this candidate would lead, and who has promised so far. */
+  /** The epoch that this candidate is requesting. `promises` lists the nodes that have granted it. */
   asking: number;
-  /** Given for a candidate that an operator has promoted: its attempt. It keeps trying until it leads or learns of a later epoch. */
+  /**
+   * The attempt that a candidate is on, if an operator promoted it. It retries until it becomes primary or learns of a
+   * later epoch.
+   */
   promotion?: "first" | "retry";
-  /** True for a primary that has stepped down for a candidate. It takes over again unless it hears from a successor. */
+  /**
+   * Whether this node is a primary that stepped down for a candidate. It takes over again unless it hears from a
+   * successor.
+   */
   awaitsSuccessor?: true;
   promises: NodeId[];
-  /** By node; empty unless this node is primary. */
+  /** Replication progress by node. Empty unless this node is the primary. */
   progress: Progress[];
-  /** The number of batches that this primary has shipped. */
+  /** The number of batches that this primary has sent. */
   round: number;
-  /** The index at which this primary's epoch begins; until that is acknowledged it cannot tell what is. */
+  /**
+   * The first index of this primary's epoch. Until that entry is acknowledged, the primary does not know which earlier
+   * entries are.
+   */
   firstIndex: number;
   waitingReads: WaitingRead[];
 }
 
-/** The primary's knowledge of one backup. */
+/** The primary's view of one backup. */
 export interface Progress extends CopyProgress {
-  /** The latest round that it obeyed. */
+  /** The latest round that the backup accepted. */
   obeyedRound: number;
-  /** When it last answered, on this node's clock, µs. */
+  /** Time of the backup's last reply on this node's clock, in microseconds. */
   heardUs: number;
   isSkipped: boolean;
 }
@@ -67,19 +76,19 @@ export interface Progress extends CopyProgress {
 export interface WaitingRead {
   readonly client: NodeId;
   readonly request: ClientRequest;
-  /** The round that must be confirmed; 0 while it has not left. */
+  /** The round that must be confirmed, or 0 if it has not been sent yet. */
   round: number;
 }
 
 /**
- * Epochs are shared out by place, as Viewstamped Replication does with its views: of n replicas the first has 1, n + 1, …,
- * so no two ever lead the same one.
+ * Returns the only replica that may lead an epoch. Epochs are assigned round-robin, like views in Viewstamped
+ * Replication: the first of n replicas owns epochs 1, n + 1 and so on.
  */
 export function ownerOf(epoch: number, replicas: readonly NodeId[]): NodeId {
   return replicas[(epoch - 1) % replicas.length]!;
 }
 
-/** This node's first epoch after the latest it knows. */
+/** Returns the first epoch owned by this node after the latest one that it knows. */
 export function nextOwnEpoch({ epoch, self, replicas }: PrimaryBackupState): number {
   const place = replicas.indexOf(self);
   const rounds = Math.floor((epoch - 1 - place) / replicas.length) + 1;

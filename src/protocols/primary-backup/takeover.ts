@@ -7,11 +7,14 @@ import { majorityOf, NOBODY, nextOwnEpoch, ownerOf, type PrimaryBackupState } fr
 import { armTakeover } from "./timers.ts";
 
 /**
- * A backup takes over. Without fencing it asks nobody but its own disk. With it, the number of its epoch is a fencing
- * token: it leads once a majority, itself among them, has promised to obey no earlier one, and none of them has an entry
- * that its log lacks. Whatever an earlier primary could acknowledge with a majority is then in this log.
+ * Starts a takeover by this backup.
  *
- * Until the others have promised, the candidate has not: one that cannot win has no effect on others.
+ * Without fencing, the backup only has to persist its new epoch. With fencing, the epoch number is a fencing token. The
+ * candidate becomes primary once a majority, including itself, has promised to reject earlier epochs, and a node
+ * promises only if its own log is not more recent. The candidate's log then contains every entry that a majority
+ * acknowledged.
+ *
+ * The candidate makes its own promise last, so one that cannot win does not disrupt the cluster.
  */
 export function startTakeover(state: PrimaryBackupState, ctx: Context): void {
   state.observed.hasTakeover = true;
@@ -31,9 +34,12 @@ export function startTakeover(state: PrimaryBackupState, ctx: Context): void {
     ctx.send<Takeover>(peer, { kind: "Takeover", epoch: state.asking, lastIndex: last, lastEpoch });
 }
 
-/** Promises, once that is on disk; a node whose log has more does not, and goes on as before. */
+/**
+ * Handles a takeover request. The promise is sent once it is durable. A node with a more recent log refuses and keeps
+ * its state.
+ */
 export function onTakeover(state: PrimaryBackupState, from: NodeId, message: Takeover, ctx: Context): void {
-  // Two backups that are promoted together would each withdraw for the other. The later epoch gets one attempt.
+  // Two backups promoted at the same time would each withdraw in favor of the other. Give the later epoch one attempt.
   if (state.promotion === "first" && message.epoch < state.asking) return;
   if (
     message.epoch < state.epoch ||
@@ -54,7 +60,7 @@ export function onTakeover(state: PrimaryBackupState, from: NodeId, message: Tak
   );
 }
 
-/** This log ends in a later epoch, or in the same one and is longer. */
+/** Returns whether this log ends in a later epoch than the candidate's, or in the same epoch and is longer. */
 function hasMore({ log }: PrimaryBackupState, other: Takeover): boolean {
   const last = lastIndex(log);
   const epoch = epochAt(log, last);
@@ -83,7 +89,10 @@ function isAsking({ role, epoch, asking }: PrimaryBackupState): boolean {
   return role === "candidate" && epoch < asking;
 }
 
-/** The candidate has promised, too, and that is on its disk: no crash makes it lead this epoch twice. */
+/**
+ * Makes the candidate primary once its own promise is durable, so that it cannot lead the same epoch again after a
+ * crash.
+ */
 export function onEpochDurable(state: PrimaryBackupState, sync: number, ctx: Context): void {
   if (state.role === "candidate" && state.epoch === state.asking && sync >= state.epochSync)
     becomePrimary(state, ctx);

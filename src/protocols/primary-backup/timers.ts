@@ -4,8 +4,8 @@ import { ownerOf, type PrimaryBackupState } from "./state.ts";
 export const TIMERS = ["heartbeat", "failover"] as const;
 
 /**
- * The time that this backup waits to hear a primary: the next in order after the last primary tries first, and has half a
- * timeout before the one behind it does.
+ * Restarts a backup's failover timer. The replica after the last primary times out first, and each subsequent one half
+ * a timeout later.
  */
 export function armFailover(state: PrimaryBackupState, ctx: Context): void {
   const nowUs = ctx.monotonicTime();
@@ -14,12 +14,15 @@ export function armFailover(state: PrimaryBackupState, ctx: Context): void {
   if (state.options.failover === "automatic" || state.awaitsSuccessor) armTakeover(state, ctx);
 }
 
-/** True if this node has ever gone `failoverTimeout` without hearing from a primary since it first became a backup. */
+/**
+ * Returns whether this node has gone `failoverTimeout` without hearing from a primary at any time since it first became
+ * a backup.
+ */
 export function hasLongSilence({ observed, options }: PrimaryBackupState, nowUs: number): boolean {
   return observed.hasLongSilence ?? nowUs - (observed.heardUs ?? nowUs) >= options.failoverTimeoutUs;
 }
 
-/** One timeout for two waits: that of a candidate, and that of a primary that has restarted. */
+/** Sets the failover timer, staggered by rank. Candidates and restarted primaries use it even with manual failover. */
 export function armTakeover(state: PrimaryBackupState, ctx: Context): void {
   const { replicas, epoch, self, options } = state;
   const last = replicas.indexOf(ownerOf(epoch, replicas));

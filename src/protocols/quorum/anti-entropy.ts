@@ -9,20 +9,19 @@ import { keepCopy, syncWrites } from "./storage.ts";
 import { armAntiEntropy } from "./timers.ts";
 
 /**
- * Anti-entropy (§4.7): from time to time a node compares its Merkle tree with that of a peer, from the root down, and
- * only for ranges that differ keys are sent. Each message carries all that its receiver must know, so nothing is
- * remembered and nothing must be repeated when one is lost.
+ * Starts a round of anti-entropy (§4.7). A node periodically compares its Merkle tree with a peer's from the root down,
+ * and sends keys only for the ranges that differ. The exchange is stateless, so lost messages need no retransmission.
  *
- * - n1 → n2: `Digests` of the root; n2 → n1: `Digests` of its children, if the roots differ; … down to the leaves
- *   - the node that finds leaves that differ → the other: `Leaves`, with the copies it holds in them
- *     - the other → back: `Leaves`, with the copies of which that was not the newest
+ * 1. The two nodes take turns sending `Digests`, starting at the root and descending into the subtrees that differ.
+ * 2. The node that finds differing leaves sends `Leaves` with its copies in those leaves.
+ * 3. The other node replies with `Leaves` for any copies of its own that are newer.
  *
- * Dynamo keeps a tree for each range of the ring. Here it is one for each pair of nodes, over all ranges that both are
- * home to.
+ * Dynamo has one tree per range of the ring. This model has one per pair of nodes, covering all ranges that both
+ * replicate.
  */
 export function onAntiEntropyTimer(state: QuorumState, ctx: Context): void {
   armAntiEntropy(state, ctx);
-  // A node that holds a key has a tree with the key's other homes; a node without keys is asked by its peers.
+  // A node has a tree for each peer that shares one of its keys. A node without keys waits for its peers to initiate.
   const peers = Array.from(state.trees.keys());
   const peer = peers[Math.floor(ctx.random() * peers.length)];
   if (peer !== undefined) sendDigests(state, peer, 0, [0], ctx);
@@ -79,7 +78,7 @@ function sendLeaves(
   ctx.send<Leaves>(to, { kind: "Leaves", leaves, entries, isReply });
 }
 
-/** This node's copies of the keys in these leaves of which `peer` is a home as well. */
+/** Returns this node's copies of the keys in the given leaves that `peer` also replicates. */
 function entriesIn({ copies, placement }: QuorumState, peer: NodeId, leaves: readonly number[]): KeyedCopy[] {
   const wanted = new Set(leaves);
   return Array.from(copies).filter(

@@ -5,8 +5,8 @@ import { isHome } from "./placement.ts";
 import { valueOf } from "./value-of.ts";
 
 /**
- * The values that this node alone would answer, hints included: a write that only a stand-in keeps is not lost. Undefined for one
- * that is home to no key and keeps none.
+ * Returns the values that this node would serve on its own. Hints are included, because a write held only by a fallback
+ * replica is not lost. Returns undefined if the node replicates no keys and holds no hints.
  */
 export function contents(state: QuorumState): ReadonlyMap<string, Value> | undefined {
   if (state.hints.size === 0 && !isHome(state.placement, state.self)) return undefined;

@@ -2,38 +2,39 @@ import type { NodeId, WrittenValue } from "../../runtime/index.ts";
 import { entryOf, includes, increment, merge as join, type VectorClock } from "../timestamps/vector.ts";
 
 /**
- * A replica's copy of one key, and the merge of two copies. A copy is a value: it is never changed, and
- * messages, disks and replicas share it.
+ * A replica's copy of one key. Copies are immutable, and are shared between messages, disks and replicas.
  *
- * With timestamps a copy is one version, and the later one wins. With vectors a copy is a dotted version vector set:
- * `seen` covers every version that is here or was superseded by one that is here, and each version is one event of it,
- * its dot. So two writes through one coordinator, neither of whose clients had seen the other's, are known to be
- * concurrent; a plain version vector would either lose one of them, or take each for new wherever they meet and pile
- * up siblings (Preguiça et al., Dotted Version Vectors, arXiv:1011.5808, 2010; as a set with one common vector: Almeida et
- * al., Scalable and Accurate Causality Tracking for Eventually Consistent Stores, DAIS 2014).
+ * With timestamps, a copy has one version and the later version wins. With version vectors, a copy is a dotted version
+ * vector set: `seen` covers every version that is present or superseded, and each version is identified by a single
+ * event, its dot. This detects that two writes through the same coordinator are concurrent. A plain version vector
+ * would either lose one of them or accumulate false siblings (Preguiça et al., Dotted Version Vectors, arXiv:1011.5808,
+ * 2010; for the set form with one shared vector, Almeida et al., Scalable and Accurate Causality Tracking for
+ * Eventually Consistent Stores, DAIS 2014).
  *
- * Law of `seen`: whoever made dot (c, k) held all dots (c, < k) of that key or what superseded them, so an entry
- * stands for all dots up to it. A coordinator that lost its memory therefore goes on under another name: see
- * `coordinatorName`.
+ * Invariant: the coordinator that created dot (c, k) held all dots (c, < k) of that key, or versions that superseded
+ * them. An entry of `seen` therefore stands for all dots up to it. To preserve this, a coordinator takes a new ID after
+ * a restart (see `coordinatorName`).
  */
 export interface Copy {
-  /** At least one; ordered by `compareVersions`. One unless concurrent ones are kept. */
+  /** The versions, ordered by `compareVersions`. Never empty, and has more than one only if siblings are retained. */
   readonly versions: readonly Version[];
-  /** Empty when timestamps decide. */
+  /** The version vector. Empty if versions are ordered by timestamp. */
   readonly seen: VectorClock;
 }
 
 /** One write of a key. */
 export interface Version extends WrittenValue {
-  /** Lamport's clock or the physical one of the coordinator, at the write. */
+  /** The coordinator's Lamport or physical time at the write. */
   readonly time: number;
-  /** The coordinator's name; a tie-break, and with vectors one half of the dot. */
+  /** The coordinator's ID. It breaks ties, and with version vectors it is the first half of the dot. */
   readonly coordinator: number;
-  /** The other half: the coordinator's k-th write of this key, as far as it knew. 0 when timestamps decide. */
+  /**
+   * The second half of the dot: the coordinator's write counter for this key. 0 if versions are ordered by timestamp.
+   */
   readonly dot: number;
 }
 
-/** A total order that agrees with who wins: later time, then coordinator. */
+/** Orders versions by time, then coordinator, then dot. The greatest version wins. */
 function compareVersions(a: Version, b: Version): number {
   return a.time - b.time || a.coordinator - b.coordinator || a.dot - b.dot;
 }
@@ -42,18 +43,18 @@ export function newestOf(copy: Copy): Version {
   return copy.versions[copy.versions.length - 1]!;
 }
 
-/** A tombstone: the key was deleted, and nobody wrote it beside that. */
+/** Returns whether the copy is a tombstone with no concurrent live version. */
 export function isDeleted({ versions }: Copy): boolean {
   return versions.every(({ value }) => value === null);
 }
 
-/** True when `b` would add nothing to `a`. */
+/** Returns whether `a` subsumes `b`. */
 export function hasAllOf(a: Copy, b: Copy): boolean {
   if (a.seen.length > 0) return includes(a.seen, b.seen);
   return compareVersions(newestOf(a), newestOf(b)) >= 0;
 }
 
-/** The copy that knows what both know; one of the two themselves when it knows all. */
+/** Merges two copies. If one subsumes the other, returns that same object. */
 export function mergeCopies(a: Copy, b: Copy, keepSiblings: boolean): Copy {
   if (hasAllOf(a, b)) return a;
   if (hasAllOf(b, a)) return b;
@@ -65,20 +66,20 @@ export function mergeCopies(a: Copy, b: Copy, keepSiblings: boolean): Copy {
   return { versions: keepSiblings ? versions : versions.slice(-1), seen: join(a.seen, b.seen) };
 }
 
-/** The same, where there may be nothing yet. */
+/** Merges two copies, either of which may be missing. */
 export function mergeWith(a: Copy | undefined, b: Copy | null | undefined, keepSiblings: boolean) {
   if (a === undefined) return b ?? undefined;
   return b === null || b === undefined ? a : mergeCopies(a, b, keepSiblings);
 }
 
-/** A write where timestamps decide: nothing but the version. */
+/** Creates a copy for a write that is ordered by timestamp. */
 export function stampedCopy({ value, operationId }: WrittenValue, time: number, coordinator: NodeId): Copy {
   return { versions: [{ time, coordinator, dot: 0, value, operationId }], seen: [] };
 }
 
 /**
- * A write over what the coordinator holds: it supersedes what its client had seen, which is `context`, and stands
- * beside the rest.
+ * Creates a copy for a write on top of the coordinator's copy. The write supersedes the versions that its client has
+ * seen (`context`) and is concurrent with the rest.
  */
 export function dottedCopy(
   held: Copy | undefined,
@@ -94,7 +95,7 @@ export function dottedCopy(
   return { versions: [...beside, version].sort(compareVersions), seen };
 }
 
-/** The other copy has seen it and does not hold it any more. */
+/** Returns whether the other copy has seen the version and no longer holds it. */
 function isSuperseded(version: Version, other: Copy): boolean {
   return entryOf(other.seen, version.coordinator) >= version.dot && !isDotOf(version, other);
 }

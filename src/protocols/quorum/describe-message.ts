@@ -3,7 +3,7 @@ import { describeRequest } from "../state-machines/key-value.ts";
 import type { Copy } from "./copies.ts";
 import { OWN_COPY, type AnyMessage } from "./messages.ts";
 
-/** One message in a few words. */
+/** Returns a short summary of a message. */
 export function describeMessage(message: AnyMessage, names: NodeNames): string {
   switch (message.kind) {
     case "Write":

@@ -6,10 +6,10 @@ import { HINT_CELL } from "./storage.ts";
 
 type Row = readonly [label: string, value: string];
 
-/** No more keys and hints than fit. */
+/** Maximum number of keys, and of hints, to list. */
 const MOST_KEYS = 16;
 
-/** A node for the inspector: what it holds, what it keeps for others, whom it takes for unreachable, its clock. */
+/** Describes a node for the inspector: its copies, hints, suspected peers and clock. */
 export function describe(state: QuorumState, names: NodeNames): NodeDescription {
   const { options, suspects, pending, storage } = state;
   const rows: Row[] = [["quorum", `n ${options.n}, r ${options.r}, w ${options.w}`]];
@@ -47,7 +47,7 @@ function keyRows(state: QuorumState, names: NodeNames): Row[] {
   return rows;
 }
 
-/** The value and what orders it: its clock's time and its coordinator, or all that it has seen of each coordinator. */
+/** Formats a copy's values with either their timestamp and coordinator or their version vector. */
 function copyText(copy: Copy, { options, placement }: QuorumState, names: NodeNames): string {
   const nameOf = (coordinator: number): string =>
     names(placement.nodes[coordinator % placement.nodes.length]!);

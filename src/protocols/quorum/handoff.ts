@@ -6,12 +6,12 @@ import type { QuorumState } from "./state.ts";
 import { dropHint, syncWrites } from "./storage.ts";
 import { armHandoff } from "./timers.ts";
 
-/** Most hints in one message. */
+/** Maximum number of hints in one message. */
 const MOST_ENTRIES = 64;
 
 /**
- * Hinted handoff (§4.6): a stand-in tries, again and again, to give what it keeps to the owner, and forgets it once the
- * owner has it on its disk.
+ * Performs hinted handoff (§4.6). A fallback replica periodically sends its hints to their owner, and deletes them once
+ * the owner has persisted them.
  */
 export function onHandoffTimer(state: QuorumState, ctx: Context): void {
   for (const [owner, kept] of state.hints) {

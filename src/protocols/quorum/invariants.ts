@@ -3,12 +3,12 @@ import type { Invariant } from "../../runtime/index.ts";
 import { hasAllOf, type Copy } from "./copies.ts";
 import type { QuorumState } from "./state.ts";
 
-/** The copy of each key at each node at the last check. */
+/** Each node's copy of each key at the previous check. */
 interface Held {
   readonly byNode: PersistentMap<string, Copy>[];
 }
 
-/** Between two restarts: what was not on the disk is gone after one. */
+/** Holds only between restarts, because a restart loses versions that were not yet durable. */
 const versionsNeverGoBack: Invariant<QuorumState, Held> = {
   name: "monotonic-versions",
   says: "What a replica holds of a key is never replaced by something that does not know as much, but for a deletion that it forgets.",

@@ -2,12 +2,11 @@ import { createDigest, hashText, mix, mixFour } from "../../base/index.ts";
 import type { Copy } from "./copies.ts";
 
 /**
- * A Merkle tree over the keys that two nodes share (§4.7): each leaf is a range of the keys' hashes and digests what
- * is held of them, each inner node digests its children. Where two nodes' digests are equal nothing below them
- * differs.
+ * A Merkle tree over the keys that two nodes share (§4.7). Each leaf is the digest of a range of key hashes, and each
+ * inner node is the digest of its children. Equal digests imply equal subtrees.
  *
- * Kept are the leaves, as exclusive ors of one digest a version, so that a write changes one number; inner nodes are
- * computed when they are compared. Level 0 is the root, level `DEPTH` the leaves.
+ * Only the leaves are stored. Each is the XOR of one digest per version, so a write updates a single number. Inner
+ * nodes are computed on demand. Level 0 is the root, and the leaves are at level `DEPTH`.
  */
 export type MerkleTree = Int32Array;
 
@@ -15,7 +14,7 @@ const BRANCHING = 4;
 export const DEPTH = 4;
 export const LEAVES = 256;
 
-/** Hashes of 32 bits over 256 leaves. */
+/** Maps a 32-bit hash to one of 256 leaves. */
 const LEAF_SHIFT = 24;
 
 export function createMerkleTree(): MerkleTree {
@@ -26,7 +25,7 @@ export function leafOf(key: string): number {
   return hashText(key) >>> LEAF_SHIFT;
 }
 
-/** A copy's part in the digest of its leaf; adding it again removes it. 0 for no copy. */
+/** Returns a copy's contribution to its leaf's digest, or 0 for no copy. XORing it in again removes it. */
 export function copyDigest(key: string, copy: Copy | undefined): number {
   if (copy === undefined) return 0;
   const hash = hashText(key);
@@ -40,7 +39,7 @@ export function copyDigest(key: string, copy: Copy | undefined): number {
   return sum;
 }
 
-/** The digest of one node of the tree. */
+/** Computes the digest of a tree node. */
 export function digestAt(tree: MerkleTree, level: number, index: number): number {
   if (level === DEPTH) return tree[index]!;
   const digest = createDigest();
@@ -48,7 +47,7 @@ export function digestAt(tree: MerkleTree, level: number, index: number): number
   return digest.low ^ digest.high;
 }
 
-/** Places, on the level below, of a node's children. */
+/** Returns the indices of a tree node's children on the next level. */
 export function childrenOf(index: number): number[] {
   return Array.from({ length: BRANCHING }, (_, child) => index * BRANCHING + child);
 }

@@ -7,20 +7,20 @@ import {
 } from "../../runtime/index.ts";
 import type { Copy } from "./copies.ts";
 
-/** No owner: the receiver keeps the write as its own copy. */
+/** Value of `hintFor` when the receiver should store the write as its own copy. */
 export const OWN_COPY = -1;
 
-/** A coordinator to a replica: keep this. With `hintFor` the receiver stands in for that node (§4.6). */
+/** A coordinator's request to store a copy. With `hintFor`, the receiver acts as a fallback for that node (§4.6). */
 export interface Write {
   readonly kind: "Write";
-  /** The coordinator's operation; the reply repeats it. */
+  /** The coordinator's operation number, echoed in the reply. */
   readonly operation: number;
   readonly key: string;
   readonly copy: Copy;
   readonly hintFor: NodeId;
 }
 
-/** It is on this replica's disk. */
+/** Acknowledges that a write is on the replica's disk. */
 export interface WriteReply {
   readonly kind: "WriteReply";
   readonly operation: number;
@@ -32,21 +32,23 @@ export interface Read {
   readonly key: string;
 }
 
-/** This replica's copy of the key; null when it has none. */
+/** The replica's copy of the key, or null if it has none. */
 export interface ReadReply {
   readonly kind: "ReadReply";
   readonly operation: number;
   readonly copy: Copy | null;
 }
 
-/** A reader found this replica stale (§5): what it lacks. Nobody waits for an answer. */
+/** A read repair for a stale replica (§5). It is not acknowledged. */
 export interface Repair {
   readonly kind: "Repair";
   readonly key: string;
   readonly copy: Copy;
 }
 
-/** A stand-in to the owner: what it kept for it. The reply names what is on the owner's disk now (§4.6). */
+/**
+ * Hints sent from a fallback replica to their owner. The reply lists the entries that the owner has persisted (§4.6).
+ */
 export interface Handoff {
   readonly kind: "Handoff";
   readonly entries: readonly KeyedCopy[];
@@ -57,16 +59,16 @@ export interface HandoffReply {
   readonly entries: readonly KeyedCopy[];
 }
 
-/** Digests of some nodes of a Merkle tree, all on one level (§4.7). */
+/** Digests of selected Merkle tree nodes on one level (§4.7). */
 export interface Digests {
   readonly kind: "Digests";
   readonly level: number;
   readonly places: readonly number[];
-  /** Of the same length. */
+  /** Parallel to `places`. */
   readonly digests: readonly number[];
 }
 
-/** The sender's copies in leaves that differ; a reply has only those that are newer than the receiver's. */
+/** The sender's copies in the leaves that differ. A reply contains only those that are newer than the receiver's. */
 export interface Leaves {
   readonly kind: "Leaves";
   readonly leaves: readonly number[];
@@ -107,7 +109,7 @@ const HEADER_BYTES = 100;
 const VERSION_BYTES = 64;
 const ENTRY_BYTES = 8;
 
-/** A rough size: what matters is that it grows with the versions and their vectors. */
+/** Returns an approximate message size that grows with the number of versions and the size of their vectors. */
 export function sizeBytes(message: AnyMessage): number {
   switch (message.kind) {
     case "Write":

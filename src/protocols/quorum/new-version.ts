@@ -4,10 +4,13 @@ import { dottedCopy, newestOf, stampedCopy, type Copy } from "./copies.ts";
 import { coordinatorName, type QuorumState } from "./state.ts";
 import type { KeyContext } from "./session-token.ts";
 
-/** A clock that shows an earlier time than this before the last version's was stepped back, and is followed, µs. */
+/**
+ * Tolerance for a clock reading at or before the last version's time, in microseconds. A larger gap means that the
+ * clock was stepped back, and the new reading is used as is.
+ */
 const SAME_MOMENT_US = 1_000;
 
-/** A client's write as the coordinator sends it to the replicas. */
+/** Creates the copy that the coordinator sends to the replicas for a client's write. */
 export function newVersion(
   state: QuorumState,
   key: string,
@@ -20,13 +23,16 @@ export function newVersion(
   if (versions !== "vector")
     return stampedCopy({ value, operationId }, nextTime(state, context.time, ctx), coordinator);
   const held = state.copies.get(key);
-  // Later than all it supersedes: otherwise the last write to win could be one that another had superseded.
+  // Timestamp the write after every version that it supersedes. Otherwise a superseded version could win as the last
+  // write.
   const after = Math.max(context.time, held === undefined ? 0 : newestOf(held).time);
   const time = nextTime(state, after, ctx);
   return dottedCopy(held, context.seen, { value, operationId, time, coordinator }, conflicts === "siblings");
 }
 
-/** Later than what the client's session has seen, and than the last version from here. */
+/**
+ * Returns a timestamp later than `after` and, unless the clock was stepped back, later than this node's last version.
+ */
 function nextTime(state: QuorumState, after: number, ctx: Context): number {
   if (state.options.versions === "lamport") return (state.clock = receiveLamport(state.clock, after));
   const now = ctx.localTime();

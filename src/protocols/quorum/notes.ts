@@ -1,7 +1,7 @@
 import { valueText, type Context } from "../../runtime/index.ts";
 import type { Copy } from "./copies.ts";
 
-/** A write whose client had not seen all that its coordinator holds. */
+/** Annotates a write that created siblings because its client had not seen all of the coordinator's versions. */
 export function noteSiblings(key: string, { versions }: Copy, ctx: Context): void {
   if (versions.length === 1) return;
   ctx.note(
@@ -11,7 +11,7 @@ export function noteSiblings(key: string, { versions }: Copy, ctx: Context): voi
   );
 }
 
-/** Two writes that did not know of each other meet at this replica. */
+/** Annotates the merge of two concurrent writes on this replica. */
 export function noteConflict(
   held: Copy | undefined,
   arrived: Copy,

@@ -6,17 +6,17 @@ const PLACEMENTS = ["ring", "first"] as const;
 const VERSIONS = ["physical", "lamport", "vector"] as const;
 const CONFLICTS = ["lww", "siblings"] as const;
 
-/** Deliberate mistakes, each one line at the rule it breaks; a checker that does not find them is no checker. */
+/** Injectable bugs for testing the checkers. Each is a single line next to the rule that it breaks. */
 const BUGS = ["none", "ack-before-write", "newest-by-arrival"] as const;
 
-/** Points of all nodes together on the rings that all of them keep. */
+/** Maximum total number of ring points, summed over every node's copy of the ring. */
 const MOST_POINTS = 1_000_000;
 
-/** The slots of one operation are counted in the bits of one number. */
+/** Maximum replication factor. An operation tracks its replies in a bitmask. */
 const MOST_COPIES = 30;
 
 export interface QuorumOptions {
-  /** Copies of each key; answers that a read waits for; acknowledgements that a write waits for. 1 ≤ r, w ≤ n. */
+  /** The replication factor `n`, the read quorum `r` and the write quorum `w`, with 1 ≤ r, w ≤ n. */
   readonly n: number;
   readonly r: number;
   readonly w: number;
@@ -28,64 +28,64 @@ export interface QuorumOptions {
   readonly sloppy: boolean;
   readonly hintedHandoff: boolean;
   readonly handoffIntervalUs: number;
-  /** Time between a node's comparisons with a peer; 0 for none. */
+  /** Time between a node's anti-entropy rounds, or 0 to disable them. */
   readonly antiEntropyIntervalUs: number;
-  /** Time from a deletion until a replica forgets it. By default, tombstones are kept. */
+  /** Time from a deletion until replicas purge its tombstone. Default: never. */
   readonly tombstoneTtlUs?: number;
-  /** A coordinator takes a replica that has not answered for this long for unreachable. */
+  /** Time without a reply after which a coordinator considers a replica unreachable. */
   readonly timeoutUs: number;
   readonly bug: (typeof BUGS)[number];
 }
 
-/** The program's options in a scenario. */
+/** Schema of the `quorum` options in a scenario. */
 export const quorumOptions = z
   .strictObject({
-    n: wholeNumber(1, MOST_COPIES).prefault(3).describe("number of replicas that hold each key"),
-    r: wholeNumber(1, MOST_COPIES).prefault(2).describe("number of replicas that a read waits for"),
-    w: wholeNumber(1, MOST_COPIES).prefault(2).describe("number of replicas that a write waits for"),
+    n: wholeNumber(1, MOST_COPIES).prefault(3).describe("Replication factor: the number of replicas that store each key."),
+    r: wholeNumber(1, MOST_COPIES).prefault(2).describe("Read quorum: the number of replicas that a read waits for."),
+    w: wholeNumber(1, MOST_COPIES).prefault(2).describe("Write quorum: the number of replicas that a write waits for."),
     placement: z
       .enum(PLACEMENTS)
       .default("ring")
-      .describe("replicas of a key: ring, the next n nodes on a hash ring; first, always the first n nodes"),
-    virtualNodes: wholeNumber(1, 1_000).prefault(16).describe("points of each node on the ring"),
+      .describe("How the replicas of a key are chosen. With `ring`, they are the next `n` nodes on a consistent hash ring. With `first`, they are always the first `n` nodes."),
+    virtualNodes: wholeNumber(1, 1_000).prefault(16).describe("Number of points that each node has on the hash ring."),
     versions: z
       .enum(VERSIONS)
       .default("physical")
       .describe(
-        "order of the versions of a key: by the coordinator's physical clock; by its Lamport clock, which may be behind that of an earlier write's coordinator, so that reads are stale even with r + w > n and no failure; or by version vectors",
+        "How the versions of a key are ordered: by the coordinator's physical clock (`physical`), by its Lamport clock (`lamport`) or by version vectors (`vector`). A Lamport clock may be behind that of an earlier write's coordinator, so reads can be stale even with r + w > n and no failures.",
       ),
     conflicts: z
       .enum(CONFLICTS)
       .default("lww")
       .describe(
-        "concurrent versions: lww, the last write wins; siblings, with version vectors only, all are kept until a session with a token has read them and writes",
+        "Conflict resolution for concurrent versions. With `lww`, the last write wins. With `siblings`, all versions are retained until a session with a token reads them and then writes. `siblings` requires `versions: vector`.",
       ),
     readRepair: z
       .boolean()
       .default(true)
-      .describe("a read sends the newest version to replicas that answered with an older one"),
-    sloppy: z.boolean().default(false).describe("stand-ins for unreachable replicas count towards r and w"),
+      .describe("Whether a read sends the newest version to replicas that returned an older one."),
+    sloppy: z.boolean().default(false).describe("Whether to use sloppy quorums, in which fallbacks for unreachable replicas count toward `r` and `w`."),
     hintedHandoff: z
       .boolean()
       .default(false)
-      .describe("stand-ins keep writes for unreachable replicas and hand them over later"),
+      .describe("Whether fallback replicas store writes for unreachable replicas and hand them off later."),
     handoffInterval: positiveDuration
       .prefault("200ms")
-      .describe("time between a stand-in's attempts to hand over"),
+      .describe("Time between a fallback's attempts to hand off its hints."),
     antiEntropyInterval: duration
       .prefault("0")
       .describe(
-        "time between a node's comparisons of its Merkle tree with that of a random other node; 0: never",
+        "Average time between anti-entropy rounds, in which a node compares its Merkle tree with that of a random peer. 0 disables anti-entropy.",
       ),
     tombstoneTtl: duration
       .optional()
       .describe(
-        "deleted keys are remembered for this long, then each replica forgets them; for ever unless given. A replica that was away for longer may bring the old value back",
+        "Time from a deletion until each replica purges its tombstone. A replica that was unavailable for longer may resurrect the old value. Default: tombstones are never purged.",
       ),
     timeout: positiveDuration
       .prefault("100ms")
-      .describe("time without an answer after which a replica counts as unreachable"),
-    bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
+      .describe("Time without a reply after which a replica is considered unreachable."),
+    bug: z.enum(BUGS).default("none").describe("Deliberate bug to inject, for the checkers to find."),
   })
   .transform(({ handoffInterval, antiEntropyInterval, tombstoneTtl, timeout, ...rest }): QuorumOptions => ({
     handoffIntervalUs: handoffInterval,
@@ -95,7 +95,7 @@ export const quorumOptions = z
     ...(tombstoneTtl === undefined ? {} : { tombstoneTtlUs: tombstoneTtl }),
   }));
 
-/** Problems of the options that depend on the replicas' names. */
+/** Validates the options against each other and the number of replicas. */
 export function quorumProblems(
   { n, r, w, versions, conflicts, placement, virtualNodes, tombstoneTtlUs }: QuorumOptions,
   replicas: readonly string[],

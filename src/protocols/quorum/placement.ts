@@ -3,20 +3,21 @@ import type { NodeId } from "../../runtime/index.ts";
 import type { QuorumOptions } from "./options.ts";
 
 /**
- * The homes of a key (§4.2, §4.3): its preference list is the nodes met on the way around a ring from the key's
- * hash on, each once. The first n of it are the key's homes, the others stand in for them. Each node has several
- * points on the ring, virtual nodes, so that shares are even.
+ * The assignment of keys to nodes by consistent hashing (§4.2, §4.3).
  *
- * With `placement: first` the list is the nodes in their order, for every key.
+ * A key's preference list consists of the distinct nodes found by walking the ring from the key's hash. The first n are
+ * its home replicas, and the rest are fallbacks. With `placement: first`, every key's list is simply the nodes in
+ * order.
  *
- * With v points a node, the shares of k nodes have a coefficient of variation of √((k − 1)/(kv + 1)).
+ * Each node has several points on the ring (virtual nodes) to even out the load. With k nodes and v points each, the
+ * fraction of the ring per node has a coefficient of variation of √((k − 1)/(kv + 1)).
  */
 export interface Placement {
   readonly nodes: readonly NodeId[];
   readonly n: number;
-  /** Rising; empty with `placement: first`. */
+  /** The ring's points in ascending order. Empty with `placement: first`. */
   readonly points: Uint32Array;
-  /** Whose point it is. */
+  /** The node that owns each point. */
   readonly owners: Uint16Array;
 }
 
@@ -42,17 +43,17 @@ export function createPlacement(
   };
 }
 
-/** The n nodes that hold `key`. */
+/** Returns the n home replicas of `key`. */
 export function homesOf(placement: Placement, key: string): NodeId[] {
   return preferenceList(placement, key, placement.n);
 }
 
-/** True when some key may be at home at this node. */
+/** Returns whether the node can be a home replica of any key. */
 export function isHome({ points, nodes, n }: Placement, node: NodeId): boolean {
   return points.length > 0 || nodes.indexOf(node) < n;
 }
 
-/** The first `count` nodes of the key's preference list. */
+/** Returns the first `count` nodes of the key's preference list. */
 export function preferenceList({ nodes, points, owners }: Placement, key: string, count: number): NodeId[] {
   if (points.length === 0) return nodes.slice(0, count);
   const list: NodeId[] = [];
@@ -65,7 +66,7 @@ export function preferenceList({ nodes, points, owners }: Placement, key: string
   return list;
 }
 
-/** The first point not before `hash`, going around at the end. */
+/** Returns the index of the first point at or after `hash`, wrapping around the ring. */
 function firstPointFrom(points: Uint32Array, hash: number): number {
   return countLeading(points.length, (index) => points[index]! < hash) % points.length;
 }

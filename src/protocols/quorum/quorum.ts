@@ -20,11 +20,11 @@ import { onTombstoneTimer } from "./tombstones.ts";
 import { onWriteReply, onWriteTimeout } from "./writes.ts";
 
 /**
- * Leaderless replication: the node that a client asks coordinates, n replicas hold each key, a write waits for w of them and
- * a read for r.
+ * Dynamo-style leaderless replication. The node that receives a request coordinates it. Each key has n replicas, a
+ * write waits for w of them, and a read waits for r.
  *
- * Giuseppe DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007: a bare § in this folder is a
- * section of it.
+ * Giuseppe DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007. Section numbers (§) in this
+ * folder refer to that paper unless stated otherwise.
  */
 export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
   name: "quorum",

@@ -16,7 +16,7 @@ import type { PendingRead, QuorumState } from "./state.ts";
 import { heldCopy, keepCopy, syncWrites } from "./storage.ts";
 import { valueOf } from "./value-of.ts";
 
-/** `get` (§4.5): all homes are asked, and the newest of the first r answers is the answer. */
+/** Starts a `get` (§4.5). It queries all home replicas and returns the newest of the first r replies. */
 export function startRead(state: QuorumState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id, key, token } = request;
   const pending: PendingRead = {
@@ -56,7 +56,10 @@ export function onReadReply(
   if (pending.answers === pending.homes.length) finish(state, operation, pending, ctx);
 }
 
-/** Too few in time: a sloppy quorum asks stand-ins, once; otherwise the read fails, for it changes nothing. */
+/**
+ * Handles a read timeout. A sloppy quorum tries fallback replicas once. Otherwise a read without a quorum fails, which
+ * is definite because it has no side effects.
+ */
 export function onReadTimeout(
   state: QuorumState,
   operation: number,
@@ -71,7 +74,7 @@ export function onReadTimeout(
   finish(state, operation, pending, ctx);
 }
 
-/** r answers; and no older than what the session has seen, if it says what that is. */
+/** Returns whether there are r replies and their merge is at least as new as the session's context. */
 function isEnough({ options }: QuorumState, { answers, token, key, merged }: PendingRead): boolean {
   return answers >= options.r && knowsContext(merged, contextOf(token, key));
 }
@@ -83,7 +86,7 @@ function answer(pending: PendingRead, ctx: Context): void {
   ctx.respond(client, { session, id, outcome: "ok", value, ...tokenAfter(token, key, merged) });
 }
 
-/** All have answered, or time is up. */
+/** Ends a read after all replicas have replied or the timeout has expired. */
 function finish(state: QuorumState, operation: number, pending: PendingRead, ctx: Context): void {
   endOperation(state, operation, ctx);
   if (!pending.isDone) {
@@ -93,7 +96,7 @@ function finish(state: QuorumState, operation: number, pending: PendingRead, ctx
   if (state.options.readRepair) repair(state, pending, ctx);
 }
 
-/** Read repair (§5): homes that answered with less than all answers together get the rest. */
+/** Performs read repair (§5) by sending the merged copy to the home replicas that returned a stale one. */
 function repair(state: QuorumState, { key, merged, replies, homes }: PendingRead, ctx: Context): void {
   if (merged === undefined) return;
   for (const { node, copy } of replies) {
@@ -105,7 +108,7 @@ function repair(state: QuorumState, { key, merged, replies, homes }: PendingRead
   syncWrites(state, ctx);
 }
 
-/** Asks stand-ins of suspected homes where those count; false when there is none. */
+/** Queries fallbacks for suspected home replicas if the quorum is sloppy. Returns whether any were queried. */
 function askStandIns(state: QuorumState, operation: number, pending: PendingRead, ctx: Context): boolean {
   if (!state.options.sloppy) return false;
   const slots = chooseStandIns(state, pending);

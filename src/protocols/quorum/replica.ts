@@ -10,7 +10,7 @@ import {
 import type { QuorumState } from "./state.ts";
 import { acknowledgeLater, isDurable, keepCopy, keepHint, syncWrites } from "./storage.ts";
 
-/** A coordinator asks this node to keep a version, as a home of the key or for one that cannot be reached. */
+/** Stores a version from a coordinator, either as a home replica or as a hint for an unreachable one. */
 export function onWrite(state: QuorumState, from: NodeId, message: Write, ctx: Context): void {
   const { operation, key, copy, hintFor } = message;
   if (hintFor === OWN_COPY) keepCopy(state, key, copy, ctx);
@@ -23,13 +23,13 @@ export function onRepair(state: QuorumState, { key, copy }: Repair, ctx: Context
   syncWrites(state, ctx);
 }
 
-/** A stand-in hands over what it kept for this node (§4.6). */
+/** Stores the hints that a fallback replica held for this node (§4.6). */
 export function onHandoff(state: QuorumState, from: NodeId, { entries }: Handoff, ctx: Context): void {
   for (const [key, copy] of entries) keepCopy(state, key, copy, ctx, true);
   acknowledge(state, from, { kind: "HandoffReply", entries }, ctx);
 }
 
-/** When it is on the disk: an acknowledged version survives a crash. */
+/** Sends an acknowledgment once the write is durable, so that an acknowledged version survives a crash. */
 function acknowledge(state: QuorumState, to: NodeId, message: WriteReply | HandoffReply, ctx: Context): void {
   if (isDurable(state)) ctx.send(to, message);
   else acknowledgeLater(state, to, message);

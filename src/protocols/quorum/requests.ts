@@ -3,7 +3,7 @@ import { startRead } from "./reads.ts";
 import type { QuorumState } from "./state.ts";
 import { startWrite } from "./writes.ts";
 
-/** The node that a client asks coordinates the operation (§4.5). */
+/** Handles a client request. The receiving node coordinates the operation (§4.5). */
 export function onRequest(state: QuorumState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id, f } = request;
   if (f === "read") startRead(state, from, request, ctx);
@@ -12,7 +12,10 @@ export function onRequest(state: QuorumState, from: NodeId, request: ClientReque
   else ctx.respond(from, { session, id, outcome: "fail", error: "unsupported" });
 }
 
-/** After a restart versions get another name (see `Copy`); the first sync makes sure that it was never used. */
+/**
+ * Returns whether the node can coordinate writes. After a restart, it must first persist its new incarnation, so that
+ * its coordinator ID is never reused (see `Copy`).
+ */
 function isReady({ incarnation, storage }: QuorumState): boolean {
   return incarnation === 0 || storage.completed > 0;
 }

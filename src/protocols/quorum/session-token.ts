@@ -3,14 +3,16 @@ import { includes, merge as join, type VectorClock } from "../timestamps/vector.
 import { isDeleted, newestOf, type Copy } from "./copies.ts";
 
 /**
- * The newest version of a key that a session has seen. Its client carries it from answer to request: Dynamo's context (§4.4). A write
- * supersedes it, and a read waits for an answer that knows as much.
+ * The newest version of a key that a session has seen (Dynamo's context, §4.4). The client passes it from each response
+ * to the next request. A write supersedes it, and a read waits for a result that is at least as new.
  */
 export interface KeyContext {
   readonly time: number;
   readonly coordinator: number;
   readonly seen: VectorClock;
-  /** Nothing is as good an answer: replicas may forget a deletion. */
+  /**
+   * Whether the version is a tombstone. An empty result is then acceptable too, because replicas may have purged it.
+   */
   readonly isDeleted?: true;
 }
 
@@ -23,7 +25,7 @@ export function contextOf(token: Value | undefined, key: string): KeyContext {
     : NOTHING;
 }
 
-/** True when `copy` is at least as new as all that the session has seen. */
+/** Returns whether `copy` is at least as new as everything that the session has seen. */
 export function knowsContext(copy: Copy | undefined, context: KeyContext): boolean {
   if (context === NOTHING) return true;
   if (copy === undefined) return context.isDeleted === true;
@@ -32,7 +34,9 @@ export function knowsContext(copy: Copy | undefined, context: KeyContext): boole
   return time > context.time || (time === context.time && coordinator >= context.coordinator);
 }
 
-/** The token after an answer about `key` that was, or was made of, `copy`; none for a client that keeps none. */
+/**
+ * Returns the token field for a response that read or wrote `copy`. It is omitted if the client does not use tokens.
+ */
 export function tokenAfter(token: Value | undefined, key: string, copy: Copy | undefined): { token?: Value } {
   if (token === undefined) return {};
   const before = (token ?? {}) as Readonly<Record<string, Value>>;

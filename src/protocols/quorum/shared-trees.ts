@@ -4,12 +4,15 @@ import { copyDigest, createMerkleTree, leafOf, type MerkleTree } from "./merkle-
 import { homesOf } from "./placement.ts";
 import type { QuorumState } from "./state.ts";
 
-/** The tree over the keys that this node and `peer` are both home to; not to be changed. */
+/** Returns the tree over the keys that both this node and `peer` replicate. The caller must not modify it. */
 export function treeOf({ trees }: QuorumState, peer: NodeId): MerkleTree {
   return trees.get(peer) ?? createMerkleTree();
 }
 
-/** The copy of a key has changed; so do the trees shared with its other homes, if trees are compared at all. */
+/**
+ * Updates the trees shared with a key's other home replicas after its copy changes. Does nothing if anti-entropy is
+ * disabled.
+ */
 export function updateTrees(
   state: QuorumState,
   key: string,

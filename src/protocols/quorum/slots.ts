@@ -4,12 +4,13 @@ import { countOf, NOBODY, operationNumber, type Pending, type QuorumState } from
 import { OPERATION_TIMER } from "./timers.ts";
 
 /**
- * An operation has one slot for each home of its key. A slot is answered by the home, or by the node that stands in for
- * it (§4.6). Who is not heard within the timeout is suspected until it is heard again: there is no other
- * failure detector.
+ * An operation has one slot per home replica of its key. A slot is filled by a reply from that replica or its fallback
+ * (§4.6).
+ *
+ * A node that misses the timeout is suspected until its next message arrives. There is no other failure detector.
  */
 
-/** Gives the operation a number and arms its timer. */
+/** Assigns the operation a number and starts its timer. */
 export function beginOperation(state: QuorumState, pending: Pending, ctx: Context): number {
   const operation = operationNumber(state, ++state.begun);
   state.pending.set(operation, pending);
@@ -22,20 +23,20 @@ export function endOperation(state: QuorumState, operation: number, ctx: Context
   ctx.cancelTimer(OPERATION_TIMER, countOf(operation));
 }
 
-/** Stand-ins get as long as the homes had. */
+/** Restarts the timer, giving the fallback replicas a full timeout. */
 export function waitOnceMore(state: QuorumState, operation: number, pending: Pending, ctx: Context): void {
   if (!state.pending.has(operation)) return;
   pending.isLate = true;
   ctx.setTimer(OPERATION_TIMER, state.options.timeoutUs, countOf(operation));
 }
 
-/** The slot that this node may answer; −1 when it has none. */
+/** Returns the slot that a node's reply can fill, or −1 if there is none. */
 export function slotOf({ homes, standIns }: Pending, node: NodeId): number {
   const slot = homes.indexOf(node);
   return slot < 0 ? standIns.indexOf(node) : slot;
 }
 
-/** Counts an answer; false when the slot had one. */
+/** Records a reply. Returns false if the slot was already filled. */
 export function markAnswered(pending: Pending, slot: number): boolean {
   if ((pending.answered & (1 << slot)) !== 0) return false;
   pending.answered |= 1 << slot;
@@ -43,14 +44,14 @@ export function markAnswered(pending: Pending, slot: number): boolean {
   return true;
 }
 
-/** The slots without an answer. */
+/** Returns the slots that have no reply yet. */
 function openSlots({ homes, answered }: Pending): number[] {
   const open: number[] = [];
   for (let slot = 0; slot < homes.length; slot++) if ((answered & (1 << slot)) === 0) open.push(slot);
   return open;
 }
 
-/** Nodes that were asked and did not answer are suspected. */
+/** Marks the nodes that did not reply as suspected. */
 export function suspectSilent(state: QuorumState, pending: Pending): void {
   for (const slot of openSlots(pending)) {
     const asked = [pending.homes[slot]!, pending.standIns[slot] ?? NOBODY];
@@ -59,8 +60,8 @@ export function suspectSilent(state: QuorumState, pending: Pending): void {
 }
 
 /**
- * Finds a stand-in for each open slot whose home is suspected: the next nodes of the preference list that are not
- * suspected themselves. Returns the slots that got one.
+ * Assigns a fallback to each open slot whose home replica is suspected, using the next unsuspected nodes in the
+ * preference list. Returns the slots that got one.
  */
 export function chooseStandIns(state: QuorumState, pending: Pending): number[] {
   const { placement, suspects, self } = state;

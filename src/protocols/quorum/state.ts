@@ -7,45 +7,45 @@ import type { WriteReply, HandoffReply } from "./messages.ts";
 import type { QuorumOptions } from "./options.ts";
 import type { Placement } from "./placement.ts";
 
-/** One node: replica of some keys, coordinator of whatever clients ask of it. Plain data. */
+/** The state of a node, as plain data. A node replicates some keys and coordinates any request that it receives. */
 export interface QuorumState {
   readonly options: QuorumOptions;
   readonly observed: BugEvidence;
   readonly self: NodeId;
   readonly placement: Placement;
-  /** The number of restarts: durable before it coordinates a write again. */
+  /** The number of restarts. It is persisted before the node coordinates another write. */
   readonly incarnation: number;
-  /** Lamport's clock; otherwise the last time it gave to a version. */
+  /** The Lamport clock with `versions: lamport`, otherwise the timestamp of the last version created here. */
   clock: number;
 
-  /** Copies of the keys of which it is a home. */
+  /** Copies of the keys for which this node is a home replica. */
   readonly copies: PersistentMap<string, Copy>;
-  /** Copies that it keeps for others, by owner, then by key. No owner without keys. */
+  /** Copies held for other nodes, by owner and key. An owner with no keys has no entry. */
   readonly hints: Map<NodeId, PersistentMap<string, Copy>>;
   readonly storage: Storage;
-  /** Deletions that it is to forget; none where they are remembered for ever. */
+  /** Tombstones that are due to be purged. Absent without `tombstoneTtl`. */
   readonly tombstones?: Tombstones;
-  /** Over the keys shared with another node, where this one holds any; empty without anti-entropy. */
+  /** A Merkle tree for each peer that shares a stored key. Empty without anti-entropy. */
   readonly trees: Map<NodeId, MerkleTree>;
 
-  /** Nodes that did not answer in time and have not been heard since. */
+  /** Nodes that missed a timeout and have sent nothing since. */
   readonly suspects: Set<NodeId>;
-  /** Operations begun as their coordinator, in this incarnation. */
+  /** The number of operations that this incarnation has started coordinating. */
   begun: number;
-  /** Under way, by number, oldest first. */
+  /** Operations in flight, by number, oldest first. */
   readonly pending: Map<number, Pending>;
-  /** The key whose copy changed last; "" at first. For those who watch. */
+  /** The key whose copy changed last, initially "". Used by the invariants. */
   changedKey: string;
 }
 
 interface Tombstones {
-  /** Of this incarnation so far; the last one's timer has this key. */
+  /** The number of tombstone timers set in this incarnation, which is also the key of the latest one. */
   count: number;
-  /** The key that was deleted, and the time of the version that says so. */
+  /** The deleted key and the timestamp of its tombstone, by timer key. */
   readonly byTimer: DenseMap<readonly [key: string, time: number]>;
 }
 
-/** An operation that this node coordinates, until all its slots have answered or been given up. */
+/** An operation that this node coordinates. It remains pending until every slot is filled or it times out. */
 export type Pending = PendingWrite | PendingRead;
 
 interface Slots {
@@ -54,16 +54,16 @@ interface Slots {
   readonly id: number;
   readonly key: string;
   readonly token: Value | undefined;
-  /** Slot k is the k-th home. */
+  /** The home replica of each slot. */
   readonly homes: readonly NodeId[];
-  /** The stand-in of each home, `NOBODY` for a home without one; empty as long as no home has one. */
+  /** The fallback for each slot, or -1 for a slot without one. Empty until the first fallback is chosen. */
   standIns: NodeId[];
-  /** Slots that have answered: bit k for slot k, and how many. */
+  /** A bitmask of the filled slots, and their count. */
   answered: number;
   answers: number;
-  /** The client has its answer, or never will. */
+  /** Whether the client has been sent its response, or will never get one. */
   isDone: boolean;
-  /** The first timeout has passed: who is asked now is asked last. */
+  /** Whether the first timeout has expired. No further nodes are tried after the second. */
   isLate: boolean;
 }
 
@@ -74,24 +74,26 @@ export interface PendingWrite extends Slots {
 
 export interface PendingRead extends Slots {
   readonly kind: "read";
-  /** All answers together. */
+  /** The merge of all replies so far. */
   merged: Copy | undefined;
-  /** The answers, each with its node. */
   readonly replies: { readonly node: NodeId; readonly copy: Copy | null }[];
 }
 
-/** Writes on their way to the disk. */
+/** The state of writes that are not yet durable. */
 export interface Storage extends SyncQueue {
-  /** Acknowledgements that wait for a sync, this node's own included. */
+  /** Acknowledgments that are waiting for an fsync, including those to this node itself. */
   outbox: { readonly sync: number; readonly to: NodeId; readonly message: WriteReply | HandoffReply }[];
 }
 
 export const NOBODY = -1;
 
-/** More operations than a node ever coordinates between two restarts; also what a timer's key can hold. */
+/** Upper bound on the operations that a node coordinates between restarts. It also fits in a timer key. */
 const OPERATIONS = 0x40000000;
 
-/** Unique for ever: an answer to an operation of before a crash is not taken for one of after it. */
+/**
+ * Returns an operation number that is unique across restarts, so that a reply from before a crash cannot match a later
+ * operation.
+ */
 export function operationNumber({ incarnation }: QuorumState, count: number): number {
   return incarnation * OPERATIONS + count;
 }
@@ -100,7 +102,10 @@ export function countOf(operation: number): number {
   return operation % OPERATIONS;
 }
 
-/** Its name in versions: another one after each restart, for a restart loses what was in memory only. */
+/**
+ * Returns the ID under which this node creates versions. It changes on every restart, because a restart loses versions
+ * that were not yet durable.
+ */
 export function coordinatorName({ self, incarnation, placement }: QuorumState): number {
   return placement.nodes.indexOf(self) + incarnation * placement.nodes.length;
 }

@@ -9,10 +9,10 @@ import type { QuorumState, Storage } from "./state.ts";
 import { armHandoff, armTombstone } from "./timers.ts";
 
 /**
- * Copies and hints, in memory and on the disk: one cell for each key of which a node is a home, and for each hint.
+ * Names of the disk cells. There is one cell per replicated key and one per hint.
  *
- * A copy is read by others as soon as it is in memory; it is acknowledged when it is on the disk. Writes that come
- * while a sync is under way share the next one.
+ * A copy is readable as soon as it is in memory, but is acknowledged only once it is on disk. Writes that arrive during
+ * an fsync are batched into the next one.
  */
 export const INCARNATION_CELL = "incarnation";
 const COPY_CELL = "copy ";
@@ -22,7 +22,7 @@ export function createStorage(): Storage {
   return { issued: 0, completed: 0, isDirty: false, outbox: [] };
 }
 
-/** Merges `copy` into what this node holds of the key as its home. */
+/** Merges `copy` into this node's own copy of the key. */
 export function keepCopy(state: QuorumState, key: string, copy: Copy, ctx: Context, isRepair = false): void {
   const { copies, options } = state;
   const held = copies.get(key);
@@ -41,7 +41,10 @@ export function keepCopy(state: QuorumState, key: string, copy: Copy, ctx: Conte
   if (merged.seen.length > 0) noteConflict(held, copy, key, merged, ctx);
 }
 
-/** As if the key had never been written; not synced, for a tombstone that a crash brings back is forgotten again. */
+/**
+ * Removes a key as if it had never been written. No fsync is needed, because a tombstone that reappears after a crash
+ * is purged again.
+ */
 export function dropCopy(state: QuorumState, key: string, ctx: Context): void {
   const held = state.copies.get(key);
   state.copies.delete(key);
@@ -51,8 +54,8 @@ export function dropCopy(state: QuorumState, key: string, ctx: Context): void {
 }
 
 /**
- * The version that loses by its timestamp. A write that replaces an older version is the ordinary case and is not noted; a
- * repair may replace the only copy of a later write.
+ * Records a version that was discarded because of its timestamp. An ordinary overwrite is not recorded, but an
+ * overwrite by a repair is, because it may replace the only copy of a later write.
  */
 function noteLoser(
   held: Copy,
@@ -67,7 +70,7 @@ function noteLoser(
   else if (isRepair) ctx.noteDiscard(key, old, fresh);
 }
 
-/** Merges `copy` into what this node keeps for `owner`. */
+/** Merges `copy` into the hint that this node holds for `owner`. */
 export function keepHint(state: QuorumState, owner: NodeId, key: string, copy: Copy, ctx: Context): void {
   let kept = state.hints.get(owner);
   if (kept === undefined) state.hints.set(owner, (kept = new PersistentMap<string, Copy>()));
@@ -81,7 +84,7 @@ export function keepHint(state: QuorumState, owner: NodeId, key: string, copy: C
   writeCell(state, hintCell(owner, key, ctx), merged, ctx);
 }
 
-/** The owner has it. */
+/** Deletes a hint that its owner has stored. */
 export function dropHint(state: QuorumState, owner: NodeId, key: string, ctx: Context): void {
   const kept = state.hints.get(owner);
   if (kept?.delete(key) !== true) return;
@@ -89,7 +92,7 @@ export function dropHint(state: QuorumState, owner: NodeId, key: string, ctx: Co
   writeCell(state, hintCell(owner, key, ctx), null, ctx);
 }
 
-/** The copy from which this node would answer: its own, merged with those that it keeps for others. */
+/** Returns the copy that this node serves: its own, merged with any hints for the key. */
 export function heldCopy({ copies, hints, options }: QuorumState, key: string): Copy | undefined {
   let held = copies.get(key);
   if (hints.size === 0) return held;
@@ -97,7 +100,7 @@ export function heldCopy({ copies, hints, options }: QuorumState, key: string): 
   return held;
 }
 
-/** Copies and hints as a restart finds them. */
+/** Reads the copies and hints from disk after a restart. */
 export function readCells(
   cells: Readonly<Record<string, unknown>>,
   ctx: Context,
@@ -120,18 +123,18 @@ export function writeCell({ storage }: QuorumState, cell: string, value: unknown
   storage.isDirty = true;
 }
 
-/** Makes what was written durable: now, or with the next sync when one is under way. */
+/** Starts an fsync if there are new writes. If one is already in flight, the next fsync covers them. */
 export function syncWrites({ storage }: QuorumState, ctx: Context): void {
   syncNext(storage, ctx);
 }
 
-/** Everything written so far is on the disk. */
+/** Returns whether all writes so far are on disk. */
 export function isDurable(state: QuorumState): boolean {
   const { isDirty, issued, completed } = state.storage;
   return (!isDirty && issued === completed) || triggersBug(state, "ack-before-write");
 }
 
-/** Acknowledges when everything written so far is on the disk. */
+/** Queues an acknowledgment until all writes so far are on disk. */
 export function acknowledgeLater(
   { storage }: QuorumState,
   to: NodeId,
@@ -140,7 +143,7 @@ export function acknowledgeLater(
   storage.outbox.push({ sync: coveringSync(storage), to, message });
 }
 
-/** Sync number `sync` has completed: the acknowledgements that waited for it, in order. */
+/** Records a completed fsync and returns the acknowledgments that were waiting for it, in order. */
 export function takeDue({ storage }: QuorumState, sync: number): Storage["outbox"] {
   storage.completed = sync;
   const { outbox } = storage;
@@ -149,7 +152,7 @@ export function takeDue({ storage }: QuorumState, sync: number): Storage["outbox
   return outbox.splice(0, due);
 }
 
-/** Lamport's rule for a message received (CACM 1978, IR2), the versions being the messages. */
+/** Applies Lamport's receive rule (CACM 1978, IR2), treating versions as messages. */
 function observe(state: QuorumState, copy: Copy): void {
   if (state.options.versions === "lamport") state.clock = Math.max(state.clock, newestOf(copy).time);
 }

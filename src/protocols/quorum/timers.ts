@@ -6,13 +6,14 @@ import type { QuorumState } from "./state.ts";
 export const OPERATION_TIMER = "operation";
 
 /**
- * With the key 0 for the next handoff, armed while there are hints; with any other key for one deletion that this node is to forget.
+ * A shared timer. Key 0 triggers the next handoff and is set while there are hints. Every other key purges one
+ * tombstone.
  */
 export const UPKEEP_TIMER = "upkeep";
 
 export const ANTI_ENTROPY_TIMER = "anti-entropy";
 
-/** Between half an interval and one and a half, so that nodes do not go in step. */
+/** Schedules the next anti-entropy round with ±50% jitter, so that nodes do not synchronize. */
 export function armAntiEntropy({ options }: QuorumState, ctx: Context): void {
   if (options.antiEntropyIntervalUs > 0)
     ctx.setTimer(ANTI_ENTROPY_TIMER, options.antiEntropyIntervalUs * (0.5 + ctx.random()));
@@ -22,7 +23,10 @@ export function armHandoff({ options, hints }: QuorumState, ctx: Context): void 
   if (options.hintedHandoff && hints.size > 0) ctx.setTimer(UPKEEP_TIMER, options.handoffIntervalUs);
 }
 
-/** Counted from the deletion, not from its arrival here: replicas that tell each other of it would otherwise keep it for ever. */
+/**
+ * Schedules a tombstone's purge. The TTL counts from the deletion rather than from its arrival here, because replicas
+ * could otherwise keep passing it to each other forever.
+ */
 export function armTombstone(
   { options, tombstones }: QuorumState,
   key: string,

@@ -4,12 +4,14 @@ import type { QuorumState } from "./state.ts";
 import { dropCopy } from "./storage.ts";
 
 /**
- * A deletion is a write of null, and what it leaves is a tombstone: a version that wins over older ones wherever it meets them. It has to
- * outlive them all. Once a replica has forgotten it, an older value that comes from elsewhere is the newest that it knows, and read
- * repair, handoff and anti-entropy spread it as they spread any write.
+ * Purges a tombstone whose TTL has expired.
  *
- * Cassandra forgets a tombstone gc_grace_seconds after the deletion, ten days unless set, and asks that every replica be repaired
- * more often than that (Apache Cassandra Documentation, "Tombstones").
+ * A deletion writes null and leaves a tombstone, which wins over older versions and must outlive all of them. Once a
+ * replica has purged it, an older value from another node looks like the newest, and read repair, handoff and
+ * anti-entropy spread that value like any other write.
+ *
+ * Cassandra purges a tombstone `gc_grace_seconds` after the deletion (10 days by default) and requires every replica to
+ * be repaired within that time (Apache Cassandra Documentation, "Tombstones").
  */
 export function onTombstoneTimer(state: QuorumState, timer: number, ctx: Context): void {
   const { byTimer } = state.tombstones!;

@@ -1,7 +1,7 @@
 import { valueText, type Value } from "../../runtime/index.ts";
 import type { Copy } from "./copies.ts";
 
-/** The answer to a client: the value; or all values, in order, where concurrent writes left different ones. */
+/** Returns the value for a client, or the sorted siblings if concurrent writes left different values. */
 export function valueOf({ versions }: Copy): Value {
   if (versions.length === 1) return versions[0]!.value;
   const byText = new Map(versions.map(({ value }) => [valueText(value), value]));

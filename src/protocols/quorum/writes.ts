@@ -18,12 +18,12 @@ import { NOBODY, type PendingWrite, type QuorumState } from "./state.ts";
 import { acknowledgeLater, isDurable, keepCopy, keepHint, syncWrites } from "./storage.ts";
 
 /**
- * A write that would leave more than this is turned away, for every message about the key carries all of them. It is
- * not refused for good: another copy of the request may have got through.
+ * Maximum number of siblings, bounded because every message about a key carries all of them. A write that would exceed
+ * it is redirected rather than failed, because another copy of the request may have succeeded.
  */
 const MOST_SIBLINGS = 100;
 
-/** `put` (§4.5): a new version goes to all homes of the key, and w acknowledgements are an answer. */
+/** Starts a `put` (§4.5). It sends a new version to all home replicas and responds after w acknowledgments. */
 export function startWrite(state: QuorumState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id, key, token } = request;
   const homes = homesOf(state.placement, key);
@@ -69,7 +69,7 @@ export function onWriteReply(
   const slot = slotOf(pending, from);
   if (slot < 0) return;
   if (pending.homes[slot] !== from && !state.options.sloppy) {
-    // It keeps the hint, but only homes count in a strict quorum.
+    // The fallback stores the hint, but only home replicas count toward a strict quorum.
     pending.standIns[slot] = NOBODY;
     return;
   }
@@ -78,7 +78,10 @@ export function onWriteReply(
   if (pending.answers === pending.homes.length) endOperation(state, operation, ctx);
 }
 
-/** Some replicas were not heard in time: stand-ins get their writes, once; then nothing definite is answered. */
+/**
+ * Handles a write timeout. Fallback replicas are tried once. After that, a write without a quorum ends with no
+ * response, because its outcome is indeterminate.
+ */
 export function onWriteTimeout(
   state: QuorumState,
   operation: number,
@@ -96,7 +99,7 @@ function acknowledge(pending: PendingWrite, ctx: Context): void {
   ctx.respond(client, { session, id, outcome: "ok", ...tokenAfter(token, key, copy) });
 }
 
-/** Sends suspected homes' writes to stand-ins; false when there is none. */
+/** Sends the write to fallbacks for suspected home replicas. Returns whether any were found. */
 function askStandIns(state: QuorumState, operation: number, pending: PendingWrite, ctx: Context): boolean {
   const { sloppy, hintedHandoff } = state.options;
   if (!sloppy && !hintedHandoff) return false;
@@ -107,7 +110,10 @@ function askStandIns(state: QuorumState, operation: number, pending: PendingWrit
   return slots.length > 0;
 }
 
-/** To another node, or straight to this one's own disk; its own acknowledgement waits for that as any other. */
+/**
+ * Sends a write to a replica, or stores it directly if the replica is this node. The local acknowledgment also waits
+ * for an fsync.
+ */
 function sendWrite(
   state: QuorumState,
   operation: number,
@@ -128,12 +134,15 @@ function sendWrite(
   syncWrites(state, ctx);
 }
 
-/** A dot is counted by a home of the key, which holds all that it counted before (see `Copy`). */
+/**
+ * Returns whether this node can coordinate a write. Only a home replica may create a dot, because it holds all of its
+ * earlier ones (see `Copy`).
+ */
 function mayCoordinate({ options, self }: QuorumState, homes: readonly NodeId[]): boolean {
   return options.versions !== "vector" || homes.includes(self);
 }
 
-/** To a home that can be reached, if one is known (§6.4). */
+/** Redirects the client to a reachable home replica, if one is known (§6.4). */
 function redirect(
   { suspects }: QuorumState,
   from: NodeId,

@@ -11,7 +11,7 @@ import { NOBODY, type Progress, type RaftState } from "./state.ts";
 import { syncWrites } from "./storage.ts";
 import { finishTransfer } from "./transfer.ts";
 
-/** A follower has answered AppendEntries: the leader's side. */
+/** Handles a follower's reply to AppendEntries on the leader. */
 export function onAppendEntriesReply(
   state: RaftState,
   from: NodeId,
@@ -56,7 +56,10 @@ function onAccepted(
   if (progress.nextIndex <= lastIndex(state.log)) sendEntriesTo(state, from, ctx);
 }
 
-/** A refusal that comes late says nothing about what was sent since; one of what is known to match, nothing at all. */
+/**
+ * Returns whether a rejection is still relevant. It is stale if it answers an earlier probe or concerns an index that
+ * is known to match.
+ */
 function isFresh(
   { isProbing, matchIndex, nextIndex }: Progress,
   { prevLogIndex }: AppendEntriesReply,
@@ -66,8 +69,8 @@ function isFresh(
 }
 
 /**
- * §5.3: goes back to the end of the conflicting term if this log has it, else to the follower's beginning of it; never
- * to what is known to match.
+ * Lowers `nextIndex` after a rejection (§5.3): to just past the conflicting term if this log has that term, otherwise
+ * to the follower's first index of it. It always stays above `matchIndex`.
  */
 function goBack(
   state: RaftState,

@@ -8,10 +8,11 @@ import type { RaftState } from "./state.ts";
 import { sendAfter, syncWrites, writeCut, writeEntry } from "./storage.ts";
 import { resetElectionTimer } from "./timers.ts";
 
-/** Figure 2, AppendEntries RPC: the follower's side. */
+/** Handles the AppendEntries RPC on a follower (Figure 2). */
 export function onAppendEntries(state: RaftState, from: NodeId, message: AppendEntries, ctx: Context): void {
   if (message.term < state.currentTerm) {
-    // The sender may lead again by now, in this very term: its round of an earlier term confirms nothing.
+    // The sender may since have become leader of this term. Reply with round 0, so that a round from its earlier term
+    // confirms nothing.
     refuse(state, from, { ...message, round: 0 }, 0, 0, ctx);
     return;
   }
@@ -20,7 +21,7 @@ export function onAppendEntries(state: RaftState, from: NodeId, message: AppendE
   const { prevLogIndex, prevLogTerm } = message;
   const term = termAt(log, prevLogIndex);
   if (term !== prevLogTerm) {
-    // §5.3: names the whole term that conflicts, so that the leader goes back a term at a time.
+    // Report the conflicting term, so that the leader can back up a whole term at a time (§5.3).
     const isShort = term < 0;
     const conflictIndex = isShort ? lastIndex(log) + 1 : firstIndexOfTerm(log, term);
     syncWrites(state, ctx);
@@ -37,7 +38,7 @@ export function onAppendEntries(state: RaftState, from: NodeId, message: AppendE
   acknowledge(state, from, message, matchIndex, ctx);
 }
 
-/** §5.2: the leader of this term, or of a later one, is there. */
+/** Records contact from the leader of the current or a later term (§5.2). */
 function hearLeader(state: RaftState, from: NodeId, term: number, ctx: Context): void {
   if (term > state.currentTerm || state.role !== "follower") becomeFollower(state, term, from, ctx);
   if (state.leaderId !== from || state.heardTerm !== term) {
@@ -49,7 +50,7 @@ function hearLeader(state: RaftState, from: NodeId, term: number, ctx: Context):
   resetElectionTimer(state, ctx);
 }
 
-/** Figure 2, steps 3 and 4: entries that conflict go, with all behind them; those that are new come. */
+/** Deletes any conflicting entry and all that follow it, and appends the new entries (Figure 2, steps 3 and 4). */
 function storeEntries(state: RaftState, { prevLogIndex, entries }: AppendEntries, ctx: Context): void {
   for (let offset = 0; offset < entries.length; offset++) {
     const entry = entries[offset]!;
@@ -64,7 +65,8 @@ function storeEntries(state: RaftState, { prevLogIndex, entries }: AppendEntries
 }
 
 /**
- * Acknowledges what is durable. A heartbeat is answered at once, with as much as is; entries, when they are.
+ * Acknowledges durable entries. A reply to new entries waits for their fsync. A reply to a heartbeat does not, and
+ * reports only the entries that are already durable.
  */
 function acknowledge(
   state: RaftState,

@@ -2,8 +2,8 @@ import { isSticky, NEVER_US } from "./leader-contact.ts";
 import type { RaftState } from "./state.ts";
 
 /**
- * Makes states equal that differ only by what no later event depends on: counts of syncs that are done, the order in which votes came,
- * and what only options read that this node does not have.
+ * Normalizes the parts of the state that cannot affect later events, so that equivalent states compare equal: completed
+ * fsync counters, the order of votes, and fields that only disabled options read.
  */
 export function canonical(state: RaftState): void {
   const { storage, options, progress, reading } = state;
@@ -15,7 +15,7 @@ export function canonical(state: RaftState): void {
     storage.syncingIndex = 0;
   }
   if (!isSticky(state) && !options.preVote) state.heardLeaderUs = NEVER_US;
-  // Only notes for people tell in which term a leader was first heard.
+  // `heardTerm` is used only for annotations.
   state.heardTerm = 0;
   const needsRounds = options.reads === "read-index" || options.reads === "lease";
   if (!needsRounds) reading.round = 0;

@@ -7,7 +7,10 @@ import { sendEntries } from "./replication.ts";
 import { NOBODY, type RaftState } from "./state.ts";
 import { syncWrites, writeEntry } from "./storage.ts";
 
-/** A client asks (§8). Only what can never be carried out fails; what was appended is answered when it is applied. */
+/**
+ * Handles a client request (§8). Only requests that can never be executed fail. An appended request gets its response
+ * when it is applied.
+ */
 export function onRequest(state: RaftState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id } = request;
   const refusal = refusalOf(request);
@@ -26,7 +29,10 @@ export function onRequest(state: RaftState, from: NodeId, request: ClientRequest
   }
 }
 
-/** A request that was carried out before gets the answer it had (thesis §6.3); one that still waits goes in twice, and counts once. */
+/**
+ * Appends a request to the log. A duplicate of an executed request gets the original result (thesis §6.3). A duplicate
+ * of a pending request is appended again but executed only once.
+ */
 function append(state: RaftState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const known = state.machine.sessions.get(request.session);
   if (known !== undefined && known.id >= request.id) {
@@ -34,7 +40,7 @@ function append(state: RaftState, from: NodeId, request: ClientRequest, ctx: Con
     return;
   }
   writeEntry(state, { term: state.currentTerm, command: request, client: from }, ctx);
-  // Thesis §10.2.1: the followers write while the leader does.
+  // The followers write to disk in parallel with the leader (thesis §10.2.1).
   sendEntries(state, ctx);
   syncWrites(state, ctx);
 }

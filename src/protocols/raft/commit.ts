@@ -5,14 +5,16 @@ import { executeOnce, toResponse } from "../state-machines/sessions.ts";
 import { entryAt, termAt, type Entry } from "./log.ts";
 import type { RaftState } from "./state.ts";
 
-/** The leader's own disk is one of the majority (thesis §10.2.1: it may be slower than the followers'). */
+/** Updates the leader's own `matchIndex` from its disk, which may be slower than the followers' (thesis §10.2.1). */
 export function countOwnDisk(state: RaftState, ctx: Context): void {
   state.progress[ctx.self]!.matchIndex = state.storage.durableIndex;
 }
 
 /**
- * §5.3, §5.4.2: commits what a majority has made durable, but only through an entry of the current term: an earlier
- * one that is on a majority can still be overwritten (Figure 8). True when commitIndex has moved.
+ * Commits the entries that are durable on a majority (§5.3, §5.4.2), and returns whether `commitIndex` advanced.
+ *
+ * Only an entry of the current term can advance it, because an earlier entry can be overwritten even when a majority
+ * has it (Figure 8).
  */
 export function advanceCommitIndex(state: RaftState, ctx: Context): boolean {
   const majority = majorityMatch(state, ctx);
@@ -26,7 +28,7 @@ export function advanceCommitIndex(state: RaftState, ctx: Context): boolean {
   return true;
 }
 
-/** The highest index that is durable on a majority. */
+/** Returns the highest index that is durable on a majority. */
 function majorityMatch(state: RaftState, ctx: Context): number {
   const voters = votersOf(ctx);
   const majority = majorityOf(ctx);
@@ -41,14 +43,17 @@ function majorityMatch(state: RaftState, ctx: Context): number {
   return highest;
 }
 
-/** A mistake of real implementations, which sort the match indexes and take the wrong one; of equally frequent ones, the highest. */
+/**
+ * Returns the most frequent match index, preferring the highest on a tie. This models a bug in real implementations,
+ * which sort the match indexes and pick the wrong one.
+ */
 function mostFrequentMatch(state: RaftState, ctx: Context): number {
   const indexes = votersOf(ctx).map((voter) => state.progress[voter]!.matchIndex);
   const timesOf = (index: number): number => indexes.filter((other) => other === index).length;
   return indexes.toSorted((one, other) => timesOf(other) - timesOf(one) || other - one)[0]!;
 }
 
-/** Figure 2, all servers: what is committed is applied, in order. */
+/** Commits and applies entries in order (Figure 2, rules for all servers). */
 export function commitUpTo(state: RaftState, index: number, ctx: Context): void {
   state.commitIndex = index;
   while (state.lastApplied < index) {
@@ -57,7 +62,9 @@ export function commitUpTo(state: RaftState, index: number, ctx: Context): void 
   }
 }
 
-/** Every entry of a leader's own term was appended by itself, so its client waits here. */
+/**
+ * Applies an entry. The leader responds only for entries of its own term, because it received those requests itself.
+ */
 function apply(state: RaftState, entry: Entry, ctx: Context): void {
   if (entry.command === null) return;
   const answer = executeOnce(state.machine, entry.command);

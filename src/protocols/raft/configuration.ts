@@ -1,6 +1,9 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
 
-/** The members that vote. All replicas for now: where a change of membership (§6) will be read from the log. */
+/**
+ * Returns the voting members, which are currently all replicas. Membership changes (§6) are not implemented; they would
+ * be read from the log here.
+ */
 export function votersOf(ctx: Context): readonly NodeId[] {
   return ctx.replicas;
 }
@@ -9,7 +12,7 @@ export function otherVotersOf(ctx: Context): readonly NodeId[] {
   return ctx.peers;
 }
 
-/** The size of a majority. */
+/** Returns the size of a majority. */
 export function majorityOf(ctx: Context): number {
   return (votersOf(ctx).length >> 1) + 1;
 }

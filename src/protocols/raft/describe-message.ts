@@ -2,7 +2,7 @@ import type { NodeNames } from "../../runtime/index.ts";
 import { describeRequest } from "../state-machines/key-value.ts";
 import type { AnyMessage, AppendEntries, AppendEntriesReply } from "./messages.ts";
 
-/** One message in a few words. A place in a log is written index/term. */
+/** Returns a short summary of a message. Log positions are written as index/term. */
 export function describeMessage(message: AnyMessage, names: NodeNames): string {
   switch (message.kind) {
     case "AppendEntries":

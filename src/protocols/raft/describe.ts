@@ -7,18 +7,21 @@ import type { StoredVote } from "./storage.ts";
 
 type Row = readonly [label: string, value: string];
 
-/** Log cells and keys shown: the newest entries, and no more keys than fit. */
+/** Maximum number of recent log entries, and of keys, to show. */
 const MOST_CELLS = 64;
 const MOST_KEYS = 16;
 
-/** A replica for the inspector: Figure 2's state by its names, then what the options add. */
+/**
+ * Describes a replica for the inspector: the state of Figure 2 under the paper's names, followed by state specific to
+ * the options.
+ */
 export function describe(state: RaftState, names: NodeNames): NodeDescription {
   const { role, currentTerm } = state;
   const rows = [...commonRows(state, names), ...leaderRows(state, names), ...keyRows(state)];
   return { role, term: currentTerm, rows, log: logCells(state) };
 }
 
-/** The vote as Figure 2 names it: a number alone would say nothing of who got it. */
+/** Describes the persisted vote, using the names of Figure 2 and the candidate's name instead of its ID. */
 export function describeCell(_cell: string, value: unknown, names: NodeNames): string {
   const { currentTerm, votedFor } = value as StoredVote;
   return `currentTerm ${currentTerm}, votedFor ${nameOf(votedFor, names)}`;

@@ -10,7 +10,7 @@ import { NOBODY, type RaftState } from "./state.ts";
 import { sendAfter, syncWrites, writeVote } from "./storage.ts";
 import { resetElectionTimer } from "./timers.ts";
 
-/** §5.2: a new term and a vote for itself; others are asked once both are durable. */
+/** Starts a new term and votes for this node (§5.2). Votes are requested once both changes are durable. */
 export function startElection(state: RaftState, isTransfer: boolean, ctx: Context): void {
   state.currentTerm++;
   state.votedFor = ctx.self;
@@ -22,7 +22,7 @@ export function startElection(state: RaftState, isTransfer: boolean, ctx: Contex
   syncWrites(state, ctx, state.options.candidateSync);
 }
 
-/** A sync has completed: a candidate whose own vote is durable now counts it and asks the others. */
+/** Counts the candidate's own vote and requests the others, if a completed fsync has made that vote durable. */
 export function askForVotes(state: RaftState, ctx: Context): void {
   const { role, votes, storage } = state;
   if (role !== "candidate" || votes.length > 0 || storage.voteSync > storage.completed) return;
@@ -38,9 +38,10 @@ export function askForVotes(state: RaftState, ctx: Context): void {
   countVote(state, ctx.self, ctx);
 }
 
-/** Figure 2, RequestVote RPC. */
+/** Handles the RequestVote RPC (Figure 2). */
 export function onRequestVote(state: RaftState, from: NodeId, message: RequestVote, ctx: Context): void {
-  // Thesis §4.2.3: a node that hears a leader neither votes nor takes the term, unless the leader wished it so.
+  // A node in contact with a leader neither votes nor adopts the term, except for a leadership transfer (thesis
+  // §4.2.3).
   const isDisturbed = isSticky(state) && !message.isTransfer && hearsLeader(state, ctx);
   if (message.term > state.currentTerm && !isDisturbed) becomeFollower(state, message.term, NOBODY, ctx);
   const granted = message.term === state.currentTerm && canVoteFor(state, from, message);
@@ -57,7 +58,10 @@ export function onRequestVote(state: RaftState, from: NodeId, message: RequestVo
   sendAfter(state, state.storage.voteSync, from, reply, ctx);
 }
 
-/** One vote a term, first come first served (§5.2), and none for a log that is not up-to-date (§5.4.1). */
+/**
+ * Returns whether the candidate can have this node's vote: one per term, first come, first served (§5.2), and only if
+ * its log is up-to-date (§5.4.1).
+ */
 function canVoteFor(state: RaftState, candidate: NodeId, message: RequestVote): boolean {
   if (state.votedFor !== NOBODY && state.votedFor !== candidate) return false;
   return (
@@ -79,7 +83,7 @@ export function onRequestVoteReply(
   }
 }
 
-/** §5.2: a majority of votes in one term makes a leader. */
+/** Counts a vote and becomes leader on reaching a majority (§5.2). */
 function countVote(state: RaftState, voter: NodeId, ctx: Context): void {
   if (!state.votes.includes(voter)) state.votes.push(voter);
   if (state.votes.length < majorityOf(ctx)) return;

@@ -5,22 +5,28 @@ import { NOBODY, type RaftState } from "./state.ts";
 import { countedUs } from "./ticks.ts";
 import { setTimer } from "./timers.ts";
 
-/** Before the start of any clock: no leader was heard yet. */
+/** A time before any clock reading, meaning that the node has not heard from a leader. */
 export const NEVER_US = -1e15;
 
-/** With these options no vote is given while a leader is heard: what keeps a disturber, or a lease, at bay. */
+/**
+ * Returns whether the node withholds its vote while it is in contact with a leader. This prevents disruption and
+ * protects leases.
+ */
 export function isSticky(state: RaftState): boolean {
   return state.options.checkQuorum || state.options.reads === "lease";
 }
 
-/** True within the shortest election timeout after a current leader was heard; a leader hears itself (thesis §4.2.3). */
+/**
+ * Returns whether the node has heard from a current leader within the minimum election timeout. Always true for the
+ * leader itself (thesis §4.2.3).
+ */
 export function hearsLeader(state: RaftState, ctx: Context): boolean {
   if (state.role === "leader") return true;
   const sinceUs = countedUs(state, state.heardLeaderUs, ctx.localTime());
   return sinceUs >= 0 && sinceUs < state.options.electionTimeoutUs[0];
 }
 
-/** Thesis §6.2: a leader steps down when an election timeout passes without an answer from a majority. */
+/** Steps down if an election timeout has passed without replies from a majority (thesis §6.2). */
 export function onCheckQuorum(state: RaftState, ctx: Context): void {
   let active = 1;
   for (const peer of ctx.peers) {

@@ -4,11 +4,11 @@ import type { RaftState } from "./state.ts";
 import { setTimer } from "./timers.ts";
 
 /**
- * A follower hears that the leader's process is gone. With the option `disconnectTimeout` it does not wait for its election
- * timeout, as ZooKeeper's peers do not, and no longer counts as hearing the leader: it votes at once.
+ * Handles a closed or refused connection to the leader. With `disconnectTimeout`, a follower does not wait out its
+ * election timeout, as in ZooKeeper, and can vote immediately.
  *
- * Under leases it waits as ever: it has promised to vote for nobody, itself included, and a leader that closed this connection
- * may still answer reads (thesis §6.4.1).
+ * With leases, the follower waits as usual. It has promised not to vote for any node, including itself, and a leader
+ * that closed the connection may still be serving reads (thesis §6.4.1).
  */
 export function onDisconnect(state: RaftState, peer: NodeId, reason: DisconnectReason, ctx: Context): void {
   const { disconnectTimeoutUs, reads } = state.options;

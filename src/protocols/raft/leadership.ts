@@ -9,8 +9,9 @@ import { syncWrites, writeEntry } from "./storage.ts";
 import { setTimer } from "./timers.ts";
 
 /**
- * A candidate has won (§5.2). It commits an empty entry at once, for only by committing an entry of its own term does
- * it learn what is committed (§8); a leader of the first term that already made entries needs none.
+ * Makes the winning candidate leader (§5.2). It immediately appends a no-op, because it learns which entries are
+ * committed only by committing one of its own term (§8). An initial leader that already has entries of its term needs
+ * no no-op.
  */
 export function becomeLeader(state: RaftState, ctx: Context): void {
   setRole(state, "leader", ctx.self, ctx);
@@ -30,7 +31,10 @@ export function becomeLeader(state: RaftState, ctx: Context): void {
   syncWrites(state, ctx);
 }
 
-/** §5.3: nextIndex starts behind the leader's last entry, and falls back until the logs agree. */
+/**
+ * Creates a follower's progress. `nextIndex` starts just after the leader's last entry and decreases until the logs
+ * match (§5.3).
+ */
 function createProgress(nextIndex: number): Progress {
   return { matchIndex: 0, nextIndex, isProbing: true, isWaiting: false, ackedRound: 0, isActive: true };
 }

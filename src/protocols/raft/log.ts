@@ -9,27 +9,27 @@ import {
 } from "../../base/index.ts";
 import type { ClientRequest, NodeId } from "../../runtime/index.ts";
 
-/** One entry; never changed once made, and shared by all who hold it. */
+/** An immutable log entry, shared by all nodes that hold it. */
 export interface Entry {
   readonly term: number;
-  /** The state machine's command; null for the empty entry of a new leader (§8). */
+  /** The state machine command, or null for a new leader's no-op (§8). */
   readonly command: ClientRequest | null;
-  /** The client that asked for it; the leader of `term` answers. */
+  /** The client that sent the command. The leader of `term` responds to it. */
   readonly client: NodeId;
 }
 
 /**
- * The replicated log. Indexes count from 1, as in the paper; index 0 with term 0 stands before every log.
+ * The replicated log. Indexes start at 1, as in the paper. Every log is preceded by index 0 with term 0.
  *
- * Terms never fall from one entry to the next: a leader appends only entries of its own term, behind those of
- * earlier ones. So the entries of a term are found by bisection.
+ * Terms never decrease along the log, because a leader appends only entries of its own term. The entries of a term can
+ * therefore be found by binary search.
  */
 export interface Log {
   readonly entries: AppendList<Entry>;
-  /** Index and term of the last entry that a log snapshot replaced (thesis §5.1); 0 while there are none. */
+  /** Index and term of the last entry replaced by a log snapshot (thesis §5.1), or 0 without a snapshot. */
   readonly baseIndex: number;
   readonly baseTerm: number;
-  /** Number of times that entries were removed since the node started, and the first index of the latest removal. */
+  /** The number of truncations since the node started, and the first index removed by the latest one. */
   cuts: number;
   cutFrom: number;
 }
@@ -54,13 +54,13 @@ export function entryAt(log: Log, index: number): Entry | undefined {
   return valueAt(log.entries, index - log.baseIndex - 1);
 }
 
-/** The term of the entry at `index`, 0 ≤ index ≤ lastIndex; −1 behind the end. */
+/** Returns the term of the entry at `index`, or −1 if `index` is past the end of the log. */
 export function termAt(log: Log, index: number): number {
   if (index === log.baseIndex) return log.baseTerm;
   return entryAt(log, index)?.term ?? -1;
 }
 
-/** At most `count` entries from `index` on. */
+/** Returns up to `count` entries, starting at `index`. */
 export function entriesFrom(log: Log, index: number, count: number): readonly Entry[] {
   const start = index - log.baseIndex - 1;
   return valuesOf(log.entries, start, start + count);
@@ -70,20 +70,23 @@ export function appendTo(log: Log, entry: Entry): void {
   pushTo(log.entries, entry);
 }
 
-/** Takes away the entry at `index` and all that follow. */
+/** Removes the entry at `index` and all that follow it. */
 export function cut(log: Log, index: number): void {
   truncate(log.entries, index - log.baseIndex - 1);
   log.cuts++;
   log.cutFrom = index;
 }
 
-/** The index of the first entry whose term is at least `term`; lastIndex + 1 when there is none. */
+/** Returns the index of the first entry whose term is at least `term`, or the last index plus 1 if there is none. */
 export function firstIndexOfTerm(log: Log, term: number): number {
   const first = firstIndex(log);
   return first + countLeading(lastIndex(log) + 1 - first, (at) => termAt(log, first + at) < term);
 }
 
-/** §5.4.1: another log is at least as up-to-date when its last term is later, or the same and it is not shorter. */
+/**
+ * Returns whether another log is at least as up-to-date as this one: its last term is later, or is the same and the log
+ * is no shorter (§5.4.1).
+ */
 export function isUpToDate(log: Log, otherLastTerm: number, otherLastIndex: number): boolean {
   const term = lastTerm(log);
   return otherLastTerm > term || (otherLastTerm === term && otherLastIndex >= lastIndex(log));

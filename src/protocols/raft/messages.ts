@@ -6,13 +6,19 @@ import {
 } from "../../runtime/index.ts";
 import type { Entry } from "./log.ts";
 
-/** Figure 2, with what the thesis adds. The sender is the candidate, leader or follower that the paper names by id. */
+/**
+ * The RequestVote RPC. Messages follow Figure 2 and the thesis, but omit `candidateId` and `leaderId`, which are the
+ * sender.
+ */
 export interface RequestVote {
   readonly kind: "RequestVote";
   readonly term: number;
   readonly lastLogIndex: number;
   readonly lastLogTerm: number;
-  /** The leader itself asked for this election (thesis §3.10), so a leader that is heard is no reason to refuse. */
+  /**
+   * Whether the leader requested this election (thesis §3.10). If so, nodes vote even while in contact with that
+   * leader.
+   */
   readonly isTransfer: boolean;
 }
 
@@ -22,7 +28,7 @@ export interface RequestVoteReply {
   readonly granted: boolean;
 }
 
-/** Thesis §9.6: would you vote for me? `term` is the one that the election would have. */
+/** A query for whether the receiver would grant its vote (thesis §9.6). `term` is the term of the proposed election. */
 export interface RequestPreVote {
   readonly kind: "RequestPreVote";
   readonly term: number;
@@ -32,9 +38,9 @@ export interface RequestPreVote {
 
 export interface RequestPreVoteReply {
   readonly kind: "RequestPreVoteReply";
-  /** The voter's own. */
+  /** The voter's current term. */
   readonly term: number;
-  /** The election's. */
+  /** The term of the proposed election. */
   readonly forTerm: number;
   readonly granted: boolean;
 }
@@ -47,7 +53,7 @@ export interface AppendEntries {
   /** Empty for a heartbeat. */
   readonly entries: readonly Entry[];
   readonly leaderCommit: number;
-  /** The leader's latest round of heartbeats (thesis §6.4); the reply repeats it. */
+  /** The leader's latest heartbeat round (thesis §6.4), echoed in the reply. */
   readonly round: number;
 }
 
@@ -55,17 +61,17 @@ export interface AppendEntriesReply {
   readonly kind: "AppendEntriesReply";
   readonly term: number;
   readonly success: boolean;
-  /** Copied from the request, so that a late reply is recognised. */
+  /** Copied from the request, so that the leader can recognize a stale reply. */
   readonly prevLogIndex: number;
   readonly round: number;
-  /** Success: up to here the follower's log is durable and the same as the leader's. */
+  /** On success, the last index that matches the leader's log and is durable. */
   readonly matchIndex: number;
-  /** Refusal (§5.3): the term of the entry that conflicts, 0 if there is none, and the first index of that term. */
+  /** On rejection, the term of the conflicting entry (0 if there is none) and the first index of that term (§5.3). */
   readonly conflictTerm: number;
   readonly conflictIndex: number;
 }
 
-/** Thesis §3.10: start an election now. */
+/** An instruction to start an election immediately (thesis §3.10). */
 export interface TimeoutNow {
   readonly kind: "TimeoutNow";
   readonly term: number;
@@ -98,7 +104,7 @@ export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageLook>> = {
 const HEADER_BYTES = 100;
 const ENTRY_BYTES = 64;
 
-/** A rough size: what matters is that it grows with the entries. */
+/** Returns an approximate message size that grows with the number of entries. */
 export function sizeBytes(message: AnyMessage): number {
   return message.kind === "AppendEntries"
     ? HEADER_BYTES + ENTRY_BYTES * message.entries.length

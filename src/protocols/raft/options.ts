@@ -10,10 +10,10 @@ import {
   type OptionProblem,
 } from "../../runtime/index.ts";
 
-/** Ways to answer a read. */
+/** Ways to serve a read. */
 const READS = ["read-index", "lease", "log", "local"] as const;
 
-/** Deliberate mistakes, each one line at the rule it breaks; a checker that does not find them is no checker. */
+/** Injectable bugs for testing the checkers. Each is a single line next to the rule that it breaks. */
 const BUGS = [
   "none",
   "forget-vote-on-restart",
@@ -26,33 +26,42 @@ const BUGS = [
 ] as const;
 
 export interface RaftOptions {
-  /** Shortest and longest election timeout; drawn afresh each time (§5.2). */
+  /** Minimum and maximum election timeout. A new value is sampled each time the timer is set (§5.2). */
   readonly electionTimeoutUs: readonly [shortest: number, longest: number];
   readonly heartbeatIntervalUs: number;
-  /** Election timeout once the connection to the leader is closed or refused; the usual one goes on unless given. */
+  /**
+   * Election timeout after the connection to the leader is closed or refused. Default: the regular timer keeps running.
+   */
   readonly disconnectTimeoutUs?: readonly [shortest: number, longest: number];
-  /** Timers count whole ticks, as etcd's do (see `ticks`). It divides the heartbeat and both election timeouts. */
+  /**
+   * Tick length, if timers count whole ticks as in etcd (see `ticks.ts`). It must divide the heartbeat interval and
+   * both election timeout bounds.
+   */
   readonly tickUs?: number;
-  /** Most entries in one AppendEntries. */
+  /** Maximum number of entries in one AppendEntries. */
   readonly maxBatch: number;
   readonly preVote: boolean;
   readonly checkQuorum: boolean;
   readonly reads: (typeof READS)[number];
-  /** A lease lasts the shortest election timeout divided by this (thesis §6.4.1). */
+  /** The factor by which a lease is shorter than the minimum election timeout (thesis §6.4.1). */
   readonly clockDriftBound: number;
-  /** Latency of the sync of a vote, for another node or for itself; as any other sync unless given. */
+  /**
+   * Fsync latency when voting for another node, and when voting for itself. Default: the disk's regular fsync latency.
+   */
   readonly voteSync?: Distribution | undefined;
   readonly candidateSync?: Distribution | undefined;
-  /** Entries of term 1 in each replica's log at the start, durable; the logs are prefixes of one log. */
+  /**
+   * The number of durable term 1 entries in each replica's initial log. All of these logs are prefixes of the same log.
+   */
   readonly initialLog: readonly number[];
-  /** The replica that leads term 1 from the start, its heartbeats just leaving. */
+  /** The replica that starts as leader of term 1 and sends heartbeats immediately. */
   readonly initialLeader?: string | undefined;
   readonly bug: (typeof BUGS)[number];
 }
 
 const SHARE = /^\d*\.?\d+%$/;
 
-/** `50%`: of the shortest election timeout, whatever that is in a sweep. */
+/** A percentage of the minimum election timeout, such as `50%`, which scales with that timeout in a sweep. */
 const shareOfTimeout = z
   .unknown()
   .transform((value, context): { share: number } => {
@@ -68,58 +77,58 @@ const shareOfTimeout = z
   })
   .meta({ type: "string", pattern: SHARE.source, title: "a share", forms: ["50%"] });
 
-/** The options as a scenario writes them. */
+/** Schema of the `raft` options in a scenario. */
 export const raftOptions = z
   .strictObject({
     electionTimeout: positiveDurationRange
       .prefault("150ms..300ms")
-      .describe("shortest and longest election timeout"),
+      .describe("Minimum and maximum election timeout. Each timeout is sampled uniformly from this range."),
     heartbeatInterval: z
       .union([positiveDuration, shareOfTimeout])
       .prefault("50ms")
-      .describe("time between a leader's heartbeats; or a share of the shortest election timeout"),
+      .describe("Time between the leader's heartbeats, as a duration or a percentage of the minimum election timeout."),
     disconnectTimeout: durationRange
       .optional()
       .describe(
-        "shortest and longest election timeout once the connection to the leader is closed or refused; needs network.connections, and has no effect under leases; nothing changes unless given",
+        "Minimum and maximum election timeout after the connection to the leader is closed or refused. Requires `network.connections`, and has no effect with `reads: lease`. Default: the regular election timeout keeps running.",
       ),
     tick: positiveDuration
       .optional()
       .describe(
-        "timers count whole ticks of this length, each process at a phase of its own, as etcd's do; exact unless given",
+        "Tick length. Timers count whole ticks, as in etcd, and each process ticks at its own phase. Default: timers are exact.",
       ),
-    maxBatch: wholeNumber(1).prefault(64).describe("most entries in one AppendEntries"),
+    maxBatch: wholeNumber(1).prefault(64).describe("Maximum number of entries in one AppendEntries message."),
     preVote: z
       .boolean()
       .default(false)
-      .describe("ask before an election whether it can be won (thesis §9.6)"),
+      .describe("Whether a candidate first checks that it can win before it starts an election (PreVote, thesis §9.6)."),
     checkQuorum: z
       .boolean()
       .default(false)
       .describe(
-        "a leader that hears no majority steps down; a leader that is heard is not deposed (thesis §6.2)",
+        "Whether a leader steps down when it loses contact with a majority. Followers in contact with a leader also withhold their votes (thesis §6.2).",
       ),
     reads: z
       .enum(READS)
       .default("read-index")
-      .describe("how reads are answered: read-index, lease, log are linearizable; local is stale"),
+      .describe("How reads are served. `read-index`, `lease` and `log` are linearizable. `local` may return stale values."),
     clockDriftBound: z
       .number()
       .min(1)
       .default(1)
-      .describe("how much faster one clock may run than another; shortens leases"),
+      .describe("Assumed maximum ratio between the rates of any two clocks. The lease duration is divided by this factor."),
     voteSync: distribution
       .optional()
       .describe(
-        "latency of the sync of a vote for another, once syncs under way are done; that of disk.sync unless given",
+        "Latency of the fsync that persists a vote for another candidate. It starts after any fsync in flight. Default: `disk.fsyncLatency`.",
       ),
-    candidateSync: distribution.optional().describe("the same for a candidate's own vote"),
+    candidateSync: distribution.optional().describe("Latency of the fsync that persists a candidate's vote for itself. It starts after any fsync in flight. Default: `disk.fsyncLatency`."),
     initialLog: z
       .array(wholeNumber(0, 100_000))
       .default([])
-      .describe("entries of term 1 in each replica's log at the start"),
-    initialLeader: z.string().optional().describe("the replica that leads term 1 from the start"),
-    bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
+      .describe("Number of term 1 entries in each replica's initial log."),
+    initialLeader: z.string().optional().describe("Name of the replica that starts as leader of term 1."),
+    bug: z.enum(BUGS).default("none").describe("Deliberate bug to inject, for the checkers to find."),
   })
   .transform(({ electionTimeout, disconnectTimeout, heartbeatInterval, tick, ...rest }): RaftOptions => {
     const heartbeatIntervalUs =
@@ -131,10 +140,10 @@ export const raftOptions = z
     return { electionTimeoutUs: electionTimeout, heartbeatIntervalUs, ...disconnect, ...ticks, ...rest };
   });
 
-/** Entries of all initial logs together: about 60 MB. */
+/** Maximum total number of entries in all initial logs, which take about 60 MB. */
 const MOST_INITIAL_ENTRIES = 1_000_000;
 
-/** Problems of options that are valid one by one, given the replicas' names. */
+/** Validates the options against each other and the replica names. */
 export function raftProblems(options: RaftOptions, replicas: readonly string[]): readonly OptionProblem[] {
   const problems: OptionProblem[] = tickProblems(options);
   const { initialLog, initialLeader } = options;
@@ -175,7 +184,7 @@ export function raftProblems(options: RaftOptions, replicas: readonly string[]):
   return problems;
 }
 
-/** Raft counts heartbeats and timeouts in ticks, so each must be a whole number of them. */
+/** Checks that the heartbeat interval and the election timeouts are whole numbers of ticks. */
 function tickProblems({ tickUs, heartbeatIntervalUs, electionTimeoutUs }: RaftOptions): OptionProblem[] {
   const counted = [heartbeatIntervalUs, ...electionTimeoutUs];
   const partial = tickUs === undefined ? undefined : counted.find((us) => us % tickUs !== 0);

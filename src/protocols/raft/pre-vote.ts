@@ -10,8 +10,8 @@ import { sendAfter, syncWrites } from "./storage.ts";
 import { resetElectionTimer } from "./timers.ts";
 
 /**
- * PreVote (thesis §9.6): a node raises its term only when a majority would vote for it, so one that was cut off comes
- * back with the term it left with. Nothing here is a promise, so nothing is written.
+ * Starts a PreVote round (thesis §9.6). A node increments its term only if a majority would vote for it, so a
+ * partitioned node rejoins with its term unchanged. Pre-votes are not binding, so they are not persisted.
  */
 export function startPreVote(state: RaftState, ctx: Context): void {
   state.votes = [];

@@ -23,14 +23,14 @@ import { onSyncCompleted } from "./storage.ts";
 import { TIMERS } from "./timers.ts";
 import { onTimeoutNow, onTransferTimeout, startTransfer } from "./transfer.ts";
 
-/** Thesis §3.10; what an operator may ask. */
+/** The admin command that transfers leadership (thesis §3.10). */
 const TRANSFER_LEADERSHIP = "transfer-leadership";
 
 /**
- * Raft: a replicated log under one elected leader.
+ * Raft: a replicated log with an elected leader.
  *
- * Diego Ongaro and John Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)", 2014:
- * a bare § in this folder is a section of it. Diego Ongaro, "Consensus: Bridging Theory and Practice", 2014: thesis §.
+ * In this folder, "§" refers to Diego Ongaro and John Ousterhout, "In Search of an Understandable Consensus Algorithm
+ * (Extended Version)", 2014, and "thesis §" to Diego Ongaro, "Consensus: Bridging Theory and Practice", 2014.
  */
 export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
   name: "raft",

@@ -5,7 +5,10 @@ import { sendRound } from "./replication.ts";
 import { confirmRounds, hasCommittedInTerm } from "./rounds.ts";
 import type { RaftState } from "./state.ts";
 
-/** A read at the leader (thesis §6.4): under a lease at once, otherwise when a round of heartbeats confirms that it still leads. */
+/**
+ * Handles a read on the leader (thesis §6.4). With a valid lease, it is served immediately. Otherwise it waits for a
+ * heartbeat round to confirm leadership.
+ */
 export function onLinearizableRead(
   state: RaftState,
   from: NodeId,
@@ -20,7 +23,7 @@ export function onLinearizableRead(
   beginReadRound(state, ctx);
 }
 
-/** Begins a round for the reads that wait for one. While a round of reads is under way, later ones gather for the next. */
+/** Starts a heartbeat round for the pending reads. Reads that arrive during a round are batched into the next one. */
 export function beginReadRound(state: RaftState, ctx: Context): void {
   const { waiting } = state.reading;
   if (waiting.length === 0 || waiting[0]!.round > 0 || !hasCommittedInTerm(state)) return;
@@ -29,8 +32,10 @@ export function beginReadRound(state: RaftState, ctx: Context): void {
 }
 
 /**
- * Thesis §6.4.1. A leader that hands over has no lease: its successor does not wait (§3.10). Nor has it one when it gave
- * the transfer up, for the TimeoutNow may still be on its way.
+ * Returns whether the leader holds a valid lease (thesis §6.4.1).
+ *
+ * A leadership transfer voids the lease, because the successor does not wait for it to expire (thesis §3.10). This
+ * holds even after an aborted transfer, because the TimeoutNow may still be in flight.
  */
 function holdsLease(state: RaftState, ctx: Context): boolean {
   return (

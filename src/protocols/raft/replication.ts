@@ -8,25 +8,28 @@ import { setTimer } from "./timers.ts";
 
 const NO_ENTRIES: readonly Entry[] = [];
 
-/** §5.2: a heartbeat to everyone each interval, with whatever the follower lacks. */
+/** Sends each follower a periodic heartbeat with any entries that it is missing (§5.2). */
 export function sendHeartbeats(state: RaftState, ctx: Context): void {
   setTimer(state, "heartbeat", state.options.heartbeatIntervalUs, ctx);
   for (const peer of otherVotersOf(ctx)) state.progress[peer]!.isWaiting = false;
   sendRound(state, ctx);
 }
 
-/** A round of heartbeats out of turn, to confirm that this node leads (thesis §6.4). */
+/** Sends a round of heartbeats immediately, to confirm leadership (thesis §6.4). */
 export function sendRound(state: RaftState, ctx: Context): void {
   beginRound(state, ctx);
   sendToAll(state, true, ctx);
 }
 
-/** New entries: to everyone whose log is known to agree, and to others if they were not asked yet. */
+/** Sends new entries to every follower that has no probe in flight. */
 export function sendEntries(state: RaftState, ctx: Context): void {
   sendToAll(state, false, ctx);
 }
 
-/** Followers that are equally far get the same message. One that was asked already gets an empty one, in a round. */
+/**
+ * Sends AppendEntries to the followers. Those at the same index share one message. A follower with a probe in flight
+ * gets an empty message if this is a round, and otherwise none.
+ */
 function sendToAll(state: RaftState, isRound: boolean, ctx: Context): void {
   let message: AppendEntries | undefined;
   for (const peer of otherVotersOf(ctx)) {
@@ -41,15 +44,15 @@ function sendToAll(state: RaftState, isRound: boolean, ctx: Context): void {
   }
 }
 
-/** The next entries for one follower. */
+/** Sends the next entries to one follower. */
 export function sendEntriesTo(state: RaftState, peer: NodeId, ctx: Context): void {
   const { isWaiting, nextIndex } = state.progress[peer]!;
   if (!isWaiting) sendTo(state, peer, createAppendEntries(state, nextIndex, state.options.maxBatch), ctx);
 }
 
 /**
- * While the logs agree the next entries follow without waiting for an answer (thesis §10.2.1): should one message be
- * lost, the next one's consistency check fails and the leader goes back.
+ * Sends AppendEntries to a follower. Once the logs match, entries are pipelined without waiting for replies (thesis
+ * §10.2.1). If a message is lost, the next one fails its consistency check and the leader backs up.
  */
 function sendTo(state: RaftState, peer: NodeId, message: AppendEntries, ctx: Context): void {
   const progress = state.progress[peer]!;

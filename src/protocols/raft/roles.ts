@@ -4,7 +4,7 @@ import { NOBODY, type RaftRole, type RaftState } from "./state.ts";
 import { writeVote } from "./storage.ts";
 import { resetElectionTimer } from "./timers.ts";
 
-/** For lanes, which are coloured by role and term. */
+/** Records the role and term, which determine the color of the node's lane in the diagram. */
 export function noteRole(state: RaftState, ctx: Context): void {
   ctx.note("role", state.role, state.currentTerm);
 }
@@ -16,8 +16,8 @@ export function setRole(state: RaftState, role: RaftRole, leaderId: NodeId, ctx:
 }
 
 /**
- * §5.1: a node that learns of a later term adopts it and is a follower; §5.2: so is a candidate that hears the leader of
- * its own term. Writes the term if it is new; the caller syncs.
+ * Becomes a follower on seeing a later term (§5.1), or as a candidate on hearing from the leader of the same term
+ * (§5.2). A new term is written to disk, and the caller must start the fsync.
  */
 export function becomeFollower(state: RaftState, term: number, leaderId: NodeId, ctx: Context): void {
   const isNewTerm = term > state.currentTerm;
@@ -34,8 +34,8 @@ export function becomeFollower(state: RaftState, term: number, leaderId: NodeId,
 }
 
 /**
- * Requests that were appended are not answered any more: they may yet be committed by another leader, or not, and
- * this node will not know. Reads change nothing, so their clients are sent on.
+ * Clears the leader's state. Appended requests get no response, because this node cannot know whether another leader
+ * will commit them. Pending reads have no side effects, so their clients are redirected.
  */
 function giveUpLeadership(state: RaftState, leaderId: NodeId, ctx: Context): void {
   ctx.cancelTimer("heartbeat");

@@ -6,9 +6,10 @@ import { answerRead } from "./pending-reads.ts";
 import type { RaftState } from "./state.ts";
 
 /**
- * Rounds of heartbeats. A round is confirmed when a majority has answered AppendEntries that were sent after it
- * began: then no later leader had been elected when it began, and reads that came before it may be answered
- * (thesis §6.4).
+ * Starts a heartbeat round.
+ *
+ * A round is confirmed when a majority has replied to AppendEntries sent after it began. No later leader can have been
+ * elected before that start, so reads that arrived earlier can be served (thesis §6.4).
  */
 export function beginRound(state: RaftState, ctx: Context): void {
   const { reading } = state;
@@ -22,14 +23,17 @@ export function beginRound(state: RaftState, ctx: Context): void {
 }
 
 /**
- * Thesis §6.4 step 1: until an entry of its own term is committed a leader may not know the latest committed one.
- * Step 2 would remember commitIndex as the read's index; applying at once, the state is never behind it.
+ * Returns whether the leader has committed an entry of its own term. Until then, it may not know the latest committed
+ * entry (thesis §6.4, step 1).
+ *
+ * Step 2, which saves `commitIndex` as the read index, is unnecessary here because entries are applied as soon as they
+ * are committed.
  */
 export function hasCommittedInTerm(state: RaftState): boolean {
   return termAt(state.log, state.commitIndex) === state.currentTerm;
 }
 
-/** Someone answered: answers the reads of every round that is confirmed by now, and prolongs the lease. */
+/** Serves the reads of every confirmed round and extends the lease. Called after a follower replies. */
 export function confirmRounds(state: RaftState, ctx: Context): void {
   const { reading } = state;
   if (reading.leaseRound > 0 && isConfirmed(state, reading.leaseRound, ctx)) prolongLease(state);
@@ -49,8 +53,8 @@ function isConfirmed(state: RaftState, round: number, ctx: Context): boolean {
 }
 
 /**
- * Thesis §6.4.1: a node that answered votes for nobody within the shortest election timeout. Where it counts ticks, the
- * first one may come at once, so the lease is a tick shorter.
+ * Extends the lease. A node that has replied withholds its vote for the minimum election timeout (thesis §6.4.1). With
+ * ticks, the first tick may come immediately, so the lease is one tick shorter.
  */
 function prolongLease({ reading, options }: RaftState): void {
   const { electionTimeoutUs, tickUs = 0, clockDriftBound } = options;

@@ -13,7 +13,9 @@ import { createStorage, LOG_FILE, VOTE_CELL, type StoredVote } from "./storage.t
 import { drawTickPhase } from "./ticks.ts";
 import { resetElectionTimer } from "./timers.ts";
 
-/** A disk's contents before the start, as the options give them: entries of term 1, and the vote for the initial leader. */
+/**
+ * Returns the initial disk contents that the options specify: entries of term 1 and the vote for the initial leader.
+ */
 export function formatDisk(options: RaftOptions, ctx: Context): Durable {
   const leader = initialLeaderOf(options, ctx);
   const length = options.initialLog[ctx.index] ?? 0;
@@ -25,7 +27,7 @@ export function formatDisk(options: RaftOptions, ctx: Context): Durable {
   return { cells: { [VOTE_CELL]: vote }, files: { [LOG_FILE]: entries } };
 }
 
-/** Everyone starts as a follower (§5.2), unless the options name a leader. */
+/** Starts a node as a follower (§5.2), unless it is the `initialLeader`. */
 export function start(options: RaftOptions, ctx: Context): RaftState {
   const state = createState(options, formatDisk(options, ctx), ctx);
   state.leaderId = initialLeaderOf(options, ctx);
@@ -39,11 +41,11 @@ export function start(options: RaftOptions, ctx: Context): RaftState {
   return state;
 }
 
-/** After a crash a node is a follower with what its disk kept; the rest it learns again. */
+/** Restores a node from disk as a follower after a crash. */
 export function restart(durable: Durable, ctx: Context, options: RaftOptions): RaftState {
   const state = createState(options, durable, ctx);
   if (state.votedFor !== NOBODY && triggersBug(state, "forget-vote-on-restart")) state.votedFor = NOBODY;
-  // It may have promised a leaseholder silence just before the crash (thesis §6.4.1).
+  // Just before the crash, the node may have promised a leaseholder not to vote (thesis §6.4.1).
   if (isSticky(state)) state.heardLeaderUs = ctx.intervalStart();
   noteRole(state, ctx);
   resetElectionTimer(state, ctx);

@@ -7,102 +7,114 @@ import type { RaftOptions } from "./options.ts";
 
 export type RaftRole = "follower" | "pre-candidate" | "candidate" | "leader";
 
-/** No node: votedFor and leaderId while there is none. */
+/** Sentinel for a missing node in `votedFor` and `leaderId`. */
 export const NOBODY = -1;
 
-/** One replica: Figure 2's state, and what the thesis adds. Plain data. */
+/** The state of a replica, as plain data: that of Figure 2 plus the extensions from the thesis. */
 export interface RaftState {
   readonly options: RaftOptions;
   readonly self: NodeId;
-  /** For `untriggeredOptions` only. */
+  /** Observations used only by `untriggeredOptions`. */
   readonly observed: BugEvidence & { hasLimitedBatch?: true };
-  /** When this process ticks, on its clock, µs: 0 ≤ tickPhaseUs < tickUs. There only with the option `tick`. */
+  /**
+   * The phase of this process's ticks on its own clock, in microseconds, in [0, `tickUs`). Present only with the `tick`
+   * option.
+   */
   readonly tickPhaseUs?: number;
   role: RaftRole;
-  /** The leader of currentTerm as far as this node knows. */
+  /** The leader of `currentTerm`, as far as this node knows. */
   leaderId: NodeId;
 
-  /** Persistent: on disk before anything that depends on it is sent. See `storage`. */
+  /** The current term. It is persisted before any message that depends on it is sent (see `storage.ts`). */
   currentTerm: number;
-  /** The node that has this one's vote in currentTerm. */
+  /** The candidate that this node voted for in `currentTerm`. */
   votedFor: NodeId;
   readonly log: Log;
   readonly storage: Storage;
 
-  /** 0 ≤ lastApplied = commitIndex: what is committed is applied at once. */
+  /** The last committed index. It always equals `lastApplied`, because entries are applied immediately. */
   commitIndex: number;
   lastApplied: number;
   readonly machine: SessionStore;
 
-  /** Nodes that voted for this candidate, or would; empty until its own vote is durable. */
+  /** Nodes that have granted this candidate a vote or pre-vote. Empty for a candidate until its own vote is durable. */
   votes: NodeId[];
-  /** This election was asked for by the leader (thesis §3.10). */
+  /** Whether the leader requested this election (thesis §3.10). */
   isTransferElection: boolean;
-  /** The last vote that left this node, for itself or another; volatile, for those who watch. */
+  /** The last vote that this node sent, for itself or another node. Volatile, and used only by the invariants. */
   sentVote: { term: number; candidate: NodeId };
-  /** When a current leader was last heard, on this node's clock, µs; and the last term in which one was. */
+  /** The time on this node's clock, in microseconds, and the term in which it last heard from a current leader. */
   heardLeaderUs: number;
   heardTerm: number;
 
-  /** By node; empty unless this node leads. Its own slot says what its disk has. */
+  /** Replication progress by node. Empty unless this node is the leader, whose own entry tracks its disk. */
   progress: Progress[];
   reading: Reading;
-  /** To whom leadership is being transferred. */
+  /** The target of the leadership transfer in progress. */
   transferTo: NodeId;
 }
 
-/** A leader's knowledge of one follower. 0 ≤ matchIndex < nextIndex ≤ lastIndex + 1. */
+/** The leader's view of one follower. Invariant: 0 ≤ matchIndex < nextIndex ≤ lastIndex + 1. */
 export interface Progress {
-  /** Its log is durable and the same as the leader's up to here. */
+  /** The last index that matches the leader's log and is durable. */
   matchIndex: number;
-  /** The next entry to send it. Ahead of what was acknowledged while entries follow one another (thesis §10.2.1). */
+  /** The next index to send. With pipelining, it runs ahead of the acknowledged entries (thesis §10.2.1). */
   nextIndex: number;
-  /** The index up to which the logs agree is unknown: one AppendEntries at a time, until one succeeds. */
+  /**
+   * Whether the leader is still searching for the index where the logs match. It then sends one AppendEntries at a
+   * time.
+   */
   isProbing: boolean;
-  /** Probing, and one is under way. */
+  /** Whether a probe is in flight. */
   isWaiting: boolean;
-  /** The latest round of heartbeats that it answered. ackedRound ≤ reading.round */
+  /** The latest heartbeat round that the follower has replied to. Never exceeds `reading.round`. */
   ackedRound: number;
-  /** It answered anything since the last quorum check (thesis §6.2). */
+  /** Whether the follower has replied since the last quorum check (thesis §6.2). */
   isActive: boolean;
 }
 
-/** Linearizable reads that wait, and what confirms that this node still leads (thesis §6.4). */
+/** Pending linearizable reads, and the heartbeat rounds and lease that confirm leadership (thesis §6.4). */
 export interface Reading {
-  /** In order of arrival. */
+  /** Pending reads, in arrival order. */
   waiting: PendingRead[];
-  /** Rounds of heartbeats begun in this term. */
+  /** The number of heartbeat rounds started in this term. */
   round: number;
-  /** The round whose confirmation prolongs the lease, 0 for none, and when it began, on this node's clock, µs. */
+  /**
+   * The round that will extend the lease once confirmed (0 for none), and its start time on this node's clock, in
+   * microseconds.
+   */
   leaseRound: number;
   leaseRoundStartUs: number;
-  /** Until when no other leader can have been elected, if clocks keep their bound, on this node's clock, µs. */
+  /**
+   * The end of the lease on this node's clock, in microseconds. No other leader can be elected before then if clock
+   * drift stays within its bound.
+   */
   leaseEndUs: number;
-  /** A transfer was begun in this term: its target may be elected at any later time, so no lease is valid any more. */
+  /** Whether a transfer was started in this term. Its target may be elected at any later time, so no lease is valid. */
   isLeaseBarred: boolean;
 }
 
 export interface PendingRead {
   readonly client: NodeId;
   readonly request: ClientRequest;
-  /** The round that must be confirmed; 0 while it has not begun. */
+  /** The round that must be confirmed, or 0 if it has not started. */
   round: number;
 }
 
 /**
- * Writes that are on the disk or on their way to it. At most one sync is under way; writes issued meanwhile go together
- * into the next. 0 ≤ completed ≤ issued ≤ completed + 1.
+ * The state of disk writes. At most one fsync is in flight, and writes issued in the meantime are batched into the
+ * next. Invariant: 0 ≤ completed ≤ issued ≤ completed + 1.
  */
 export interface Storage extends SyncQueue {
-  /** The sync that makes currentTerm and votedFor durable. */
+  /** The number of the fsync that persists `currentTerm` and `votedFor`. */
   voteSync: number;
-  /** The log is durable up to here: durableIndex ≤ lastIndex. */
+  /** The last durable log index. Never exceeds the last index of the log. */
   durableIndex: number;
-  /** durableIndex after the sync that is under way; less if the log is cut meanwhile. */
+  /** The value of `durableIndex` once the fsync in flight completes. A truncation in the meantime lowers it. */
   syncingIndex: number;
-  /** Latency of the next sync, if it differs from the others'. */
+  /** Latency of the next fsync, if it overrides the default. */
   nextLatency: Distribution | null;
-  /** Messages that wait for a sync. */
+  /** Messages that are waiting for an fsync. */
   outbox: Deferred[];
 }
 

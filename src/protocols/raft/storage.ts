@@ -7,13 +7,13 @@ import { resetElectionTimer } from "./timers.ts";
 /**
  * Persistence (Figure 2: "updated on stable storage before responding to RPCs").
  *
- * A handler changes the term, the vote or the log through the functions here, then asks once for a sync. What
- * depends on a write waits in the outbox for the sync that covers it; what depends on nothing new leaves at once,
- * and costs no sync.
+ * A handler changes the term, vote or log through the functions in this file, then requests one fsync. A message that
+ * depends on a write waits in the outbox for the fsync that covers it. Other messages are sent immediately and need no
+ * fsync.
  *
- * Between issue and completion the state may move on. A cut takes back what a sync under way has promised of
- * the log; and a message of an earlier term is not sent any more: an acknowledgement of a deposed leader's
- * entries must not leave a node that may already have dropped them.
+ * The state may change while an fsync is in flight. A truncation reduces the part of the log that the fsync covers.
+ * Deferred messages from an earlier term are dropped, because a node must not acknowledge a deposed leader's entries
+ * that it may already have deleted.
  */
 export const VOTE_CELL = "vote";
 export const LOG_FILE = "log";
@@ -36,7 +36,7 @@ export function createStorage(durableIndex: number): Storage {
   };
 }
 
-/** Writes currentTerm and votedFor. */
+/** Writes `currentTerm` and `votedFor`. */
 export function writeVote(state: RaftState, ctx: Context): void {
   const { currentTerm, votedFor, storage } = state;
   ctx.disk.write(VOTE_CELL, { currentTerm, votedFor } satisfies StoredVote);
@@ -50,7 +50,7 @@ export function writeEntry(state: RaftState, entry: Entry, ctx: Context): void {
   state.storage.isDirty = true;
 }
 
-/** Takes the entries from `index` on away. */
+/** Truncates the log from `index` on, in memory and on disk. */
 export function writeCut(state: RaftState, index: number, ctx: Context): void {
   const { log, storage } = state;
   cut(log, index);
@@ -60,7 +60,7 @@ export function writeCut(state: RaftState, index: number, ctx: Context): void {
   storage.isDirty = true;
 }
 
-/** Makes what was written durable: now, or with the next sync when one is under way. */
+/** Starts an fsync if there are new writes. If one is already in flight, the next fsync covers them. */
 export function syncWrites(state: RaftState, ctx: Context, latency?: Distribution): void {
   const { storage } = state;
   if (latency !== undefined) storage.nextLatency = latency;
@@ -69,7 +69,7 @@ export function syncWrites(state: RaftState, ctx: Context, latency?: Distributio
   storage.nextLatency = null;
 }
 
-/** Sends when `sync` has completed. */
+/** Sends a message once the fsync numbered `sync` has completed. */
 export function sendAfter(
   state: RaftState,
   sync: number,
@@ -81,7 +81,7 @@ export function sendAfter(
   else state.storage.outbox.push({ sync, to, message });
 }
 
-/** Sync number `sync` has completed: everything written before it was issued is durable. */
+/** Handles a completed fsync, which makes all writes before it durable. */
 export function onSyncCompleted(state: RaftState, sync: number, ctx: Context): void {
   const { storage } = state;
   storage.completed = sync;
@@ -106,8 +106,9 @@ function send(state: RaftState, to: NodeId, message: RaftMessage, ctx: Context):
 }
 
 /**
- * A vote is given when it leaves, and a voter waits from then on (§5.2): while it waits for its disk it stands for
- * nothing. With slow disks and narrow timeouts this decides how many elections fail in a row (Figure 16).
+ * Records a vote as it is sent and restarts the voter's election timer (§5.2), so that time spent waiting for the disk
+ * does not count. With slow disks and a narrow timeout range, this determines how many consecutive elections fail
+ * (Figure 16).
  */
 function onVoteLeaves(state: RaftState, term: number, candidate: NodeId, ctx: Context): void {
   state.sentVote = { term, candidate };

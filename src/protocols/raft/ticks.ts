@@ -3,32 +3,37 @@ import type { RaftOptions } from "./options.ts";
 import type { RaftState } from "./state.ts";
 
 /**
- * Ticks: etcd's Raft has no other clock. Each process ticks at a phase of its own, drawn when it starts, and a timeout
- * of k ticks ends on the k-th tick from now. It lasts between k − 1 and k ticks, and two processes that hear the same
- * heartbeat count it differently: of 10 ticks one may have counted all, another 9.
+ * Tick-based timers, as in etcd's Raft, which has no other clock. Without the `tick` option, all functions here use
+ * exact time.
  *
- * Ticks are computed from the clock, not scheduled, so an idle tick costs no event. After a step of its clock a node
- * misjudges for how long it has not heard the leader, with ticks as without; etcd's ticks follow a monotonic clock.
+ * Each process ticks at its own phase, chosen at random on startup. A timeout of k ticks expires on the k-th tick from
+ * now, so it lasts between k − 1 and k ticks. Two processes that receive the same heartbeat may therefore disagree on
+ * the elapsed time by one tick.
  *
- * Without the option `tick` all of this is exact time.
+ * Ticks are computed from the clock rather than scheduled, so idle ticks cost no events. After a clock step, a node
+ * misjudges how long ago it heard from the leader, with or without ticks. This differs from etcd, whose ticks follow a
+ * monotonic clock.
  */
 
-/** A timer is set to the microsecond, and a drifting clock is read rounded down: a tick may be read this much early. */
+/**
+ * Tolerance for reading a tick early. Timers have microsecond resolution, and readings of a drifting clock are rounded
+ * down.
+ */
 const ROUNDING_US = 2;
 
-/** The phase of a process that starts now; a part of its state only where it ticks. */
+/** Picks a random tick phase for a starting process. Returns no field without the `tick` option. */
 export function drawTickPhase({ tickUs }: RaftOptions, ctx: Context): Pick<RaftState, "tickPhaseUs"> {
   return tickUs === undefined ? {} : { tickPhaseUs: Math.floor(ctx.random() * tickUs) };
 }
 
-/** Time from one reading of this process's clock to another, as the process counts it: in whole ticks. */
+/** Returns the time between two clock readings as the process counts it, in whole ticks. */
 export function countedUs(state: RaftState, fromUs: number, toUs: number): number {
   const { tickUs } = state.options;
   if (tickUs === undefined) return toUs - fromUs;
   return (ticksAt(state, tickUs, toUs) - ticksAt(state, tickUs, fromUs)) * tickUs;
 }
 
-/** The wait until this process has counted `delayUs`, rounded down to whole ticks. */
+/** Returns the time until this process has counted `delayUs`, which is rounded down to whole ticks. */
 export function untilCountedUs(state: RaftState, delayUs: number, ctx: Context): number {
   const { tickUs } = state.options;
   if (tickUs === undefined) return delayUs;

@@ -2,10 +2,10 @@ import type { Context } from "../../runtime/index.ts";
 import type { RaftState } from "./state.ts";
 import { untilCountedUs } from "./ticks.ts";
 
-/** Every timer of a replica. */
+/** The names of a replica's timers. */
 export const TIMERS = ["election", "heartbeat", "check-quorum", "transfer"] as const;
 
-/** Arms a timer; with the option `tick` it fires on one of this process's ticks. */
+/** Sets a timer. With the `tick` option, it fires on one of this process's ticks. */
 export function setTimer(
   state: RaftState,
   name: (typeof TIMERS)[number],
@@ -15,7 +15,7 @@ export function setTimer(
   ctx.setTimer(name, untilCountedUs(state, delayUs, ctx));
 }
 
-/** Arms the election timer with a timeout drawn afresh (§5.2), so that split votes do not repeat. */
+/** Restarts the election timer with a new random timeout, so that split votes do not repeat (§5.2). */
 export function resetElectionTimer(state: RaftState, ctx: Context): void {
   const [shortest, longest] = state.options.electionTimeoutUs;
   setTimer(state, "election", shortest + ctx.random() * (longest - shortest), ctx);

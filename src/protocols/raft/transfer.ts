@@ -7,8 +7,8 @@ import { NOBODY, type RaftState } from "./state.ts";
 import { setTimer } from "./timers.ts";
 
 /**
- * Leadership transfer (thesis §3.10): the leader takes no more requests, brings the target's log up to date, and tells
- * it to start an election at once. After an election timeout without a new leader it gives up and goes on.
+ * Starts a leadership transfer (thesis §3.10). The leader stops accepting requests, brings the target's log up to date,
+ * and sends it TimeoutNow. If there is no new leader after an election timeout, it aborts the transfer and resumes.
  */
 export function startTransfer(state: RaftState, to: NodeId | undefined, ctx: Context): string | undefined {
   if (state.role !== "leader") return `${ctx.nameOf(ctx.self)} is not the leader`;
@@ -25,7 +25,7 @@ export function startTransfer(state: RaftState, to: NodeId | undefined, ctx: Con
   return undefined;
 }
 
-/** The target has the whole log: its turn. */
+/** Sends TimeoutNow to the target once it has the whole log. */
 export function finishTransfer(state: RaftState, ctx: Context): void {
   if (state.progress[state.transferTo]!.matchIndex < lastIndex(state.log)) return;
   ctx.send<TimeoutNow>(state.transferTo, { kind: "TimeoutNow", term: state.currentTerm });

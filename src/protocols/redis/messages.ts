@@ -6,26 +6,26 @@ import {
   type NodeId,
 } from "../../runtime/index.ts";
 
-/** A replica says what it has, once a second and when something is missing (PSYNC, REPLCONF ACK). */
+/** A replica's replication offset, sent once per second and whenever it detects a gap (`PSYNC`, `REPLCONF ACK`). */
 export interface Sync {
   readonly kind: "Sync";
   readonly history: number;
-  /** Commands of that history that it has carried out. */
+  /** The number of commands of that history that the replica has executed. */
   readonly offset: number;
 }
 
-/** Commands for a replica. */
+/** Part of the replication stream sent to a replica. */
 export interface Commands {
   readonly kind: "Commands";
   readonly history: number;
-  /** The history that a replica must have for these to follow; 0 for a full copy, which replaces whatever it has. */
+  /** The replication ID that the replica must have, or 0 for a full resynchronization, which replaces its data. */
   readonly follows: number;
-  /** Number of commands before these. */
+  /** The number of commands that precede these. */
   readonly from: number;
   readonly commands: readonly ClientRequest[];
 }
 
-/** A replica closes its replication link, because it was given another primary or was promoted. */
+/** Closes a replica's replication link after it has been promoted or assigned another primary. */
 export interface Close {
   readonly kind: "Close";
 }
@@ -38,27 +38,27 @@ export interface Pong {
   readonly kind: "Pong";
 }
 
-/** A monitor asks for a node's role. */
+/** A monitor's query for a node's role. */
 export interface Info {
   readonly kind: "Info";
 }
 
 export interface InfoReply {
   readonly kind: "InfoReply";
-  /** The node that the sender replicates; the sender itself if it is a primary. */
+  /** The node that the sender replicates, or the sender itself if it is a primary. */
   readonly primary: NodeId;
   readonly offset: number;
 }
 
-/** A monitor makes a node a replica of `primary`, or the primary itself. */
+/** A monitor's command to replicate `primary`. If that is the receiver itself, it is promoted. */
 export interface ReplicaOf {
   readonly kind: "ReplicaOf";
   readonly primary: NodeId;
-  /** Number of the configuration; later ones are higher. */
+  /** The configuration epoch. Later configurations have higher numbers. */
   readonly epoch: number;
 }
 
-/** Messages between a store and the monitor that watches it. */
+/** Messages between a Redis node and its monitor. */
 export type ManagementMessage = Ping | Pong | Info | InfoReply | ReplicaOf;
 
 export type RedisMessage = Sync | Commands | Close | ManagementMessage | ClientRequest | ClientReply;

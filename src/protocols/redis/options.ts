@@ -2,24 +2,24 @@ import * as z from "zod";
 import { duration, wholeNumber, type OptionProblem } from "../../runtime/index.ts";
 
 export interface RedisOptions {
-  /** The primary at the start; the first replica unless given. */
+  /** The initial primary. Default: the first replica. */
   readonly primary?: string | undefined;
   readonly minReplicas: number;
   readonly maxLagUs: number;
 }
 
-/** The program's options in a scenario, with the defaults of redis.conf. */
+/** Schema of the `redis` options in a scenario, with the defaults of redis.conf. */
 export const redisOptions = z
   .strictObject({
-    primary: z.string().optional().describe("the primary at the start; the first node unless given"),
+    primary: z.string().optional().describe("Name of the initial primary. Default: the first node."),
     minReplicas: wholeNumber(0)
       .default(0)
       .describe(
-        "min-replicas-to-write: a primary refuses writes while fewer replicas have acknowledged something lately",
+        "Minimum number of replicas that must have sent an acknowledgment within `maxLag` for the primary to accept writes. Corresponds to `min-replicas-to-write` in Redis.",
       ),
     maxLag: duration
       .prefault("10s")
-      .describe("min-replicas-max-lag: what counts as lately; 0 disables `minReplicas`"),
+      .describe("Maximum age of an acknowledgment that counts toward `minReplicas`. 0 disables that check. Corresponds to `min-replicas-max-lag` in Redis."),
   })
   .transform(({ maxLag, ...rest }): RedisOptions => ({ maxLagUs: maxLag, ...rest }));
 

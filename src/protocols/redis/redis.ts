@@ -27,8 +27,9 @@ import {
 import { createRedisState, drawHistory, isPrimary, type RedisState } from "./state.ts";
 
 /**
- * Asynchronous replication as Redis has it: the primary answers at once, replicas copy it, and each does what it was told last.
- * Nobody elects anybody; a monitor beside the store, such as the program `sentinel`, makes a replica the primary.
+ * Redis-style asynchronous replication. The primary responds without waiting for its replicas. There are no elections:
+ * each node follows its latest `ReplicaOf` command, and an external monitor such as the `sentinel` program promotes a
+ * replica.
  *
  * Redis documentation, "Redis replication" and "High availability with Redis Sentinel" (version 7.0).
  */
@@ -47,7 +48,7 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
     if (!isPrimary(state)) sendSync(state, ctx);
   },
   countdowns({ copies, options: { minReplicas, maxLagUs } }, localUs) {
-    // Writes are refused once the last of the required replicas has been silent for too long.
+    // Writes are rejected once the last of the required replicas has been silent for too long.
     const silentUs =
       copies.map(({ heardUs }) => localUs - heardUs).sort((a, b) => a - b)[minReplicas - 1] ?? 0;
     return [{ name: "`maxLag` limit", elapsedUs: silentUs <= maxLagUs ? silentUs : 0 }];
@@ -122,7 +123,7 @@ function onMessage(state: RedisState, from: NodeId, message: RedisMessage, ctx: 
   }
 }
 
-/** A replica answers reads with what it has, and sends writes to its primary. */
+/** Handles a client request. A replica serves reads from its own data and redirects writes to its primary. */
 function onRequest(state: RedisState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id, f, key } = request;
   const refusal = refusalOf(request);
@@ -138,7 +139,7 @@ function onRequest(state: RedisState, from: NodeId, request: ClientRequest, ctx:
   } else {
     const answer: Outcome = { outcome: "ok", value: null };
     write(state, request, answer, ctx);
-    // Redis does not deduplicate, so a `cas` can fail because its other copy succeeded.
+    // Redis does not deduplicate, so a retried `cas` can fail because an earlier attempt succeeded.
     const outcome = answer.outcome === "ok" ? "ok" : failureOutcome(request);
     ctx.respond(from, { session, id, outcome, value: answer.value, executesRetries: true });
   }

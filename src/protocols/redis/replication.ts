@@ -4,10 +4,10 @@ import { createKeyValue, execute, type Outcome } from "../state-machines/key-val
 import type { Close, Commands, ReplicaOf, Sync } from "./messages.ts";
 import { drawHistory, isPrimary, type RedisState } from "./state.ts";
 
-/** Interval at which a replica says what it has (replicationCron). */
+/** Interval at which a replica reports its offset (`replicationCron` in Redis). */
 export const CRON_US = 1_000_000;
 
-/** Carries out a write and sends it to every replica; nobody waits for them. */
+/** Executes a write and sends it to every replica, without waiting for acknowledgments. */
 export function write(state: RedisState, request: ClientRequest, answer: Outcome, ctx: Context): void {
   const { history } = state;
   const from = state.log.length;
@@ -26,8 +26,9 @@ export function sendSync({ primary, history, log }: RedisState, ctx: Context): v
 }
 
 /**
- * A replica of the same history gets what it lacks; any other one gets everything. Replication can be chained: a demoted primary
- * keeps serving its replicas once it has synchronized with the new primary.
+ * Handles a replica's offset report with a partial resynchronization if their histories match, and a full one
+ * otherwise. Replication can be chained: a demoted primary keeps serving its replicas once it has synchronized with the
+ * new primary.
  */
 export function onSync(state: RedisState, from: NodeId, { history, offset }: Sync, ctx: Context): void {
   if (!isPrimary(state) && !state.isLinked) return;
@@ -54,7 +55,10 @@ function hearCopy({ copies }: RedisState, node: NodeId, offset: number, ctx: Con
   else Object.assign(known, { offset, heardUs });
 }
 
-/** A replica whose link is closed stops counting toward `minReplicas` immediately, whereas a silent one counts until `maxLag`. */
+/**
+ * Removes a replica whose link is closed. It stops counting toward `minReplicas` immediately, whereas a silent replica
+ * counts until `maxLag`.
+ */
 export function onClose(state: RedisState, replica: NodeId): void {
   state.copies = state.copies.filter(({ node }) => node !== replica);
 }
@@ -76,7 +80,7 @@ export function onCommands(state: RedisState, from: NodeId, message: Commands, c
   for (const command of commands.slice(state.log.length - start)) carryOut(state, command, answer);
 }
 
-/** A full copy replaces everything, also what no other node has. */
+/** Discards all data for a full resynchronization, including writes that no other node has. */
 function forget(state: RedisState, ctx: Context): void {
   const { length } = state.log;
   if (length > 0)
@@ -86,14 +90,17 @@ function forget(state: RedisState, ctx: Context): void {
   state.before = { history: 0, offset: 0 };
 }
 
-/** True if fewer than `minReplicas` replicas have sent an acknowledgment within `maxLag`. A value of 0 disables the check. */
+/**
+ * Returns whether fewer than `minReplicas` replicas have sent an acknowledgment within `maxLag`. Setting either option
+ * to 0 disables the check.
+ */
 export function hasTooFewReplicas({ copies, options }: RedisState, ctx: Context): boolean {
   const { minReplicas, maxLagUs } = options;
   if (minReplicas === 0 || maxLagUs === 0) return false;
   return copies.filter(({ heardUs }) => ctx.localTime() - heardUs <= maxLagUs).length < minReplicas;
 }
 
-/** A monitor's order. A primary that is to follow another keeps its data until it has the other's. */
+/** Handles a monitor's `ReplicaOf` command. A demoted primary retains its data until it receives the new primary's. */
 export function onReplicaOf(state: RedisState, { primary, epoch }: ReplicaOf, ctx: Context): void {
   if (epoch < state.epoch || (epoch === state.epoch && primary === state.primary)) return;
   state.epoch = epoch;

@@ -3,34 +3,37 @@ import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { createKeyValue, type KeyValue } from "../state-machines/key-value.ts";
 import type { RedisOptions } from "./options.ts";
 
-/** One node. Plain data, and all of it in memory: a restart begins with nothing. */
+/** The state of a node, as plain data. It is entirely in memory, so a restarted node is empty. */
 export interface RedisState {
   readonly options: RedisOptions;
   readonly self: NodeId;
-  /** It has rejected a write because of `minReplicas`. */
+  /** Whether the node has rejected a write because of `minReplicas`. */
   hasRejectedWrite?: true;
-  /** The node that it copies; itself when it is the primary. */
+  /** The node that this one replicates, or its own ID if it is the primary. */
   primary: NodeId;
-  /** Number of the configuration that made it so. */
+  /** The epoch of the configuration that assigned `primary`. */
   epoch: number;
-  /** Identifies the history of commands: a node that becomes primary begins another one (replication id). */
+  /** The replication ID, which identifies a history of commands. A promoted node starts a new one. */
   history: number;
-  /** The history before its promotion, and its length then: replicas of that history go on without a full copy. */
+  /**
+   * The replication ID and offset at the time of promotion. They allow replicas of that history to resynchronize
+   * partially.
+   */
   before: { readonly history: number; readonly offset: number };
-  /** Every write that was carried out, in order. Their number is the offset. */
+  /** All executed writes, in order. The length is the replication offset. */
   log: AppendList<ClientRequest>;
   data: KeyValue;
   /** Whether this replica has received data from its current primary. Only then does it serve replicas of its own. */
   isLinked: boolean;
-  /** The replicas that copy this node, in the order of their first request. */
+  /** This node's replicas, in the order in which they connected. */
   copies: Copy[];
 }
 
-/** A primary's knowledge of one replica. */
+/** A primary's view of one replica. */
 export interface Copy {
   readonly node: NodeId;
   offset: number;
-  /** On this node's clock, µs. */
+  /** Time of the replica's last report on this node's clock, in microseconds. */
   heardUs: number;
 }
 
@@ -54,7 +57,7 @@ export function isPrimary({ primary, self }: RedisState): boolean {
   return primary === self;
 }
 
-/** A number that no other history has, as likely as not to be drawn twice as a replication id. */
+/** Returns a random nonzero replication ID. As in Redis, collisions are assumed not to occur. */
 export function drawHistory(ctx: Context): number {
   return 1 + Math.floor(ctx.random() * 0x7fff_fffe);
 }

@@ -13,8 +13,10 @@ import {
 } from "./log.ts";
 
 /**
- * Copies a log from node to node. A batch names the entry before it. Batches follow one another without
- * waiting for answers; should one be lost, the next does not fit, and its receiver says from where on to ship again.
+ * A batch of entries for log replication, identified by the entry that precedes it.
+ *
+ * Batches are pipelined without waiting for replies. If one is lost, the next fails the consistency check, and the
+ * receiver reports the index to resend from.
  */
 export interface Batch {
   readonly prevIndex: number;
@@ -22,19 +24,19 @@ export interface Batch {
   readonly entries: readonly Entry[];
 }
 
-/** A sender's knowledge of one copy. 0 ≤ match < next ≤ lastIndex + 1 */
+/** The sender's view of one receiver's log. Invariant: 0 ≤ match < next ≤ lastIndex + 1. */
 export interface CopyProgress {
-  /** The copy is the same, and durable, up to here. */
+  /** The last index that matches the sender's log and is durable. */
   match: number;
-  /** The next entry to ship. */
+  /** The next index to send. */
   next: number;
-  /** The round that last went back for it: refusals of earlier ones say nothing new. */
+  /** The round in which the sender last rewound. Rejections of earlier rounds are stale. */
   backRound: number;
 }
 
 const MOST_ENTRIES = 64;
 
-/** The entries up to `last` that the copy lacks, as many as fit into one message. */
+/** Returns the entries from `next` through `last`, limited to one message. */
 export function batchFrom(log: DurableLog, next: number, last: number): Batch {
   const count = Math.min(MOST_ENTRIES, last - next + 1);
   return {
@@ -50,8 +52,8 @@ export function countStored(progress: CopyProgress, index: number): void {
 }
 
 /**
- * A batch of `round` did not fit: true when it is to be shipped again from `index` on, in round `nextRound`. A copy may have
- * lost what it had, where somebody else may cut it.
+ * Handles a rejected batch by rewinding to `index`. Returns true if the caller should resend in `nextRound`, or false
+ * if the rejection is stale. `match` may decrease, because another node may have truncated the receiver's log.
  */
 export function goBack(progress: CopyProgress, round: number, index: number, nextRound: number): boolean {
   if (round < progress.backRound) return false;
@@ -65,7 +67,7 @@ export function fits(log: DurableLog, { prevIndex, prevEpoch }: Batch): boolean 
   return epochAt(log, prevIndex) === prevEpoch;
 }
 
-/** The index from which to ship again: the end of this log, or the start of the epoch that does not match. */
+/** Returns the index to resend from: the end of this log, or the start of the mismatched epoch. */
 export function fallBackOf(log: DurableLog, { prevIndex }: Batch): number {
   if (prevIndex > lastIndex(log)) return lastIndex(log) + 1;
   const epoch = epochAt(log, prevIndex);
@@ -74,7 +76,10 @@ export function fallBackOf(log: DurableLog, { prevIndex }: Batch): number {
   return index;
 }
 
-/** Entries that the sender has not go, with all behind them; those that are new are added. `onCut` is called before a cut. */
+/**
+ * Stores a batch. A conflicting entry is truncated together with all that follow it, and `onCut` is called just before
+ * that.
+ */
 export function store(
   log: DurableLog,
   { prevIndex, entries }: Batch,
@@ -94,7 +99,7 @@ export function store(
   }
 }
 
-/** A store in which the first `count` entries have been carried out. */
+/** Returns the state machine that results from executing the first `count` entries. */
 export function replay(log: DurableLog, count: number): SessionStore {
   const { fold } = log.entries;
   const machine = fold === undefined ? createSessionStore() : clone(fold.result as SessionStore);

@@ -5,11 +5,11 @@ import { entryAt, lastIndex, type DurableLog } from "./log.ts";
 
 type Row = readonly [label: string, value: string];
 
-/** Log cells and keys shown: the newest entries, and no more keys than fit. */
+/** Maximum number of recent log entries, and of keys, to show. */
 const MOST_CELLS = 64;
 const MOST_KEYS = 16;
 
-/** The newest entries for the inspector; those up to `committed` count as such. */
+/** Returns the most recent entries for the inspector. Those up to `committed` are marked as committed. */
 export function logCells(log: DurableLog, committed: number): LogCell[] {
   const last = lastIndex(log);
   const first = Math.max(1, last - MOST_CELLS + 1);
@@ -26,7 +26,7 @@ export function logRow(log: DurableLog): Row {
   return ["log", `${count === 1 ? "1 entry" : `${count} entries`}, durable to ${log.durable}`];
 }
 
-/** The keys and values of the store, as many as are shown. */
+/** Returns inspector rows for the store's keys and values, up to a limit. */
 export function keyRows(store: KeyValue): Row[] {
   const rows = take(store, MOST_KEYS).map(([key, value]): Row => [`key ${key}`, valueText(value)]);
   return store.size > MOST_KEYS ? [...rows, ["…", `${store.size} keys in all`]] : rows;

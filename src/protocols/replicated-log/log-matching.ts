@@ -2,7 +2,10 @@ import { createAppendList, pushTo, valueAt, type AppendList } from "../../base/i
 import type { Invariant } from "../../runtime/index.ts";
 import { beginScan, createLogScan, forgetScan, isScanned, type CutLog, type LogScan } from "./log-scan.ts";
 
-/** Access to the log of a state for the invariant. Indexes count from 1; a term numbers leaders. */
+/**
+ * Accessors that let the invariant read a protocol's log. Indexes start at 1, and a term identifies a period of
+ * leadership.
+ */
 export interface LogReader<S, E> {
   logOf(state: S): CutLog;
   lastIndex(state: S): number;
@@ -11,7 +14,7 @@ export interface LogReader<S, E> {
   isSame(a: E, b: E): boolean;
 }
 
-/** An entry as it was first seen in any log, with the term of the entry before it. */
+/** An entry as first observed in any log, with the term of the preceding entry. */
 interface Seen<E> {
   readonly entry: E;
   readonly prevTerm: number;
@@ -19,15 +22,15 @@ interface Seen<E> {
 
 export interface LogMatchingGhost<E> {
   readonly scan: LogScan;
-  /** By index − 1: the first entry ever seen there. */
+  /** The first entry observed at each log index. Entry i is at index i − 1. */
   readonly first: AppendList<Seen<E>>;
   /** Entries of other terms at the same indexes, by index and term. */
   readonly others: Map<string, Seen<E>>;
 }
 
 /**
- * By induction: wherever (index, term) stands, the same command stands there, behind an entry of the same term; so
- * all before it is the same too. Each entry is looked at once in each log.
+ * Creates the log matching invariant. It checks that entries with the same index and term have the same command and the
+ * same preceding term. By induction, the logs are then identical up to that index. Each entry is checked once per log.
  */
 export function createLogMatching<S, E>(
   text: Pick<Invariant, "name" | "says" | "source">,
@@ -54,7 +57,9 @@ export function createLogMatching<S, E>(
   };
 }
 
-/** The entry seen before at this index and term; undefined when this is the first, which is then remembered. */
+/**
+ * Returns the entry observed earlier at this index and term. If there is none, records this one and returns undefined.
+ */
 function seenBefore<S, E>(
   ghost: LogMatchingGhost<E>,
   index: number,

@@ -19,30 +19,30 @@ import {
   type SyncQueue,
 } from "../../runtime/index.ts";
 
-/** One entry; never changed once made, and shared by all who hold it. */
+/** An immutable log entry, shared by all nodes that hold it. */
 export interface Entry {
   /** The epoch of the node that first appended it. */
   readonly epoch: number;
-  /** The command for the state machine; null for the entry that only marks the start of an epoch. */
+  /** The state machine command, or null for the no-op that starts an epoch. */
   readonly command: ClientRequest | null;
   readonly client: NodeId;
 }
 
 /**
- * A log of commands with its copy on disk. Indexes count from 1; index 0 with epoch 0 stands before every log.
+ * A command log backed by the disk. Indexes start at 1. Every log is preceded by index 0 with epoch 0.
  *
- * At most one sync is under way; what is written meanwhile goes together into the next. A message that depends on what
- * was written waits for the sync that covers it. A cut takes back what a sync under way has promised, and drops the
- * messages that wait: they may speak of entries that are gone.
+ * At most one fsync is in flight, and writes issued in the meantime are batched into the next. A message that depends
+ * on a write waits for the fsync that covers it. A truncation reduces the part of the log that the pending fsync
+ * covers, and drops the waiting messages because they may refer to removed entries.
  */
 export interface DurableLog extends SyncQueue {
   readonly entries: AppendList<Entry>;
-  /** Entries up to here are on disk: 0 ≤ durable ≤ lastIndex. */
+  /** The last durable index, in [0, lastIndex]. */
   durable: number;
-  /** The value of `durable` after the sync under way. */
+  /** The value of `durable` once the fsync in flight completes. */
   syncing: number;
   held: Held[];
-  /** The number of cuts so far, and the index of the last one. */
+  /** The number of truncations so far, and the first index removed by the latest one. */
   cuts: number;
   cutFrom: number;
 }
@@ -55,7 +55,7 @@ interface Held {
 
 const FILE = "log";
 
-/** The log that the disk held; empty when there was none. */
+/** Loads the log from disk, or creates an empty one. */
 export function createLog(disk?: Durable): DurableLog {
   const entries = (disk?.files[FILE] as AppendList<Entry> | undefined) ?? createAppendList<Entry>();
   const durable = entries.length;
@@ -80,22 +80,22 @@ export function entryAt({ entries }: DurableLog, index: number): Entry | undefin
   return valueAt(entries, index - 1);
 }
 
-/** The epoch of the entry at `index`; 0 before the first, −1 behind the last. */
+/** Returns the epoch of the entry at `index`: 0 for index 0, and −1 past the end of the log. */
 export function epochAt(log: DurableLog, index: number): number {
   return index === 0 ? 0 : (entryAt(log, index)?.epoch ?? -1);
 }
 
-/** At most `count` entries from `index` on. */
+/** Returns up to `count` entries, starting at `index`. */
 export function entriesFrom({ entries }: DurableLog, index: number, count: number): readonly Entry[] {
   return valuesOf(entries, index - 1, index - 1 + count);
 }
 
-/** The commands of all entries, in order; null for those that only mark an epoch. */
+/** Returns the commands of all entries in order, with null for no-ops. */
 export function commandsOf({ entries }: DurableLog): readonly (ClientRequest | null)[] {
   return valuesOf(entries).map(({ command }) => command);
 }
 
-/** Replaces the first `count` entries, in memory and on disk, by the state that they lead to. */
+/** Compacts the first `count` entries into their resulting state, in memory and on disk. */
 export function fold(log: DurableLog, count: number, result: unknown, ctx: Context): void {
   foldList(log.entries, count, result);
   ctx.disk.fold(FILE, count, result);
@@ -107,7 +107,7 @@ export function append(log: DurableLog, entry: Entry, ctx: Context): void {
   log.isDirty = true;
 }
 
-/** Takes away the entry at `index` and all that follow. */
+/** Removes the entry at `index` and all that follow it. */
 export function cutFrom(log: DurableLog, index: number, ctx: Context): void {
   truncate(log.entries, index - 1);
   ctx.disk.truncate(FILE, index - 1);
@@ -119,14 +119,14 @@ export function cutFrom(log: DurableLog, index: number, ctx: Context): void {
   log.cutFrom = index;
 }
 
-/** Writes a cell beside the log; the next sync covers it. */
+/** Writes a disk cell that the log's next fsync covers. */
 export function writeCell(log: DurableLog, cell: string, value: unknown, ctx: Context): void {
   ctx.disk.write(cell, value);
   log.isDirty = true;
 }
 
-/** Sends when all that was written so far is durable; at once if it is. */
-// The type parameter lets a message be written out in the call, as in `Context.send`.
+/** Sends a message once all writes so far are durable, or immediately if they already are. */
+// The type parameter allows a message literal as the argument, as in `Context.send`.
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters
 export function sendDurably<M extends Message>(log: DurableLog, to: NodeId, message: M, ctx: Context): void {
   const sync = coveringSync(log);
@@ -134,12 +134,12 @@ export function sendDurably<M extends Message>(log: DurableLog, to: NodeId, mess
   else log.held.push({ sync, to, message });
 }
 
-/** Makes what was written durable: now, or with the next sync when one is under way. */
+/** Starts an fsync if there are new writes. If one is already in flight, the next fsync covers them. */
 export function flush(log: DurableLog, ctx: Context): void {
   if (syncNext(log, ctx)) log.syncing = lastIndex(log);
 }
 
-/** Sync number `sync` has completed. */
+/** Handles a completed fsync and sends the messages that were waiting for it. */
 export function onFlushed(log: DurableLog, sync: number, ctx: Context): void {
   log.completed = sync;
   log.durable = Math.max(log.durable, log.syncing);

@@ -1,6 +1,6 @@
 import { valueText, type ClientRequest } from "../../runtime/index.ts";
 
-/** True when two entries of a log ask for the same. Copies are mostly one object; a checkpoint may part them. */
+/** Returns whether two requests are equal. Copies are usually the same object, but a checkpoint may separate them. */
 export function isSameRequest(one: ClientRequest | null, other: ClientRequest | null): boolean {
   if (one === other) return true;
   if (one === null || other === null) return false;

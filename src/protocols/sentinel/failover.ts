@@ -12,12 +12,12 @@ import {
   type SentinelState,
 } from "./state.ts";
 
-/** Intervals of sentinel.c, µs. */
+/** Intervals from sentinel.c, in microseconds. */
 const ASK_US = 1_000_000;
 const HELLO_US = 2_000_000;
-/** Answers of other watchers count for this long. */
+/** How long a reply from another sentinel remains valid. */
 const ANSWER_US = 5 * ASK_US;
-/** After a vote for another, a watcher waits up to this long more before it tries itself. */
+/** Maximum random delay added before a sentinel that voted for another starts its own failover. */
 const DESYNC_US = 1_000_000;
 const ELECTION_US = 10_000_000;
 
@@ -40,7 +40,7 @@ export function manageFailover(state: SentinelState, ctx: Context): void {
   if (nowUs - state.helloUs > HELLO_US) sayHello(state, ctx);
 }
 
-/** Enough watchers take the primary for down: it is objectively down. */
+/** Returns whether a quorum of sentinels considers the primary down, which makes it objectively down (ODOWN). */
 function isAgreed(state: SentinelState, nowUs: number): boolean {
   const agreeing = state.others.filter(
     ({ isDown, answeredUs }) => isDown && nowUs - answeredUs <= ANSWER_US,
@@ -69,7 +69,7 @@ export function onAskDown(state: SentinelState, from: NodeId, message: AskDown, 
   });
 }
 
-/** One vote an epoch, for whoever asks first. */
+/** Grants at most one vote per epoch, to the first candidate that requests it. */
 function vote(state: SentinelState, candidate: NodeId, epoch: number, ctx: Context): void {
   state.epoch = Math.max(state.epoch, epoch);
   if (state.vote.epoch >= epoch || epoch < state.epoch) return;
@@ -120,7 +120,7 @@ function countVotes({ others, self, vote: own }: SentinelState, epoch: number): 
   return votes + (own.node === self && own.epoch === epoch ? 1 : 0);
 }
 
-/** The replica that is up and has most of the data. */
+/** Returns the live replica with the highest replication offset. */
 function bestReplica({ watched, primary }: SentinelState): NodeId {
   const candidates = watched.filter(({ node, isDown }) => node !== primary && !isDown);
   let best = candidates[0];
@@ -133,7 +133,10 @@ function giveUp(state: SentinelState, ctx: Context): void {
   ctx.note("aborted", "gives up the failover");
 }
 
-/** The replica has reported that it is the primary: from now on this watcher names it, and the other replicas copy it. */
+/**
+ * Completes a failover once the replica reports that it is the primary. Reconfigures the other replicas and announces
+ * the new primary.
+ */
 function finish(state: SentinelState, { replica, epoch }: Failover, ctx: Context): void {
   const old = state.primary;
   for (const { node, isDown } of state.watched)

@@ -2,7 +2,7 @@ import { DIRECTORY_MESSAGES, type Named, type Subscribe } from "../../rpc/index.
 import type { MessageLook, NodeId } from "../../runtime/index.ts";
 import { MANAGEMENT_MESSAGES, type ManagementMessage } from "../redis/messages.ts";
 
-/** A watcher asks another whether the primary is down; a candidate also asks for its vote. */
+/** A query to another sentinel for whether the primary is down. A candidate also uses it to request a vote. */
 export interface AskDown {
   readonly kind: "AskDown";
   readonly primary: NodeId;
@@ -13,12 +13,12 @@ export interface AskDown {
 export interface AskDownReply {
   readonly kind: "AskDownReply";
   readonly isDown: boolean;
-  /** The candidate that has the answering watcher's vote, and the epoch of the vote; 0 for none. */
+  /** The candidate that the replying sentinel voted for, and the epoch of that vote (0 if it has not voted). */
   readonly vote: NodeId;
   readonly voteEpoch: number;
 }
 
-/** A watcher tells the others, every two seconds, which configuration it knows. */
+/** A sentinel's current configuration, broadcast to the others every two seconds. */
 export interface Hello {
   readonly kind: "Hello";
   readonly epoch: number;

@@ -2,36 +2,36 @@ import * as z from "zod";
 import { positiveDuration, wholeNumber, type OptionProblem, type SystemCall } from "../../runtime/index.ts";
 
 export interface SentinelOptions {
-  /** The system that is watched, by its key under `services`. */
+  /** The monitored system, by its key under `services`. */
   readonly monitor: string;
   readonly downAfterUs: number;
-  /** Watchers that must agree that the primary is down; a majority unless given. */
+  /** The number of sentinels that must agree that the primary is down. Default: a majority. */
   readonly quorum?: number | undefined;
   readonly failoverTimeoutUs: number;
 }
 
-/** The program's options in a scenario, with the defaults of sentinel.conf. */
+/** Schema of the `sentinel` options in a scenario, with the defaults of sentinel.conf. */
 export const sentinelOptions = z
   .strictObject({
     monitor: z
       .string()
       .min(1)
       .default("store")
-      .describe("the system that it watches, by its key under `services`"),
+      .describe("System to monitor, by its key under `services`."),
     downAfter: positiveDuration
       .prefault("30s")
       .describe(
-        "down-after-milliseconds: time that a ping stays unanswered before a node counts as down. The next ping is sent 1 s after a reply, or after this time if it is shorter",
+        "Time without a reply to a ping after which a node is considered down. The next ping is sent 1 s after a reply, or after this time if it is shorter. Corresponds to `down-after-milliseconds` in Redis Sentinel.",
       ),
     quorum: wholeNumber(1)
       .optional()
       .describe(
-        "watchers that must agree that the primary is down (default: a majority). A failover also needs the votes of a majority",
+        "Number of sentinels that must agree that the primary is down. A failover also requires the votes of a majority. Default: a majority.",
       ),
     failoverTimeout: positiveDuration
       .prefault("180s")
       .describe(
-        "failover-timeout: limit of a failover; after a failed attempt, the next one begins twice this time after its start",
+        "Time limit for a failover. After a failed attempt, the next one starts twice this time after the failed attempt began. Corresponds to `failover-timeout` in Redis Sentinel.",
       ),
   })
   .transform(({ downAfter, failoverTimeout, ...rest }): SentinelOptions => ({

@@ -7,10 +7,11 @@ import { createSentinelState, isPrimaryDown, type SentinelState, watchedNode } f
 import { onGone, onPong, onReport, watchStore } from "./watch.ts";
 
 /**
- * Watchers of a store: they ping its nodes, agree that the primary is down, elect one of themselves, promote a replica and name it.
+ * Redis Sentinel. Sentinels ping the nodes of a store, agree that the primary is down, elect a leader, promote a
+ * replica and announce it to clients.
  *
- * Redis documentation, "High availability with Redis Sentinel" (version 7.0). Intervals are those of its source, sentinel.c: a
- * watcher looks around 10 to 19 times a second, another number each time, and takes one step of a failover at each look.
+ * Redis documentation, "High availability with Redis Sentinel" (version 7.0). Intervals come from sentinel.c. A
+ * sentinel's timer runs at a random rate of 10 to 19 Hz, and a failover advances by one step per tick.
  */
 export const sentinel: Program<SentinelState, SentinelMessage, SentinelOptions> = {
   name: "sentinel",
@@ -51,7 +52,7 @@ function start(options: SentinelOptions, ctx: Context): SentinelState {
   return createSentinelState(options, ctx);
 }
 
-/** `hz` is drawn anew each time, so that watchers do not go in step. */
+/** Schedules the next tick. `hz` is randomized each time, so that sentinels do not synchronize. */
 function scheduleTick(ctx: Context): void {
   const hz = 10 + Math.floor(ctx.random() * 10);
   ctx.setTimer("tick", Math.round(1_000_000 / hz));

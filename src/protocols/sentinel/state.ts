@@ -1,49 +1,49 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
 import type { SentinelOptions } from "./options.ts";
 
-/** One watcher. Plain data; times on its own clock, µs. */
+/** The state of a sentinel, as plain data. Times are in microseconds on its own clock. */
 export interface SentinelState {
   readonly options: SentinelOptions;
   readonly self: NodeId;
-  /** For `untriggeredOptions` only. */
+  /** Observations used only by `untriggeredOptions`. */
   readonly observed: { hasPrimaryDown?: true; hasFailover?: true; hasMisconfiguredReplica?: true };
-  /** The nodes of the watched system. */
+  /** The nodes of the monitored system. */
   readonly watched: Watched[];
-  /** The other watchers. */
+  /** The other sentinels. */
   readonly others: Other[];
-  /** The primary that this watcher names, and the number of the configuration that made it so. */
+  /** The primary that this sentinel advertises, and the epoch of the configuration that assigned it. */
   primary: NodeId;
   configuration: number;
-  /** The latest epoch that it knows of: 0 before the first failover. */
+  /** The latest known epoch, which is 0 before the first failover. */
   epoch: number;
   vote: { node: NodeId; epoch: number };
   helloUs: number;
-  /** No failover of its own before this. */
+  /** The earliest time at which this sentinel may start a failover. */
   waitsUntilUs: number;
   failover: Failover | undefined;
-  /** Clients that want to hear of another primary, in the order of their first request. */
+  /** Clients to notify when the primary changes, in subscription order. */
   readonly subscribers: NodeId[];
 }
 
-/** A watcher's knowledge of one node of the store. */
+/** A sentinel's view of one monitored node. */
 export interface Watched {
   readonly node: NodeId;
   pingedUs: number;
-  /** When the oldest ping left that is not answered; −1 where all are. */
+  /** Send time of the oldest unanswered ping, or −1 if there is none. */
   pendingSinceUs: number;
   heardUs: number;
   isDown: boolean;
   askedUs: number;
-  /** When its last report came; −1 before the first. */
+  /** Arrival time of the last `InfoReply`, or −1 before the first. */
   reportedUs: number;
-  /** The primary that it last reported; the node itself if it is a primary. */
+  /** The primary that the node last reported, which is the node itself if it is a primary. */
   primary: NodeId;
-  /** When it first reported that primary. */
+  /** The time at which the node first reported that primary. */
   roleSinceUs: number;
   offset: number;
 }
 
-/** The last answer of another watcher. */
+/** The last reply from another sentinel. */
 export interface Other {
   readonly node: NodeId;
   askedUs: number;
@@ -53,7 +53,7 @@ export interface Other {
   voteEpoch: number;
 }
 
-/** A failover that this watcher leads, or wants to lead. One step is taken a tick. */
+/** A failover that this sentinel leads or is a candidate to lead. It advances by one step per tick. */
 export interface Failover {
   step: "ask" | "choose" | "promote" | "wait";
   readonly epoch: number;

@@ -3,15 +3,18 @@ import type { Info, InfoReply, Ping, ReplicaOf } from "../redis/messages.ts";
 import { adopt } from "./failover.ts";
 import { isPrimaryDown, watchedNode, type SentinelState, type Watched } from "./state.ts";
 
-/** Intervals of sentinel.c, µs. */
+/** Intervals from sentinel.c, in microseconds. */
 const PING_US = 1_000_000;
 const INFO_US = 10_000_000;
-/** Of replicas while their primary is down or being replaced. */
+/** The `Info` interval for replicas while their primary is down or being failed over. */
 const INFO_IN_TROUBLE_US = 1_000_000;
-/** A node that calls itself primary is made a replica when it has done so for this long: it may not have heard yet. */
+/**
+ * How long another node must claim to be the primary before it is demoted, in case a newer configuration is still
+ * propagating.
+ */
 const PATIENCE_US = 8_000_000;
 
-/** Asks each node of the store whether it lives, and for its role, when it is time. */
+/** Sends any pings and role queries that are due, and updates whether each node is considered down. */
 export function watchStore(state: SentinelState, ctx: Context): void {
   const nowUs = ctx.localTime();
   for (const one of state.watched) {
@@ -52,7 +55,7 @@ export function onPong(state: SentinelState, from: NodeId, ctx: Context): void {
   one.pendingSinceUs = -1;
 }
 
-/** The node's connection was closed or refused: the next ping is due at once, and counts from then. */
+/** Handles a closed or refused connection. The next ping is due immediately, and `downAfter` counts from that ping. */
 export function onGone(state: SentinelState, node: NodeId): void {
   const one = watchedNode(state, node);
   if (one !== undefined && one.pendingSinceUs < 0) one.heardUs = one.pingedUs = -Infinity;
@@ -70,7 +73,8 @@ export function onReport(state: SentinelState, from: NodeId, report: InfoReply, 
   }
   if (report.primary === state.primary || state.failover !== undefined) return;
   if (from === state.primary) {
-    // Before it knows of any failover, a sentinel takes the primary from the store, which need not be the first node.
+    // Until it knows of a failover, a sentinel learns the primary from the store, because it need not be the first
+    // node.
     if (state.configuration === 0) adopt(state, report.primary, 0, ctx);
     return;
   }

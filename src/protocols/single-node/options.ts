@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { positiveDuration, wholeNumber, type OptionProblem, type SystemCall } from "../../runtime/index.ts";
 
-/** Times in µs. Undefined where the store does nothing of that kind. */
+/** The store's options. Times are in microseconds, and an undefined option disables the feature. */
 export interface SingleNodeOptions {
   readonly cdc?: { readonly to: string; readonly pollInterval?: number | undefined } | undefined;
   readonly idempotency?: number | undefined;
@@ -10,11 +10,11 @@ export interface SingleNodeOptions {
 }
 
 const publishes = z.strictObject({
-  to: z.string().min(1).describe("the system that is told, by its key under `services`"),
+  to: z.string().min(1).describe("System that receives the changes, by its key under `services`."),
   pollInterval: positiveDuration
     .optional()
     .describe(
-      "interval at which it looks for new changes, as one that reads an outbox table does; at once unless given",
+      "Time between polls for new changes, as in a relay that reads an outbox table. Default: changes are published immediately.",
     ),
 });
 
@@ -29,20 +29,20 @@ export const singleNodeOptions = z.strictObject({
     ])
     .optional()
     .describe(
-      "change data capture: each change goes to another system as well, in the order of the log, again and again until it is answered. An event that is written together with the data (a transactional outbox) cannot be lost",
+      "Change data capture. Each change is also sent to another system, in log order, and retried until it is acknowledged. As with a transactional outbox, the event is written together with the data and cannot be lost.",
     ),
   idempotency: positiveDuration
     .optional()
     .describe(
-      "idempotency keys: for this duration after a write, by the node's wall clock, further copies of the same client operation are acknowledged but not applied. Compare-and-sets are not deduplicated",
+      "Retention time for idempotency keys. For this long after a write, measured on the node's wall clock, duplicates of the same client operation are acknowledged but not applied. Compare-and-set operations are not deduplicated.",
     ),
   replayTime: positiveDuration
     .optional()
-    .describe("event sourcing: time to carry out one command of the log after a restart; none unless given"),
+    .describe("Time to replay one logged command after a restart, as in event sourcing. Default: replay takes no time."),
   snapshotEvery: wholeNumber(1)
     .optional()
     .describe(
-      "with `replay`: commands between two snapshots, from which a restart goes on; none unless given",
+      "Number of commands between snapshots. A restart replays only the commands since the last snapshot. Requires `replayTime`. Default: no snapshots.",
     ),
 }) satisfies z.ZodType<SingleNodeOptions>;
 

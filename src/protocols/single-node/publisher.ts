@@ -3,23 +3,29 @@ import { callFor, createDownstream, RESENT, type Answered, type Downstream } fro
 import type { Context, Durable, Operation } from "../../runtime/index.ts";
 import { entryAt, flush, writeCell, type DurableLog } from "../replicated-log/log.ts";
 
-/** Hands each change of a log on to another system, one after another. Plain data. */
+/** The state of a publisher, which forwards the log's changes to another system one at a time. Plain data. */
 export interface Publisher {
   readonly downstream: readonly Downstream[];
   readonly pollIntervalUs: number | undefined;
-  /** Changes up to here are answered; on disk with the next sync, so a crash has some published again. */
+  /**
+   * The index of the last acknowledged change. It is persisted by the next fsync, so some changes may be published
+   * again after a crash.
+   */
   published: number;
-  /** The highest published request id of each session. A retried request is in the log again, but is not a new change. */
+  /**
+   * The highest published request ID of each session. A retried request appears in the log again but is not a new
+   * change.
+   */
   readonly lastIds: PersistentMap<number, number>;
   isCalling: boolean;
-  /** Whether a call has failed or a round has outlasted its interval since all changes were last published. */
+  /** Whether a call has failed, or a polling round has overrun its interval, since the backlog was last empty. */
   isOverdue: boolean;
-  /** When this process first sent the next change, µs; undefined if it has not. */
+  /** The time at which this process first sent the next change, in microseconds, or undefined if it has not. */
   firstSentUs: number | undefined;
 }
 
 const CELL = "published";
-/** Wait after a call that came to nothing, µs. */
+/** Delay before retrying a failed call, in microseconds. */
 const PAUSE_US = 100_000;
 
 export function createPublisher(
@@ -58,7 +64,7 @@ export function publishedOnDisk(durable: Durable | undefined): number {
   return (durable?.cells[CELL] as number | undefined) ?? 0;
 }
 
-/** The next change goes out, if there is one; `applied` of the log are carried out. */
+/** Publishes the next change, if any. `applied` is the number of log entries that have been executed. */
 export function publishNext(publisher: Publisher, log: DurableLog, applied: number, ctx: Context): void {
   if (publisher.isCalling) return;
   while (publisher.published < applied && isRetry(publisher, log, publisher.published + 1))
@@ -88,7 +94,7 @@ export function onPublished(
   ctx: Context,
 ): void {
   publisher.isCalling = false;
-  // A compare-and-set that found another value has been delivered, and has no error.
+  // A compare-and-set that fails its comparison has no error and counts as delivered.
   if (call.type === "info" || call.error !== undefined) {
     publisher.isOverdue = true;
     ctx.setTimer("publish", PAUSE_US);
@@ -105,7 +111,7 @@ function markPublished(publisher: Publisher, log: DurableLog, ctx: Context): voi
   flush(log, ctx);
 }
 
-/** Changes that the other system has still to hear of. */
+/** Returns the durable changes that the other system has not yet acknowledged. */
 export function unpublished({ published }: Publisher, log: DurableLog): readonly Operation[] {
   const changes: Operation[] = [];
   for (let index = published + 1; index <= log.durable; index++) changes.push(entryAt(log, index)!.command!);

@@ -47,26 +47,29 @@ import {
   type Publisher,
 } from "./publisher.ts";
 
-/** Commands carried out between two folds of the log, where nobody can ask for them again. */
+/** The number of commands between log compactions, which occur only if the old entries are no longer needed. */
 const FOLD_EVERY = 1_024;
 
-/** One replica: the first has all data, the others know where it is. Plain data. */
+/** The state of a replica, as plain data. The first replica holds all data, and the others redirect to it. */
 export interface SingleNodeState {
   readonly self: NodeId;
   readonly server: NodeId;
   readonly log: DurableLog;
-  /** Commands carried out; none that is not durable, so no read shows what a crash can take away. */
+  /**
+   * The number of executed commands. Only durable commands are executed, so a read never sees data that a crash could
+   * lose.
+   */
   applied: number;
   readonly machine: SessionStore;
-  /** The rest only where the options ask for it. */
+  /** This field and the following ones are present only if the options enable them. */
   readonly publisher?: Publisher;
   readonly window?: DeduplicationWindow;
-  /** With `window`: the highest id of each session that this process has logged. */
+  /** The highest request ID of each session that this process has logged. Present only with `window`. */
   readonly loggedIds?: PersistentMap<number, number>;
   hasDeduplicated?: true;
-  /** After a restart, the node ignores messages while it replays its log. */
+  /** The log replay after a restart, during which the node ignores messages. */
   readonly replaying?: {
-    /** On the work clock. */
+    /** The end of the replay, on the work clock. */
     readonly untilUs: number;
     readonly durationUs: number;
     /** The monotonic time just after the latest message that it ignored. */
@@ -77,9 +80,10 @@ export interface SingleNodeState {
 const hasOutbox = (options: unknown): boolean => (options as SingleNodeOptions).cdc !== undefined;
 
 /**
- * A store without replication, against which the others are measured: one copy on one disk. A command is written
- * ahead of its answer (Gray & Reuter, "Transaction Processing", 1993, §9.2), those that wait for the disk share a sync,
- * and after a crash the log is carried out anew.
+ * An unreplicated store with one copy on one disk, which serves as the baseline for the other protocols.
+ *
+ * It uses write-ahead logging (Gray & Reuter, "Transaction Processing", 1993, §9.2) with group commit, and replays the
+ * log after a crash.
  */
 export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, SingleNodeOptions> = {
   name: "single-node",
@@ -211,7 +215,7 @@ function isReplaying({ replaying }: SingleNodeState, ctx: Context): boolean {
   return replaying !== undefined && ctx.workTime() < replaying.untilUs;
 }
 
-/** Handles the end of a call that publishes a change, successful or not. */
+/** Handles the completion of a call that publishes a change, whether or not it succeeded. */
 function onTold(
   { publisher, log, applied }: SingleNodeState,
   told: Answered | undefined,
@@ -231,7 +235,7 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
     ctx.respond(from, { session, id, outcome: "ok", value: readKey(state.machine.store, key) });
   } else if (isDuplicate(state, request, ctx)) {
     state.hasDeduplicated = true;
-    // Its answer waits for the disk as the first one's does.
+    // The response to a duplicate waits for the disk, like that to the original.
     sendDurably<ClientReply>(
       state.log,
       from,
@@ -245,8 +249,9 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
 }
 
 /**
- * True if another request has carried the same write within the window. Otherwise, records the write's idempotency key, unless the session
- * table will skip the request as a retry or as stale. A compare-and-set is never a duplicate, because its result is not stored.
+ * Returns whether another request has carried the same write within the window. If not, records the write's idempotency
+ * key, unless the session table will skip the request as retried or stale. A compare-and-set is never a duplicate,
+ * because its result is not stored.
  */
 function isDuplicate(
   { window, loggedIds, machine }: SingleNodeState,
@@ -263,7 +268,7 @@ function isDuplicate(
   return false;
 }
 
-/** Carries out what has reached the disk, and answers. A request that came twice counts once. */
+/** Executes the durable commands and responds to their clients. A duplicate request is executed only once. */
 function applyDurable(state: SingleNodeState, ctx: Context): void {
   const { log, machine } = state;
   if (ctx.traced && state.applied < log.durable) ctx.note("commit", `commits ${log.durable}`, log.durable);
@@ -276,7 +281,7 @@ function applyDurable(state: SingleNodeState, ctx: Context): void {
   if (publisher !== undefined && publisher.pollIntervalUs === undefined)
     publishNext(publisher, log, state.applied, ctx);
   const folded = log.entries.fold?.count ?? 0;
-  // What is not published yet is still needed.
+  // A publisher still needs the unpublished entries.
   const isFoldable = !ctx.keepsPast && publisher === undefined;
   if (isFoldable && state.applied >= folded + FOLD_EVERY) fold(log, state.applied, clone(machine), ctx);
 }

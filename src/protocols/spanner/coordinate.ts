@@ -15,8 +15,9 @@ import { tell } from "./tell.ts";
 import { abort, prepare } from "./two-phase-commit.ts";
 
 /**
- * A client brings a transaction. Whoever is asked carries out a read-only one; a read-write one belongs to the shard of
- * the first key that it writes, so that all copies of a request meet at one node, which knows how it ended.
+ * Handles a client's transaction. Any node can execute a read-only transaction. A read-write transaction is forwarded
+ * to the shard of the first key that it writes, so that all copies of a request reach the one node that knows its
+ * outcome.
  */
 export function onRequest(state: SpannerState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const steps = stepsOf(request);
@@ -68,7 +69,7 @@ function begin(
   execute(state, transaction, ctx);
 }
 
-/** Takes steps until one needs a lock. Writes are kept here until the transaction commits (§4.2.1). */
+/** Executes steps until one needs a lock. Writes are buffered on the coordinator until commit (§4.2.1). */
 function execute(state: SpannerState, transaction: Coordinated, ctx: Context): void {
   const { steps, results } = transaction;
   while (results.length < steps.length) {
@@ -82,7 +83,10 @@ function execute(state: SpannerState, transaction: Coordinated, ctx: Context): v
   prepare(state, transaction, ctx);
 }
 
-/** Undefined when the step must first read what its shard holds. An append reads the list and writes a longer one. */
+/**
+ * Executes one step and returns its result, or undefined if the key must first be read from its shard. An append reads
+ * the list and writes a longer one.
+ */
 function resultOf(
   { seen, writes }: Coordinated,
   [f, name, value]: MicroOperation,
@@ -110,7 +114,10 @@ function askForLock(
   tell(state, shard, { kind: "Lock", id, step: results.length, key, mode }, ctx);
 }
 
-/** No such transaction: it has ended, and its lock was granted to a late copy of the request. */
+/**
+ * Handles a granted lock. If the transaction has already ended, the lock went to a delayed copy of the request and is
+ * released.
+ */
 export function onLockReply(
   state: SpannerState,
   from: NodeId,
@@ -126,7 +133,10 @@ export function onLockReply(
   }
 }
 
-/** An older transaction is in its way, or a shard has lost its locks. Once it is decided it goes on. */
+/**
+ * Aborts a transaction that was wounded by an older one or whose locks a shard has lost. A transaction that is already
+ * decided continues.
+ */
 export function onWounded(state: SpannerState, { id, why }: Wounded, ctx: Context): void {
   const transaction = state.coordinated.get(id);
   if (transaction !== undefined) abort(state, transaction, why, ctx);

@@ -11,7 +11,10 @@ type Row = readonly [label: string, value: string];
 
 const MOST_ROWS = 12;
 
-/** A node for the inspector: its shard, then what it coordinates. Times are those of the nodes' clocks, in µs. */
+/**
+ * Describes a node for the inspector: its shard and the transactions that it coordinates. Times are in microseconds on
+ * the nodes' clocks.
+ */
 export function describe(state: SpannerState, names: NodeNames): NodeDescription {
   const { shard, options } = state;
   return {
@@ -53,7 +56,7 @@ function lockRows(state: SpannerState, names: NodeNames): Row[] {
   ]);
 }
 
-/** `n1@105200`: who coordinates it, and when it began on that clock. */
+/** Formats a transaction ID as its coordinator and its start time on that node's clock, such as `n1@105200`. */
 function idText(state: SpannerState, id: number, names: NodeNames): string {
   return `${names(coordinatorOf(state, id))}@${Math.floor(id / state.replicas.length)}`;
 }

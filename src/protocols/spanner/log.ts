@@ -10,12 +10,14 @@ import {
 import type { Write } from "./messages.ts";
 
 /**
- * The records that a node must not forget, in one file. At most one sync is under way; records written meanwhile share the next.
- * A record that something depends on names what follows when it is durable.
+ * The state of a node's write-ahead log, which is a single file.
+ *
+ * At most one fsync is in flight, and records written in the meantime are batched into the next. A record can specify a
+ * step to run once it is durable.
  */
 export type LogState = SyncedSteps<Due>;
 
-/** The step that follows when a record is durable. */
+/** A step to run once a record is durable. */
 export interface Due {
   readonly what: "prepared" | "applied" | "decided" | "aborted";
   readonly id: number;
@@ -32,7 +34,7 @@ export type LogRecord =
       readonly timestamp: number;
     }
   | { readonly do: "apply"; readonly id: number; readonly timestamp: number }
-  /** This shard let a prepared transaction go. */
+  /** This shard released a prepared transaction without applying it. */
   | { readonly do: "drop"; readonly id: number }
   | {
       readonly do: "decide";
@@ -43,24 +45,27 @@ export type LogRecord =
       readonly request: ClientRequest;
       readonly results: readonly MicroOperation[];
     }
-  /** All shards have applied what was decided. */
+  /** All shards have applied the commit. */
   | { readonly do: "finish"; readonly id: number }
   | { readonly do: "abort"; readonly session: number; readonly request: number };
 
-/** Adds a record; `due` follows when it is durable. Without one it costs no sync: losing it only costs a question. */
+/**
+ * Appends a record and runs `due` once it is durable. Without `due`, no fsync is issued, because losing the record only
+ * causes extra messages.
+ */
 export function append(log: LogState, record: LogRecord, due: Due | undefined, ctx: Context): void {
   ctx.disk.append(LOG_FILE, record);
   if (due === undefined) return;
   followSync(log, due, ctx, tokenOf);
 }
 
-/** True while this is to follow from a record that is not durable yet. */
+/** Returns whether the given step is still waiting for its record to become durable. */
 export function isDue({ unsynced, syncing }: LogState, what: Due["what"], id: number): boolean {
   const isIt = (due: Due): boolean => due.id === id && due.what === what;
   return unsynced.some(isIt) || syncing.some(isIt);
 }
 
-/** The sync under way has completed; what follows from it. */
+/** Handles a completed fsync and returns the steps that were waiting for it. */
 export function onSynced(log: LogState, ctx: Context): readonly Due[] {
   return takeSynced(log, ctx, tokenOf);
 }

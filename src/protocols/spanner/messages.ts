@@ -8,14 +8,14 @@ import {
 import type { LockMode } from "../locks/lock-table.ts";
 import { FORWARD, type Forward } from "../multi-version/forward.ts";
 
-/** A key and what it is to hold. */
+/** A key and its new value. */
 export type Write = readonly [key: string, value: Value];
 
-/** A read-write transaction reads a key under a lock; the shard answers when it is granted. */
+/** A read-write transaction's request to lock and read a key. The shard replies when the lock is granted. */
 export interface Lock {
   readonly kind: "Lock";
   readonly id: number;
-  /** The step of the transaction that waits for it; the reply repeats it. */
+  /** The transaction step that needs the lock, echoed in the reply. */
   readonly step: number;
   readonly key: string;
   readonly mode: LockMode;
@@ -29,14 +29,16 @@ export interface LockReply {
   readonly value: Value;
 }
 
-/** A shard gave the transaction's locks to an older one, or asks for it; or it has lost them. */
+/**
+ * A shard's request to abort a transaction, because an older transaction needs its locks or the shard has lost them.
+ */
 export interface Wounded {
   readonly kind: "Wounded";
   readonly id: number;
   readonly why: string;
 }
 
-/** Phase 1: what was read here under locks, and what is to be written here. */
+/** Phase 1, with the keys read under locks on this shard and the writes to apply to it. */
 export interface Prepare {
   readonly kind: "Prepare";
   readonly id: number;
@@ -44,7 +46,7 @@ export interface Prepare {
   readonly writes: readonly Write[];
 }
 
-/** This shard can commit at this timestamp or any later one. Repeated by a shard that hears nothing: what became of it? */
+/** A shard's vote to commit at this timestamp or any later one. The shard resends it until it learns the outcome. */
 export interface Prepared {
   readonly kind: "Prepared";
   readonly id: number;
@@ -58,7 +60,7 @@ export interface Commit {
   readonly timestamp: number;
 }
 
-/** The commit is durable at this shard: its coordinator may forget it. */
+/** Acknowledges that the commit is durable on this shard, so that the coordinator can forget it. */
 export interface Committed {
   readonly kind: "Committed";
   readonly id: number;
@@ -69,7 +71,10 @@ export interface Abort {
   readonly id: number;
 }
 
-/** A read-only transaction reads keys of one shard at a timestamp. `number` is the asking node's own. */
+/**
+ * A read-only transaction's request for one shard's keys at a timestamp. `number` identifies the transaction on the
+ * sender.
+ */
 export interface Read {
   readonly kind: "Read";
   readonly number: number;
@@ -83,7 +88,7 @@ export interface ReadReply {
   readonly values: readonly Write[];
 }
 
-/** Messages between nodes, and of a node to itself. */
+/** Messages between nodes, including those that a node sends to itself. */
 export type SpannerMessage =
   | Forward
   | Lock

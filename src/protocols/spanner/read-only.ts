@@ -12,7 +12,7 @@ import type { Reader, SpannerState } from "./state.ts";
 import { tell } from "./tell.ts";
 import { timeAt } from "./two-phase-commit.ts";
 
-/** A read-only transaction reads all shards at TT.now().latest of the node that was asked (§4.2.2). */
+/** Starts a read-only transaction, which reads all shards at this node's `TT.now().latest` (§4.2.2). */
 export function beginReading(
   state: SpannerState,
   client: NodeId,

@@ -8,7 +8,7 @@ import { serveReads } from "./snapshot-reads.ts";
 import type { Participation, SpannerState } from "./state.ts";
 import { tell } from "./tell.ts";
 
-/** A transaction wants to read a key under a lock. */
+/** Handles a transaction's request to lock and read a key. */
 export function onLock(state: SpannerState, { id, key, mode, step }: Lock, ctx: Context): void {
   const part = partOf(state, id, ctx);
   if (part.phase !== "locking") return;
@@ -18,7 +18,9 @@ export function onLock(state: SpannerState, { id, key, mode, step }: Lock, ctx: 
   else wound(state, wounded, ctx);
 }
 
-/** The shard's record of a transaction; a new one must be prepared within the time that transactions have. */
+/**
+ * Returns the shard's record of a transaction, creating it if needed. A new transaction must prepare within `timeout`.
+ */
 export function partOf(state: SpannerState, id: number, ctx: Context): Participation {
   const known = state.shard.parts.get(id);
   if (known !== undefined) return known;
@@ -34,8 +36,10 @@ export function createPart(state: SpannerState, id: number): Participation {
 }
 
 /**
- * Younger ones in an older one's way are wounded (§4.2.1). One that is prepared is not this shard's to abort any more,
- * but its coordinator may still: it could wait for another shard where the older one is in its way.
+ * Wounds the younger transactions that block an older one (§4.2.1).
+ *
+ * The shard cannot abort a prepared transaction, but still notifies its coordinator, which can. That transaction may be
+ * waiting for the older one on another shard.
  */
 function wound(state: SpannerState, ids: readonly number[], ctx: Context): void {
   for (const id of ids) {
@@ -44,14 +48,14 @@ function wound(state: SpannerState, ids: readonly number[], ctx: Context): void 
   }
 }
 
-/** Gives a transaction up if it is not prepared, and informs its coordinator. */
+/** Sends `Wounded` to a transaction's coordinator, and drops the transaction unless it is prepared. */
 export function giveUp(state: SpannerState, part: Participation, why: string, ctx: Context): void {
   const { id, phase } = part;
   tell(state, coordinatorOf(state, id), { kind: "Wounded", id, why }, ctx);
   if (phase === "locking" || phase === "preparing") drop(state, part, ctx);
 }
 
-/** The shard forgets a transaction; others that waited for its locks or its outcome go on. */
+/** Removes a transaction from the shard and resumes those that were waiting for its locks or its outcome. */
 export function drop(state: SpannerState, { id, number }: Participation, ctx: Context): void {
   const { shard } = state;
   shard.parts.delete(id);
@@ -81,7 +85,9 @@ function onGranted(state: SpannerState, part: Participation, ctx: Context): void
   tell(state, coordinatorOf(state, id), { kind: "LockReply", id, step, key, value }, ctx);
 }
 
-/** §4.2.1: first the write locks; then a timestamp above all that the shard has given, and a record of it all. */
+/**
+ * Acquires the write locks, then assigns a prepare timestamp above all earlier ones and logs a prepare record (§4.2.1).
+ */
 export function goOnPreparing(state: SpannerState, part: Participation, ctx: Context): void {
   const { id, reads, writes, number } = part;
   const { shard, log } = state;
@@ -98,7 +104,7 @@ export function goOnPreparing(state: SpannerState, part: Participation, ctx: Con
   append(log, { do: "prepare", id, reads, writes, timestamp: part.timestamp }, { what: "prepared", id }, ctx);
 }
 
-/** Whose timers have this number. */
+/** Returns the transaction whose timers have this key. */
 export function partWithNumber({ shard }: SpannerState, number: number): Participation | undefined {
   for (const part of shard.parts.values()) if (part.number === number) return part;
   return undefined;

@@ -6,13 +6,15 @@ import { drop } from "./shard-locks.ts";
 import type { Shard, SpannerState } from "./state.ts";
 import { tell } from "./tell.ts";
 
-/** Versions older than this can be dropped: no read takes so long, µs. */
+/** How long old versions are retained, in microseconds. No read takes longer than this. */
 const RETENTION_US = 10_000_000;
 
 /**
- * Phase 2 at a shard. A transaction that it does not know was applied before, and is acknowledged again: but not before
- * that is durable. After a crash the shard would ask for the outcome, and a coordinator that has forgotten the
- * transaction answers with an abort.
+ * Handles phase 2 on a shard.
+ *
+ * An unknown transaction has already been applied, and is acknowledged again once that is durable. If it were
+ * acknowledged earlier, the shard could query the outcome after a crash, and a coordinator that had forgotten the
+ * transaction would reply with an abort.
  */
 export function onCommit(state: SpannerState, from: NodeId, { id, timestamp }: Commit, ctx: Context): void {
   const { shard, log } = state;
@@ -28,7 +30,9 @@ export function onCommit(state: SpannerState, from: NodeId, { id, timestamp }: C
   drop(state, part, ctx);
 }
 
-/** The keys that have a new version: a late copy of a transaction that was applied before changes nothing. */
+/**
+ * Applies writes and returns the keys that got a new version. A late duplicate of an applied transaction has no effect.
+ */
 export function apply(shard: Shard, writes: readonly Write[], timestamp: number): readonly string[] {
   shard.lastTimestamp = Math.max(shard.lastTimestamp, timestamp);
   const fresh = writes.filter(([key]) => newestTimestamp(shard.versions, key) < timestamp);

@@ -6,7 +6,7 @@ import { giveUp, goOnPreparing, partOf } from "./shard-locks.ts";
 import type { Participation, SpannerState } from "./state.ts";
 import { scheduleInquiry, tell } from "./tell.ts";
 
-/** Phase 1 at a shard. Locks that a crash took away are not there any more: then it cannot take part. */
+/** Handles phase 1 on a shard. The transaction cannot prepare if its read locks were lost in a crash. */
 export function onPrepare(state: SpannerState, { id, reads, writes }: Prepare, ctx: Context): void {
   const part = partOf(state, id, ctx);
   if (part.phase !== "locking") return;
@@ -20,7 +20,7 @@ export function onPrepare(state: SpannerState, { id, reads, writes }: Prepare, c
   goOnPreparing(state, part, ctx);
 }
 
-/** The prepare record is durable. Until the outcome comes the shard asks for it. */
+/** Votes once the prepare record is durable. The shard repeats the vote until it learns the outcome. */
 export function onPrepareDurable(state: SpannerState, part: Participation, ctx: Context): void {
   part.phase = "prepared";
   report(state, part, ctx);

@@ -6,8 +6,9 @@ import type { BlockedRead, SpannerState } from "./state.ts";
 import { tell } from "./tell.ts";
 
 /**
- * A read at a timestamp, without locks (§4.1.3). The shard promises that nothing will commit at or below it any more
- * (§4.2.4: it advances its safe time on demand), and answers when no prepared transaction can still do so.
+ * Handles a lock-free read at a timestamp (§4.1.3). The shard promises not to prepare any new transaction at or below
+ * that timestamp, which advances its safe time on demand (§4.2.4). It replies once no prepared transaction can still
+ * commit at or below it.
  */
 export function onRead(
   state: SpannerState,
@@ -24,7 +25,7 @@ export function onRead(
   } else serve(state, read, ctx);
 }
 
-/** Answers the reads that wait for nothing any more. */
+/** Serves the reads that are no longer blocked. */
 export function serveReads(state: SpannerState, ctx: Context): void {
   const { shard } = state;
   if (shard.blocked.length === 0) return;
@@ -33,7 +34,10 @@ export function serveReads(state: SpannerState, ctx: Context): void {
   for (const read of waiting) if (!shard.blocked.includes(read)) serve(state, read, ctx);
 }
 
-/** §4.2.4: only a prepared transaction that writes one of the keys can change what is read. */
+/**
+ * Returns whether a read must wait. Only a prepared transaction that writes one of its keys can affect the result
+ * (§4.2.4).
+ */
 function isBlocked(state: SpannerState, { timestamp, keys }: BlockedRead): boolean {
   for (const part of state.shard.parts.values()) {
     const isPrepared = part.timestamp > 0 && part.timestamp <= timestamp;

@@ -22,11 +22,13 @@ import { onTimer, TIMERS } from "./timers.ts";
 import { onAbortDurable, onCommitted, onPrepared, waitOut } from "./two-phase-commit.ts";
 
 /**
- * Spanner: transactions over shards, in an order that the clock on the wall agrees with.
+ * Spanner: externally consistent transactions across shards.
  *
- * James C. Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012: a bare § in this folder is a
- * section of it. Read-write transactions lock, commit in two phases and take a timestamp; commit wait makes that
- * timestamp pass before anybody sees the commit; read-only ones read without locks at a timestamp of their own.
+ * Read-write transactions use locking and two-phase commit, and are assigned a timestamp. Commit wait ensures that this
+ * timestamp has passed before the commit is visible. Read-only transactions read at their own timestamp without locks.
+ *
+ * James C. Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012. Section numbers (§) in this
+ * folder refer to that paper.
  */
 export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
   name: "spanner",

@@ -42,8 +42,8 @@ export function start(options: SpannerOptions, ctx: Context): SpannerState {
 }
 
 /**
- * After a crash: what was applied is there; what is prepared holds its locks and asks for its outcome; what was decided
- * waits out its timestamp again, since nobody knows whether its client was told.
+ * Recovers from the log after a crash. Applied writes are restored. Prepared transactions reacquire their locks and
+ * query their outcome. Decided transactions repeat commit wait, because the client may not have received its response.
  */
 export function restart(durable: Durable, ctx: Context, options: SpannerOptions): SpannerState {
   const state = start(options, ctx);
@@ -60,8 +60,10 @@ export function restart(durable: Durable, ctx: Context, options: SpannerOptions)
 }
 
 /**
- * The promise to readers is not on the disk. No reader's timestamp was later than TT.now().latest of some node, which
- * true time has then passed by at most twice the uncertainty: as long as clocks keep their bound, this is above it.
+ * Restores the promise to readers, which is not persisted.
+ *
+ * No read timestamp was later than `TT.now().latest` on some node, which is at most twice the uncertainty ahead of true
+ * time. The new promise therefore covers all earlier reads as long as clocks stay within their bound.
  */
 function promiseAgain(state: SpannerState, ctx: Context): void {
   state.shard.promised = timeAt(state, ctx).latest + 2 * state.options.clockUncertaintyUs;
@@ -121,7 +123,7 @@ function finishAgain(state: SpannerState, id: number): void {
   state.coordinated.delete(id);
 }
 
-/** However this node's clock was stepped meanwhile, its ids go on rising. */
+/** Records a recovered transaction ID, so that new IDs keep increasing even if the clock was stepped back. */
 function noteId(state: SpannerState, id: number): void {
   state.lastBase = Math.max(state.lastBase, Math.floor(id / state.replicas.length));
 }

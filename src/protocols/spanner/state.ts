@@ -7,55 +7,55 @@ import type { LogState } from "./log.ts";
 import type { SpannerMessage, Write } from "./messages.ts";
 import type { SpannerOptions } from "./options.ts";
 
-/** One node: leader of its shard, coordinator of the transactions that clients bring to it. Plain data. */
+/** The state of a node, as plain data. A node leads one shard and also coordinates transactions. */
 export interface SpannerState {
   readonly options: SpannerOptions;
   readonly observed: BugEvidence;
   readonly self: NodeId;
-  /** Position of this node in `replicas`. */
+  /** Index of this node in `replicas`. */
   readonly index: number;
   readonly replicas: readonly NodeId[];
   readonly shard: Shard;
-  /** Read-write transactions that this node coordinates, by id, oldest first. */
+  /** Read-write transactions that this node coordinates, by ID, oldest first. */
   readonly coordinated: Map<number, Coordinated>;
   /** Read-only transactions, by number. */
   readonly readers: Map<number, Reader>;
   readonly ended: EndedRequests;
-  /** The last transaction's place on this node's clock, and how many timers have had a number. */
+  /** The clock component of the last transaction ID, and the counter used for timer keys. */
   lastBase: number;
   numbers: number;
   readonly log: LogState;
-  /** Messages of this node to itself; empty between events. */
+  /** Messages from this node to itself. Empty between events. */
   inbox: SpannerMessage[];
   commits: number;
   aborts: number;
 }
 
-/** The data of one node. */
+/** The data and locks of one node. */
 export interface Shard {
   readonly versions: Versions;
   readonly locks: LockTable;
-  /** Transactions that hold or want something here, by id. */
+  /** Transactions that hold or are waiting for locks on this shard, by ID. */
   readonly parts: Map<number, Participation>;
-  /** The highest timestamp that this shard has given or seen: the next one is higher (§4.2.1). */
+  /** The highest timestamp that this shard has assigned or seen. The next one must be higher (§4.2.1). */
   lastTimestamp: number;
-  /** The highest timestamp of a read: nothing commits at or below it any more (§4.1.3, §4.2.4). */
+  /** The highest read timestamp. No new transaction may prepare at or below it (§4.1.3, §4.2.4). */
   promised: number;
   blocked: BlockedRead[];
-  /** The newest commit that was applied since the node started, for those who watch. */
+  /** The latest commit applied since the node started. Used by the invariants. */
   newest: Applied | undefined;
 }
 
-/** A read-write transaction at one shard. */
+/** The state of a read-write transaction on one shard. */
 export interface Participation {
   readonly id: number;
   readonly number: number;
   phase: "locking" | "preparing" | "logging" | "prepared";
-  /** While locking: what it waits for. */
+  /** The lock that the transaction is waiting for in the `locking` phase. */
   wanted: { readonly key: string; readonly mode: LockMode; readonly step: number } | undefined;
   reads: readonly string[];
   writes: readonly Write[];
-  /** From logging on: the prepare timestamp. */
+  /** The prepare timestamp, set from the `logging` phase on. */
   timestamp: number;
 }
 
@@ -73,8 +73,8 @@ export interface Applied {
 }
 
 /**
- * A read-write transaction at its coordinator. Its id names it everywhere and is its age: the coordinator's clock when
- * it began, with the coordinator's place in the last digits.
+ * The state of a read-write transaction on its coordinator. The ID is globally unique and orders transactions by age.
+ * It combines the start time on the coordinator's clock with the coordinator's index.
  */
 export interface Coordinated {
   readonly id: number;
@@ -83,19 +83,22 @@ export interface Coordinated {
   readonly request: ClientRequest;
   readonly steps: readonly MicroOperation[];
   readonly results: MicroOperation[];
-  /** Values read under locks, by key; and values to be written, kept here until it commits. */
+  /** Values read under locks, and writes buffered until commit, by key. */
   readonly seen: Map<string, Value>;
   readonly writes: Map<string, Value>;
-  /** Shards that were asked for anything. */
+  /** Shards that the transaction has contacted. */
   readonly touched: NodeId[];
   phase: "executing" | "preparing" | "deciding" | "waiting" | "finishing" | "aborting";
-  /** Shards that have not answered in this phase. */
+  /** Shards that have not replied in this phase. */
   missing: readonly NodeId[];
-  /** Above TT.now().latest of the moment at which it was to commit, and every prepare timestamp (§4.2.1). */
+  /**
+   * The commit timestamp. It is greater than `TT.now().latest` at the start of the commit and at least every prepare
+   * timestamp (§4.2.1).
+   */
   timestamp: number;
 }
 
-/** A read-only transaction where its client asked for it. */
+/** A read-only transaction on the node that received it. */
 export interface Reader {
   readonly client: NodeId;
   readonly request: ClientRequest;

@@ -5,9 +5,12 @@ import type { Coordinated, SpannerState } from "./state.ts";
 import { abort, tellCommit, waitOut } from "./two-phase-commit.ts";
 
 /**
- * `give-up`: a transaction takes too long at its coordinator; `lease`: at a shard where it is not prepared;
- * `inquiry`: a prepared shard has no outcome yet, or a coordinator lacks the acknowledgement of a commit;
- * `commit-wait`: a timestamp has passed by this node's clock.
+ * The names of a node's timers.
+ *
+ * - `give-up`: a transaction has timed out on its coordinator.
+ * - `lease`: a transaction has timed out on a shard before preparing.
+ * - `inquiry`: a prepared shard has no outcome yet, or a coordinator is missing the acknowledgment of a commit.
+ * - `commit-wait`: a commit timestamp has passed on this node's clock.
  */
 export const TIMERS = ["give-up", "lease", "inquiry", "commit-wait"];
 

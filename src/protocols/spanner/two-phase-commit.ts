@@ -12,13 +12,16 @@ export function timeAt({ options }: SpannerState, ctx: Context): TrueTime {
   return trueTimeNow(ctx.localTime(), options.clockUncertaintyUs);
 }
 
-/** Phase 1. Every shard that was read or will be written takes part: each must agree that its locks still hold. */
+/**
+ * Starts phase 1. Every shard that was read or will be written participates, because each must confirm that its locks
+ * are still held.
+ */
 export function prepare(state: SpannerState, transaction: Coordinated, ctx: Context): void {
   const { id, seen, writes, touched } = transaction;
   const shards = groupByShard(state, [...seen.keys(), ...writes.keys()]);
   transaction.phase = "preparing";
   transaction.missing = Array.from(shards.keys());
-  // §4.2.1: greater than TT.now().latest when it was to commit.
+  // The timestamp must exceed `TT.now().latest` at the start of the commit (§4.2.1).
   transaction.timestamp = timeAt(state, ctx).latest + 1;
   for (const [shard, keys] of shards) {
     if (!touched.includes(shard)) touched.push(shard);
@@ -28,7 +31,7 @@ export function prepare(state: SpannerState, transaction: Coordinated, ctx: Cont
   }
 }
 
-/** A shard is prepared, or asks again because it has heard nothing. An unknown transaction was aborted. */
+/** Handles a shard's vote, which doubles as a query for the outcome. An unknown transaction is presumed aborted. */
 export function onPrepared(
   state: SpannerState,
   from: NodeId,
@@ -47,7 +50,7 @@ export function onPrepared(
   }
 }
 
-/** The commit's timestamp is chosen; it counts once it is durable here. */
+/** Logs the decision to commit at the chosen timestamp. It takes effect once the record is durable. */
 function decide(state: SpannerState, transaction: Coordinated, ctx: Context): void {
   const { id, number, timestamp, touched, client, request, results } = transaction;
   transaction.phase = "deciding";
@@ -61,8 +64,8 @@ function decide(state: SpannerState, transaction: Coordinated, ctx: Context): vo
 }
 
 /**
- * Commit wait (§4.1.2): nobody sees the commit before its timestamp has passed everywhere. Whoever begins afterwards,
- * anywhere, takes a later timestamp, so timestamps keep the order in which clients saw things happen.
+ * Performs commit wait (§4.1.2), which hides the commit until its timestamp has passed on every clock. Any transaction
+ * that starts afterward gets a later timestamp, so timestamp order matches real-time order.
  */
 export function waitOut(state: SpannerState, transaction: Coordinated, ctx: Context): void {
   const { timestamp, number } = transaction;
@@ -77,7 +80,10 @@ export function waitOut(state: SpannerState, transaction: Coordinated, ctx: Cont
   ctx.setTimer("commit-wait", waitUs, number);
 }
 
-/** Phase 2: the client and the shards are informed; the shards apply the writes at the same timestamp and free the locks. */
+/**
+ * Starts phase 2 by notifying the client and the shards. The shards apply the writes at the same timestamp and release
+ * the locks.
+ */
 function finish(state: SpannerState, transaction: Coordinated, ctx: Context): void {
   const { timestamp, client, touched } = transaction;
   const ending = endingOf(transaction);
@@ -90,14 +96,17 @@ function finish(state: SpannerState, transaction: Coordinated, ctx: Context): vo
   tellCommit(state, transaction, ctx);
 }
 
-/** Tells the shards that have not acknowledged the commit, now and again: a message in either direction may be lost. */
+/**
+ * Sends the commit to the shards that have not acknowledged it, and schedules a retransmission in case a message is
+ * lost.
+ */
 export function tellCommit(state: SpannerState, transaction: Coordinated, ctx: Context): void {
   const { id, number, timestamp, missing } = transaction;
   for (const shard of missing) tell(state, shard, { kind: "Commit", id, timestamp }, ctx);
   scheduleInquiry(state, number, ctx);
 }
 
-/** When all shards have the commit on their disks, the coordinator forgets the transaction. */
+/** Forgets a transaction once its commit is durable on all shards. */
 export function onCommitted(state: SpannerState, from: NodeId, { id }: Committed, ctx: Context): void {
   const transaction = state.coordinated.get(id);
   if (transaction?.phase !== "finishing") return;
@@ -108,7 +117,10 @@ export function onCommitted(state: SpannerState, from: NodeId, { id }: Committed
   state.coordinated.delete(id);
 }
 
-/** Aborts a transaction that is not decided. The client is informed when the abort is durable: a later copy must find it. */
+/**
+ * Aborts an undecided transaction. The client is notified only once the abort is durable, because a later copy of the
+ * request must find it.
+ */
 export function abort(state: SpannerState, transaction: Coordinated, why: string, ctx: Context): void {
   const { id, number, request, touched, phase } = transaction;
   if (phase !== "executing" && phase !== "preparing") return;
@@ -132,7 +144,7 @@ export function onAbortDurable(
   state.coordinated.delete(id);
 }
 
-/** The answer to the client of a committed transaction. */
+/** Returns the outcome of a committed transaction for its client. */
 export function endingOf({ request, results }: Coordinated): Ending {
   return { session: request.session, id: request.id, value: answerOf(request, results) };
 }

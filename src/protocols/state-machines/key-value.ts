@@ -2,14 +2,14 @@ import { PersistentMap } from "../../base/index.ts";
 import { valueText, type ClientRequest, type Value } from "../../runtime/index.ts";
 
 /**
- * A key-value store as a deterministic state machine: plain data, the same commands in the same order give the same
- * store everywhere. A key that was never written holds null.
+ * A key-value store as a deterministic state machine, in plain data. The same commands in the same order produce the
+ * same store on every replica. A key that was never written holds null.
  *
- * | operation | value | answer |
+ * | operation | value | result |
  * |---|---|---|
- * | `read` | – | ok, what the key holds |
+ * | `read` | none | ok, with the key's value |
  * | `write` | new value | ok |
- * | `cas` | [expected, new] | ok, or fail without an error when the key holds something else |
+ * | `cas` | [expected, new] | ok, or fail without an error if the key holds another value |
  */
 export type KeyValue = PersistentMap<string, Value>;
 
@@ -22,7 +22,7 @@ export function createKeyValue(): KeyValue {
   return new PersistentMap();
 }
 
-/** Why the store can never carry out this request; undefined when it can. */
+/** Returns the error for a request that the store can never execute, or undefined if the request is valid. */
 export function refusalOf(request: ClientRequest): string | undefined {
   if (request.f === "read" || request.f === "write") return undefined;
   if (request.f !== "cas") return "unknown-operation";
@@ -33,7 +33,7 @@ export function readKey(store: KeyValue, key: string): Value {
   return store.get(key) ?? null;
 }
 
-/** Carries out a request that is not refused, and puts its outcome into `answer`. */
+/** Executes a valid request and stores its outcome in the last argument. */
 export function execute(store: KeyValue, request: ClientRequest, answer: Outcome): void {
   answer.outcome = "ok";
   answer.value = request.value;
@@ -56,7 +56,7 @@ function isSame(a: Value, b: Value): boolean {
   return a === b || (typeof a === "object" && typeof b === "object" && valueText(a) === valueText(b));
 }
 
-/** A request in a few characters: `x 7`, `x 3 to 4`, `x ?`. */
+/** Returns a short summary of a request, such as `x 7`, `x 3 to 4` or `x ?`. */
 export function describeRequest({ f, key, value }: ClientRequest): string {
   if (f === "read") return `${key} ?`;
   if (f === "cas" && Array.isArray(value))

@@ -3,18 +3,18 @@ import type { ClientRequest, ClientResponse } from "../../runtime/index.ts";
 import { createKeyValue, execute, type KeyValue, type Outcome } from "./key-value.ts";
 
 /**
- * A key-value store that carries out each request once, however often it is sent: part of the replicated state
- * machine, so every replica knows the same sessions (Ongaro's thesis §6.3).
+ * A key-value store that executes each request only once, however often it is sent. The session table is part of the
+ * replicated state machine, so all replicas agree on it (Ongaro's thesis §6.3).
  *
- * Law: ids rise in a session and only its newest request is under way, so one remembered answer a session is
- * enough. Left out: sessions never expire.
+ * Request IDs increase within a session and only the latest request is in flight, so one stored result per session is
+ * enough. Sessions never expire.
  */
 export interface SessionStore {
   readonly store: KeyValue;
   readonly sessions: PersistentMap<number, SessionAnswer>;
 }
 
-/** The newest request of a session that was carried out, and its answer. */
+/** The ID and result of a session's latest executed request. */
 export interface SessionAnswer extends Readonly<Outcome> {
   readonly id: number;
 }
@@ -24,8 +24,8 @@ export function createSessionStore(): SessionStore {
 }
 
 /**
- * Carries the request out unless it was before; the answer it has or had. Undefined for a request older than the
- * session's newest: whoever sent it waits no more.
+ * Executes a request unless it is a duplicate, and returns its result in either case. Returns undefined for a request
+ * older than the session's latest, because its client is no longer waiting.
  */
 export function executeOnce(machine: SessionStore, request: ClientRequest): SessionAnswer | undefined {
   const known = machine.sessions.get(request.session);

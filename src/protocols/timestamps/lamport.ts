@@ -1,28 +1,31 @@
 /**
- * Logical clocks (Lamport, CACM 1978). A clock is a whole number, 0 before the first event; a stamp is the clock's
- * value at an event together with the node that it happened at.
+ * A Lamport timestamp (Lamport, CACM 1978): the value of a logical clock at an event, and the event's node. A clock is
+ * an integer that starts at 0.
  *
- * Clock condition: if a happened before b, then a's stamp is less than b's. The converse does not hold: stamps are in
- * one total order, concurrent events included.
+ * Clock condition: if a happened before b, then a's timestamp is less than b's. The converse does not hold, because
+ * timestamps also order concurrent events.
  */
 export interface LamportStamp {
-  /** counter ≥ 1 */
+  /** The clock value, which is at least 1. */
   readonly counter: number;
-  /** Breaks ties (the order ⇒ of the paper). */
+  /** The node, which breaks ties (the paper's total order ⇒). */
   readonly node: number;
 }
 
-/** The clock after a local event or a send (rule IR1). */
+/** Returns the clock after a local event or a send (rule IR1). */
 export function tickLamport(clock: number): number {
   return clock + 1;
 }
 
-/** The clock after receiving a message stamped with `counter` (rule IR2). */
+/** Returns the clock after receiving a message with the timestamp `counter` (rule IR2). */
 export function receiveLamport(clock: number, counter: number): number {
   return Math.max(clock, counter) + 1;
 }
 
-/** Negative when `a` comes first in the total order ⇒; 0 for the same event. */
+/**
+ * Compares two timestamps in the total order ⇒. Returns a negative number if `a` comes first, and 0 only for the same
+ * event.
+ */
 export function compareLamport(a: LamportStamp, b: LamportStamp): number {
   return a.counter - b.counter || a.node - b.node;
 }

@@ -1,11 +1,10 @@
 /**
- * Vector clocks (Fidge, ACSC 1988; Mattern, Parallel and Distributed Algorithms 1989).
+ * A vector clock (Fidge, ACSC 1988; Mattern, Parallel and Distributed Algorithms 1989). Event a happened before event b
+ * if and only if a's clock is `before` b's.
  *
- * A dense array by node number: entry n counts the events of node n in the causal past of whoever holds it. An entry past
- * the end is 0, so `[]` is the clock before everything, and clocks of different lengths may be compared. A clock is a
- * value: functions return a new one and change none, so one can be sent, stored and shown as it is.
- *
- * Law: a happened before b exactly when a's clock is `before` b's.
+ * Entry n of this dense array counts node n's events in the causal past. Missing entries are 0, so `[]` is the initial
+ * clock and clocks of different lengths are comparable. Clocks are immutable, so they can be sent and stored without
+ * copying.
  */
 export type VectorClock = readonly number[];
 
@@ -15,7 +14,7 @@ export function entryOf(clock: VectorClock, node: number): number {
   return clock[node] ?? 0;
 }
 
-/** The clock after one more event at `node`. */
+/** Returns the clock after one more event on `node`. */
 export function increment(clock: VectorClock, node: number): VectorClock {
   const next = clock.slice();
   while (next.length <= node) next.push(0);
@@ -23,7 +22,10 @@ export function increment(clock: VectorClock, node: number): VectorClock {
   return next;
 }
 
-/** The least clock that has seen what both have: what a receiver knows, before it counts the receipt. */
+/**
+ * Returns the entrywise maximum of two clocks. On receipt of a message, the receiver increments its own entry
+ * afterward.
+ */
 export function merge(a: VectorClock, b: VectorClock): VectorClock {
   const [longer, shorter] = a.length < b.length ? [b, a] : [a, b];
   const merged = longer.slice();
@@ -31,14 +33,14 @@ export function merge(a: VectorClock, b: VectorClock): VectorClock {
   return merged;
 }
 
-/** The causal relation of the event stamped `a` to the one stamped `b`. */
+/** Returns the causal relation of `a` to `b`. */
 export function compareVector(a: VectorClock, b: VectorClock): Causality {
   const aHasAll = includes(a, b);
   if (includes(b, a)) return aHasAll ? "equal" : "before";
   return aHasAll ? "after" : "concurrent";
 }
 
-/** Everything in the past of `b` is in the past of `a`, too: a ≥ b in every entry. */
+/** Returns whether a ≥ b in every entry, meaning that the causal past of `a` includes that of `b`. */
 export function includes(a: VectorClock, b: VectorClock): boolean {
   for (let node = 0; node < b.length; node++) if (b[node]! > entryOf(a, node)) return false;
   return true;

@@ -5,7 +5,7 @@ import { stepsOf, unsupported } from "../multi-version/requests.ts";
 import type { Transaction, TransactionalState } from "./state.ts";
 import { armStep } from "./steps.ts";
 
-/** A client asks: a transaction begins, unless this request has ended or is under way. */
+/** Starts a transaction for a client request, unless the request is already finished or in flight. */
 export function onRequest(
   state: TransactionalState,
   from: NodeId,

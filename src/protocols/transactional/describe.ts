@@ -8,7 +8,7 @@ type Row = readonly [label: string, value: string];
 
 const MOST_ROWS = 12;
 
-/** A node for the inspector: what is committed, what is under way, who holds which lock. */
+/** Describes a node for the inspector: its committed versions, active transactions and locks. */
 export function describe(state: TransactionalState): NodeDescription {
   if (!state.isPrimary)
     return { role: "spare", term: 0, rows: [["data", "none: passes requests on to the primary"]] };

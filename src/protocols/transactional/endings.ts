@@ -8,15 +8,17 @@ import type { EndingRecord, Transaction, TransactionalState } from "./state.ts";
 import { addVersion } from "../multi-version/versions.ts";
 
 /**
- * The end of a transaction. An ending is written, and counts once it is durable: then a commit's versions are there for
- * all, its locks are free, and the client is told. Several endings share a sync (group commit).
+ * The log of transaction outcomes.
  *
- * An abort is written, too. Its answer speaks for the operation, not for one copy of the request: a second copy that
+ * A commit takes effect once its record is durable: its versions become visible, its locks are released and the client
+ * is notified. Several records can share an fsync (group commit).
+ *
+ * Aborts are logged too. An abort applies to the operation rather than to one copy of the request, so a duplicate that
  * arrives after a crash must find it.
  */
 export const LOG_FILE = "endings";
 
-/** All steps are done. A transaction without writes has nothing to make durable. */
+/** Commits a transaction that has executed all of its steps. A read-only transaction needs no log record. */
 export function commit(state: TransactionalState, transaction: Transaction, ctx: Context): readonly Grant[] {
   const conflict = conflictOf(state, transaction);
   if (conflict !== undefined) return abort(state, transaction, `${conflict} was written meanwhile`, ctx);
@@ -33,7 +35,7 @@ export function commit(state: TransactionalState, transaction: Transaction, ctx:
   return [];
 }
 
-/** Releases the locks at once; the client is informed when the abort is durable. */
+/** Aborts a transaction. Its locks are released immediately, and the client is notified once the abort is durable. */
 export function abort(
   state: TransactionalState,
   transaction: Transaction,
@@ -49,7 +51,7 @@ export function abort(
   return release(state.locks, number);
 }
 
-/** The sync under way has completed: its endings count, in the order in which they were written. */
+/** Finishes the transactions that a completed fsync covers, in log order. */
 export function onSyncCompleted(state: TransactionalState, ctx: Context): readonly Grant[] {
   return takeSynced(state, ctx, firstOf).flatMap((number) => {
     const transaction = state.active.get(number)!;
@@ -59,7 +61,7 @@ export function onSyncCompleted(state: TransactionalState, ctx: Context): readon
   });
 }
 
-/** Restores the state from the log of endings, in their order. */
+/** Restores the state by replaying the log in order. */
 export function replay(state: TransactionalState, records: readonly EndingRecord[]): void {
   for (const { session, id, value, writes } of records) {
     remember(state.ended, { session, id, ...(value === undefined ? {} : { value }) });
@@ -90,7 +92,7 @@ function write(state: TransactionalState, { number }: Transaction, record: Endin
   followSync(state, number, ctx, firstOf);
 }
 
-/** A sync is named after the first transaction that it covers. */
+/** Returns an fsync's token, which is the number of the first transaction that it covers. */
 function firstOf(numbers: readonly number[]): number {
   return numbers[0]!;
 }

@@ -5,20 +5,21 @@ import { triggersBug } from "../bug.ts";
 import type { Transaction, TransactionalState } from "./state.ts";
 
 /**
- * The differences between isolation levels, at a step and at the commit; everything else is the same for all.
+ * The rules that differ between isolation levels. All other code is shared.
  *
- * | level | reads | writes | at the commit |
+ * | level | reads | writes | at commit |
  * |---|---|---|---|
- * | `read-uncommitted` | the newest value, committed or not | lock to the end | – |
- * | `read-committed` | the newest committed version | lock to the end | – |
- * | `snapshot-isolation` | the version of the transaction's start | without locks | first committer wins |
- * | `serializable` | the newest version, under a shared lock to the end | lock to the end | – |
+ * | `read-uncommitted` | newest value, committed or not | exclusive lock | no check |
+ * | `read-committed` | newest committed version | exclusive lock | no check |
+ * | `snapshot-isolation` | version at the transaction's start | no lock | first committer wins |
+ * | `serializable` | newest version, under a shared lock | exclusive lock | no check |
  *
- * Berenson et al., SIGMOD 1995: Table 2 for the levels by locks, §4.2 for snapshot isolation; serializable is strict
- * two-phase locking. Read committed reads versions instead of taking short locks, as most databases with versions do.
+ * Locks are held until the transaction ends, so `serializable` is strict two-phase locking. See Berenson et al., SIGMOD
+ * 1995: Table 2 for the lock-based levels and §4.2 for snapshot isolation. As in most multiversion databases, read
+ * committed reads versions instead of taking short locks.
  */
 
-/** The lock that a step needs, held to the end of its transaction; undefined when it needs none. */
+/** Returns the lock that a step needs, or undefined if it needs none. The lock is held until the transaction ends. */
 export function lockOf({ options }: TransactionalState, [f]: MicroOperation): LockMode | undefined {
   const { isolation, bug } = options;
   if (isolation === "snapshot-isolation") return undefined;
@@ -26,7 +27,7 @@ export function lockOf({ options }: TransactionalState, [f]: MicroOperation): Lo
   return isolation === "serializable" && bug !== "no-read-locks" ? "shared" : undefined;
 }
 
-/** The value that a transaction reads: its own write before any other. */
+/** Returns the value that a transaction reads for a key. Its own write takes precedence. */
 export function valueSeen(state: TransactionalState, transaction: Transaction, key: string): Value {
   const own = transaction.writes.get(key);
   if (own !== undefined) return own;
@@ -42,7 +43,7 @@ export function valueSeen(state: TransactionalState, transaction: Transaction, k
   return committedValue(state.versions, key, hasSnapshot ? transaction.snapshot : Infinity);
 }
 
-/** Why a transaction that has done all its steps must not commit; undefined when it may. */
+/** Returns the key of a write conflict that prevents a transaction from committing, or undefined if there is none. */
 export function conflictOf(state: TransactionalState, transaction: Transaction): string | undefined {
   if (state.options.isolation !== "snapshot-isolation") return undefined;
   for (const key of transaction.writes.keys()) {
@@ -52,7 +53,9 @@ export function conflictOf(state: TransactionalState, transaction: Transaction):
   return undefined;
 }
 
-/** The uncommitted value of another transaction; of the youngest one, should there be several. */
+/**
+ * Returns another transaction's uncommitted value for a key. If there are several, the youngest transaction's is used.
+ */
 function uncommittedValue({ active }: TransactionalState, key: string): Value | undefined {
   let found: Value | undefined;
   for (const { writes, status } of active.values()) {
@@ -61,7 +64,10 @@ function uncommittedValue({ active }: TransactionalState, key: string): Value | 
   return found;
 }
 
-/** A commit that waits for the disk comes first: it can only be lost together with everything else. */
+/**
+ * Returns whether a commit that writes `key` is waiting for the disk. It counts as the first committer, because only a
+ * crash can undo it, and a crash also ends every other transaction.
+ */
 function isBeingCommitted({ active }: TransactionalState, key: string): boolean {
   for (const { status, writes } of active.values())
     if (status === "committing" && writes.has(key)) return true;

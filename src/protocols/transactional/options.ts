@@ -1,10 +1,10 @@
 import * as z from "zod";
 import { distribution, type Distribution } from "../../runtime/index.ts";
 
-/** Isolation levels, the weakest first. */
+/** Isolation levels, weakest first. */
 const ISOLATION = ["read-uncommitted", "read-committed", "snapshot-isolation", "serializable"] as const;
 
-/** Deliberate mistakes, each one line at the rule it breaks. */
+/** Injectable bugs. Each is a single line next to the rule that it breaks. */
 const BUGS = [
   "none",
   "no-write-conflict-check",
@@ -26,8 +26,8 @@ export const transactionalOptions = z
     isolation: z
       .enum(ISOLATION)
       .default("serializable")
-      .describe("isolation level: the effects of concurrent transactions on each other"),
-    operationTime: distribution.prefault("exponential(2ms)").describe("duration of each micro-operation"),
-    bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
+      .describe("Isolation level, which determines how concurrent transactions can affect each other."),
+    operationTime: distribution.prefault("exponential(2ms)").describe("Duration of each micro-operation in a transaction."),
+    bug: z.enum(BUGS).default("none").describe("Deliberate bug to inject, for the checkers to find."),
   })
   .transform((options): TransactionalOptions => options);

@@ -6,27 +6,30 @@ import type { BugEvidence } from "../bug.ts";
 import type { TransactionalOptions } from "./options.ts";
 
 /**
- * One node: the first replica holds all data, the others pass requests on to it. Plain data. The steps that follow from
- * syncs are the endings of transactions, by number.
+ * The state of a node, as plain data. The first replica holds all data, and the others forward requests to it. The
+ * steps that wait for an fsync are the numbers of committing or aborting transactions.
  */
 export interface TransactionalState extends SyncedSteps<number> {
   readonly options: TransactionalOptions;
   readonly observed: BugEvidence;
   readonly isPrimary: boolean;
   readonly versions: Versions;
-  /** The timestamp of the newest commit: commits are numbered from 1 in their order. */
+  /** The timestamp of the latest commit. Commits are numbered consecutively from 1. */
   clock: number;
-  /** Transactions begun since the node started; also the number of the newest one. The smaller number is the older. */
+  /**
+   * The number of transactions begun since the node started, which is also the number of the latest one. Smaller
+   * numbers are older.
+   */
   begun: number;
-  /** Those that have not ended, by number, oldest first. */
+  /** Unfinished transactions, by number, oldest first. */
   readonly active: Map<number, Transaction>;
-  /** By session, how its newest request that has ended ended. */
+  /** The outcome of each session's latest finished request. */
   readonly ended: EndedRequests;
   readonly locks: LockTable;
   aborts: number;
-  /** A transaction has begun while another was active. */
+  /** Whether a transaction has begun while another was active. */
   hasOverlap: boolean;
-  /** The newest commit, for those who watch. */
+  /** The latest commit. Used by the invariants. */
   newest: Commit | undefined;
 }
 
@@ -35,16 +38,16 @@ export interface Transaction {
   readonly client: NodeId;
   readonly request: ClientRequest;
   readonly steps: readonly MicroOperation[];
-  /** The steps done so far, reads filled in. */
+  /** The steps executed so far, with read values filled in. */
   readonly results: MicroOperation[];
-  /** Its writes, by key: visible to others when it commits. */
+  /** Buffered writes, by key. They become visible to other transactions on commit. */
   readonly writes: Map<string, Value>;
-  /** It reads the versions up to this timestamp (snapshot isolation). */
+  /** The timestamp that the transaction reads at under snapshot isolation. */
   readonly snapshot: number;
   status: "running" | "waiting" | "committing" | "aborting";
 }
 
-/** An ending on disk: what a commit wrote, and when it had begun. */
+/** A log record: a transaction's outcome and, for a commit, its writes. */
 export interface EndingRecord extends Ending {
   readonly writes: readonly (readonly [key: string, value: Value])[];
 }

@@ -5,7 +5,7 @@ import { lockOf, valueSeen } from "./isolation.ts";
 import { appended } from "../multi-version/requests.ts";
 import type { Transaction, TransactionalState } from "./state.ts";
 
-/** The next step takes its time; a transaction without another one commits. */
+/** Schedules the next step after `operationTime`, or commits if no steps remain. */
 export function armStep(state: TransactionalState, transaction: Transaction, ctx: Context): void {
   transaction.status = "running";
   if (transaction.results.length === transaction.steps.length) {
@@ -15,7 +15,10 @@ export function armStep(state: TransactionalState, transaction: Transaction, ctx
   ctx.setTimer("step", ctx.drawUs(state.options.operationTime), transaction.number);
 }
 
-/** Executes the next step, immediately or when its lock is granted. Younger lock holders that are still active abort (wound-wait). */
+/**
+ * Executes the next step, immediately or once its lock is granted. Younger lock holders that are still active are
+ * aborted (wound-wait).
+ */
 export function takeStep(state: TransactionalState, transaction: Transaction, ctx: Context): void {
   const step = nextStep(transaction);
   const mode = lockOf(state, step);
@@ -36,7 +39,7 @@ export function takeStep(state: TransactionalState, transaction: Transaction, ct
   }
 }
 
-/** Those whose locks came go on. */
+/** Resumes the transactions that have been granted their locks. */
 export function resume(state: TransactionalState, grants: readonly Grant[], ctx: Context): void {
   for (const { owner } of grants) carryOut(state, state.active.get(owner)!, ctx);
 }
@@ -46,7 +49,7 @@ function carryOut(state: TransactionalState, transaction: Transaction, ctx: Cont
   armStep(state, transaction, ctx);
 }
 
-/** An append reads the list and writes a longer one. */
+/** Executes one step and returns its result. An append reads the list and writes a longer one. */
 function resultOf(
   state: TransactionalState,
   transaction: Transaction,

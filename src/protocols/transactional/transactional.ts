@@ -26,8 +26,8 @@ import { newestValues } from "../multi-version/versions.ts";
 type AnyMessage = ClientRequest | ClientReply | Forward;
 
 /**
- * A database of one node that runs transactions side by side under a chosen isolation level: several versions of each
- * key, locks with wound-wait, and a log of endings on disk.
+ * A single-node database that runs concurrent transactions at a configurable isolation level. It uses multiversion
+ * storage, wound-wait locking and a durable log of transaction outcomes.
  *
  * Hal Berenson et al., "A Critique of ANSI SQL Isolation Levels", SIGMOD 1995; Atul Adya, "Weak Consistency: A
  * Generalized Theory and Optimistic Implementations for Distributed Transactions", MIT 1999.
@@ -96,7 +96,7 @@ function restart(durable: Durable, ctx: Context, options: TransactionalOptions):
   return start(options, log === undefined ? [] : (valuesOf(log) as EndingRecord[]), ctx);
 }
 
-/** Transactions under way at a crash leave nothing behind. */
+/** Creates the state from the log. Transactions that were in flight during a crash leave no trace. */
 function start(
   options: TransactionalOptions,
   records: readonly EndingRecord[],

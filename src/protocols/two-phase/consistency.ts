@@ -1,7 +1,7 @@
 import type { Invariant } from "../../runtime/index.ts";
 import type { TwoPhaseState } from "./state.ts";
 
-/** What any resource manager has decided so far. */
+/** Whether any resource manager has committed, and whether any has aborted. */
 interface Ghost {
   committed: boolean;
   aborted: boolean;

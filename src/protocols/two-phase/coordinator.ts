@@ -1,7 +1,10 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
 import { managersOf, PHASE_CELL, type Outcome, type TwoPhaseState } from "./state.ts";
 
-/** TMRcvPrepared: a vote counts until the decision. A repeated vote is accepted, but does not postpone the decision. */
+/**
+ * Records a vote if there is no decision yet (TMRcvPrepared). A repeated vote is accepted but does not postpone the
+ * decision.
+ */
 export function onPrepared(state: TwoPhaseState, from: NodeId, ctx: Context): void {
   if (state.phase !== "working") return;
   const isNew = !state.prepared.includes(from);
@@ -10,13 +13,16 @@ export function onPrepared(state: TwoPhaseState, from: NodeId, ctx: Context): vo
     ctx.setTimer("decide", state.options.decisionTime);
 }
 
-/** A resource manager has restarted after its vote: the outcome, or the vote itself, may have been lost. */
+/**
+ * Handles a query from a resource manager that restarted after voting. It may have missed the outcome, or its vote may
+ * have been lost.
+ */
 export function onInquire(state: TwoPhaseState, from: NodeId, ctx: Context): void {
   if (state.phase === "committed" || state.phase === "aborted") ctx.send(from, messageOf(state.phase));
   else onPrepared(state, from, ctx);
 }
 
-/** TMCommit: nobody hears of the decision before it is durable. */
+/** Decides to commit (TMCommit). The decision is announced only once it is durable. */
 export function commit(state: TwoPhaseState, ctx: Context): void {
   ctx.cancelTimer("timeout");
   state.phase = "prepared";
@@ -25,7 +31,10 @@ export function commit(state: TwoPhaseState, ctx: Context): void {
   if (state.options.bug === "send-before-sync") announce(state, "committed", ctx);
 }
 
-/** TMAbort. Nothing is written: a transaction manager that finds no decision on its disk has aborted (presumed abort). */
+/**
+ * Decides to abort (TMAbort). Nothing is written, because a transaction manager that finds no decision on disk presumes
+ * an abort.
+ */
 export function abort(state: TwoPhaseState, ctx: Context): void {
   ctx.cancelTimer("decide");
   announce(state, "aborted", ctx);

@@ -1,24 +1,24 @@
 import * as z from "zod";
 import { distribution, duration } from "../../runtime/index.ts";
 
-/** Deliberate mistakes, each one line at the rule that it breaks. */
+/** Injectable bugs. Each is a single line next to the rule that it breaks. */
 const BUGS = ["none", "unilateral-abort", "send-before-sync"] as const;
 
-/** The options as a scenario writes them. */
+/** Schema of the `two-phase-commit` options in a scenario. */
 export const twoPhaseOptions = z.strictObject({
   prepareTime: distribution
     .prefault("20ms")
-    .describe("time that a resource manager works on its part before it is prepared"),
+    .describe("Time that a resource manager spends on its part of the transaction before it prepares."),
   participantTimeout: duration
     .prefault("1s")
-    .describe("time after which a resource manager that is not prepared yet aborts by itself"),
+    .describe("Time after which a resource manager that has not yet prepared aborts unilaterally."),
   decisionTime: duration
     .prefault("1ms")
-    .describe("time from the last vote to the transaction manager's decision to commit"),
+    .describe("Time from the last vote to the transaction manager's decision to commit."),
   coordinatorTimeout: duration
     .prefault("2s")
-    .describe("time after which the transaction manager aborts when it has not decided yet"),
-  bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
+    .describe("Time after which the transaction manager aborts if it has not yet decided."),
+  bug: z.enum(BUGS).default("none").describe("Deliberate bug to inject, for the checkers to find."),
 });
 
 export type TwoPhaseOptions = z.output<typeof twoPhaseOptions>;

@@ -1,26 +1,26 @@
 import type { Context } from "../../runtime/index.ts";
 import { coordinatorOf, PHASE_CELL, type Outcome, type Phase, type TwoPhaseState } from "./state.ts";
 
-/** RMPrepare: the vote leaves once it is durable; from then on only the transaction manager decides. */
+/** Prepares (RMPrepare). The vote is sent once it is durable, after which only the transaction manager can decide. */
 export function prepare(state: TwoPhaseState, ctx: Context): void {
   if (state.options.bug !== "unilateral-abort") ctx.cancelTimer("patience");
   enter(state, "prepared", ctx);
 }
 
-/** RMChooseToAbort: allowed until the vote. */
+/** Aborts unilaterally (RMChooseToAbort), which is allowed only before voting. */
 export function giveUp(state: TwoPhaseState, ctx: Context): void {
   ctx.cancelTimer("work");
   enter(state, "aborted", ctx);
 }
 
-/** RMRcvCommitMsg, RMRcvAbortMsg: whatever it was doing. */
+/** Adopts the decision, whatever the current phase (RMRcvCommitMsg, RMRcvAbortMsg). */
 export function onOutcome(state: TwoPhaseState, outcome: Outcome, ctx: Context): void {
   ctx.cancelTimer("work");
   ctx.cancelTimer("patience");
   enter(state, outcome, ctx);
 }
 
-/** Its phase is on disk: a vote may leave now. */
+/** Sends the vote once the `prepared` phase is durable. */
 export function onDurable({ phase }: TwoPhaseState, ctx: Context): void {
   if (phase === "prepared") ctx.send(coordinatorOf(ctx), { kind: "Prepared" });
 }

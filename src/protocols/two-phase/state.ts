@@ -1,21 +1,24 @@
 import type { Context, Message, NodeId } from "../../runtime/index.ts";
 import type { TwoPhaseOptions } from "./options.ts";
 
-/** The paper's names: `working` and `prepared` are undecided. */
+/** A node's phase, named as in the paper. `working` and `prepared` are undecided. */
 export type Phase = "working" | "prepared" | Outcome;
 export type Outcome = "committed" | "aborted";
 
-/** One node: plain data. The first replica is the transaction manager, the others are resource managers. */
+/**
+ * The state of a node, as plain data. The first replica is the transaction manager, and the others are resource
+ * managers.
+ */
 export interface TwoPhaseState {
   readonly options: TwoPhaseOptions;
   readonly isCoordinator: boolean;
-  /** The transaction manager is `prepared` while its decision to commit is being written. */
+  /** The current phase. The transaction manager is `prepared` while its decision to commit is being written. */
   phase: Phase;
-  /** The resource managers that are known to be prepared, in the nodes' order; at the transaction manager only. */
+  /** The resource managers known to be prepared, in node order. Used only by the transaction manager. */
   prepared: NodeId[];
 }
 
-/** `Prepared` is a vote; `Inquire` is one that was given before a crash, and asks for the outcome. */
+/** A protocol message. `Prepared` is a vote. `Inquire` repeats a vote after a crash and requests the outcome. */
 export interface TwoPhaseMessage extends Message {
   readonly kind: "Prepared" | "Inquire" | "Commit" | "Abort";
 }

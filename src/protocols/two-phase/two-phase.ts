@@ -6,10 +6,12 @@ import { giveUp, onDurable, onOutcome, prepare } from "./resource-manager.ts";
 import { coordinatorOf, PHASE_CELL, type Phase, type TwoPhaseMessage, type TwoPhaseState } from "./state.ts";
 
 /**
- * Two-phase commit of one transaction: Jim Gray and Leslie Lamport, "Consensus on Transaction Commit", 2006, §3 and the TLA+
- * specification TwoPhase of its appendix. Each of the specification's actions is one function here, under its name.
+ * Two-phase commit of a single transaction, following Jim Gray and Leslie Lamport, "Consensus on Transaction Commit",
+ * 2006, §3, and the TLA+ specification TwoPhase in its appendix. Each action of the specification maps to one function,
+ * whose comment names it.
  *
- * As there, a resource manager is not asked to prepare: it begins by itself. What the specification has no crash for stands on disk.
+ * As in the specification, a resource manager prepares on its own initiative rather than on request. The specification
+ * does not model crashes, so state that must survive one is stored on disk.
  */
 export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> = {
   name: "two-phase-commit",
@@ -81,7 +83,7 @@ function start(options: TwoPhaseOptions, ctx: Context): TwoPhaseState {
   return createState(options, isCoordinator, "working", ctx);
 }
 
-/** What was not decided, and not promised, before the crash is aborted. */
+/** Restores a node after a crash. A node that had neither decided nor prepared aborts. */
 function restart({ cells }: Durable, ctx: Context, options: TwoPhaseOptions): TwoPhaseState {
   const isCoordinator = ctx.self === coordinatorOf(ctx);
   const phase = (cells[PHASE_CELL] as Phase | undefined) ?? "aborted";

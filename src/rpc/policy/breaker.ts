@@ -1,68 +1,87 @@
 import { addTo, createTimeSlots, emptySlots, turnTo, type TimeSlots, type Window } from "./time-slots.ts";
 
 /**
- * A circuit breaker: it refuses calls for a while after too many have failed, then lets a few through to see.
+ * A circuit breaker. After too many failures it rejects calls for a while, then admits a few trial calls.
  *
- * Libraries agree on these three states and on little more. Each knob is here because one of them decides otherwise without it.
+ * Libraries agree on the three states and little else. Each option is needed to match the behavior of at least one
+ * library.
  */
 export interface BreakerPolicy extends Window {
-  /** Results that are looked at: failures in a `row`, the last `size` calls, or those of the last while. */
+  /**
+   * The results to evaluate: consecutive failures (`row`), the last `size` calls (`calls`), or a sliding time window
+   * (`time`).
+   */
   readonly windowKind: "row" | "calls" | "time";
   readonly size: number;
-  /** It opens at so many failures; with `isShare` when so large a share of the calls has failed, 0 to 1. */
+  /** The number of failures that opens the breaker or, with `isRate`, the failure rate in [0, 1]. */
   readonly threshold: number;
   readonly isRate: boolean;
-  /** The share opens it when it is reached, not only when it is exceeded. */
+  /** Whether the breaker opens when the failure rate equals the threshold, not only above it. */
   readonly inclusiveThreshold: boolean;
-  /** Calls in the window before the share is looked at. */
+  /** The minimum number of calls in the window before the failure rate is evaluated. */
   readonly minCalls: number;
-  /** The share is looked at after successes, too. */
+  /** Whether the failure rate is also evaluated after a success. */
   readonly evaluateOnSuccess: boolean;
-  /** Calls that it refused are calls of the window. */
+  /** Whether calls that the breaker rejects count toward the calls in the window. */
   readonly countShortCircuited: boolean;
-  /** Calls that a limit or a bulkhead behind it refused are failures. */
+  /** Whether rejections by an inner rate limit, bulkhead or throttle count as failures. */
   readonly countLocalRejections: boolean;
-  /** For how long it opens, µs: the first time, the next time without a success between, …; the last one holds from there on. */
+  /**
+   * The open duration for each successive opening without a success in between, in microseconds. The last value
+   * repeats.
+   */
   readonly openDurationUs: readonly number[];
   readonly openTimerStart: "opening" | "failure";
-  /** Calls let through half-open; with 0 it closes by itself. */
+  /** The number of trial calls in the half-open state. With 0, the breaker closes without trials. */
   readonly halfOpenCalls: number;
-  /** Share of failures among the tries that opens it again; 0: the first result decides. */
+  /** The failure rate of trial calls that reopens the breaker. With 0, the first result decides. */
   readonly halfOpenFailureThreshold: number;
-  /** Half-open from the first call after that time on, otherwise as soon as it has passed. */
+  /**
+   * Whether the breaker becomes half-open only on the first call after the open duration, rather than as soon as it
+   * elapses.
+   */
   readonly lazyHalfOpen: boolean;
-  /** What it remembers of the window when it closes. */
+  /** The results that stay in the window when the breaker closes. */
   readonly retainOnClose: "nothing" | "try" | "all";
-  /** A result of a call from before the last change of state: decides like any other, counts in the window, or only if good. */
+  /**
+   * The handling of a result whose call started before the last state change. `decides` treats it like any other
+   * result, `counts` only adds it to the window, and `good-counts` adds it only if it is a success.
+   */
   readonly lateResults: "decides" | "counts" | "good-counts";
-  /** A late success closes an open breaker. */
+  /** Whether a late success closes an open breaker. */
   readonly closeOnLateSuccess: boolean;
-  /** The values that would apply if the scenario did not set them: those of its presets, or the defaults. No decision uses them. */
+  /**
+   * The values that would apply if the scenario did not set them, from its presets or the defaults. They do not affect
+   * the breaker's decisions.
+   */
   readonly inherited: { readonly minCalls: number; readonly halfOpenCalls: number };
 }
 
 export interface Breaker {
   state: "closed" | "open" | "half-open";
-  /** Changes of state so far, and one: a call's ticket tells before which of them it began. */
+  /**
+   * The generation, which starts at 1 and increases on every state change. A permit records the generation in which its
+   * call started.
+   */
   era: number;
-  /** Openings without a success between. */
+  /** The number of openings since the last success. */
   openings: number;
   /** Transitions from closed to open since the process started. */
   trips: number;
   openedUs: number;
   failedUs: number;
-  /** Half-open: calls let through, those that have ended, and those that failed. */
+  /** Counts of trial calls in the half-open state: admitted, finished and failed. */
   tried: number;
   ended: number;
   triesBad: number;
-  /** Failures in a row. */
+  /** The number of consecutive failures. */
   row: number;
-  /** The last calls, true for failures, and where the next one goes. */
+  /** A ring buffer of recent results (true for a failure), its next write position, and its failure count. */
   readonly last: boolean[];
   lastAt: number;
   lastBad: number;
   readonly slots: TimeSlots;
-  /** The failures have reached the threshold with fewer calls than `atLeast`, or than the value that it replaces. */
+  /** Whether failures have ever reached the threshold with fewer calls than `minCalls` or its inherited value. */
   hadFewCalls: boolean;
 }
 
@@ -86,7 +105,7 @@ export function createBreaker(policy: BreakerPolicy, nowUs: number): Breaker {
   };
 }
 
-/** Asks for a call's way through: its ticket, or 0 when it is refused. */
+/** Requests permission for a call. Returns a permit, or 0 if the call is rejected. */
 export function askBreaker(breaker: Breaker, policy: BreakerPolicy, nowUs: number): number {
   if (breaker.state === "open") halfOpenIfDue(breaker, policy, nowUs);
   if (policy.countShortCircuited && policy.windowKind === "time") {
@@ -99,12 +118,12 @@ export function askBreaker(breaker: Breaker, policy: BreakerPolicy, nowUs: numbe
   return breaker.era;
 }
 
-/** Takes a ticket back whose call was never sent, or is given up for a reason of the caller's own. */
+/** Releases the permit of a call that was never sent or that the caller abandoned for a local reason. */
 export function returnTicket(breaker: Breaker, ticket: number): void {
   if (breaker.state === "half-open" && ticket === breaker.era) breaker.tried--;
 }
 
-/** Tells how a call ended that had a ticket. */
+/** Records the result of a call that held a permit. */
 export function tellBreaker(
   breaker: Breaker,
   policy: BreakerPolicy,
@@ -134,19 +153,19 @@ export function describeBreaker(breaker: Breaker, policy: BreakerPolicy, nowUs: 
   return policy.lazyHalfOpen ? `${next} at the next call` : next;
 }
 
-/** Whether a closed breaker has counted enough failures to open, and only lacks the minimum number of calls. */
+/** Whether a closed breaker has enough failures to open and lacks only the minimum number of calls. */
 export function awaitsMinimumCalls({ state, last, lastBad, slots }: Breaker, policy: BreakerPolicy): boolean {
   const [bad, calls] =
     policy.windowKind === "calls" ? [lastBad, last.length] : [slots.sumMarked, slots.sumAll];
   return state === "closed" && bad > 0 && calls < policy.minCalls && isTooBad(policy, bad, policy.minCalls);
 }
 
-/** Returns the share of failures in the window; NaN if it is empty. */
+/** Returns the failure rate in the window, or NaN if the window is empty. */
 export function failureShare({ last, lastBad, slots }: Breaker, policy: BreakerPolicy): number {
   return policy.windowKind === "calls" ? lastBad / last.length : slots.sumMarked / slots.sumAll;
 }
 
-/** Shorter runs of consecutive failures come and go by chance. */
+/** Shorter runs of consecutive failures occur by chance. */
 const MIN_FAILURE_RUN = 10;
 
 /**
@@ -208,7 +227,7 @@ function halfOpenIfDue(breaker: Breaker, policy: BreakerPolicy, nowUs: number): 
   if (policy.halfOpenCalls === 0) forget(breaker);
 }
 
-/** Whether the time for which the breaker last opened has passed. */
+/** Whether the current open duration has elapsed. */
 export function isDue(
   { openedUs, failedUs, openings }: Breaker,
   { openDurationUs, openTimerStart }: Pick<BreakerPolicy, "openDurationUs" | "openTimerStart">,
@@ -218,7 +237,7 @@ export function isDue(
   return nowUs - sinceUs >= openDurationUs[Math.min(openings, openDurationUs.length) - 1]!;
 }
 
-/** Counts a result, and tells whether there are too many failures now. */
+/** Adds a result to the window and returns whether the breaker should open. */
 function count(breaker: Breaker, policy: BreakerPolicy, isGood: boolean, nowUs: number): boolean {
   if (policy.windowKind === "row") {
     breaker.row = isGood ? 0 : breaker.row + 1;

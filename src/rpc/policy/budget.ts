@@ -1,17 +1,17 @@
-/** A retry budget: retries cost tokens, successes earn them, so that an outage is not met with a multiple of its load. */
+/** A retry budget. Retries cost tokens and successes earn them, which limits load amplification during an outage. */
 export interface BudgetPolicy {
-  /** At the start, and at most. */
+  /** The initial and maximum number of tokens. */
   readonly maxTokens: number;
-  /** Price of a retry, and of one after a server said `throttled`. */
+  /** The cost of a retry, and of a retry after a `throttled` response. */
   readonly retryCost: number;
   readonly throttledRetryCost: number;
-  /** Price of each failure, retried or not. */
+  /** The cost of each failure, whether or not it is retried. */
   readonly failureCost: number;
-  /** Gain from each success. */
+  /** The tokens earned by each success. */
   readonly successCredit: number;
-  /** A success after retries gives back what the last of them cost, in place of `success`. */
+  /** Whether a successful retry refunds its cost instead of earning `successCredit`. */
   readonly refund: boolean;
-  /** Retries are sent only while more than this share of the tokens is there. */
+  /** Retries are allowed only while the balance exceeds this fraction of `maxTokens`. */
   readonly threshold: number;
 }
 
@@ -23,13 +23,13 @@ export function tellFailure(budget: Budget, { failureCost }: BudgetPolicy): void
   budget.tokens = Math.max(0, budget.tokens - failureCost);
 }
 
-/** `lastPrice`: what the call's last retry cost, 0 without one. */
+/** Credits a success. `lastPrice` is the cost of the call's last retry, or 0 if it had none. */
 export function tellSuccess(budget: Budget, policy: BudgetPolicy, lastPrice: number): void {
   const gain = policy.refund && lastPrice > 0 ? lastPrice : policy.successCredit;
   budget.tokens = Math.min(policy.maxTokens, budget.tokens + gain);
 }
 
-/** Pays for a retry. False when there is not enough. */
+/** Deducts the cost of a retry. Returns false if the balance is too low. */
 export function payRetry(budget: Budget, policy: BudgetPolicy, wasThrottled: boolean): boolean {
   const price = priceOf(policy, wasThrottled);
   if (budget.tokens < price || (policy.threshold > 0 && budget.tokens <= policy.threshold * policy.maxTokens))

@@ -5,19 +5,18 @@ import type { RetryPolicy } from "./retry.ts";
 import type { ThrottlePolicy } from "./throttle.ts";
 
 /**
- * The resilience of a call: everything that a caller does besides sending one request and waiting. Plain data, complete: what a
- * document leaves out has been filled in. A layer that is undefined does nothing.
+ * The resilience policy of a call, with all presets and defaults resolved. Plain data. An undefined layer is disabled.
  */
 export interface CallPolicy {
-  /** Time-out of one attempt, µs; Infinity without. */
+  /** The timeout of one attempt, in microseconds, or Infinity. */
   readonly timeoutUs: number;
-  /** Factors of the time-out by attempt; the last one holds from there on. */
+  /** Timeout multipliers by attempt. The last value repeats. */
   readonly timeoutMultipliers: readonly number[];
-  /** For all attempts of a call together, µs; Infinity without. */
+  /** The timeout of the whole call, in microseconds, or Infinity. */
   readonly deadlineUs: number;
-  /** A server is told when its answer is no longer waited for. */
+  /** Whether the server is notified when the caller abandons an attempt. */
   readonly propagateCancellation: boolean;
-  /** Requests say for how long their answer is waited for. */
+  /** Whether each request carries its remaining deadline. */
   readonly propagateDeadline: boolean;
   readonly retry: RetryPolicy | undefined;
   readonly retryBudget: BudgetPolicy | undefined;
@@ -26,32 +25,32 @@ export interface CallPolicy {
   readonly circuitBreaker: BreakerPolicy | undefined;
   readonly rateLimit: LimitPolicy | undefined;
   readonly bulkhead: RoomPolicy | undefined;
-  /** The layers that a call passes once, whatever its retries, the outermost first. */
+  /** The layers outside the retry loop, outermost first. A call passes them once. */
   readonly outside: readonly Gate[];
-  /** The layers that each attempt passes. */
+  /** The layers inside the retry loop. Every attempt passes them. */
   readonly inside: readonly Gate[];
-  /** The time-out of an attempt runs while it waits for room. */
+  /** Whether an attempt's timeout includes the time queued for the bulkhead. */
   readonly timesQueue: boolean;
 }
 
-/** Further copies of a request that is slow to be answered; the first answer counts. */
+/** Request hedging: sends additional copies of a slow request and uses the first response. */
 export interface HedgePolicy {
   readonly delayUs: number;
-  /** The first one included. */
+  /** The maximum number of copies, including the original. */
   readonly maxAttempts: number;
-  /** A failure sends the next copy at once. */
+  /** Whether a failure triggers the next copy immediately. */
   readonly onFailure: boolean;
 }
 
-/** A bulkhead: calls under way at most, and those that wait for one to end. */
+/** A bulkhead: a limit on concurrent calls, with a bounded queue. */
 export interface RoomPolicy {
   readonly maxConcurrent: number;
   readonly queueSize: number;
-  /** The longest time in the queue, µs. */
+  /** The maximum time in the queue, in microseconds. */
   readonly queueTimeoutUs: number;
 }
 
-/** Layers from the outermost to the innermost, unless a policy has an `order` of its own. */
+/** The default order of layers, outermost first. A policy's `order` overrides it. */
 export const LAYERS = [
   "deadline",
   "retry",
@@ -64,7 +63,7 @@ export const LAYERS = [
 ] as const;
 export type Layer = (typeof LAYERS)[number];
 
-/** A layer that can refuse. */
+/** A layer that can reject a call. */
 export type Gate = Extract<Layer, "adaptiveThrottling" | "circuitBreaker" | "rateLimit" | "bulkhead">;
 
 /** Whether the policy limits the duration of an attempt or of the whole call. */

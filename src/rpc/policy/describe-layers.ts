@@ -2,7 +2,7 @@ import { counted } from "../../base/index.ts";
 import type { Caller } from "../caller.ts";
 import { describeBreaker } from "./breaker.ts";
 
-/** Rows for a node that has a caller with a policy: what its layers are doing, and what they have done. */
+/** Returns table rows that describe the state and counters of a caller's policy. */
 export function describeLayers({ options: { policy }, layers }: Caller, nowUs: number): [string, string][] {
   if (policy === undefined || layers === undefined) return [];
   const { counts, breaker, budget, inside, waiting } = layers;

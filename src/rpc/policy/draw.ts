@@ -1,6 +1,6 @@
 /**
- * The n-th number in [0, 1) of a call, made from the one that was drawn with it: a run's random streams stay where they are however
- * often a call is repeated, so that variants of a scenario share their luck.
+ * Returns a call's n-th pseudorandom number in [0, 1), derived from the number drawn with the call. Retries therefore
+ * do not advance the run's random streams, and variants of a scenario use common random numbers.
  */
 export function drawFor(jitter: number, caller: number, id: number, n: number): number {
   let word =

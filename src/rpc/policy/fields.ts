@@ -9,110 +9,110 @@ const amount = z.number().min(0);
 const flag = z.boolean();
 
 const JITTERS = ["0%..100%", "80%..120%", "100%", "exponential", "decorrelated"];
-/** `50%..100%` → shares, not necessarily up to 1. */
+/** A jitter type, or a range of factors such as `50%..100%`. Factors may exceed 1. */
 const jitter = field("a range of shares, or a kind of jitter", JITTERS, readJitter);
-/** `100` calls, or `10s`. */
+/** A number of calls such as `100`, or a duration such as `10s`. */
 const span = field("a number of calls, or a time", ["100", "10s"], readSpan);
 const room = z
   .strictObject({
-    maxConcurrent: wholeNumber(1).describe("requests under way at most"),
-    queueSize: wholeNumber(0).describe("requests that may wait for one to end; 0 unless given"),
-    queueTimeout: positiveDuration.describe("the longest time that one waits there"),
+    maxConcurrent: wholeNumber(1).describe("Maximum number of concurrent requests."),
+    queueSize: wholeNumber(0).describe("Maximum number of requests that can queue for the bulkhead. Default: 0."),
+    queueTimeout: positiveDuration.describe("Maximum time that a request waits in the queue. Default: unlimited."),
   })
   .partial();
 
 /**
- * The policy of a call as documents write it. Every key may be left out: the preset that `like` names has it, and otherwise what its
- * description says.
+ * A call policy as written in a scenario. Every key is optional and falls back to the `preset`, then to the documented
+ * default.
  */
 export const writtenPolicy = z
   .strictObject({
     preset: z
       .union([z.string(), z.array(z.string()).min(1)])
       .describe(
-        "a library whose behaviour is meant, or several: aws-sdk, aws-sdk@3.43. All other keys override it",
+        "Library whose default behavior to use, optionally with a version, such as `aws-sdk` or `aws-sdk@3.43`. In a list, later presets take precedence. All other keys override the preset.",
       ),
-    timeout: positiveDuration.describe("timeout of one attempt. Default: none"),
+    timeout: positiveDuration.describe("Timeout of one attempt. Default: none."),
     timeoutMultipliers: z
       .array(z.number().min(0.001))
       .min(1)
-      .describe("factors of the time-out by attempt: [1, 4, 5, 6]"),
-    deadline: positiveDuration.describe("timeout of the whole call, including retries. Default: none"),
+      .describe("Timeout multiplier for each attempt, such as `[1, 4, 5, 6]`. The last value repeats."),
+    deadline: positiveDuration.describe("Timeout of the whole call, including retries. Default: none."),
     propagateCancellation: flag.describe(
-      "a server is told when its answer is no longer waited for; false unless given",
+      "Whether to notify the server when the caller abandons a request. Default: false.",
     ),
     propagateDeadline: flag.describe(
-      "each request says for how long its answer is waited for; false unless given",
+      "Whether each request carries its remaining deadline. Default: false.",
     ),
     retry: z
       .strictObject({
-        maxAttempts: wholeNumber(1).describe("attempts in all; 3 unless given"),
-        initialBackoff: duration.describe("wait before the first retry; 50ms unless given"),
+        maxAttempts: wholeNumber(1).describe("Maximum number of attempts, including the first. Default: 3."),
+        initialBackoff: duration.describe("Backoff before the first retry. Default: 50ms."),
         throttledBackoff: duration.describe(
-          "the same after a server said `throttled`; as `wait` unless given",
+          "Initial backoff after a `throttled` response. Default: `initialBackoff`.",
         ),
         multiplier: z
           .union([z.literal("linear"), z.number().min(1)])
           .describe(
-            "each wait is so many times the one before; linear: the n-th is n times the first. 2 unless given, 3 with decorrelated jitter",
+            "Factor by which the backoff grows on each retry. With `linear`, the n-th backoff is n times the first. Default: 2, or 3 with decorrelated jitter.",
           ),
         maxBackoff: positiveDuration.describe(
-          "cap on the backoff, including the first wait. Jitter above 100%, `extra` and a server's Retry-After can exceed it. Default: 20s",
+          "Cap on every backoff, including the first. Jitter above 100%, `additiveJitter` and a server's Retry-After can exceed it. Default: 20s.",
         ),
         jitter: jitter.describe(
-          "the wait is multiplied by a share drawn from this range (0%..100% is full jitter, 50%..100% equal jitter, 100% none); exponential: by an exponential number with mean 1; decorrelated: it is drawn from the first wait to `factor` times the last one. 0%..100% unless given",
+          "Backoff jitter. A range multiplies the backoff by a uniformly random factor: `0%..100%` is full jitter, `50%..100%` is equal jitter, and `100%` is none. `exponential` multiplies it by an exponentially distributed factor with mean 1. `decorrelated` draws it between `initialBackoff` and `multiplier` times the previous backoff. Default: 0%..100%.",
         ),
-        additiveJitter: duration.describe("a time drawn from 0 to this is added"),
-        capAfterJitter: flag.describe("`upTo` holds after the jitter, not before"),
-        compoundJitter: flag.describe("each wait grows from the last one as it was drawn"),
+        additiveJitter: duration.describe("Upper bound of a uniformly random delay that is added to each backoff. Default: 0."),
+        capAfterJitter: flag.describe("Whether `maxBackoff` applies after jitter rather than before. Default: false."),
+        compoundJitter: flag.describe("Whether each backoff grows from the previous backoff including its jitter. Default: false."),
         retryOn: z
           .array(z.enum(FAILURES))
           .describe(
-            "failures that are tried again. A server's: error, throttled, refused. Nobody knows: timeout, disconnected. This caller's own: breaker, limit, room, throttle. The first five unless given",
+            "Failures to retry. Server responses: `error`, `throttled`, `rejected`. Indeterminate outcomes: `timeout`, `disconnected`. Local rejections: `circuit-open`, `client-rate-limited`, `bulkhead-full`, `client-throttled`. Default: all except local rejections.",
           ),
         retryMethods: z
           .enum(["all", "safe"])
           .describe("Requests that may be retried. `safe` retries only reads. Default: `all`."),
         retryAfter: z
           .strictObject({
-            max: duration.describe("the longest time that is obeyed; 0: none; without bound unless given"),
-            maxExtra: duration.describe("at most so much longer than the caller's own wait"),
+            max: duration.describe("Longest Retry-After to honor. 0 honors none. Default: unlimited."),
+            maxExtra: duration.describe("Maximum time by which Retry-After can extend the caller's own backoff. Default: unlimited."),
             onExceeded: z
               .enum(["clamp", "fail"])
-              .describe("when a server asks for more: the longest wait allowed, or no retry"),
+              .describe("Action when Retry-After exceeds `max` or `maxExtra`: `clamp` waits for the longest allowed time, and `fail` does not retry. Default: clamp."),
           })
           .partial()
-          .describe("obedience to a server that says when to ask again"),
+          .describe("Limits on honoring a server's Retry-After."),
       })
       .partial()
-      .describe("what fails is tried again; without it one attempt is all"),
+      .describe("Retries with backoff. If omitted, failed attempts are not retried."),
     retryBudget: z
       .strictObject({
-        maxTokens: wholeNumber(1).describe("tokens at the start, and at most; 500 unless given"),
-        retryCost: amount.describe("price of a retry; 5 unless given"),
+        maxTokens: wholeNumber(1).describe("Initial and maximum number of tokens. Default: 500."),
+        retryCost: amount.describe("Tokens that a retry costs. Default: 5."),
         throttledRetryCost: amount.describe(
-          "price of a retry after a server said `throttled`; as `retry` unless given",
+          "Tokens that a retry costs after a `throttled` response. Default: `retryCost`.",
         ),
-        failureCost: amount.describe("price of each request that fails before the deadline, retried or not"),
-        successCredit: amount.describe("gain from a success; 1 unless given"),
-        refund: flag.describe("a success after retries gives back the price of the last one instead"),
+        failureCost: amount.describe("Tokens deducted for each attempt that fails before the deadline, whether or not it is retried. Default: 0."),
+        successCredit: amount.describe("Tokens earned by each success. Default: 1."),
+        refund: flag.describe("Whether a successful retry refunds its cost instead of earning `successCredit`. Default: false."),
         threshold: probability.describe(
-          "retries are sent only while more than this share of the tokens is there",
+          "Fraction of `maxTokens` that the balance must exceed for a retry to be allowed. Default: 0.",
         ),
       })
       .partial()
-      .describe("a budget of tokens for retries, common to all calls of a client"),
+      .describe("Token bucket that limits retries, shared by all calls of a client."),
     adaptiveThrottling: z
       .strictObject({
         multiplier: z
           .number()
           .min(1)
-          .describe("K: requests for each accepted one before any is refused; 2 unless given"),
-        window: positiveDuration.describe("sliding window in which requests are counted. Default: 2min"),
+          .describe("Ratio of requests to accepted requests (K) above which the client starts to reject requests locally. Default: 2."),
+        window: positiveDuration.describe("Sliding window in which requests are counted. Default: 2min."),
       })
       .partial()
       .describe(
-        "client-side throttling: requests are refused here in proportion to those that the server rejected or did not answer",
+        "Client-side adaptive throttling. The client rejects requests locally with a probability that grows with the fraction that the server rejected or did not respond to.",
       ),
     circuitBreaker: z
       .strictObject({
@@ -123,43 +123,43 @@ export const writtenPolicy = z
           "The breaker opens after this many consecutive failures, or this many failures in `window` if that is set. Excludes `failureRateThreshold`.",
         ),
         window: span.describe(
-          "the results looked at: the last calls, or a time; unless given 10s for a share, and failures in a row for a number",
+          "Sliding window of results, as a number of calls or a duration. Default: 10s for a failure rate; for a number of failures, no window, so the failures must be consecutive.",
         ),
-        buckets: wholeNumber(1, 1_000).describe("parts in which a time passes; 10 unless given"),
-        minCalls: wholeNumber(0).describe("calls before a share is looked at; 10 unless given"),
+        buckets: wholeNumber(1, 1_000).describe("Number of buckets in a time-based window. Default: 10."),
+        minCalls: wholeNumber(0).describe("Minimum number of calls in the window before the failure rate is evaluated. Default: 10."),
         openDuration: z
           .union([positiveDuration, z.array(positiveDuration).min(1)])
           .describe(
-            "for how long it refuses; a list: for the first opening, the next without a success, …; 30s unless given",
+            "Time for which the breaker stays open. A list gives the durations of successive openings without a success in between, and its last value repeats. Default: 30s.",
           ),
         halfOpenCalls: wholeNumber(0).describe(
-          "calls let through then; 0: it closes by itself; 1 unless given",
+          "Number of trial calls in the half-open state. With 0, the breaker closes without trials. Default: 1.",
         ),
         halfOpenFailureThreshold: probability.describe(
-          "share of failures among them that opens it again; otherwise the first result decides",
+          "Failure rate of trial calls that reopens the breaker. If omitted, the first result decides.",
         ),
         compat: z
           .strictObject({
             windowAdvance: z
               .enum(["clock", "calls"])
-              .describe("calls: a time passes only when there are calls"),
+              .describe("How a time-based window advances: `clock` as time passes, or `calls` only on calls, by at most one bucket per call. Default: clock."),
             inclusiveThreshold: flag.describe(
-              "opens when the share is reached, not only when it is exceeded",
+              "Whether the breaker opens when the failure rate equals the threshold, not only above it. Default: false.",
             ),
-            evaluateOnSuccess: flag.describe("the share is looked at after successes, too"),
-            countShortCircuited: flag.describe("calls that the breaker refused are calls"),
+            evaluateOnSuccess: flag.describe("Whether the failure rate is also evaluated after a success. Default: false."),
+            countShortCircuited: flag.describe("Whether calls that the breaker rejects count toward the calls in a time-based window. Default: false."),
             countLocalRejections: flag.describe(
-              "calls rejected by a rate limit, bulkhead or throttle inside the breaker count as failures",
+              "Whether calls rejected by a rate limit, bulkhead or throttle inside the breaker count as failures. Default: false.",
             ),
             openTimerStart: z
               .enum(["opening", "failure"])
-              .describe("that time begins with the opening, or the last failure"),
-            lazyHalfOpen: flag.describe("half-open from the next call on, not by a timer"),
-            retainOnClose: z.enum(["nothing", "try", "all"]).describe("what it remembers when it closes"),
+              .describe("Start of `openDuration`: the `opening` of the breaker or the last `failure`. Default: opening."),
+            lazyHalfOpen: flag.describe("Whether the breaker becomes half-open on the first call after `openDuration` rather than on a timer. Default: false."),
+            retainOnClose: z.enum(["nothing", "try", "all"]).describe("Results that stay in the window when the breaker closes: `nothing`, `try` (the result that closed it) or `all`. Default: nothing."),
             lateResults: z
               .enum(["decides", "counts", "good-counts"])
-              .describe("what a result does whose call began before the last change of state"),
-            closeOnLateSuccess: flag.describe("such a result closes an open breaker if it is good"),
+              .describe("Handling of a result whose call started before the last state change: `decides` treats it like any other result, `counts` adds it to the window but not as a trial, and `good-counts` does so only for a success. Default: decides."),
+            closeOnLateSuccess: flag.describe("Whether a success whose call started before the breaker opened closes the breaker. Default: false."),
           })
           .partial()
           .describe("Details in which circuit breaker libraries differ. Presets set them."),
@@ -178,34 +178,34 @@ export const writtenPolicy = z
         const isRate = failureRateThreshold !== undefined;
         return { ...rest, ...compat, ...(threshold !== undefined && { threshold, isRate }) };
       })
-      .describe("a circuit breaker"),
+      .describe("Circuit breaker, which rejects calls for a while after too many failures."),
     rateLimit: z
       .union([callRate.transform((rate): z.output<typeof limitFields> => ({ rate })), limitFields])
-      .describe("a rate limit on this side: 10/s"),
+      .describe("Client-side rate limit, such as `10/s`."),
     bulkhead: z
       .union([wholeNumber(1).transform((maxConcurrent): z.output<typeof room> => ({ maxConcurrent })), room])
-      .describe("a bulkhead: requests under way at most"),
+      .describe("Bulkhead, which limits concurrent requests. A number is shorthand for `maxConcurrent`."),
     hedging: z
       .strictObject({
         delay: duration.describe(
-          "a request that is not answered by then is sent again beside it; 50ms unless given",
+          "Time to wait for a response before sending another copy of the request in parallel. Default: 50ms.",
         ),
         maxAttempts: wholeNumber(2, 100).describe(
-          "maximum number of attempts, including the first. Default: 2",
+          "Maximum number of attempts, including the first. Default: 2.",
         ),
-        onFailure: flag.describe("a failure sends the next copy at once; true unless given"),
+        onFailure: flag.describe("Whether a failure triggers the next copy immediately. Default: true."),
       })
       .partial()
-      .describe("hedged requests: the first answer counts"),
+      .describe("Request hedging, which sends additional copies of a slow request and uses the first response."),
     order: z
       .array(z.enum(LAYERS))
-      .describe(`layers from the outermost in, as far as they differ from ${LAYERS.join(", ")}`),
+      .describe(`Order of the layers, outermost first. List only the layers whose relative order differs from the default: ${LAYERS.join(", ")}.`),
   })
   .partial();
 
 export type WrittenPolicy = z.output<typeof writtenPolicy>;
 
-/** A number or a percentage; NaN for anything else. */
+/** Parses a number or a percentage. Returns NaN for anything else. */
 function toShare(text: string): number {
   const match = /^(\d*\.?\d+)\s*(%?)$/.exec(text.trim());
   return match === null ? Number.NaN : Number(match[1]) / (match[2] === "%" ? 100 : 1);

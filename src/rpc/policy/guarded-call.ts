@@ -3,62 +3,67 @@ import type { Call } from "../call.ts";
 import type { CallPolicy } from "./call-policy.ts";
 import type { Pass } from "./layers.ts";
 
-/** A call under way whose caller has a policy. */
+/** A call in flight whose caller has a policy. */
 export interface GuardedCall extends Call {
-  /** Its deadline, on the monotonic clock; Infinity without. */
+  /** The deadline on the monotonic clock, or Infinity. */
   readonly untilUs: number;
-  /** Its attempts that are not over, the newest first. */
+  /** A linked list of unfinished attempts, newest first. */
   open: Attempt | undefined;
-  /** Of the layers outside of its retries; undefined where there are none. */
+  /** The permit for the layers outside the retry loop, or undefined if there are none. */
   pass: Pass | undefined;
-  /** When it stops waiting for a bulkhead outside of its retries; Infinity if it does not wait. */
+  /**
+   * The time at which the call stops waiting for a bulkhead outside the retry loop, or Infinity if it is not queued.
+   */
   queueDeadlineUs: number;
-  /** Attempts so far, hedges not counted. */
+  /** The number of attempts so far, excluding hedges. */
   rounds: number;
-  /** Copies sent in this round, the first one included, and when the next one is due. */
+  /** The number of copies in this round, including the original, and the time at which the next hedge is due. */
   copies: number;
   hedgeUs: number;
-  /** The nodes that got a copy in this round; undefined before the second copy. */
+  /** The nodes that received a copy in this round. Undefined before the first hedge. */
   hedgedAt: NodeId[] | undefined;
-  /** The wait before the last retry, µs, and what it cost. */
+  /** The backoff before the last retry, in microseconds, and that retry's cost in budget tokens. */
   waitedUs: number;
   price: number;
-  /** Some attempt may have been carried out though it was not answered. */
+  /** Whether some attempt may have executed without a definite response. */
   isUncertain: boolean;
-  /** When its time-out fires; Infinity while none is armed. */
+  /** The time at which the `timeout` timer fires, or Infinity if it is not set. */
   armedUs: number;
-  /** It waits for its next attempt, or for its end. */
+  /** Whether the call is waiting for its `backoff` timer. */
   isBackingOff: boolean;
-  /** It ends with this error as soon as its timer fires: a handler gives one ended call at most, and none when it begins. */
+  /**
+   * The error with which the call ends when its timer fires. The end is deferred because a handler returns at most one
+   * result, and `beginCall` returns none.
+   */
   ending: string | undefined;
 }
 
-/** One request on its way, or waiting for room. */
+/** One request, in flight or queued for the bulkhead. */
 export interface Attempt extends Pass {
-  /** Its number among the requests of its call; 0 before it is sent. */
+  /** The attempt number within the call, or 0 until it is sent. */
   number: number;
   node: NodeId;
-  /** The deadline on the monotonic clock, µs; Infinity if there is none. */
+  /** The deadline on the monotonic clock, in microseconds, or Infinity. */
   dueUs: number;
-  /** When it came to the caller's layers, and when it was sent, µs. */
+  /** The times at which the attempt entered the policy's layers and was sent, in microseconds. */
   readonly begunUs: number;
   sentUs: number;
   next: Attempt | undefined;
 }
 
-/** False if the call's deadline is that of the request it was made for. */
+/** Returns false if the call inherited its deadline from the upstream request. */
 export function hasOwnDeadline({ untilUs, origin }: GuardedCall, { propagateDeadline }: CallPolicy): boolean {
   return !propagateDeadline || untilUs !== origin?.untilUs;
 }
 
-/** Returns the attempts that are not over, oldest first. */
+/** Returns the unfinished attempts, oldest first. */
 export function openAttempts({ open }: GuardedCall): Attempt[] {
   const attempts: Attempt[] = [];
   for (let attempt = open; attempt !== undefined; attempt = attempt.next) attempts.unshift(attempt);
   return attempts;
 }
 
-/** Takes an attempt that is over from its call. */
+/** Removes a finished attempt from its call. */
 export function unlink(call: GuardedCall, attempt: Attempt): void {
   if (call.open === attempt) {
     call.open = attempt.next;
@@ -69,8 +74,9 @@ export function unlink(call: GuardedCall, attempt: Attempt): void {
 }
 
 /**
- * The attempt that an answer belongs to; undefined for one that was given up. A server that does not give back its number is a store,
- * which carries out a call once: whichever attempt its `ok` was for, the call is done.
+ * Returns the attempt that a response belongs to, or undefined if that attempt was abandoned. A server that does not
+ * echo the attempt number is a store, which executes a call at most once, so its `ok` completes the call whichever
+ * attempt it was for.
  */
 export function findAnswered(
   { open }: GuardedCall,

@@ -22,8 +22,9 @@ import { attemptTimeoutUs, cancel, sendAttempt } from "./send-attempt.ts";
 import { tellThrottle } from "./throttle.ts";
 
 /**
- * A caller with a policy. An attempt passes the layers, is sent, and is answered, times out or loses its connection; then its
- * call ends, or another attempt follows. Each step takes constant time, however many calls are under way.
+ * Starts a call for a caller with a policy. Each attempt passes the layers, is sent, and then gets a response, times
+ * out or loses its connection. The call then ends or makes another attempt. Each step takes constant time, regardless
+ * of the number of calls in flight.
  */
 export function beginGuarded(
   caller: Caller,
@@ -75,7 +76,7 @@ export function beginGuarded(
   start(caller, place, call, route, nowUs);
 }
 
-/** Takes a call that has sent nothing through the layers outside of its retries, and begins its first round. */
+/** Passes an unsent call through the layers outside the retry loop and starts its first round. */
 function start(caller: Caller, place: number, call: GuardedCall, route: Route, nowUs: number): void {
   const policy = caller.options.policy!;
   if (policy.outside.length === 0) {
@@ -93,9 +94,9 @@ function start(caller: Caller, place: number, call: GuardedCall, route: Route, n
 }
 
 /**
- * Replaces the caller's policy. The circuit breaker, rate limit and retry budget start afresh. Calls keep their deadlines, and
- * attempts that were sent keep their timeouts and count toward the new bulkhead. Whatever waited for the old bulkhead passes
- * through the new layers, oldest first.
+ * Replaces the caller's policy and resets the circuit breaker, rate limit and retry budget. Calls keep their deadlines.
+ * Attempts already sent keep their timeouts and count toward the new bulkhead. Calls and attempts queued for the old
+ * bulkhead pass through the new layers, oldest first.
  */
 export function changePolicy(caller: Caller, policy: CallPolicy, route: Route): void {
   const nowUs = route.ctx.monotonicTime();
@@ -122,7 +123,7 @@ export function changePolicy(caller: Caller, policy: CallPolicy, route: Route): 
     if (call.ending === undefined) reenter(caller, place, call, route, nowUs);
 }
 
-/** Takes the parts of a call that were not sent yet through the layers of a new policy. */
+/** Passes the unsent parts of a call through the layers of a new policy. */
 function reenter(caller: Caller, place: number, call: GuardedCall, route: Route, nowUs: number): void {
   if (call.attempts === 0) {
     if (call.isBackingOff) route.ctx.cancelTimer("backoff", place);
@@ -138,7 +139,7 @@ function reenter(caller: Caller, place: number, call: GuardedCall, route: Route,
   }
 }
 
-/** Errors of a call that layers of its own caller refused, or that got no answer. */
+/** The error that ends a call after a local rejection or a missing response, by failure kind. */
 const OWN_ERRORS: Readonly<Record<Failure, string>> = {
   error: "error",
   throttled: "throttled",
@@ -151,7 +152,7 @@ const OWN_ERRORS: Readonly<Record<Failure, string>> = {
   "client-throttled": "throttled-here",
 };
 
-/** Reports a call's final failure to the layers outside of its retries, and returns the error that ends the call. */
+/** Reports a call's final failure to the layers outside the retry loop and returns the error that ends the call. */
 function failCall(
   { layers, options }: Caller,
   { pass }: GuardedCall,
@@ -162,12 +163,15 @@ function failCall(
   return OWN_ERRORS[failure];
 }
 
-/** An attempt, and with hedges the copies that may follow it. Like all below it gives the error that ends the call, if it does. */
+/**
+ * Starts a round: one attempt and any hedges that follow it. Like the functions below, returns an error if the call
+ * must end.
+ */
 function beginRound(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
   const policy = caller.options.policy!;
   const { hedging } = policy;
   const nowUs = route.ctx.monotonicTime();
-  // Before its first attempt a call only waits for room.
+  // Before the first attempt, the only possible wait is in the bulkhead queue.
   if (call.rounds === 0) call.pooledUs = nowUs - call.sinceUs;
   else call.pausedUs += nowUs - call.pausedSinceUs;
   call.rounds++;
@@ -195,7 +199,7 @@ function beginAttempt(caller: Caller, place: number, call: GuardedCall, route: R
   return passOn(caller, place, call, attempt, 0, route);
 }
 
-/** Takes an attempt through the layers that are left, and sends it. */
+/** Passes an attempt through the remaining layers and sends it. */
 function passOn(
   caller: Caller,
   place: number,
@@ -225,7 +229,7 @@ function passOn(
   return undefined;
 }
 
-/** An attempt has failed: the call's next copy, its next attempt, or its end. */
+/** Handles a failed attempt by sending the next hedge, scheduling a retry or returning the final error. */
 function fail(
   caller: Caller,
   place: number,
@@ -276,7 +280,7 @@ function fail(
   return undefined;
 }
 
-/** Hedges: the same request once more, to a node that has no copy yet if there is one. */
+/** Sends a hedged copy of the request, preferring a node that has not received one. */
 function sendCopy(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
@@ -291,7 +295,7 @@ function sendCopy(caller: Caller, place: number, call: GuardedCall, route: Route
   return beginAttempt(caller, place, call, route);
 }
 
-/** The node that answered last or was named as leader, where that is the target; otherwise the next one. */
+/** Returns the leader hint if the target is `leader-hint` and a hint is known, and otherwise the next node. */
 function nodeForRetry(caller: Caller, call: GuardedCall, route: Route): NodeId {
   const { hint, options } = caller;
   return options.target === "leader-hint" && hint !== undefined ? hint : otherNode(caller, call, route);
@@ -344,7 +348,10 @@ export function onGuardedResponse(
   return ended;
 }
 
-/** The request goes on to the node that was named, as the same attempt; but two nodes that name each other are not asked for ever. */
+/**
+ * Follows a redirect as part of the same attempt, with a hop limit to break redirect loops. Returns whether the request
+ * was resent.
+ */
 function follow(
   caller: Caller,
   place: number,
@@ -364,7 +371,7 @@ function follow(
   return true;
 }
 
-/** The first answer counts. */
+/** Completes the call with its first definite response. */
 function succeed(
   caller: Caller,
   place: number,
@@ -387,7 +394,8 @@ function succeed(
   attributeResponse(call, attempt, arrivalUs(response, route.ctx.monotonicTime()));
   call.timing = response;
   call.isStateless = isStateless === true;
-  // Most stores deduplicate attempts. A service does not, so a failed `cas` may have seen the effect of its own other attempt.
+  // Most stores deduplicate attempts, but a service does not, so a failed `cas` may have observed another of its own
+  // attempts.
   const isAmbiguous =
     outcome === "fail" && (spent !== undefined || executesRetries === true) && !call.isReadOnly;
   if (isAmbiguous && (call.isUncertain || openAttempts(call).some(({ number }) => number > 0)))
@@ -406,8 +414,9 @@ function succeed(
 }
 
 /**
- * Sets the call's times to those of the attempt that a response answers. A store does not name the attempt, so `matched` can have
- * been sent while the response was already waiting at the caller. The response then counts for one that was sent before it arrived.
+ * Copies the timing of the attempt that a response belongs to into the call. A store does not echo the attempt number,
+ * so `matched` may have been sent while the response was already queued at the caller. In that case, uses an attempt
+ * sent before the response arrived.
  */
 function attributeResponse(call: GuardedCall, matched: Attempt, arrivedUs: number): void {
   const attempt =
@@ -423,7 +432,7 @@ function attributeResponse(call: GuardedCall, matched: Attempt, arrivedUs: numbe
   call.pooledUs += attempt.sentUs - attempt.begunUs;
 }
 
-/** Ends a call that failed; nothing without an error. */
+/** Ends the call with `error`. Does nothing if `error` is undefined. */
 function end(
   caller: Caller,
   place: number,
@@ -458,7 +467,7 @@ function finish(
   return endCall(caller, place, call, type, value, error, route);
 }
 
-/** The same for calls that a handler cannot give: as an event of its own, at once. */
+/** Ends a failed call through a zero-delay timer, for cases where the current handler cannot return its result. */
 function endSoon(place: number, call: GuardedCall, error: string | undefined, route: Route): void {
   if (error === undefined) return;
   call.ending = error;
@@ -487,7 +496,7 @@ export function onGuardedTimer(
   return ended;
 }
 
-/** The deadline has passed, or the time-out of an attempt, or a hedge is due. */
+/** Handles the call's timer: an expired deadline, an attempt timeout or a due hedge. */
 function onDue(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
@@ -539,7 +548,7 @@ function findDue({ open }: GuardedCall, nowUs: number): Attempt | undefined {
   return undefined;
 }
 
-/** Sets the one timer of a call to what comes first: its deadline, an attempt's time-out, or a hedge. */
+/** Sets the call's single timer to the earliest of its deadline, queue timeout, attempt timeouts and next hedge. */
 function arm(place: number, call: GuardedCall, { ctx }: Route, nowUs: number): void {
   let dueUs = Math.min(call.untilUs, call.hedgeUs, call.queueDeadlineUs);
   for (let attempt = call.open; attempt !== undefined; attempt = attempt.next)
@@ -550,7 +559,7 @@ function arm(place: number, call: GuardedCall, { ctx }: Route, nowUs: number): v
   else ctx.setTimer("timeout", Math.max(1, dueUs - nowUs), place);
 }
 
-/** Lets those in that wait for room, as far as there is some. */
+/** Admits queued calls while the bulkhead has capacity. */
 function admit(caller: Caller, route: Route): void {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
@@ -595,7 +604,7 @@ function findWaiting({ open }: GuardedCall, queuedUs: number): Attempt | undefin
   return undefined;
 }
 
-/** The connection to a node is no more: attempts that wait for its answer have failed. Gives the calls that end by it. */
+/** Fails the attempts in flight to a node whose connection was lost. Returns the calls that end as a result. */
 export function onGuardedDisconnect(caller: Caller, node: NodeId, route: Route): readonly EndedCall[] {
   forgetNode(caller, route, node);
   const ended: EndedCall[] = [];

@@ -19,52 +19,52 @@ import { passThrottle } from "./throttle.ts";
 import { createTimeSlots, type TimeSlots } from "./time-slots.ts";
 import type { Trigger } from "./untriggered-layers.ts";
 
-/** The state of a policy: what all calls of a caller share. Plain data. */
+/** The state of a policy, shared by all calls of a caller. Plain data. */
 export interface Layers {
   readonly counts: LayerCounts;
-  /** The settings that may have acted. */
+  /** The settings that may have affected the run. */
   readonly triggered: Partial<Record<Trigger, boolean>>;
   readonly budget: Budget;
   readonly breaker: Breaker | undefined;
-  /** The same breaker without `countsRefused`, which shows whether that setting changes a decision. */
+  /** A shadow breaker without `countShortCircuited`, used to detect whether that setting changes any decision. */
   readonly control: { readonly breaker: Breaker; readonly policy: BreakerPolicy } | undefined;
   readonly limit: Limit | undefined;
   readonly throttle: TimeSlots | undefined;
-  /** In the room, and in its queue. */
+  /** The number of calls admitted by the bulkhead, and the number queued for it. */
   inside: number;
   waiting: number;
-  /** The state of the bulkhead. Its rejections are in `counts`. */
+  /** The bulkhead's saturation counters. Its rejections are in `counts`. */
   readonly saturation: Saturation;
-  /** Those that waited once; some have left since. */
+  /** The bulkhead queue. Entries are removed lazily, so some may be stale. */
   readonly queue: Fifo<Waiter>;
 }
 
 export interface LayerCounts {
   /** Requests sent. */
   attempts: number;
-  /** Retries scheduled and hedges started. A layer or the deadline may still prevent their requests. */
+  /** Retries scheduled and hedges started. A layer or the deadline may still prevent them from being sent. */
   retries: number;
   hedges: number;
   timeouts: number;
-  /** Refused by a layer, so that no request was sent. */
+  /** Local rejections by each layer. No request was sent for these. */
   circuitBreaker: number;
   rateLimit: number;
   bulkhead: number;
   adaptiveThrottling: number;
-  /** Retries that the budget did not pay for. */
+  /** Retries denied by the retry budget. */
   retryBudget: number;
 }
 
-/** A call that waits for room, by the place and id of its session. */
+/** A call queued for the bulkhead, identified by its session slot and call id. */
 interface Waiter {
   readonly place: number;
   readonly id: number;
   readonly queuedUs: number;
 }
 
-/** What a call, or one attempt of it, holds of the layers that it passed. */
+/** The resources that a call or attempt holds in the layers that it has passed. */
 export interface Pass {
-  /** The breaker's; 0 without. */
+  /** The circuit breaker's permit, or 0 if none is held. */
   ticket: number;
   standing: "outside" | "waits" | "inside";
 }
@@ -111,7 +111,11 @@ export function createLayers(policy: CallPolicy, nowUs: number): Layers {
   };
 }
 
-/** Takes a pass through gates from the `from`-th on. Gives the one that refuses, "waits", or undefined when it is through. `place` and `id` are its call's, 0 ≤ random < 1. */
+/**
+ * Passes a call or attempt through `gates`, starting at index `from`. `id` is the call's id, and `random` is in [0, 1).
+ *
+ * @returns The gate that rejected it, `waits` if it was queued, or undefined if it passed every gate.
+ */
 export function enter(
   layers: Layers,
   policy: CallPolicy,
@@ -157,7 +161,10 @@ export function enter(
   return undefined;
 }
 
-/** Gives back what a pass holds, and tells the breaker how it went; `unused`: the caller itself gave it up. */
+/**
+ * Releases a permit and reports the result to the circuit breaker. `unused` means that the caller abandoned the
+ * attempt.
+ */
 export function leave(
   layers: Layers,
   policy: CallPolicy,
@@ -179,7 +186,7 @@ export function leave(
   pass.standing = "outside";
 }
 
-/** Reports the result of a call to the breaker, and records which of its settings had a say. */
+/** Reports a call's result to the circuit breaker and records which breaker settings took effect. */
 function reportResult(
   layers: Layers,
   policy: BreakerPolicy,
@@ -195,16 +202,16 @@ function reportResult(
   const keepsFailure = !isGood && (policy.openTimerStart === "failure" || policy.retainOnClose === "all");
   if (ticket !== era && (state !== "open" || mayLeaveOpen || keepsFailure))
     triggered["circuitBreaker.compat.lateResults"] = true;
-  // With any number of slots, no result leaves a window of time before its full length has passed.
+  // Regardless of the number of buckets, no result leaves a time window before its full length has elapsed.
   const slides =
     policy.windowKind === "calls"
       ? breaker.last.length === policy.size
       : nowUs - breaker.slots.bornUs >= Math.floor(policy.buckets * policy.bucketUs);
   if (slides) triggered["circuitBreaker.buckets"] = triggered["circuitBreaker.compat.windowAdvance"] = true;
-  // `of` also decides whether a number of failures must be consecutive, and whether `countsRefused` applies.
+  // `window` also determines whether a failure count must be consecutive, and whether `countShortCircuited` applies.
   if (slides || !policy.isRate || policy.countShortCircuited) triggered["circuitBreaker.window"] = true;
   observeOpenDuration(layers, policy, nowUs);
-  // If every call fails, every percentage opens the breaker at the same call.
+  // If every call fails, all failure rate thresholds open the breaker on the same call.
   triggered["circuitBreaker.failureRateThreshold"] ||= isGood || !policy.isRate || policy.countShortCircuited;
   tellBreaker(breaker, policy, ticket, isGood, nowUs);
   if (control !== undefined) tellBreaker(control.breaker, control.policy, ticket, isGood, nowUs);
@@ -213,7 +220,7 @@ function reportResult(
   observeTrials(layers, policy);
   if (breaker.state === "open") {
     triggered["circuitBreaker.compat.evaluateOnSuccess"] ||= isGood;
-    // With `triesFail`, the window is already empty.
+    // With `halfOpenFailureThreshold`, the window has already been reset.
     triggered["circuitBreaker.compat.inclusiveThreshold"] ||=
       policy.halfOpenFailureThreshold > 0 || failureShare(breaker, policy) === policy.threshold;
   } else if (breaker.state === "closed") {
@@ -237,10 +244,11 @@ function observeTrials(
   { breaker, triggered }: Layers,
   { halfOpenCalls, halfOpenFailureThreshold, inherited }: BreakerPolicy,
 ): void {
-  // The first era is closed, and the second is open.
+  // The breaker is closed in generation 1 and open in generation 2.
   if (breaker!.era <= 2) return;
   triggered["circuitBreaker.halfOpenFailureThreshold"] = true;
-  // Without `triesFail` the first result decides, so further trial calls must overlap with it.
+  // Without `halfOpenFailureThreshold`, the first result decides, so further trial calls matter only if they overlap
+  // with the first.
   triggered["circuitBreaker.halfOpenCalls"] ||=
     halfOpenCalls <= 1 || inherited.halfOpenCalls === 0 || halfOpenFailureThreshold > 0 || breaker!.tried > 1;
 }

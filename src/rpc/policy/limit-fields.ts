@@ -12,27 +12,27 @@ import { LIMIT_RULES, type LimitPolicy } from "./limit.ts";
 
 const RATE_FORMS = ["10/s", "600/min", "7/5s"];
 
-/** `10/s` or `7/5s` → a number of requests and a period in µs. */
+/** A rate such as `10/s` or `7/5s`, parsed into a request count and a period in microseconds. */
 export const callRate = field("a rate", RATE_FORMS, readCallRate);
 
 export const limitFields = z
   .strictObject({
     rate: callRate.describe(
-      "requests per period; the period is the window of every algorithm except `bucket`",
+      "Number of requests per period, such as `10/s` or `7/5s`. The period is the window length for every algorithm except `token-bucket`.",
     ),
     algorithm: z
       .enum(LIMIT_RULES)
       .describe(
-        "bucket: tokens that fill up evenly. window: a count that begins anew with the first request after its end. sliding: two counts, of which the older one fades. log: no span of that length has more. bucket unless given",
+        "Rate limiting algorithm. `token-bucket` refills tokens at a constant rate. `fixed-window` counts requests in a window that restarts with the first request after it ends. `sliding-window` adds the previous window's count, weighted by its overlap. `sliding-log` enforces the limit exactly over every interval of the window's length. Default: token-bucket.",
       ),
-    burst: wholeNumber(1).describe("size of the bucket; default: the number in `rate`, at least 1"),
+    burst: wholeNumber(1).describe("Capacity of the token bucket. Default: the request count in `rate`, and at least 1."),
     blockDuration: duration.describe(
-      "after a rejection, all requests are rejected for this duration. With `by: window`, a new window starts afterward, even if the old one has not ended",
+      "Time for which all requests are rejected after one rejection. With `algorithm: fixed-window`, a new window starts afterward, even if the old one has not ended. Default: 0.",
     ),
   })
   .partial();
 
-/** Without a `rate` everything passes. */
+/** Applies the defaults of a rate limit. Without a `rate`, the limit admits every request. */
 export function completeLimit({
   rate,
   algorithm,
@@ -49,7 +49,7 @@ export function completeLimit({
   };
 }
 
-/** What cannot be meant; undefined for a limit that lets some requests through. */
+/** Returns an error message if the rate limit is invalid. */
 export function problemOfLimit({ algorithm, calls, perUs }: LimitPolicy): string | undefined {
   if (calls === Infinity) return "a limit needs its `rate`";
   if (algorithm === "token-bucket" || Number.isInteger(calls)) return undefined;
@@ -58,7 +58,7 @@ export function problemOfLimit({ algorithm, calls, perUs }: LimitPolicy): string
   return `\`algorithm: ${algorithm}\` counts whole requests and cannot enforce ${calls} per ${formatDuration(perUs)}: use a whole number with a longer window, such as ${example}, or \`algorithm: token-bucket\``;
 }
 
-/** A service's limit on the requests that it takes, for all together or for each tenant. */
+/** A server-side rate limit, either global or per tenant. */
 export interface RateLimit extends LimitPolicy {
   readonly per: "all" | "tenant";
 }
@@ -68,10 +68,10 @@ const serverFields = limitFields.extend({
   per: z
     .enum(["all", "tenant"])
     .optional()
-    .describe("tenant: a separate limit for each tenant. Default: all"),
+    .describe("Scope of the limit: `all` requests together, or each `tenant` separately. Default: all."),
 });
 
-/** `100/s`, or the same knobs as in the policy of a call. */
+/** A rate such as `100/s`, or the same options as a call policy's `rateLimit` plus `per`. */
 export const rateLimit = z
   .union([callRate.transform((rate): z.output<typeof serverFields> => ({ rate })), serverFields])
   .transform((written, context): RateLimit => {

@@ -2,31 +2,38 @@ import { createFifo, dequeue, enqueue, fifoLength, type Fifo } from "../../base/
 
 export const LIMIT_RULES = ["token-bucket", "fixed-window", "sliding-window", "sliding-log"] as const;
 
-/** A rate limit, of a caller or of a service: `calls` in each `perUs`. */
+/** A client-side or server-side rate limit of `calls` requests per `perUs`. */
 export interface LimitPolicy {
   readonly calls: number;
   readonly perUs: number;
   /**
-   * `bucket`: tokens that fill up evenly. `window`: a count that begins anew with the first request after its end, so that twice as
-   * many may pass around that moment. `sliding`: the count of the last window beside that of this one, taken for spread evenly
-   * (Cloudflare 2017, "How we built rate limiting capable of scaling to millions of domains"). `log`: no span of that length has more.
+   * The rate limiting algorithm.
+   *
+   * - Token bucket: refills tokens at a constant rate.
+   * - Fixed window: restarts with the first request after it ends, so twice the limit can pass around a boundary.
+   * - Sliding window: adds the previous window's count, assumed to be evenly spread, to the current one (Cloudflare
+   *   2017, "How we built rate limiting capable of scaling to millions of domains").
+   * - Sliding log: enforces the limit exactly over every interval of length `perUs`.
    */
   readonly algorithm: (typeof LIMIT_RULES)[number];
-  /** Size of the bucket. */
+  /** The capacity of the token bucket. */
   readonly burst: number;
-  /** After a refusal everything is refused for so long, µs. */
+  /** The time for which all requests are rejected after a rejection, in microseconds. */
   readonly blockDurationUs: number;
 }
 
 export interface Limit {
-  /** Of the bucket, each as `perUs` parts: whole numbers, so that a token is there at the microsecond at which it is due. */
+  /**
+   * The bucket's tokens, scaled by `perUs`. Integer arithmetic makes each token available at the exact microsecond that
+   * it is due.
+   */
   parts: number;
   filledUs: number;
-  /** Of a window: its beginning, the requests since, and with `sliding` those of the window before. */
+  /** The start of the current window, its request count and, for a sliding window, the previous window's count. */
   sinceUs: number;
   seen: number;
   before: number;
-  /** Times of the requests let through. */
+  /** The times of admitted requests. */
   readonly log: Fifo<number>;
   blockedUntilUs: number;
   /** The number of blocks so far. */
@@ -47,7 +54,7 @@ export function createLimit({ burst, perUs }: LimitPolicy, nowUs: number): Limit
   };
 }
 
-/** True when a request may pass now. */
+/** Counts a request against the limit and returns whether it is admitted. */
 export function passLimit(limit: Limit, policy: LimitPolicy, nowUs: number): boolean {
   if (nowUs < limit.blockedUntilUs) return false;
   if (limit.blockedUntilUs > -Infinity) {
@@ -73,7 +80,8 @@ function passBy(limit: Limit, { algorithm, calls, perUs, burst }: LimitPolicy, n
   }
   if (algorithm === "sliding-window") {
     slideTo(limit, perUs, nowUs);
-    // Requiring room for a whole request would sustain only `calls - 1` per window, because the previous window fades last.
+    // Requiring capacity for a whole request would sustain only `calls - 1` per window, because the previous window's
+    // weight reaches 0 only at the end.
     if (countedParts(limit, perUs, nowUs) >= calls * perUs) return false;
     limit.seen++;
     return true;
@@ -92,7 +100,10 @@ function passBy(limit: Limit, { algorithm, calls, perUs, burst }: LimitPolicy, n
   return true;
 }
 
-/** Returns the requests that have passed in excess of the sustained rate. The limit starts to reject when this exhausts its allowance. */
+/**
+ * Returns the number of requests admitted in excess of the sustained rate. The limit starts to reject when this
+ * exhausts its allowance.
+ */
 export function borrowedRequests(
   limit: Limit,
   { algorithm, calls, perUs, burst }: LimitPolicy,
@@ -116,7 +127,10 @@ export function isWindowFull({ log, seen, before }: Limit, { algorithm, calls }:
   );
 }
 
-/** After a refusal: the time until the next request would pass if none came before it, µs. */
+/**
+ * Returns the time after a rejection until a request would be admitted, in microseconds, assuming that no others arrive
+ * first.
+ */
 export function retryAfterUs(limit: Limit, policy: LimitPolicy, nowUs: number): number {
   return Math.max(limit.blockedUntilUs, nextPassUs(limit, policy)) - nowUs;
 }
@@ -130,7 +144,7 @@ function nextPassUs(limit: Limit, { algorithm, calls, perUs, blockDurationUs }: 
   return limit.sinceUs + perUs + 1 - (left === 0 ? 0 : Math.ceil((left * perUs) / limit.before));
 }
 
-/** Windows that slide begin at multiples of their length. */
+/** Advances the sliding window. Windows are aligned to multiples of their length. */
 function slideTo(limit: Limit, perUs: number, nowUs: number): void {
   const sinceUs = Math.floor(nowUs / perUs) * perUs;
   if (sinceUs === limit.sinceUs) return;
@@ -139,7 +153,7 @@ function slideTo(limit: Limit, perUs: number, nowUs: number): void {
   limit.seen = 0;
 }
 
-/** Requests in the last `perUs`, each as `perUs` parts. */
+/** Returns the estimated number of requests in the last `perUs`, scaled by `perUs`. */
 function countedParts({ before, seen, sinceUs }: Limit, perUs: number, nowUs: number): number {
   return before * (perUs - (nowUs - sinceUs)) + seen * perUs;
 }

@@ -6,7 +6,7 @@ import type { GuardedCall } from "./guarded-call.ts";
 import type { Layers } from "./layers.ts";
 import { obeyRetryAfter, retryWaitUs, type Failure, type RetryPolicy } from "./retry.ts";
 
-/** The wait before a call is tried again, µs, paid for; -1 when it is not. */
+/** Decides whether to retry and charges the retry budget. Returns the backoff in microseconds, or -1 for no retry. */
 export function planRetry(
   { options }: Caller,
   { retry, retryBudget }: CallPolicy,
@@ -31,7 +31,7 @@ export function planRetry(
   if (retryAfterUs !== undefined) observeRetryAfter(layers, retry, ownUs, retryAfterUs);
   const waitUs = retryAfterUs === undefined ? ownUs : obeyRetryAfter(retry.retryAfter, ownUs, retryAfterUs);
   if (waitUs >= 0 && retryBudget !== undefined) {
-    // `retry` is also the default of `throttled`.
+    // `retryCost` is also the default of `throttledRetryCost`.
     triggered["retryBudget.retryCost"] ||= priceOf(retryBudget, wasThrottled) === retryBudget.retryCost;
     if (!payRetry(layers.budget, retryBudget, wasThrottled)) {
       layers.counts.retryBudget++;
@@ -54,7 +54,7 @@ export function planRetry(
   return waitUs;
 }
 
-/** Records which caps would change the wait on their own. */
+/** Records which Retry-After caps would each change the backoff on their own. */
 function observeRetryAfter(
   { triggered }: Layers,
   { retryAfter }: RetryPolicy,

@@ -2,7 +2,7 @@ import type * as z from "zod";
 import type { Versioned } from "../preset.ts";
 import type { writtenPolicy } from "./fields.ts";
 
-/** The behaviour of a library with its own defaults, in the words of a document. */
+/** A library's default behavior, expressed as a scenario policy. */
 export interface Preset extends Versioned {
   readonly library: string;
   readonly policy: z.input<typeof writtenPolicy>;
@@ -49,8 +49,8 @@ const cockatielRetry = {
 const cockatielVersions = ["3.2.1", "4.0.0"];
 
 /**
- * Presets by name. `test/rpc/policy` compares those whose libraries are development dependencies with the libraries themselves. What
- * a library leaves to its user is left out here, too.
+ * Presets by name. For libraries that are development dependencies, `test/rpc/policy` compares the preset with the real
+ * library. Settings for which a library has no default are omitted.
  */
 export const PRESETS: Readonly<Record<string, Preset>> = {
   "aws-sdk": {

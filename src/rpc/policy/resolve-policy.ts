@@ -17,9 +17,9 @@ import type { ThrottlePolicy } from "./throttle.ts";
 type Written<K extends keyof WrittenPolicy> = NonNullable<WrittenPolicy[K]>;
 
 /**
- * The complete policy: what neither the document nor its presets say is filled in.
+ * Resolves a policy by applying defaults to everything that the scenario and its presets omit.
  *
- * @param preset - The settings of the presets alone; `written` already includes them.
+ * @param preset - The settings of the presets alone. The first argument already includes them.
  */
 export function completePolicy(written: WrittenPolicy, preset: WrittenPolicy = {}): CallPolicy {
   const {
@@ -64,7 +64,10 @@ export function completePolicy(written: WrittenPolicy, preset: WrittenPolicy = {
   };
 }
 
-/** All layers: one that is named before another goes right before it, if it is not anywhere before it anyway. */
+/**
+ * Returns all layers in order. A layer listed before another moves directly in front of it, unless it already precedes
+ * it.
+ */
 function orderOf(named: readonly Layer[]): readonly Layer[] {
   const order: Layer[] = [...LAYERS];
   for (let at = named.length - 2; at >= 0; at--) {
@@ -118,7 +121,7 @@ const completeHedge = ({ delay, maxAttempts, onFailure }: Written<"hedging">): H
   onFailure: onFailure ?? true,
 });
 
-/** Twelve slots: the window of two minutes forgets ten seconds at a time. */
+/** Uses 12 buckets, so the default 2-minute window expires 10 seconds at a time. */
 const completeThrottle = ({ multiplier, window: of }: Written<"adaptiveThrottling">): ThrottlePolicy => ({
   multiplier: multiplier ?? 2,
   buckets: 12,
@@ -166,13 +169,16 @@ const completeRoom = ({ maxConcurrent, queueSize, queueTimeout }: Written<"bulkh
   queueTimeoutUs: queueTimeout ?? Infinity,
 });
 
-/** Something in a policy that cannot be meant. */
+/** A validation error in a policy. */
 export interface Contradiction {
   readonly path: readonly string[];
   readonly problem: string;
 }
 
-/** What would never happen or never help, as far as the document itself says it: presets may hold what others override. */
+/**
+ * Finds settings that can never take effect. Some checks apply only to the scenario's own keys, because presets may
+ * contain values that others override.
+ */
 export function contradictionsOf(own: WrittenPolicy, all: WrittenPolicy): Contradiction[] {
   const { retry, retryBudget, circuitBreaker, hedging, rateLimit, bulkhead, deadlineUs, timeoutUs } =
     completePolicy(all);

@@ -1,21 +1,21 @@
 import { ln } from "../../base/index.ts";
 
-/** A schedule of retries: which failures are tried again, how often, and after what wait. */
+/** A retry policy: the failures to retry, the number of attempts and the backoff. */
 export interface RetryPolicy {
-  /** The first one included. */
+  /** The maximum number of attempts, including the first. */
   readonly maxAttempts: number;
   readonly initialBackoffUs: number;
-  /** In place of `waitUs` after a server said `throttled`. */
+  /** Replaces `initialBackoffUs` after a `throttled` response. */
   readonly throttledBackoffUs: number;
-  /** Each wait is so many times as long as the one before; 0: the n-th is n times the first. */
+  /** The backoff growth factor. 0 means linear backoff: the n-th is n times the first. */
   readonly multiplier: number;
   readonly maxBackoffUs: number;
   readonly jitter: Jitter;
-  /** A time drawn from 0 to this is added. */
+  /** The upper bound of a uniformly random delay added to the backoff. */
   readonly additiveJitterUs: number;
-  /** `upToUs` holds after the jitter, not before. */
+  /** Whether `maxBackoffUs` applies after jitter rather than before. */
   readonly capAfterJitter: boolean;
-  /** Each wait grows from the last one as it was drawn. */
+  /** Whether each backoff grows from the previous backoff including its jitter. */
   readonly compoundJitter: boolean;
   readonly retryOn: readonly Failure[];
   /** Whether only read-only requests are retried. */
@@ -24,25 +24,33 @@ export interface RetryPolicy {
 }
 
 /**
- * What chance does to a wait. A range: the wait is multiplied by a number drawn from it. `exponential`: by an exponential number of mean 1, as in
- * the theory of retrial queues (Falin & Templeton 1997). `decorrelated`: it is drawn from the first wait to `factor` times the last one
- * (Brooker, "Exponential backoff and jitter", 2015).
+ * Backoff jitter.
+ *
+ * - A range multiplies the backoff by a uniformly random factor.
+ * - `exponential` multiplies it by an exponentially distributed factor with mean 1, as in retrial queue theory (Falin &
+ *   Templeton 1997).
+ * - `decorrelated` draws it between the initial backoff and `multiplier` times the previous one (Brooker, "Exponential
+ *   backoff and jitter", 2015).
  */
 export type Jitter = readonly [number, number] | "exponential" | "decorrelated";
 
-/** Obedience to a server that says when to ask again. */
+/** Limits on honoring a server's Retry-After. */
 export interface RetryAfterPolicy {
-  /** The longest time that is obeyed, µs; 0: none. */
+  /** The longest Retry-After to honor, in microseconds. 0 honors none. */
   readonly maxUs: number;
-  /** At most so much longer than the caller's own wait, µs. */
+  /** The maximum time by which Retry-After can extend the caller's own backoff, in microseconds. */
   readonly maxExtraUs: number;
-  /** Beyond that: the longest wait allowed, or no retry. */
+  /** The action when Retry-After exceeds a limit: wait for the longest allowed time, or do not retry. */
   readonly onExceeded: "clamp" | "fail";
 }
 
 /**
- * Failures of an attempt, as `retry.on` names them. A server's: `error`, `throttled` (this caller asks too often), `refused` (no room).
- * `timeout` and `disconnected`: nobody knows whether it was done. The caller's own layers: `breaker`, `limit`, `room`, `throttle`.
+ * The ways in which an attempt can fail, as listed in `retry.retryOn`.
+ *
+ * - Server responses: `error`, `throttled` (the caller exceeded a rate limit) and `rejected` (the server is at
+ *   capacity).
+ * - Indeterminate outcomes: `timeout` and `disconnected`.
+ * - Local rejections: `circuit-open`, `client-rate-limited`, `bulkhead-full` and `client-throttled`.
  */
 export const FAILURES = [
   "error",
@@ -58,8 +66,8 @@ export const FAILURES = [
 export type Failure = (typeof FAILURES)[number];
 
 /**
- * The wait before retry `retry` (1, 2, …), µs, not rounded. `beforeUs` is the wait before the last retry; 0 ≤ spread, extra < 1 are
- * draws.
+ * Returns the unrounded backoff before retry number `retry` (starting at 1), in microseconds. `beforeUs` is the
+ * previous backoff. `spread` and `extra` are random numbers in [0, 1).
  */
 export function retryWaitUs(
   policy: RetryPolicy,
@@ -86,18 +94,19 @@ export function retryWaitUs(
   return waitUs + extra * additiveJitterUs;
 }
 
-/** `us` times `factor` to the power `times`, as far as it matters. */
+/** Returns `us * factor ** times`, stopping early once the result is far above the cap. */
 function grow(us: number, factor: number, times: number, upToUs: number): number {
   let grown = us;
   for (let n = 0; n < times; n++) {
-    // Jitter may shorten a wait that is capped last, but not to a part in a million.
+    // With `capAfterJitter`, jitter can bring a backoff back below the cap, but a reduction by a factor of a million is
+    // negligible.
     if (factor === 1 || grown === 0 || grown > upToUs * 1e6) return grown;
     grown *= factor;
   }
   return grown;
 }
 
-/** The wait after a server said when to ask again, µs; -1: the caller gives up. */
+/** Returns the backoff after applying a server's Retry-After, in microseconds, or -1 for no retry. */
 export function obeyRetryAfter(
   { maxUs, maxExtraUs, onExceeded }: RetryAfterPolicy,
   ownUs: number,

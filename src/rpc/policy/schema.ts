@@ -4,7 +4,7 @@ import { PRESETS } from "./presets.ts";
 import { completePolicy, contradictionsOf } from "./resolve-policy.ts";
 import type { CallPolicy } from "./call-policy.ts";
 
-/** The key `policy` of whatever calls: presets and defaults are filled in. */
+/** The schema of the `policy` key. Resolves presets and defaults. */
 export const callPolicy = writtenPolicy.transform((own, context): CallPolicy => {
   const names = own.preset === undefined ? [] : [own.preset].flat();
   const presets = names.map((name) => findPreset(PRESETS, name));
@@ -20,7 +20,7 @@ export const callPolicy = writtenPolicy.transform((own, context): CallPolicy => 
     });
   });
   const known = presets.filter((preset) => "policy" in preset);
-  // Of several the later ones count.
+  // Later presets take precedence.
   const inherited = known
     .map(({ policy }) => writtenPolicy.parse(policy))
     .reduce<WrittenPolicy>(override, {});

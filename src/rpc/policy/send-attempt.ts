@@ -5,7 +5,10 @@ import { createRequest } from "../request.ts";
 import type { CallPolicy } from "./call-policy.ts";
 import { hasOwnDeadline, type Attempt, type GuardedCall } from "./guarded-call.ts";
 
-/** Sends an attempt that has passed all layers; its time-out begins now, unless `nowUs` is left out. */
+/**
+ * Sends an attempt that has passed all layers and starts its timeout. If `nowUs` is undefined, as for a redirect, the
+ * existing timeout continues.
+ */
 export function sendAttempt(
   caller: Caller,
   place: number,
@@ -42,7 +45,7 @@ export function sendAttempt(
   route.ctx.send<ClientRequest>(attempt.node, request);
 }
 
-/** Returns the timeout of the attempts in a call's current round, µs. */
+/** Returns the timeout of the attempts in a call's current round, in microseconds. */
 export function attemptTimeoutUs(
   { timeoutUs, timeoutMultipliers }: CallPolicy,
   { rounds }: GuardedCall,
@@ -50,7 +53,7 @@ export function attemptTimeoutUs(
   return timeoutUs * timeoutMultipliers[Math.min(rounds, timeoutMultipliers.length) - 1]!;
 }
 
-/** Tells the server of an attempt that nobody waits for it any more, if the policy says so and the server listens. */
+/** Sends `Cancel` for an abandoned attempt if the policy propagates cancellation and the server supports it. */
 export function cancel(
   caller: Caller,
   place: number,

@@ -1,16 +1,20 @@
 import { addTo, turnTo, type TimeSlots, type Window } from "./time-slots.ts";
 
 /**
- * Client-side throttling: a caller whose requests a server turns away sends fewer of them, each with a probability.
+ * Client-side adaptive throttling. When a server rejects a caller's requests, the caller probabilistically rejects some
+ * of them locally.
  *
  * Source: Google, Site Reliability Engineering (2016), chapter 21, "Client-Side Throttling".
  */
 export interface ThrottlePolicy extends Window {
-  /** K: requests for each accepted one before any is refused here. */
+  /** K: the ratio of requests to accepted requests above which local rejections start. */
   readonly multiplier: number;
 }
 
-/** True when a request may be sent; 0 ≤ random < 1. A local rejection counts as a request that was not accepted. */
+/**
+ * Returns whether a request may be sent, given `random` in [0, 1). A local rejection counts as a request that was not
+ * accepted.
+ */
 export function passThrottle(
   counts: TimeSlots,
   policy: ThrottlePolicy,

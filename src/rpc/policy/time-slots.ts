@@ -1,26 +1,35 @@
 /**
- * Two counts over the last while, as most libraries keep them: in slots of equal length, of which the oldest is emptied and used
- * again. Constant time for each count. Plain data.
+ * Two counters over a sliding time window. As in most libraries, the window is a ring of equal buckets, and the oldest
+ * bucket is cleared and reused. Updates take constant time. Plain data.
  */
 export interface TimeSlots {
-  /** Calls, and those among them that count against the other side, by slot. */
+  /**
+   * Per-bucket counts of all calls and of marked calls: failures for a circuit breaker, accepted requests for a
+   * throttle.
+   */
   readonly all: number[];
   readonly marked: number[];
-  /** The slot that counts now. */
+  /** The index of the current bucket. */
   at: number;
-  /** Sums over all slots. */
+  /** Sums over all buckets. */
   sumAll: number;
   sumMarked: number;
-  /** Slots since `bornUs` at the last turn, or the time at which the present slot began where calls move the window. */
+  /**
+   * The number of buckets elapsed since `bornUs` at the last advance. If calls advance the window, the start of the
+   * current bucket relative to `bornUs`.
+   */
   turnedAt: number;
   readonly bornUs: number;
 }
 
-/** Length of the window: `slots` of `slotUs` each. */
+/** A sliding window of `buckets` buckets, each `bucketUs` long. */
 export interface Window {
   readonly buckets: number;
   readonly bucketUs: number;
-  /** `clock`: slots end by themselves. `calls`: the next call ends one slot at most, so that an idle window forgets nothing. */
+  /**
+   * With `clock`, buckets expire as time passes. With `calls`, each call expires at most one bucket, so an idle window
+   * keeps its counts.
+   */
   readonly windowAdvance: "clock" | "calls";
 }
 
@@ -29,7 +38,7 @@ export function createTimeSlots({ buckets }: Window, nowUs: number): TimeSlots {
   return { all, marked: all.slice(), at: 0, sumAll: 0, sumMarked: 0, turnedAt: -1, bornUs: nowUs };
 }
 
-/** Forgets what is older than the window. */
+/** Advances the window to `nowUs` and clears expired buckets. */
 export function turnTo(counts: TimeSlots, { buckets, bucketUs, windowAdvance }: Window, nowUs: number): void {
   const ageUs = nowUs - counts.bornUs;
   if (windowAdvance === "calls") {

@@ -4,12 +4,12 @@ import type { Layers } from "./layers.ts";
 const NO_THROTTLED_RETRY = "no retry after `throttled`";
 const NO_EVICTION = "no result left the window";
 
-/** By the path of a setting: what was measured if it is missing from `Layers.triggered`. */
+/** The observation to report for each setting, by path, if the setting is missing from `triggered`. */
 const EVIDENCE = {
   timeout: "never expired",
   deadline: "never expired",
   propagateDeadline: "no service acted on an expired deadline",
-  // These two are not settings. A time limit that was sent may have acted at a server.
+  // These two are not settings. A timeout or deadline that was propagated may have taken effect at a server.
   "timeout.sent": "never sent",
   "deadline.sent": "never sent",
   timeoutMultipliers: "every attempt had the initial timeout",
@@ -54,10 +54,16 @@ const EVIDENCE = {
   "bulkhead.queueTimeout": "never expired",
 } as const;
 
-/** A setting whose effect `Layers.counts` does not identify. `retry` stands for a retry after a conflict, and `room` for a queued call. */
+/**
+ * A setting whose effect cannot be inferred from `LayerCounts`. It also covers two events: a retry after a conflict,
+ * and a call queued for the bulkhead.
+ */
 export type Trigger = keyof typeof EVIDENCE | "retry" | "bulkhead";
 
-/** Returns the settings of the policy at the dotted `path` that have not acted, as `Program.untriggeredOptions` does. */
+/**
+ * Returns the settings of the policy at the dotted `path` that had no effect, in the format of
+ * `Program.untriggeredOptions`.
+ */
 export function untriggeredLayers(path: string, all: readonly Layers[]): Ineffective {
   const never = (key: keyof Layers["counts"]): boolean => all.every(({ counts }) => counts[key] === 0);
   const idle = (key: string): boolean => all.every(({ triggered }) => triggered[key as Trigger] !== true);
@@ -65,7 +71,7 @@ export function untriggeredLayers(path: string, all: readonly Layers[]): Ineffec
     ...Object.fromEntries(
       Object.entries(EVIDENCE).map(([key, text]) => [
         key,
-        // A retry after a conflict follows the schedule without recording which of its settings apply.
+        // A retry after a conflict uses the retry policy without recording which of its settings took effect.
         idle(key) && (idle("retry") || !key.startsWith("retry.")) && text,
       ]),
     ),

@@ -15,14 +15,14 @@ import { resolveEnds, resolveGroups, resolveNodes } from "./select-nodes.ts";
 import { stallDisk } from "../node/syncs.ts";
 import { UNUSED_REASONS } from "./unused-faults.ts";
 
-/** The undoing of a fault, with its nodes already known: what a queued end of a fault carries. */
+/** An action that reverts a fault, with its nodes already resolved. The event that ends the fault carries these. */
 export type Effect =
   | { readonly do: "release"; readonly node: number; readonly outage: number }
   | { readonly do: "lift"; readonly condition: number };
 
 /**
- * A fault takes effect, or one that was to last for a while ends. Its span is noted (`fault`, then `fault-end` with the
- * same value), so that timelines can draw it.
+ * Starts a fault, or ends a temporary one. Records a `fault` note and later a `fault-end` note with the same value, so
+ * that timelines can draw the span.
  */
 export function applyFault(cluster: Cluster, payload: FaultPayload): void {
   if (payload.planned === undefined) {
@@ -43,10 +43,10 @@ export function applyFault(cluster: Cluster, payload: FaultPayload): void {
   }
 }
 
-/** The effect of a fault at the moment at which it is due. */
+/** The effect of a fault at the time it starts. */
 interface Impact extends Omit<FaultNote, "fault"> {
   readonly undoing?: readonly Effect[];
-  /** The nodes or messages that it met, where the plan does not name them. */
+  /** The affected nodes or messages, if the fault schedule does not name them explicitly. */
   readonly words?: string | undefined;
 }
 
@@ -151,7 +151,10 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
 const NOTHING_PENDING = "there is nothing that waits for it";
 const NOT_APPLIED = "the node was down or paused, and did not restart or resume with these settings";
 
-/** Sends an admin command once for each node in `about`. It is without effect only if it has none for any of them. */
+/**
+ * Sends an admin command once for each node in `target`. The fault is skipped only if the command has no effect for any
+ * of them.
+ */
 function sendCommand(
   cluster: Cluster,
   { nodes, request, target: about }: Extract<Fault, { do: "admin" }>,
@@ -212,7 +215,7 @@ function selectorsOf(fault: LinkFault): readonly string[] {
   return typeof fault.groups === "string" ? [] : fault.groups.flat();
 }
 
-/** Why a fault meets nothing. */
+/** Returns the reason why a selector matches nothing. */
 function whyNobody(cluster: Cluster, selector: readonly string[]): string {
   return selector.includes("leader") && resolveNodes(cluster, ["leader"]).length === 0
     ? "nobody leads"
@@ -256,7 +259,10 @@ function partitionLinks(
   return { groups, links: linksBetween(groups, count) };
 }
 
-/** Replicas on a circle; each still reaches only the nearest ones that make a majority with it. */
+/**
+ * Returns the links to block so that, with the replicas arranged in a ring, each reaches only the nearest neighbors
+ * that form a majority with it.
+ */
 function majorityRing(replicas: readonly number[], count: number): LinkSet {
   const reach = Math.ceil(Math.floor(replicas.length / 2) / 2);
   const links = new Array<Uint8Array | undefined>(count).fill(undefined);
@@ -271,7 +277,10 @@ function majorityRing(replicas: readonly number[], count: number): LinkSet {
   return links;
 }
 
-/** `all` also ends what degrades a node; a node that is down or paused needs its own word. */
+/**
+ * Ends network faults. `all` also ends faults that degrade a node, but a crashed or paused node needs `restart` or
+ * `resume`.
+ */
 function heal(cluster: Cluster, what: "all" | "partitions" | "links"): Impact {
   const isPartition = (condition: Condition): boolean =>
     condition.kind === "partition" || condition.kind === "cut";
@@ -306,7 +315,7 @@ function undo(cluster: Cluster, effect: Effect): void {
   endOutages(cluster, cluster.nodes[effect.node]!, (outage) => outage.id === effect.outage);
 }
 
-/** The same outage for every node that is meant; its end releases them all. */
+/** Applies the same outage to every selected node. The end of the fault releases all of them. */
 function putNodesOut(cluster: Cluster, selector: readonly string[], outage: Outage): Impact {
   let isRedundant = outage.kind === "down";
   const impact = onNodes(cluster, selector, (node) => {
@@ -319,7 +328,7 @@ function putNodesOut(cluster: Cluster, selector: readonly string[], outage: Outa
   return { ...impact, undoing };
 }
 
-/** Ends all outages of one kind of these nodes. */
+/** Ends all outages of one kind on the selected nodes. */
 function freeNodes(cluster: Cluster, selector: readonly string[], kind: Outage["kind"]): Impact {
   return onNodes(cluster, selector, (node) => {
     const isOut = node.outages.some((outage) => outage.kind === kind);
@@ -328,7 +337,9 @@ function freeNodes(cluster: Cluster, selector: readonly string[], kind: Outage["
   });
 }
 
-/** A node that is down begins with the new settings. */
+/**
+ * Reconfigures a node. A node that is down restarts with the new settings. Returns false if it accepts none of them.
+ */
 function change(node: Node, settings: Readonly<Record<string, unknown>>, id: number): boolean {
   const to = ownSettings(node, settings);
   if (Object.keys(to).length === 0) return false;
@@ -358,7 +369,10 @@ function hasSettings({ spec, changed }: Node, settings: Readonly<Record<string, 
   return Object.keys(settings).every((key) => JSON.stringify(current[key]) === JSON.stringify(settings[key]));
 }
 
-/** `affect` returns false if the status of a node prevents an effect, or a string with any other reason. */
+/**
+ * Calls `affect` on each selected node. It returns false if the node's status prevents an effect, or a string with any
+ * other reason.
+ */
 function onNodes(cluster: Cluster, selector: readonly string[], affect: (node: Node) => unknown): Impact {
   const found = resolveNodes(cluster, selector);
   if (found.length === 0) return { nodes: [], missed: whyNobody(cluster, selector) };

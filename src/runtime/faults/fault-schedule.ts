@@ -5,7 +5,7 @@ import { EventKind } from "../event-kind.ts";
 import { describeFault, type PlannedFault } from "./fault.ts";
 import type { Effect } from "./fault-effects.ts";
 
-/** The payload of a queued fault event: a fault of the plan, or the end of one. */
+/** The payload of a queued fault event: either a scheduled fault or the end of one. */
 export interface FaultPayload {
   readonly text: string;
   readonly planned?: PlannedFault;
@@ -14,20 +14,20 @@ export interface FaultPayload {
 }
 
 /**
- * Sequence numbers below this are kept for the plan's faults, so that adding one never re-ranks other events. Nodes
- * start before any fault: their starts are ranked below 0.
+ * Sequence numbers below this value are reserved for scheduled faults, so that adding a fault never reorders other
+ * events. Start events have negative sequence numbers, so nodes start before any fault.
  */
 export const FAULT_SEQUENCES = 65_536;
 const DRAWN_FAULTS_FROM = 32_768;
 
-/** Schedules the faults of the cluster's plan that are later than `afterUs`. */
+/** Schedules the cluster's faults that start after `afterUs`. */
 export function planFaults(cluster: Cluster, afterUs: number): void {
   const { faults, drawnFaults = [] } = cluster.spec;
   schedule(cluster, faults, 0, afterUs);
   schedule(cluster, drawnFaults, DRAWN_FAULTS_FROM, afterUs);
 }
 
-/** Replaces the waiting faults later than now by those of this cluster's own plan. */
+/** Replaces the queued faults that start after `nowUs` with those from this cluster's spec. */
 export function replanFaults(cluster: Cluster, nowUs: number): void {
   const { queue } = cluster.kernel;
   const isReplaced = (slot: number): boolean =>
@@ -44,7 +44,7 @@ export function scheduleFaultEnd(cluster: Cluster, delayUs: number, payload: Fau
   queue.schedule(queue.nowUs + delayUs, EventKind.fault, NO_NODE, NO_NODE, tag, 0, current, payload);
 }
 
-/** Faults of one time are ranked by their index in the plan. */
+/** Schedules faults so that simultaneous ones run in list order. */
 function schedule(
   cluster: Cluster,
   faults: readonly PlannedFault[],
@@ -70,7 +70,10 @@ export function scheduleFault(cluster: Cluster, planned: PlannedFault, sequence:
   });
 }
 
-/** A 16-bit name for a fault in traces, from its words, so that it does not depend on the rest of the plan. */
+/**
+ * Returns a 16-bit trace tag for a fault. It is a hash of the description, so it does not depend on the rest of the
+ * fault schedule.
+ */
 function hashTag(text: string): number {
   const digest = createDigest();
   mixString(digest, text);

@@ -3,16 +3,19 @@ import { TRANSACTION, transactionText, valueText, type Value } from "../../histo
 import type { Distribution } from "../../kernel/index.ts";
 
 /**
- * A selection of nodes: names, or words that are resolved when the fault begins. `leader` is the node that is up,
- * leads (as leader, primary or head) in the highest term; `follower` the first replica that is up, has a role and does not lead;
- * `random` a replica that is up and not otherwise selected, drawn from the stream `fault`; `all` every replica; `rest` (in groups)
- * every replica that no other group names.
+ * Selects nodes by name, or by keywords that are resolved when the fault starts:
+ *
+ * - `leader`: the running leader, primary or head with the highest term.
+ * - `follower`: the first running replica that has a role and is not the leader.
+ * - `random`: a running replica that is not otherwise selected, sampled from the `fault` stream.
+ * - `all`: every replica.
+ * - `rest` (in partition groups): every replica that no other group names.
  */
 export type Selector = readonly string[];
 
 export const SELECTOR_WORDS: readonly string[] = ["leader", "follower", "followers", "random", "all", "rest"];
 
-/** One injected thing. With `forUs` it is undone by itself after that long. */
+/** An injected fault. If `forUs` is set, the fault is reverted after that duration. */
 export type Fault =
   | { readonly do: "crash"; readonly nodes: Selector; readonly forUs?: number }
   | { readonly do: "restart"; readonly nodes: Selector }
@@ -59,25 +62,25 @@ export type Fault =
   | {
       readonly do: "load";
       readonly nodes: Selector;
-      /** Operations per µs that these clients begin together. */
+      /** The combined rate of these clients, in operations per microsecond. */
       readonly perUs: number;
-      /** Time in which the load changes, in a straight line. */
+      /** The duration of the linear ramp to the new rate. */
       readonly rampUs: number;
       readonly forUs?: number;
     }
-  /** New settings for programs that can change while they run, by name. */
+  /** New settings, by name, for programs that can be reconfigured while running. */
   | {
       readonly do: "reconfigure";
       readonly nodes: Selector;
       readonly settings: Readonly<Record<string, unknown>>;
     }
   | ({ readonly do: "operation"; readonly nodes: Selector } & Operation)
-  /** All that is drawn from here on comes from another seed. */
+  /** Switches all later random numbers to a different seed. */
   | { readonly do: "reseed"; readonly seed: string }
   | MessageFault
   | StepFault;
 
-/** An operation of a client on a store, as a history has it. */
+/** A client operation on a store, as it appears in a history. */
 export interface Operation {
   readonly f: string;
   readonly key: string;
@@ -92,7 +95,9 @@ export interface Operation {
 /** A value, with the operation that wrote it. */
 export type WrittenValue = Pick<Operation, "value" | "operationId">;
 
-/** Drops or delays what was sent over a link at exactly `sentUs` and is in flight when the fault begins. */
+/**
+ * Drops or delays the messages that were sent over a link at exactly `sentUs` and are in flight when the fault starts.
+ */
 export type MessageFault = (
   | { readonly do: "drop-message" }
   | { readonly do: "delay-message"; readonly byUs: number }
@@ -100,43 +105,51 @@ export type MessageFault = (
   readonly from: Selector;
   readonly to: Selector;
   readonly sentUs: number;
-  /** Only messages of this kind. */
+  /** Restricts the fault to messages of this kind. */
   readonly type?: string;
-  /** Only this one of those that were sent at that moment, in the order of sending, from 1. */
+  /** Restricts the fault to the nth message sent at that time, in send order, starting at 1. */
   readonly nth?: number;
 };
 
-/** Has what waits happen at once: a message under way arrives, an armed timer fires, the oldest sync of a disk completes. */
+/**
+ * Triggers a pending event immediately: an in-flight message arrives, an armed timer fires, or a disk's oldest sync
+ * completes.
+ */
 export type StepFault =
   | {
       readonly do: "deliver";
       readonly from: Selector;
       readonly to: Selector;
-      /** Only a message of this kind. */
+      /** Restricts the step to messages of this kind. */
       readonly type?: string;
-      /** Its place among those, the oldest being 1, which it is unless given. */
+      /** The position among the matching messages, starting at 1 for the oldest. Default: 1. */
       readonly nth?: number;
-      /** It stays under way as well, and may arrive again. */
+      /** Whether a copy is delivered, so that the message stays in flight and may arrive again. */
       readonly isCopy?: boolean;
     }
   | { readonly do: "fire-timer"; readonly nodes: Selector; readonly timer: string; readonly key: number }
   | { readonly do: "sync"; readonly nodes: Selector };
 
 /**
- * Groups that cannot reach each other; or a named shape: `bridge`, two halves that only one node can still reach,
- * both ways; `majority-ring`, every node sees a majority, no two the same one.
+ * Groups of nodes that cannot reach each other, or a named shape:
+ *
+ * - `bridge`: two halves, and one node that can still communicate with both.
+ * - `majority-ring`: every node reaches a majority, and no two nodes reach the same one.
  */
 export type PartitionShape = readonly Selector[] | "bridge" | "majority-ring";
 
-/** A fault and its time, µs after the start. */
+/** A fault and its start time, in microseconds since the start of the run. */
 export interface PlannedFault {
   readonly atUs: number;
   readonly fault: Fault;
-  /** Given for the faults of a series that only the end of the run cuts short. It is endless if no longer run reaches its end. */
+  /**
+   * Set for a fault in a repeating series that only the end of the run cuts short. The series is endless if no longer
+   * run would reach its end.
+   */
   readonly series?: { readonly everyUs: number; readonly isEndless: boolean };
 }
 
-/** The fault in a few words, as the timeline shows it: `crash n3`, `partition n1 n2 | n3 n4 n5`. */
+/** Returns a short label for the timeline, such as `crash n3` or `partition n1 n2 | n3 n4 n5`. */
 export function describeFault(fault: Fault): string {
   const span = "forUs" in fault && fault.forUs !== undefined ? ` for ${formatDuration(fault.forUs)}` : "";
   return `${describeAction(fault)}${span}`;
@@ -192,7 +205,10 @@ function describeAction(fault: Fault): string {
   }
 }
 
-/** `slots 8`, `work 40ms`, `limit 100/s`. A policy is too long for a label, and so are the parameters of most distributions. */
+/**
+ * Formats a setting, such as `concurrency 8`, `serviceTime 40ms` or `rateLimit 100/s`. Omits policies and the
+ * parameters of most distributions, which are too long for a label.
+ */
 function describeSetting([name, value]: readonly [string, unknown]): string {
   if (typeof value === "number" || typeof value === "string") return `${name} ${value}`;
   const setting = value as Distribution | { readonly kind?: undefined; calls?: number; perUs?: number };
@@ -205,7 +221,10 @@ function describeSetting([name, value]: readonly [string, unknown]): string {
   return perUs === undefined ? name : `${name} ${calls!}/${perUs === 1e6 ? "s" : formatDuration(perUs)}`;
 }
 
-/** `read x`, `write x 7`, `delete x`, `cas x 7 to 9`, `insert x "a" at 0`, `r x, append y 7`. */
+/**
+ * Formats an operation, such as `read x`, `write x 7`, `delete x`, `cas x 7 to 9`, `insert x "a" at 0` or
+ * `r x, append y 7`.
+ */
 export function describeOperation({ f, key, value }: Operation): string {
   if (f === "read") return `read ${key}`;
   if (f === TRANSACTION) return transactionText(value, false);
@@ -215,20 +234,23 @@ export function describeOperation({ f, key, value }: Operation): string {
   return `${f} ${key} ${valueText(value)}`;
 }
 
-/** Position, and what is inserted there or how much deleted. */
+/** Formats the inserted value or the deleted length, followed by the position. */
 function placedText(value: Value): string {
   const [position, what] = value as readonly Value[];
   return `${valueText(what!)} at ${valueText(position!)}`;
 }
 
-/** `AppendEntries n1 to n2 sent at 2.097331s`, and which of several. */
+/**
+ * Formats the message that a fault targets, such as `AppendEntries n1 to n2 sent at 2.097331s`, followed by `nth` if
+ * set.
+ */
 function messageWords({ from, to, sentUs, type, nth }: MessageFault): string {
   const kind = type === undefined ? "" : `${type} `;
   const place = nth === undefined ? "" : ` no. ${nth}`;
   return `${kind}${words(from)} to ${words(to)} sent at ${formatDuration(sentUs)}${place}`;
 }
 
-/** `10% fast`, `200 ppm slow`: a clock, against true time. */
+/** Formats a clock drift relative to true time, such as `10% fast` or `200 ppm slow`. */
 function driftWords(ppm: number): string {
   const much = Math.abs(ppm);
   const amount = much < 1_000 ? `${much} ppm` : `${much / 10_000}%`;

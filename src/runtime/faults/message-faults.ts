@@ -6,13 +6,14 @@ import { DropReason } from "../network/network.ts";
 import { resolveNodes } from "./select-nodes.ts";
 
 /**
- * Drops or delays messages in flight. A dropped message is lost when it would have arrived. A delayed one arrives later by
- * that time, even on a FIFO link. Nothing is drawn, and among events of one time a message keeps its rank, so all other
- * draws stay as they were.
+ * Drops or delays messages in flight. A dropped message is lost at the time it would have arrived. A delayed message
+ * arrives later by the given duration, even on a FIFO link. No random numbers are consumed, and a message keeps its
+ * order among simultaneous events, so all other random samples are unchanged.
  *
- * On a connection a dropped message is sent again, and whatever has not arrived when one is delayed waits for it.
+ * On a connection, a dropped message is retransmitted, and a delayed message blocks all others that have not yet
+ * arrived.
  *
- * Returns the kinds of the affected messages; none when no such message is in flight.
+ * @returns The kinds of the affected messages. Empty if no matching message is in flight.
  */
 export function affectMessages(cluster: Cluster, fault: MessageFault): string[] {
   const { queue } = cluster.kernel;
@@ -33,7 +34,7 @@ function delay({ kernel: { queue }, connections }: Cluster, slot: number, timeUs
   end.resendUs = Math.max(end.resendUs, timeUs);
 }
 
-/** The slots of the messages that are meant, in the order in which they were sent. */
+/** Returns the event queue slots of the matching messages, in send order. */
 function findInFlight(cluster: Cluster, { from, to, sentUs, type, nth }: MessageFault): number[] {
   const { queue } = cluster.kernel;
   const senders = new Set(resolveNodes(cluster, from).map((node) => node.id));

@@ -9,14 +9,17 @@ import { updateWorkClock } from "../node/timers.ts";
 import { markUsed } from "./unused-faults.ts";
 
 /**
- * The effect of a fault on a node, by the fault's id. Faults may overlap: a node is down, paused, slow, drifting or lied to
- * by its disk until the last such fault ends. Plain data.
+ * The effect of a fault on a node, identified by the fault's ID, as plain data. Faults may overlap: a node stays down,
+ * paused or slow, its clock drifts, or its disk loses writes until the last fault of that kind ends.
  */
 export type Outage =
   | {
       readonly id: number;
       readonly kind: "down" | "paused" | "lie";
-      /** Given if it had no effect until an earlier outage of its kind ended: that time, and the reason. */
+      /**
+       * Set if the outage had no effect until an earlier outage of the same kind ended. Holds that time and the reason
+       * for the lack of effect.
+       */
       readonly takeover?: { readonly timeUs: number; readonly reason: string };
     }
   | { readonly id: number; readonly kind: "drift"; readonly ppm: number }
@@ -30,7 +33,10 @@ export type Outage =
     }
   | { readonly id: number; readonly kind: "slow-disk"; readonly addUs: number; readonly factor: number };
 
-/** Begins an outage of a node; false where it cannot: a node that is down is not paused, one that answers has no load to change. */
+/**
+ * Starts an outage of a node. Returns false if it does not apply: a node that is down cannot be paused, and only a
+ * running or paused load generator has a load to change.
+ */
 export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean {
   if (outage.kind === "paused" && node.status === "down") return false;
   if (outage.kind === "load" && (node.status === "down" || node.program.onLoad === undefined)) return false;
@@ -54,7 +60,7 @@ export function isUnitFactor(factor: number): boolean {
   return Math.abs(factor - 1) < 1e-9;
 }
 
-/** Whether the outages of one kind together leave the speed of a node's clock, processor or disk unchanged. */
+/** Returns true if the outages of one kind together leave the speed of a node's clock, CPU or disk unchanged. */
 function hasNormalSpeed(node: Node, kind: Outage["kind"]): boolean {
   if (kind === "drift") return driftOf(node) === (node.spec.driftPpm ?? 0);
   return isUnitFactor(
@@ -65,10 +71,11 @@ function hasNormalSpeed(node: Node, kind: Outage["kind"]): boolean {
   );
 }
 
-/** Takes away the holds for which `isOver` holds; the node is as those that remain have it. */
+/** Removes the outages that match `isOver`, and updates the node to reflect the remaining ones. */
 export function endOutages(cluster: Cluster, node: Node, isOver: (outage: Outage) => boolean): void {
   const kinds = new Set(node.outages.filter(isOver).map((outage) => outage.kind));
-  // A later `disk-lose` keeps the writes of an earlier one at risk, so the earlier one may still have an effect.
+  // A later `disk-lose-writes` fault keeps the writes of an earlier one at risk, so the earlier one may still have an
+  // effect.
   if (
     kinds.has("lie") &&
     node.status !== "down" &&
@@ -85,7 +92,7 @@ export function endOutages(cluster: Cluster, node: Node, isOver: (outage: Outage
   for (const kind of kinds) apply(cluster, node, kind);
 }
 
-/** Makes a node what its holds of one kind say. */
+/** Updates a node to reflect its current outages of one kind. */
 function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
   const isHeld = node.outages.some((outage) => outage.kind === kind);
   switch (kind) {
@@ -119,7 +126,7 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
       return;
     }
     case "slow-disk":
-    // Looked up at each sync.
+    // Nothing to update, because each sync reads the current outages.
   }
 }
 
@@ -133,14 +140,14 @@ function takeOver(cluster: Cluster, node: Node, kind: "down" | "paused"): void {
   markUsed(cluster, node, kind);
 }
 
-/** The latest fault's drift, or the clock's own. */
+/** Returns the drift of the latest `clock-drift` fault, or else the node's configured drift. */
 function driftOf(node: Node): number {
   let ppm = node.spec.driftPpm ?? 0;
   for (const outage of node.outages) if (outage.kind === "drift") ppm = outage.ppm;
   return ppm;
 }
 
-/** Times that are added add up, factors multiply. */
+/** Recomputes the node's CPU cost per event. Added times are summed, and factors are multiplied. */
 function setCost(node: Node): void {
   node.costUs = node.spec.costUs ?? 0;
   node.costFactor = 1;

@@ -3,12 +3,12 @@ import type { Cluster } from "../cluster.ts";
 import { SELECTOR_WORDS, type Selector } from "./fault.ts";
 import type { Node } from "../node/node.ts";
 
-/** The nodes that a selector means at this moment, without repetition, in the selector's order. */
+/** Returns the nodes that a selector currently matches, in selector order and without duplicates. */
 export function resolveNodes(cluster: Cluster, selector: Selector): Node[] {
   return resolveTogether(cluster, [selector])[0]!;
 }
 
-/** The groups of a partition as node ids; `rest` is every replica that no other group has. */
+/** Resolves the groups of a partition to node IDs. `rest` is every replica that is in no other group. */
 export function resolveGroups(cluster: Cluster, groups: readonly Selector[]): number[][] {
   const named = groups.map((group) => group.filter((word) => word !== "rest"));
   const resolved = resolveTogether(cluster, named).map((group) => group.map((node) => node.id));
@@ -22,7 +22,10 @@ export function resolveGroups(cluster: Cluster, groups: readonly Selector[]): nu
   return resolved;
 }
 
-/** The senders and receivers of a link fault as node ids. If one end is a single node, `random` at the other end avoids it. */
+/**
+ * Resolves the senders and receivers of a link fault to node IDs. If one end is a single node, `random` at the other
+ * end avoids it.
+ */
 export function resolveEnds(cluster: Cluster, from: Selector, to: Selector): number[][] {
   const ends = [from, to];
   const isSingle = (end: Selector): boolean =>
@@ -33,7 +36,10 @@ export function resolveEnds(cluster: Cluster, from: Selector, to: Selector): num
   return resolved.map((end) => end.map((node) => node.id));
 }
 
-/** Each `random` draws a node that is up and that no other word of these selectors has selected. */
+/**
+ * Resolves several selectors jointly. Each `random` picks a running node that no other term of these selectors has
+ * selected.
+ */
 function resolveTogether(cluster: Cluster, selectors: readonly Selector[]): Node[][] {
   const matches = selectors.map((selector) => selector.map((word) => resolveWord(cluster, word)));
   const taken = new Set(
@@ -53,12 +59,14 @@ function resolveTogether(cluster: Cluster, selectors: readonly Selector[]): Node
   ]);
 }
 
-/** Whether resolving a word of a selector draws a random number. */
+/** Returns true if resolving a selector term consumes a random number. */
 export function isRandom(word: string): boolean {
   return word === "random" || word.endsWith(".random");
 }
 
-/** `n1`, `leader`, `store`, `store.leader`. For `random`, returns the candidates. */
+/**
+ * Resolves one selector term, such as `n1`, `leader`, `store` or `store.leader`. For `random`, returns the candidates.
+ */
 function resolveWord(cluster: Cluster, word: string): readonly Node[] {
   if (SELECTOR_WORDS.includes(word)) {
     const replicas = cluster.nodes.filter((node) => node.isReplica);
@@ -87,7 +95,7 @@ function resolveRole(members: readonly Node[], word: string): readonly Node[] {
   }
 }
 
-/** Nodes of systems without roles, such as services, are not followers. */
+/** Returns the members other than the leader. Nodes of systems without roles, such as services, are not followers. */
 function followersOf(members: readonly Node[]): readonly Node[] {
   const leader = leaderOf(members);
   return members.filter((node) => node.program.roleOf !== undefined && node !== leader);

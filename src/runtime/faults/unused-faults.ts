@@ -47,18 +47,18 @@ export function markUsed({ recorder }: Cluster, { outages }: Node, kind: Outage[
   }
 }
 
-/** A fault, or one setting of a `change`, that a node can apply only when it restarts or resumes. */
+/** A fault, or one setting of a `reconfigure` fault, that a node can apply only when it restarts or resumes. */
 export interface UnappliedFault {
   readonly id: number;
   /** The setting and its new value; undefined for an outage. */
   readonly change?: { readonly setting: string; readonly value: unknown };
-  /** An earlier fault or the options already gave the setting this value. */
+  /** Whether an earlier fault or the options already gave the setting this value. */
   readonly isRedundant?: boolean;
-  /** It was no longer in force when the node restarted or resumed, so it will never apply. */
+  /** Set if the fault was no longer in force when the node restarted or resumed, so it will never apply. */
   readonly isDropped?: true;
 }
 
-/** Records the effect of the deferred faults that a node applies as it restarts or resumes. It drops the others. */
+/** Records the effect of the deferred faults that a node applies as it restarts or resumes, and drops the others. */
 export function settleUnapplied({ recorder }: Cluster, node: Node, event: "restart" | "resume"): void {
   // A node that resumes executes every change in order. A new process gets only the latest settings, and no `load`.
   const applies = ({ id, change }: UnappliedFault): boolean =>

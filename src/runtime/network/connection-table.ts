@@ -4,30 +4,39 @@ import type { NodeId } from "../program/program.ts";
 
 /** Settings of the connections over a link. */
 export interface ConnectionSpec {
-  /** A process closes a connection when nothing that it sent was answered for so long. */
+  /** A process closes a connection if none of its outstanding messages has been acknowledged for this duration. */
   readonly timeoutUs: number;
-  /** The wait before a lost packet is sent again; twice as long each further time. */
+  /** The initial retransmission timeout. It doubles after each further failure. */
   readonly resendUs: number;
 }
 
-/** One end of a connection, and the way of its packets to the other end. */
+/** One endpoint of a connection, with the state of its outgoing packets. */
 export interface ConnectionEnd {
   readonly node: NodeId;
-  /** Its process neither closed the connection nor crashed since. */
+  /** Whether this end is open: its process has neither closed the connection nor crashed. */
   isOpen: boolean;
-  /** The other end's operating system has told it, or is about to, that the connection is closed. */
+  /** Whether the peer's operating system has sent this end a notification that the connection is closed. */
   isTold: boolean;
-  /** Messages sent that the other process has not taken yet; while there are any, since when it has taken none, µs. */
+  /**
+   * The number of sent messages that the peer process has not yet received. While it is nonzero, `silentSinceUs` is the
+   * time since which the peer has received none.
+   */
   unanswered: number;
   silentSinceUs: number;
-  /** The events that sent a message which is unanswered since then, and the last one. */
+  /**
+   * The event that sent a message that has been unacknowledged since `silentSinceUs`. `lastCause` is the event that
+   * sent the latest message.
+   */
   silentCause: number;
   lastCause: number;
-  /** A check for silence is in the queue. */
+  /** Whether a timeout check is in the event queue. */
   isWatched: boolean;
-  /** Arrival of its last packet, µs: none that is sent later comes earlier. */
+  /** The arrival time of this end's latest packet, in microseconds. No later packet arrives before it. */
   lastArrivalUs: number;
-  /** Packets that arrive before this time wait for it, µs: one before them was lost, and is sent again then. */
+  /**
+   * The time of the pending retransmission, in microseconds. Packets that arrive earlier wait for it, because an
+   * earlier packet was lost.
+   */
   resendUs: number;
   /** Consecutive failed transmissions since the last packet got through. */
   resends: number;
@@ -35,24 +44,24 @@ export interface ConnectionEnd {
   backoffUs: number;
 }
 
-/** A connection between two nodes: plain data. */
+/** A connection between two nodes, as plain data. */
 export interface Connection {
-  /** From 1, in the order of dialling. */
+  /** Assigned in dial order, starting at 1. */
   readonly id: number;
-  /** The one that dialled comes first. */
+  /** The end that dialed comes first. */
   readonly ends: readonly [ConnectionEnd, ConnectionEnd];
-  /** Both processes have had it. */
+  /** Whether the second process has accepted the connection. */
   isAccepted: boolean;
-  /** A process gave it up: whatever is under way on it is lost. */
+  /** Whether a process has timed out and reset the connection. All packets in flight on it are lost. */
   isReset: boolean;
 }
 
-/** A queued event that concerns a connection, as it was popped from `slot`. */
+/** A connection event that has been popped from `slot` of the event queue. */
 export interface Popped extends EventFields {
   readonly slot: number;
 }
 
-/** Such an event has the connection's number in `extra`, above the bits of a `DropReason`. */
+/** A connection event stores the connection ID in `extra`, above this many bits for the `DropReason`. */
 const REASON_BITS = 3;
 const REASONS = 1 << REASON_BITS;
 
@@ -60,17 +69,19 @@ export function extraOf({ id }: Connection): number {
   return id << REASON_BITS;
 }
 
-/** The connection's number; 0 for a message that travels alone. */
+/** Returns the connection ID in `extra`, or 0 for a connectionless message. */
 export function numberIn(extra: number): number {
   return extra >> REASON_BITS;
 }
 
-/** True of a message that travels alone and will not arrive. On a connection, what is lost is sent again. */
+/**
+ * Returns true if a connectionless message will be dropped. On a connection, a lost packet is retransmitted instead.
+ */
 export function willBeDropped(extra: number): boolean {
   return numberIn(extra) === 0 && extra !== DropReason.none;
 }
 
-/** The `DropReason`. */
+/** Returns the `DropReason` in `extra`. */
 export function reasonIn(extra: number): number {
   return extra & (REASONS - 1);
 }
@@ -81,26 +92,27 @@ export interface ConnectionsCheckpoint {
 }
 
 /**
- * The connections in use. A node has one at most to each other node, and keeps it until it hears that it is closed; the
- * two ends may disagree meanwhile. Costs memory for connections that were dialled, not for pairs of nodes.
+ * The open connections. A node has at most one connection to each peer and keeps it until it learns that it is closed,
+ * so the two ends may temporarily disagree. Memory use is proportional to the connections dialed, not to the pairs of
+ * nodes.
  */
 export class ConnectionTable {
-  /** By node, then by the other one. */
+  /** Indexed by node ID, then by peer ID. */
   readonly #open: (Map<NodeId, Connection> | undefined)[] = [];
   #count = 0;
 
-  /** The connection that a node has to another, as far as it knows. */
+  /** Returns the connection to `peer` that `node` considers open, if any. */
   at(node: NodeId, peer: NodeId): Connection | undefined {
     return this.#open[node]?.get(peer);
   }
 
-  /** All that a node has, by the other node's id. */
+  /** Returns all open connections of a node, ordered by peer ID. */
   allAt(node: NodeId): readonly Connection[] {
     const open = Array.from(this.#open[node] ?? []);
     return open.sort(([one], [other]) => one - other).map(([, connection]) => connection);
   }
 
-  /** A node begins a connection; two that dial each other at once share one. */
+  /** Opens a connection. Two nodes that dial each other concurrently share one connection. */
   dial(from: NodeId, to: NodeId): Connection {
     const theirs = this.at(to, from);
     if (theirs !== undefined && !theirs.isAccepted && !endOf(theirs, to).isTold) {
@@ -118,7 +130,7 @@ export class ConnectionTable {
     this.#put(connection, node);
   }
 
-  /** A node has the connection no longer. */
+  /** Closes a node's end of a connection. */
   close(connection: Connection, node: NodeId): void {
     endOf(connection, node).isOpen = false;
     this.#open[node]!.delete(peerEnd(connection, node).node);
@@ -151,18 +163,21 @@ export function endOf({ ends }: Connection, node: NodeId): ConnectionEnd {
   return ends[0].node === node ? ends[0] : ends[1];
 }
 
-/** The other end than a node's. */
+/** Returns the end opposite to `node`. */
 export function peerEnd({ ends }: Connection, node: NodeId): ConnectionEnd {
   return ends[0].node === node ? ends[1] : ends[0];
 }
 
-/** The arrival of an end's next packet, which would be at `timeUs` if there were no others. */
+/**
+ * Records and returns the arrival time of an end's next packet: `timeUs`, or later if an earlier packet is still in
+ * flight.
+ */
 export function arriveInOrder(end: ConnectionEnd, timeUs: number): number {
   end.lastArrivalUs = Math.max(timeUs, end.lastArrivalUs);
   return end.lastArrivalUs;
 }
 
-/** Written out: a checkpoint of a crowd has thousands. */
+/** Copies a connection by hand for speed, because a checkpoint of a large cluster has thousands. */
 function copyOf(connection: Connection): Connection {
   const [dialler, other] = connection.ends;
   return { ...connection, ends: [{ ...dialler }, { ...other }] };

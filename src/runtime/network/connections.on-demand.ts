@@ -2,7 +2,10 @@ import type * as whole from "./connections.ts";
 
 let connections: typeof whole | undefined;
 
-/** As in `connections.ts`, which the page's engine has behind this as soon as a document asks for connections. */
+/**
+ * Lazy-loading replacement for `connections.ts` in the web app's engine. The real module is loaded when a scenario uses
+ * connections.
+ */
 export const hasConnections: typeof whole.hasConnections = () => connections !== undefined;
 
 export const loadConnections: typeof whole.loadConnections = async () => {

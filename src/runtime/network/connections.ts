@@ -17,13 +17,13 @@ import { DropReason } from "./network.ts";
 import type { Message, NodeId } from "../program/program.ts";
 
 /**
- * Messages over connections: in order, each once, and late rather than lost.
+ * Delivers messages over TCP-like connections: in order and without duplicates, with packet loss appearing as delay.
  *
- * Left out: the round trip in which a connection is set up, windows and congestion control, acknowledgements as packets of
- * their own. Nothing passes either way while one way is cut, since no acknowledgement does.
+ * The model omits the handshake round trip, flow and congestion control, and acknowledgments as separate packets. If
+ * one direction is cut, nothing passes in either direction, because acknowledgments cannot.
  *
- * Each direction has one retransmission timer (RFC 6298). A retransmission carries all packets that wait, and succeeds or fails
- * according to the state of the link at that time, which also decides its delay.
+ * Each direction has one retransmission timer (RFC 6298). A retransmission carries all waiting packets. The state of
+ * the link at that time determines whether it succeeds, and its delay.
  */
 
 export { closeAll, hearOfDisconnect } from "./disconnects.ts";
@@ -31,13 +31,16 @@ export { closeAll, hearOfDisconnect } from "./disconnects.ts";
 /** Doublings of the retransmission timeout: from 200 ms to 102 s. Linux stops at 120 s (`TCP_RTO_MAX`). */
 const MAX_DOUBLINGS = 9;
 
-/** False before `loadConnections`, which never happens here: the page's engine begins with `connections.on-demand.ts`. */
+/**
+ * Returns whether this module is loaded, which is always true here. In `connections.on-demand.ts`, which the web app's
+ * engine uses, it is false until `loadConnections` is called.
+ */
 export const hasConnections = (): boolean => true;
 
-/** Has this file loaded; false when it was, as here. */
+/** Loads this module. Resolves to false if it was already loaded, which is always the case here. */
 export const loadConnections = (): Promise<boolean> => Promise.resolve(false);
 
-/** What the page says under Assumptions of a run with connections. */
+/** Returns the model assumptions that the web app lists for a run with connections. */
 export const connectionAssumptions = (): readonly string[] => [
   "Messages between nodes that have connections arrive in order; a lost one is sent again after a time-out that doubles. Others may overtake each other unless the link is fifo.",
   "Dialling a connection takes no round trip of its own. There is no routing, congestion control or flow control.",
@@ -46,7 +49,7 @@ export const connectionAssumptions = (): readonly string[] => [
   "The operating system of a crashed node goes on: it refuses, and tells whoever was connected. For a loss of power, isolate the node before it crashes.",
 ];
 
-/** Sends a message over the connection to its receiver, dialled if there is none. */
+/** Sends a message over the connection to its receiver, and dials one if there is none. */
 export function sendConnected(
   cluster: Cluster,
   table: ConnectionTable,
@@ -73,7 +76,7 @@ export function sendConnected(
   if (!end.isWatched) watchForSilence(cluster, connection, end, queue.nowUs + timeoutUs);
 }
 
-/** The process has taken a message: its sender's end is not silent. */
+/** Acknowledges a message that the receiving process has consumed, which resets the sender's timeout. */
 export function answer(
   cluster: Cluster,
   table: ConnectionTable,
@@ -90,8 +93,9 @@ export function answer(
 }
 
 /**
- * A packet comes to its node. True when that was all: it waits to be sent again, it was dropped, or it concerns a connection
- * that is no more. Otherwise the node hears of it as of any event.
+ * Processes a packet that reaches its node. Returns true if the packet needs no further handling: it awaits
+ * retransmission, was dropped, or belongs to a connection that no longer exists. Otherwise, the caller delivers it like
+ * any other event.
  */
 export function receivePacket(cluster: Cluster, table: ConnectionTable, packet: Popped): boolean {
   return packet.kind === EventKind.disconnect
@@ -99,7 +103,10 @@ export function receivePacket(cluster: Cluster, table: ConnectionTable, packet: 
     : !isAccepted(cluster, table, packet);
 }
 
-/** Closes a node's end, unless it is closed already, may stay open, or the news has not got through. */
+/**
+ * Closes a node's end of a connection and returns true, unless the end is already closed, has not timed out, or the
+ * close notification did not get through.
+ */
 function isDisconnected(cluster: Cluster, table: ConnectionTable, packet: Popped): boolean {
   const connection = table.at(packet.node, packet.peer);
   if (connection?.id !== numberIn(packet.extra)) return false;
@@ -112,7 +119,10 @@ function isDisconnected(cluster: Cluster, table: ConnectionTable, packet: Popped
   return true;
 }
 
-/** Whether a message has arrived. One that finds nobody, or another connection, is dropped, and its sender is told. */
+/**
+ * Returns true if a message is accepted for delivery. If its destination is down or no longer has the connection, the
+ * message is dropped and the sender is notified.
+ */
 function isAccepted(cluster: Cluster, table: ConnectionTable, packet: Popped): boolean {
   const { node: to, peer: from, cause } = packet;
   const id = numberIn(packet.extra);
@@ -133,18 +143,22 @@ function isAccepted(cluster: Cluster, table: ConnectionTable, packet: Popped): b
   return true;
 }
 
-/** Whether nothing passes between two nodes now: a packet without its acknowledgement does not count. */
+/**
+ * Returns true if either direction between two nodes drops every packet. A packet does not count as delivered without
+ * its acknowledgment.
+ */
 function isCut({ network }: Cluster, one: NodeId, other: NodeId): boolean {
   return network.dropsEverything(one, other) || network.dropsEverything(other, one);
 }
 
-/** Puts a packet back that did not get through, or that comes after one that did not. */
+/** Requeues a packet that did not get through, or that follows one that did not. Returns true if it was requeued. */
 function hasToWait(cluster: Cluster, connection: Connection, packet: Popped): boolean {
   const { node: to, peer: from, extra } = packet;
   const { nowUs, network } = cluster;
   const end = endOf(connection, from);
   const sinceUs = cluster.kernel.queue.since[packet.slot]!;
-  // A dropped packet is part of the retransmission that got through, unless that left before it was sent, as it can on a slow link.
+  // A dropped packet is included in the retransmission that got through, unless that retransmission left before the
+  // packet was sent, which can happen on a slow link.
   const isCarried =
     reasonIn(extra) !== DropReason.none &&
     end.resends === 0 &&
@@ -155,7 +169,7 @@ function hasToWait(cluster: Cluster, connection: Connection, packet: Popped): bo
     putBack(cluster, packet, end.resendUs, reason);
     return true;
   }
-  // The loss of a first transmission was drawn when it was sent; that of a retransmission is drawn now.
+  // The loss of a first transmission was sampled when it was sent. The loss of a retransmission is sampled now.
   const isLost = (end.resends > 0 ? network.drawPacketDrop(from, to) : reason) !== DropReason.none;
   if (isLost || isCut(cluster, from, to)) {
     // RFC 6298, section 5.5: the timeout doubles after each failure.
@@ -166,7 +180,7 @@ function hasToWait(cluster: Cluster, connection: Connection, packet: Popped): bo
   } else {
     if (end.resends === 0) return false;
     end.resends = 0;
-    // The retransmission left `backoffUs` after the first transmission, and a `slow` fault delays it from then on.
+    // The retransmission left `backoffUs` after the first transmission, and a `slow-link` fault delays it from then on.
     end.resendUs = Math.max(nowUs, sinceUs + end.backoffUs + network.drawSlowDelayUs(from, to));
     if (end.resendUs === nowUs) return false;
   }
@@ -174,7 +188,10 @@ function hasToWait(cluster: Cluster, connection: Connection, packet: Popped): bo
   return true;
 }
 
-/** Among events of one time a packet keeps its rank, so the order of a connection stays. */
+/**
+ * Requeues a packet with its original sequence number, which preserves the order of the connection among simultaneous
+ * events.
+ */
 function putBack(cluster: Cluster, packet: Popped, timeUs: number, reason: number = DropReason.none): void {
   const { queue } = cluster.kernel;
   const sinceUs = queue.since[packet.slot]!;
@@ -183,7 +200,10 @@ function putBack(cluster: Cluster, packet: Popped, timeUs: number, reason: numbe
   queue.since[slot] = sinceUs;
 }
 
-/** The first packet of a new connection tells that the old one is closed: the process hears of that first. */
+/**
+ * Delivers the disconnect of the old connection before the first packet of a new one, which implies that the old one is
+ * closed.
+ */
 function hearOfCloseFirst(cluster: Cluster, old: Connection, packet: Popped): false {
   const { queue } = cluster.kernel;
   const rank = queue.sequence[packet.slot]!;

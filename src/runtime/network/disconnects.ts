@@ -14,14 +14,14 @@ import type { Node } from "../node/node.ts";
 import type { DisconnectReason, NodeId } from "../program/program.ts";
 
 /**
- * The ends of connections.
+ * Connection teardown.
  *
- * A process that is killed closes its connections: its operating system tells each other end, which hears of it after the
- * link's latency, or once the link is whole again. A process that is stopped or cut off tells nobody: the others close their
- * ends when they have waited for long enough.
+ * When a process is killed, its operating system closes its connections and notifies each peer. The peer learns of it
+ * after the link's latency, or once the link has healed. A paused or partitioned process notifies no peer, so the peers
+ * close their ends after a timeout.
  */
 
-/** A node was killed; its connections are told in the order of their other ends. */
+/** Closes all connections of a node that was killed, and notifies the peers in ID order. */
 export function closeAll(cluster: Cluster, node: Node): void {
   const table = cluster.connections;
   for (const connection of table?.allAt(node.id) ?? []) {
@@ -30,7 +30,10 @@ export function closeAll(cluster: Cluster, node: Node): void {
   }
 }
 
-/** A node's operating system tells the other end, once, that there is no connection, behind whatever was sent before. */
+/**
+ * Sends the peer a close notification from a node's operating system. It is sent at most once, and arrives after all
+ * earlier packets.
+ */
 export function tellPeer(
   cluster: Cluster,
   connection: Connection,
@@ -50,7 +53,10 @@ export function tellPeer(
   queue.schedule(arrivalUs, EventKind.disconnect, end.node, from, tag, extra, cause, undefined);
 }
 
-/** Looks at an end again when it would have been silent for too long. One look is queued at most, however many messages are sent. */
+/**
+ * Schedules a timeout check for one end of a connection. At most one check is queued per end, regardless of how many
+ * messages are sent.
+ */
 export function watchForSilence(
   cluster: Cluster,
   connection: Connection,
@@ -65,7 +71,10 @@ export function watchForSilence(
   queue.schedule(dueUs, EventKind.disconnect, end.node, peer, tag, extra, end.silentCause, undefined);
 }
 
-/** The look: false when nothing was answered for so long that the process gives the connection up now. */
+/**
+ * Runs a timeout check. Returns false if nothing has been acknowledged within the timeout, so that the process now
+ * closes the connection.
+ */
 export function isStillAnswered(cluster: Cluster, connection: Connection, look: Popped): boolean {
   const node = cluster.nodes[look.node]!;
   if (node.status === "paused") {
@@ -80,7 +89,10 @@ export function isStillAnswered(cluster: Cluster, connection: Connection, look: 
   return dueUs > cluster.nowUs;
 }
 
-/** A process hears that it has a connection no longer. If it gave it up itself, its operating system tells the other end. */
+/**
+ * Notifies a process that a connection has closed. If the process itself timed out, its operating system also notifies
+ * the peer.
+ */
 export function hearOfDisconnect(
   cluster: Cluster,
   node: Node,

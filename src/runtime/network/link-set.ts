@@ -1,8 +1,8 @@
 import type { NodeId } from "../program/program.ts";
 
 /**
- * A set of directed links, as plain data: by sender, one byte for each receiver. Senders with the same receivers share
- * their row, so a partition of 800 nodes in two halves is two rows instead of 320,000 pairs.
+ * A set of directed links, as plain data: one row per sender, with one byte per receiver. Senders with the same
+ * receivers share a row, so a partition of 800 nodes into two halves takes two rows instead of 320,000 pairs.
  */
 export type LinkSet = readonly (Uint8Array | undefined)[];
 
@@ -10,14 +10,14 @@ export function hasLink(links: LinkSet, from: NodeId, to: NodeId): boolean {
   return links[from]?.[to] === 1;
 }
 
-/** Links from each of `from` to each of `to`, among `count` nodes. */
+/** Returns the links from every node in `from` to every node in `to`, in a cluster of `count` nodes. */
 export function linksAcross(from: readonly NodeId[], to: readonly NodeId[], count: number): LinkSet {
   const links = new Array<Uint8Array | undefined>(count).fill(undefined);
   addLinks(links, from, to);
   return links;
 }
 
-/** Links between different groups, both ways. */
+/** Returns the links between different groups, in both directions. */
 export function linksBetween(groups: readonly (readonly NodeId[])[], count: number): LinkSet {
   const links = new Array<Uint8Array | undefined>(count).fill(undefined);
   groups.forEach((group, index) => {
@@ -27,7 +27,7 @@ export function linksBetween(groups: readonly (readonly NodeId[])[], count: numb
   return links;
 }
 
-/** The links one by one, by sender and receiver; a node's link to itself is none. */
+/** Yields the links in order of sender, then receiver. Skips self-links. */
 export function* eachLink(links: LinkSet): Generator<readonly [from: NodeId, to: NodeId]> {
   for (let from = 0; from < links.length; from++) {
     if (links[from] === undefined) continue;
@@ -35,7 +35,7 @@ export function* eachLink(links: LinkSet): Generator<readonly [from: NodeId, to:
   }
 }
 
-/** The nodes at either end of the links, in order. */
+/** Returns the nodes at either end of the links, in ID order. */
 export function endsOf(links: LinkSet): NodeId[] {
   const rows = new Set(links.filter((row) => row !== undefined));
   const isReceiver = (node: NodeId): boolean => Array.from(rows).some((row) => row[node] === 1);

@@ -3,7 +3,7 @@ import type { Cluster } from "../cluster.ts";
 import { ARRIVED, EventKind, kindOf } from "../event-kind.ts";
 import type { ClientReply, ClientRequest, NodeId } from "../program/program.ts";
 
-/** Records the end of a message's way: it arrived, or was dropped and why. */
+/** Records the outcome of a message: delivered, or dropped with a cause. */
 export function recordFate(
   cluster: Cluster,
   fate: EventKind,

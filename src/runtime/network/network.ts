@@ -9,28 +9,30 @@ import type { ConnectionSpec } from "./connection-table.ts";
 import { hasLink, linksAcross, type LinkSet } from "./link-set.ts";
 import type { NodeId } from "../program/program.ts";
 
-/** A link's behaviour without faults. */
+/** The behavior of a link without faults. */
 export interface LinkSpec {
   readonly latency: Distribution;
-  /** Latencies of single kinds of message, by name. */
+  /** Latency overrides by message kind. */
   readonly latencyByMessage?: Readonly<Record<string, Distribution>>;
-  /** Probabilities a message, 0 … 1. */
+  /** Per-message probabilities of loss and duplication, from 0 to 1. */
   readonly loss: number;
   readonly duplicate: number;
-  /** Probability that a message is held back by a further `reorderBy`. */
+  /** The probability that a message is delayed by an additional `reorderDelay`. */
   readonly reorder: number;
   readonly reorderDelay: Distribution;
-  /** In order, as over one TCP connection: no message arrives before one sent earlier. */
+  /** Whether messages arrive in send order, as over one TCP connection. */
   readonly fifo: boolean;
-  /** Bytes per µs; without it messages take no time to serialise. */
+  /** Bytes per microsecond. If omitted, messages have no transmission delay. */
   readonly bandwidth?: number;
-  /** Bytes that may wait to be serialised; more are dropped. */
+  /** The capacity of the send buffer. Messages that do not fit are dropped. */
   readonly bufferBytes?: number;
-  /** Messages travel over connections; each by itself unless given. The same both ways. */
+  /**
+   * If set, messages travel over connections instead of as independent datagrams. Must be the same in both directions.
+   */
   readonly connections?: ConnectionSpec;
 }
 
-/** The network without faults: defaults, then overrides for pairs, later ones winning. */
+/** The network without faults: link defaults, and overrides for pairs of nodes. Later overrides take precedence. */
 export interface NetworkSpec {
   readonly defaults: LinkSpec;
   readonly overrides: readonly {
@@ -40,26 +42,26 @@ export interface NetworkSpec {
   }[];
 }
 
-/** Whether messages travel over connections on any link. */
+/** Returns true if any link uses connections. */
 export function hasConnections({ defaults, overrides }: NetworkSpec): boolean {
   return defaults.connections !== undefined || overrides.some(({ link }) => link.connections !== undefined);
 }
 
-/** A fault in force on some links. */
+/** An active fault on a set of links. */
 export interface Condition {
   readonly id: number;
   readonly kind: "partition" | "cut" | "slow-link" | "packet-loss" | "duplicate" | "reorder";
   readonly links: LinkSet;
-  /** The sides of a partition, for drawing. */
+  /** The sides of a partition, for display. */
   readonly groups?: readonly (readonly NodeId[])[];
-  /** `slow`: delay · factor + addUs. */
+  /** For `slow`, the new delay is `delay * factor + addUs`. */
   readonly factor?: number;
   readonly addUs?: number;
-  /** `lossy`, `duplicate`, `reorder`. */
+  /** Used by `lossy`, `duplicate` and `reorder`. */
   readonly probability?: number;
 }
 
-/** Why a message under way will not arrive; 0 when it will. */
+/** The reason why an in-flight message will be dropped, or 0 if it will arrive. */
 export const DropReason = { none: 0, loss: 1, cut: 2, overflow: 3, fault: 4, crash: 5 } as const;
 
 export interface NetworkCheckpoint {
@@ -74,14 +76,20 @@ export interface NetworkCheckpoint {
 interface Link {
   /** The random stream for delays. */
   readonly delays: RandomStream;
-  /** Of most messages; see `spec.latencyOf`. */
+  /** The default latency. `spec.latencyByMessage` can override it. */
   readonly latency: Distribution;
-  /** No loss, duplication, bandwidth, order or condition, all messages alike: only a delay to draw. */
+  /**
+   * Whether routing only needs to sample a delay: the link has no loss, duplication, bandwidth limit, ordering,
+   * condition or per-message latency.
+   */
   plain: boolean;
-  /** True where all receivers of a sender share this link. */
+  /** Whether all receivers of a sender share this link. */
   readonly isShared: boolean;
   readonly spec: LinkSpec;
-  /** Loss, duplication and reordering: a stream of its own, so that adding loss leaves the delays as they were. */
+  /**
+   * The random stream for loss, duplication and reordering. It is separate so that adding loss does not change the
+   * delays.
+   */
   chance: RandomStream | undefined;
   readonly name: string;
   blocked: boolean;
@@ -90,52 +98,61 @@ interface Link {
   reorder: number;
   factor: number;
   addUs: number;
-  /** Under one condition more, by its id: valid while `version` is the network's. */
+  /**
+   * Cached copies of this link with one more condition applied, by condition ID. Valid while `version` matches the
+   * network's.
+   */
   variants: Map<number, Link> | undefined;
-  /** Under all conditions in force; only where the link is not shared. */
+  /** A cached copy of this link with all active conditions applied. Set only if the link is not shared. */
   current: Link | undefined;
   version: number;
 }
 
-/** Above this many nodes a link without settings of its own draws from its sender's stream, not from one of its own. */
+/** Above this many nodes, a link without overrides uses its sender's random stream instead of its own. */
 const OWN_STREAM_NODES = 128;
 
 /**
- * Directed links between all pairs of nodes: the delay and the fate of each message.
+ * Models directed links between all pairs of nodes, and decides the delay and outcome of each message.
  *
- * A message that will be dropped still draws its delay, so the draws of the others do not shift; it is dropped at the
- * moment it would have arrived. Left out: routing, congestion control. Connections are above this: see `connections`.
+ * A message that will be dropped still samples its delay, so that the random numbers of other messages do not shift. It
+ * is dropped at the time it would have arrived. The model omits routing and congestion control. Connections are layered
+ * on top (see `connections.ts`).
  */
 export class Network {
-  /** The route last computed by `route`. */
+  /** `delayUs`, `dropReason` and `copyDelayUs` hold the result of the last call to `route`. */
   delayUs = 0;
   dropReason: number = DropReason.none;
-  /** Delay of a duplicate, or −1. */
+  /** The delay of the duplicate, or -1 if there is none. */
   copyDelayUs = -1;
 
   conditions: Condition[] = [];
-  /** Ids of current and past conditions that have not affected a message. */
+  /** IDs of current and past conditions that have not affected a message. */
   unusedConditions = new Set<number>();
   readonly #spec: NetworkSpec;
   readonly #streams: RandomStreams;
   readonly #names: readonly string[];
   readonly #overrides: readonly { readonly links: LinkSet; readonly link: Partial<LinkSpec> }[];
-  /** By sender and receiver; a row is made when its sender first sends. */
+  /** Indexed by sender, then receiver. A row is allocated when its sender first sends. */
   readonly #links: (Link | undefined)[][] = [];
-  /** In a crowd: by sender, the link it shares for all receivers that have no settings of their own. */
+  /** In a large cluster, the link that each sender shares among all receivers without overrides. */
   readonly #ordinary: (Link | undefined)[] = [];
   readonly #isCrowded: boolean;
-  /** Every link is an ordinary one: a crowd would have rows as large as the square of its size. */
+  /**
+   * Whether all links are shared. `#links` is then unused, because its size would be quadratic in the number of nodes.
+   */
   readonly #isUniform: boolean;
-  /** The latency of every link in a uniform network whose links only delay: then a message needs no link at all. */
+  /**
+   * The latency of every link, if the network is uniform and its links only add delay. Routing then needs no link
+   * lookup.
+   */
   readonly #latency: Distribution | undefined;
   /** The random stream for the delays of each sender, if `#latency` is set. */
   readonly #delays: (RandomStream | undefined)[] = [];
-  /** Raised whenever conditions change. */
+  /** Incremented whenever the conditions change. */
   #version = 0;
-  /** True once a connection has sent a packet again. */
+  /** Whether any connection has retransmitted a packet. */
   hasRetransmitted = false;
-  /** True once a process has closed a connection because its peer was silent. */
+  /** Whether any process has closed a connection because of a timeout. */
   hasClosedSilent = false;
   readonly #busyUntilUs = new Map<number, number>();
   readonly #lastArrivalUs = new Map<number, number>();
@@ -155,11 +172,11 @@ export class Network {
     this.#delays = new Array<undefined>(names.length).fill(undefined);
   }
 
-  /** Goes back to the start, for another run of the same nodes; whoever does so gives the streams another seed. */
+  /** Resets the network for another run with the same nodes. The caller must reseed the random streams. */
   reset(): void {
     this.conditions = [];
     this.#version++;
-    // Clearing a Map makes another table, also for one that is empty.
+    // Clearing a Map allocates a new table, even if the Map is empty.
     if (this.unusedConditions.size > 0) this.unusedConditions.clear();
     this.hasRetransmitted = false;
     this.hasClosedSilent = false;
@@ -167,7 +184,10 @@ export class Network {
     if (this.#lastArrivalUs.size > 0) this.#lastArrivalUs.clear();
   }
 
-  /** Decides delay, dropReason and duplication of one message sent now; results are in this object's fields. */
+  /**
+   * Decides the delay, drop reason and duplication of a message sent now, and stores the results in this object's
+   * fields.
+   */
   route(from: NodeId, to: NodeId, nowUs: number, kind: string, sizeBytes: number): void {
     this.copyDelayUs = -1;
     if (this.#latency !== undefined && this.conditions.length === 0) {
@@ -185,13 +205,13 @@ export class Network {
     this.#routeWithCare(link, from * this.#names.length + to, nowUs, kind, sizeBytes);
   }
 
-  /** The settings of the connections between two nodes; undefined where each message travels by itself. */
+  /** Returns the connection settings between two nodes, or undefined if the link does not use connections. */
   connectionOf(from: NodeId, to: NodeId): ConnectionSpec | undefined {
     return from === to ? undefined : this.#linkOf(from, to).spec.connections;
   }
 
   /**
-   * Like `route`, for a connection's packet. The packet is never duplicated, and waits for the wire however long the queue is.
+   * Like `route`, but for a packet on a connection. The packet is never duplicated and never overflows the send buffer.
    * Faults do not delay a packet that is dropped.
    */
   routePacket(from: NodeId, to: NodeId, nowUs: number, kind: string, sizeBytes: number): void {
@@ -206,7 +226,10 @@ export class Network {
         : drawUs(latency, link.delays));
   }
 
-  /** Draws the delay of a link that a `slow` fault applies to now, µs. Returns 0 for other links. */
+  /**
+   * Samples the delay, in microseconds, of a link that is currently under a `slow-link` fault. Returns 0 for other
+   * links.
+   */
   drawSlowDelayUs(from: NodeId, to: NodeId): number {
     const link = this.#linkOf(from, to);
     return link.factor === 1 && link.addUs === 0 ? 0 : this.#travel(link, link.latency, this.#chanceOf(link));
@@ -223,7 +246,10 @@ export class Network {
     return link.blocked || link.loss === 1;
   }
 
-  /** Whether a partition, a cut or total loss separates two nodes now. Unlike `isBlocked`, it does not count as traffic that met the fault. */
+  /**
+   * Returns true if a partition, a cut or total loss currently separates two nodes. Unlike `isBlocked`, it does not
+   * mark the fault as having had an effect.
+   */
   isCutOff(from: NodeId, to: NodeId): boolean {
     return (
       from !== to &&
@@ -231,7 +257,7 @@ export class Network {
     );
   }
 
-  /** True when a message cannot pass from one to the other now. The faults on the link count as having had an effect. */
+  /** Returns true if the link is currently blocked. The faults on the link count as having had an effect. */
   isBlocked(from: NodeId, to: NodeId): boolean {
     return this.conditions.length > 0 && this.#linkOf(from, to).blocked;
   }
@@ -242,7 +268,7 @@ export class Network {
     this.#version++;
   }
 
-  /** Lifts the conditions for which `isOver` holds. */
+  /** Removes the conditions that match `isOver`. */
   lift(isOver: (condition: Condition) => boolean): void {
     this.conditions = this.conditions.filter((condition) => !isOver(condition));
     this.#version++;
@@ -295,7 +321,7 @@ export class Network {
     return (link.chance ??= this.#streams.get(`chance:${link.name}`));
   }
 
-  /** Returns a `DropReason`. A blocked link draws too, so that later draws do not shift. */
+  /** Returns a `DropReason`. A blocked link also consumes a random number, so that later samples do not shift. */
   #drawDrop(link: Link): number {
     const isLost = link.loss > 0 && this.#chanceOf(link)() < link.loss;
     if (link.blocked) return DropReason.cut;
@@ -318,7 +344,7 @@ export class Network {
     return us;
   }
 
-  /** Waiting for the wire and getting onto it, µs; marks an overflow as dropReason. */
+  /** Returns the queueing and transmission delay, in microseconds. Sets `dropReason` if the buffer overflows. */
   #serialise(spec: LinkSpec, pair: number, nowUs: number, sizeBytes: number): number {
     if (spec.bandwidth === undefined) return 0;
     const startUs = Math.max(nowUs, this.#busyUntilUs.get(pair) ?? 0);
@@ -339,11 +365,11 @@ export class Network {
     return Math.ceil(doneUs - nowUs);
   }
 
-  /** The link between two nodes, with the conditions in force. */
+  /** Returns the link between two nodes, with the active conditions applied. */
   #linkOf(from: NodeId, to: NodeId): Link {
     const link =
       (this.#isUniform ? this.#ordinary[from] : this.#links[from]?.[to]) ?? this.#createLink(from, to);
-    // No fault is on the way from a node to itself.
+    // Faults never affect a node's link to itself.
     return this.conditions.length === 0 || from === to ? link : this.#underConditions(link, from, to);
   }
 
@@ -369,7 +395,10 @@ export class Network {
     return current;
   }
 
-  /** The link of a pair without faults, made when first used. In a crowd, a sender's ordinary links are one object. */
+  /**
+   * Creates the fault-free link for a pair of nodes on first use. In a large cluster, all links of a sender that have
+   * no overrides are one object.
+   */
   #createLink(from: NodeId, to: NodeId): Link {
     const overrides = this.#overrides.filter(({ links }) => hasLink(links, from, to));
     const isShared = this.#isCrowded && overrides.length === 0;
@@ -388,7 +417,9 @@ export class Network {
   }
 }
 
-/** An override of `latencyOf` replaces only the kinds of message that it names. */
+/**
+ * Applies an override to a link spec. An override of `latencyByMessage` replaces only the message kinds that it names.
+ */
 function withOverride(base: LinkSpec, override: Partial<LinkSpec>): LinkSpec {
   const spec = { ...base, ...override };
   return override.latencyByMessage === undefined
@@ -419,7 +450,7 @@ function newLink(spec: LinkSpec, name: string, delays: RandomStream, isShared: b
   return link;
 }
 
-/** The link under one condition more. Its random streams are the same. */
+/** Returns the link with one more condition applied. It uses the same random streams. */
 function variantOf(link: Link, condition: Condition): Link {
   const variants = (link.variants ??= new Map());
   const known = variants.get(condition.id);
@@ -471,12 +502,15 @@ function applyCondition(link: Link, condition: Condition): void {
   }
 }
 
-/** The probability that at least one of two independent events occurs. */
+/** Returns the probability that at least one of two independent events occurs. */
 function either(p: number, q: number): number {
   return 1 - (1 - p) * (1 - q);
 }
 
-/** Whether all messages arrive, once and after a delay that is drawn alike for each, with the chances in force. */
+/**
+ * Returns true if, with the given probabilities, every message arrives exactly once after an independent delay from the
+ * same distribution.
+ */
 function onlyDelays(
   { loss, duplicate, reorder }: Pick<LinkSpec, "loss" | "duplicate" | "reorder">,
   { fifo, latencyByMessage, bandwidth }: LinkSpec,

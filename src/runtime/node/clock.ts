@@ -1,15 +1,15 @@
 /**
- * A node's physical clock: an offset, a drift in parts per million, and steps. Plain data.
+ * A node's physical clock, with an offset, a drift in parts per million, and steps. Plain data.
  *
- * local = localUs at `sinceUs` + elapsed · (1 + drift / 10⁶), rounded down. Timers run at the clock's rate and
- * do not see its steps; a change of drift applies to timers armed after it.
+ * The reading is `localUs + floor(elapsed * (1 + driftPpm / 10^6))`, where `elapsed` counts from `sinceUs`. Timers run
+ * at the clock's rate and ignore its steps. A change of drift applies only to timers that are set after it.
  */
 export interface Clock {
   /** Virtual time of the last change, µs. */
   sinceUs: number;
-  /** The clock's reading then, µs. */
+  /** The clock's reading at `sinceUs`, in microseconds. */
   localUs: number;
-  /** −10⁶ < driftPpm: a clock that runs fast has a positive drift. */
+  /** Positive for a clock that runs fast. Must be greater than -10^6. */
   driftPpm: number;
   hasSteppedBack?: true;
 }
@@ -23,7 +23,7 @@ export function readClock(clock: Clock, nowUs: number): number {
   return clock.localUs + (clock.driftPpm === 0 ? elapsedUs : Math.floor(elapsedUs * rate(clock)));
 }
 
-/** The duration `localUs` on this clock in virtual time, µs. */
+/** Converts a duration on this clock to virtual time, in microseconds. */
 export function toVirtualUs(clock: Clock, localUs: number): number {
   return clock.driftPpm === 0 ? localUs : Math.round(localUs / rate(clock));
 }

@@ -13,7 +13,7 @@ export function eventCpuUs({ costUs, costFactor }: Node): number {
   return Math.round(costUs * costFactor);
 }
 
-/** Removes the events that have or wait for a node's CPU from the kernel's queue, and returns them in order. */
+/** Removes the events that are using or waiting for a node's CPU from the kernel's queue, and returns them in order. */
 export function suspendCpu(cluster: Cluster, node: Node): WaitingEvent[] {
   const { queue } = cluster.kernel;
   const { nowUs } = queue;
@@ -52,7 +52,7 @@ export function requeue(cluster: Cluster, node: Node, events: readonly WaitingEv
   const { queue } = cluster.kernel;
   const { nowUs } = queue;
   const cpuUs = eventCpuUs(node);
-  // An event that reaches the node at this very instant must not overtake those that have waited.
+  // An event that reaches the node at the current time must not overtake those that have waited.
   const [tied] = queue.waiting((slot) => queue.node[slot] === node.id && queue.time[slot] === nowUs);
   const tiedRank = tied === undefined ? undefined : queue.sequence[tied]!;
   events.forEach((event, index) => {

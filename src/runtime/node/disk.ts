@@ -11,37 +11,43 @@ import {
 import type { Distribution } from "../../kernel/index.ts";
 import type { Durable } from "../program/program.ts";
 
-/** The speed of a disk, and how lazily it writes. */
+/** The sync latency and flush policy of a disk. */
 export interface DiskSpec {
   readonly fsyncLatency: Distribution;
-  /** The interval at which it is written out, µs; at each sync unless given. */
+  /** The interval between periodic flushes, in microseconds. If omitted, every sync flushes. */
   readonly flushIntervalUs?: number;
 }
 
 /**
- * A node's disk: cells that are overwritten and files that grow, each write durable only once a sync issued
- * after it has completed. Plain data.
+ * A node's disk, as plain data. It holds cells, which are overwritten, and files, which are appended to. A write is
+ * durable only once a sync issued after it has completed.
  *
- * Left out: bandwidth, seeks, the page cache's reads, and writes that reach the platter without a sync.
+ * The model omits bandwidth, seeks, page cache reads, and writes that reach the disk without a sync.
  */
 export interface DiskState {
   cells: PersistentMap<string, unknown>;
   files: Record<string, AppendList<unknown>>;
   /** Writes not yet durable, oldest first. */
   pending: DiskWrite[];
-  /** Syncs under way, oldest first: how many pending writes each makes durable in all, counted from the run's start. */
+  /**
+   * Syncs in flight, oldest first. `upTo` is the number of writes since the start of the run that are durable once the
+   * sync completes.
+   */
   syncs: { token: number; upTo: number; isReal?: true }[];
-  /** Writes issued since the start; pending[0] is number issued − pending.length. */
+  /** The number of writes issued since the start of the run. `pending[0]` is write number `issued - pending.length`. */
   issued: number;
-  /** When the last sync in line completes, µs of virtual time. */
+  /** The virtual time at which the last queued sync completes, in microseconds. */
   busyUntilUs: number;
-  /** Syncs may not complete before this, µs of virtual time: the disk stalls. */
+  /** The virtual time at which the disk stall ends, in microseconds. No sync completes before it. */
   stalledUntilUs: number;
   /** When the latest stall began, µs of virtual time. */
   stalledSinceUs?: number;
-  /** Id of the fault that set `stalledUntilUs`. */
+  /** The ID of the fault that set `stalledUntilUs`. */
   stalledBy?: number;
-  /** While it lies, the disk acknowledges syncs and keeps nothing; a crash then loses `lied`. */
+  /**
+   * Whether the disk acknowledges syncs without persisting their writes. These writes collect in `lied`, and a crash
+   * loses them.
+   */
   lying: boolean;
   lied: DiskWrite[];
   /** Acknowledged writes that wait for the next periodic flush. They are newer than `lied`. */
@@ -70,7 +76,7 @@ export function createDisk(): DiskState {
   };
 }
 
-/** Sets the disk's content before the run. */
+/** Sets the disk's initial content before the run. */
 export function format(disk: DiskState, content: Durable): void {
   disk.cells = new PersistentMap(Object.entries(content.cells));
   for (const file of Object.keys(content.files)) disk.files[file] = forkList(content.files[file]!);
@@ -81,7 +87,7 @@ export function issueWrite(disk: DiskState, write: DiskWrite): void {
   disk.issued++;
 }
 
-/** Puts a sync in line behind the others and returns the time at which it completes, µs. */
+/** Queues a sync behind the others and returns its completion time, in microseconds. */
 export function issueSync(
   disk: DiskState,
   token: number,
@@ -97,8 +103,8 @@ export function issueSync(
 }
 
 /**
- * The oldest sync completes: its writes become durable. Given an `interval`, the disk is written out between one interval and
- * the next only; a real sync then makes its cells durable at once.
+ * Completes the oldest sync, which makes its writes durable. If `interval` is set, the disk flushes only between
+ * intervals, except that a real sync (`isReal`) persists its cell writes immediately.
  */
 export function completeSync(disk: DiskState, interval?: number): void {
   const sync = disk.syncs.shift();
@@ -127,26 +133,32 @@ function writeOut(disk: DiskState, interval: number): void {
   disk.interval = interval;
 }
 
-/** Makes a write durable. During a `disk-lose` fault, the write becomes durable only when the fault ends. */
+/** Makes a write durable. During a `disk-lose-writes` fault, the write becomes durable only when the fault ends. */
 function persist(disk: DiskState, write: DiskWrite): void {
   if (disk.lying) disk.lied.push(write);
   else applyWrite(disk, write);
 }
 
-/** Starts a `disk-lose` fault. Flushes that were already due are not affected. */
+/** Starts a `disk-lose-writes` fault. Flushes that were already due are not affected. */
 export function beginLie(disk: DiskState, interval?: number): void {
   if (interval !== undefined) writeOut(disk, interval);
   disk.lying = true;
 }
 
-/** The disk stops lying: the writes that it pretended to persist become durable. `unflushed` still waits for its flush. */
+/**
+ * Ends a `disk-lose-writes` fault. The writes that the disk falsely acknowledged become durable. `unflushed` still
+ * waits for the next flush.
+ */
 export function endLie(disk: DiskState): void {
   for (const write of disk.lied) applyWrite(disk, write);
   disk.lied = [];
   disk.lying = false;
 }
 
-/** Power is lost: whatever is not durable is gone. Returns true if that includes writes that the disk only pretended to persist. */
+/**
+ * Simulates a power loss by discarding all writes that are not durable. Returns true if they include writes that the
+ * disk falsely acknowledged.
+ */
 export function loseUnsynced(disk: DiskState, interval?: number): boolean {
   if (interval !== undefined) writeOut(disk, interval);
   const hasLied = disk.lied.length > 0;
@@ -158,7 +170,7 @@ export function loseUnsynced(disk: DiskState, interval?: number): boolean {
   return hasLied;
 }
 
-/** The content that a restart reads. The program may keep and change it: the disk does not see that. */
+/** Returns the content that a restart reads. The program may retain and modify it without affecting the disk. */
 export function readDurable(disk: DiskState): Durable {
   const files: Record<string, AppendList<unknown>> = {};
   for (const file of Object.keys(disk.files)) files[file] = forkList(disk.files[file]!);

@@ -12,7 +12,10 @@ import { flushInterval } from "./syncs.ts";
 import { disarm, updateWorkClock } from "./timers.ts";
 import { markUsed, settleUnapplied } from "../faults/unused-faults.ts";
 
-/** Volatile state and unsynced writes are lost, timers are disarmed, connections closed, whatever waited for the node is gone. */
+/**
+ * Crashes a node. It loses its volatile state, unsynced writes and queued events, its timers are canceled, and its
+ * connections are closed.
+ */
 export function crash(cluster: Cluster, node: Node): void {
   if (node.status === "down") return;
   const { state } = node;
@@ -92,7 +95,7 @@ export function restart(cluster: Cluster, node: Node): void {
   cluster.watch(node);
 }
 
-/** The node stops where it is: its work makes no progress, and other events that become due wait. */
+/** Pauses a node. Its work makes no progress, and events that become due are deferred. */
 export function pause(cluster: Cluster, node: Node): void {
   if (node.status !== "up") return;
   node.status = "paused";
@@ -102,7 +105,10 @@ export function pause(cluster: Cluster, node: Node): void {
   cluster.recorder.note(node.id, "status", "paused", 0);
 }
 
-/** The CPU continues where it stopped. The events that became due during the pause follow, in order. */
+/**
+ * Resumes a paused node. The CPU continues where it stopped, followed by the events that became due during the pause,
+ * in order.
+ */
 export function resume(cluster: Cluster, node: Node): void {
   if (node.status !== "paused") return;
   discountPause(node, cluster.nowUs);
@@ -122,12 +128,12 @@ export function resume(cluster: Cluster, node: Node): void {
   settleUnapplied(cluster, node, "resume");
 }
 
-/** A change that a fault plan makes to a running program. */
+/** A change that a fault makes to a running program. */
 export type Command =
   | { readonly kind: "reconfigure"; readonly to: Readonly<Record<string, unknown>> }
   | { readonly kind: "load"; readonly load: Load | undefined };
 
-/** Runs the command's handler. A paused node runs no code, so it does so when it resumes. */
+/** Runs the command's handler. A paused node runs no code, so it defers the command until it resumes. */
 export function execute(node: Node, command: Command): void {
   const { program, state, status, context } = node;
   if (status === "down") return;
@@ -152,7 +158,7 @@ export function ask(
   return reason;
 }
 
-/** A client issues an operation that its workload did not choose; false when it cannot now. */
+/** Makes a client issue an operation from outside its workload. Returns false if the client cannot do so now. */
 export function invoke(cluster: Cluster, node: Node, operation: Operation): boolean {
   markUsed(cluster, node, "paused");
   if (node.status !== "up" || node.program.onOperation === undefined) return false;

@@ -30,32 +30,35 @@ interface HeldRequests {
   readonly sinceUs: number;
 }
 
-/** One node of a cluster as the scenario asks for it. */
+/** The configuration of one node of a cluster. */
 export interface NodeSpec {
   readonly name: string;
   /** Replicas hold the data and take part in the protocol; clients issue operations. */
   readonly kind: "replica" | "client";
   readonly program: Program;
   readonly options: unknown;
-  /** Its system; all replicas of one program are one unless given. */
+  /** The name of the node's system. By default, all replicas of a program form one system. */
   readonly group?: string;
-  /** Of a client: the group whose replicas it asks; all replicas unless given. */
+  /** For a client, the group whose replicas it calls. Default: all replicas. */
   readonly calls?: string;
-  /** Of a client: equal for client groups with similar workloads, which the recovery analysis pools. */
+  /**
+   * For a client, an ID that is equal for client groups with similar workloads. The recovery analysis pools these
+   * groups.
+   */
   readonly workloadId?: number;
-  /** True for a replica that is down from the start. The fault plan crashes it at time 0. */
+  /** Set for a replica that is initially down. The fault schedule crashes it at time 0. */
   readonly isSpare?: true;
-  /** Its disk; the cluster's usual one unless given. */
+  /** The node's disk. Default: the cluster's disk spec. */
   readonly disk?: DiskSpec;
   readonly clockOffsetUs?: number;
   readonly driftPpm?: number;
-  /** Processor time that handling one event takes, µs. */
+  /** The CPU time per event, in microseconds. */
   readonly costUs?: number;
 }
 
 export type NodeStatus = "up" | "down" | "paused";
 
-/** A node's state at a moment: plain data, the part that a checkpoint keeps. */
+/** The mutable state of a node, which a checkpoint saves. Plain data. */
 export interface NodeState {
   status: NodeStatus;
   /** The program's state; undefined before the start and while the node is down. */
@@ -65,13 +68,16 @@ export interface NodeState {
   clock: Clock;
   workClock: WorkClock;
   disk: DiskState;
-  /** CPU time per event, µs, and the time by which all events that have reached the running node are handled. */
+  /**
+   * The CPU time per event is `costUs * costFactor`, in microseconds. `busyUntilUs` is the time by which the running
+   * node will have handled all events that have reached it.
+   */
   costUs: number;
   costFactor: number;
   busyUntilUs: number;
-  /** Outages by faults in force. */
+  /** The outages caused by active faults. */
   outages: Outage[];
-  /** Ids of the clock faults since the program last called `localTime`. */
+  /** IDs of the clock faults since the program last called `localTime`. */
   unreadClockFaults: number[];
   /** Events that wait for a paused node, in order. */
   backlog: WaitingEvent[];
@@ -89,7 +95,10 @@ export interface NodeState {
   deferred: readonly Command[];
   /** Faults that found the node down or paused, and that it has not applied since. */
   unapplied: readonly UnappliedFault[];
-  /** What its earlier processes had counted when they crashed, plus the waits of past pauses, in the order of `Program.measures`; 0 for levels. */
+  /**
+   * The counter values of earlier processes at their crash, plus the waits of past pauses, in the order of
+   * `Program.measures`. Gauges are 0.
+   */
   pastTotals: readonly number[] | undefined;
   /** The result of `Program.saveAccounting` at the last crash; immutable. */
   accounting: unknown;
@@ -97,13 +106,16 @@ export interface NodeState {
   untriggered: Ineffective | undefined;
   /** One bit for each of `Program.timers` that has fired in any of its processes. */
   firedTimerMask: number;
-  /** A timer has waited for the CPU. It used CPU time even if an earlier event canceled it before the program saw it. */
+  /**
+   * Whether a timer has waited for the CPU. Such a timer used CPU time even if an earlier event canceled it before the
+   * program saw it.
+   */
   hadQueuedTimer: boolean;
-  /** Settings that it was given since the start: they survive a restart, as a configuration does. */
+  /** Settings changed by `reconfigure` faults. Like a configuration file, they survive a restart. */
   changed?: Readonly<Record<string, unknown>> | undefined;
 }
 
-/** A node of a running cluster: its state, and what its handlers need at hand. */
+/** A node of a running cluster: its state, and the resources that its handlers use. */
 export class Node implements NodeState {
   readonly id: number;
   readonly spec: NodeSpec;
@@ -111,15 +123,15 @@ export class Node implements NodeState {
   readonly isReplica: boolean;
   readonly program: Program;
   readonly stream: RandomStream;
-  /** Of its disk's latencies; made when first drawn from. */
+  /** The random stream for disk latencies, created on first use. */
   diskStream: RandomStream | undefined;
-  /** What its handlers are given. It holds what every event at the node reads. */
+  /** The context passed to the node's handlers. It also stores the fields that every event at the node reads. */
   readonly context: NodeContext;
-  /** Slots of armed timers, by the timer's number; −1 when not armed. Key 0 only. */
+  /** Event queue slots of the timers with key 0, by timer index. The slot is -1 if the timer is not armed. */
   readonly timerSlots: Int32Array;
-  /** Slots of armed timers with another key, by the timer's number and key. */
+  /** Event queue slots of armed timers with a nonzero key, by timer index and key. */
   readonly keyedTimers: (DenseMap<number> | undefined)[] = [];
-  /** Slots of the disk's syncs. */
+  /** Event queue slots of the disk's pending syncs. */
   readonly syncSlots: number[] = [];
   /** Bit i is set if `Program.timers[i]` is a work timer. */
   readonly workTimerMask: number;
@@ -190,7 +202,7 @@ export class Node implements NodeState {
   }
 }
 
-/** A copy of what changes; replicated logs in it are shared by prefix. */
+/** Returns a copy of a node's mutable state. Replicated logs share their prefix with the original. */
 export function saveNode(node: Node): NodeState {
   return {
     status: node.status,
@@ -221,7 +233,7 @@ export function saveNode(node: Node): NodeState {
   };
 }
 
-/** Puts a copy of `saved` into the node; its timers are re-registered from the queue. */
+/** Copies `saved` into the node. Its timers are registered again separately, from the event queue. */
 export function loadNode(node: Node, saved: NodeState): void {
   node.status = saved.status;
   node.state = clone(saved.state);

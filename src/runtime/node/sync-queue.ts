@@ -2,25 +2,27 @@ import type { Distribution } from "../../kernel/index.ts";
 import type { Context } from "../program/program.ts";
 
 /**
- * Syncs of a node's disk, one at a time: writes issued while one is under way go together into the next (group commit).
- * 0 ≤ completed ≤ issued ≤ completed + 1. Part of a program's state: plain data.
+ * Serializes the syncs of a node's disk. Writes issued while a sync is in flight are batched into the next one (group
+ * commit). This is plain data that belongs to a program's state.
+ *
+ * Invariant: 0 ≤ completed ≤ issued ≤ completed + 1.
  */
 export interface SyncQueue {
-  /** Numbers of the last sync issued and of the last one completed. */
+  /** The sequence numbers of the last sync issued and the last one completed. */
   issued: number;
   completed: number;
-  /** Writes were issued since the last sync was. */
+  /** Whether writes were issued after the last sync. */
   isDirty: boolean;
 }
 
-/** The number of the sync that covers everything written so far. */
+/** Returns the sequence number of the sync that covers all writes so far. */
 export function coveringSync({ issued, isDirty }: SyncQueue): number {
   return isDirty ? issued + 1 : issued;
 }
 
 /**
- * Makes what was written durable, unless nothing was written or a sync is under way: then `onDisk` calls this again.
- * True when it has issued a sync.
+ * Issues a sync if there are unsynced writes and no sync is in flight. If one is in flight, `onDisk` must call this
+ * again. Returns true if it issued a sync.
  */
 export function syncNext(queue: SyncQueue, ctx: Context, latency?: Distribution): boolean {
   if (!queue.isDirty || queue.issued !== queue.completed) return false;
@@ -30,14 +32,19 @@ export function syncNext(queue: SyncQueue, ctx: Context, latency?: Distribution)
   return true;
 }
 
-/** The same for a program that keeps a list of what follows from its writes: steps, or numbers of transactions. */
+/**
+ * Group commit for a program that tracks the steps, such as actions or transaction IDs, that wait for its writes to
+ * become durable.
+ */
 export interface SyncedSteps<T> {
-  /** To follow from the next sync, and from the one under way. */
+  /** `unsynced` holds the steps that wait for the next sync, and `syncing` those that wait for the sync in flight. */
   unsynced: T[];
   syncing: T[];
 }
 
-/** `step` follows from what was written last. `tokenOf` names the sync after the steps that it covers. */
+/**
+ * Queues `step` until the latest write is durable. `tokenOf` derives the token of a sync from the steps that it covers.
+ */
 export function followSync<T>(
   queue: SyncedSteps<T>,
   step: T,
@@ -48,7 +55,7 @@ export function followSync<T>(
   if (queue.syncing.length === 0) syncSteps(queue, ctx, tokenOf);
 }
 
-/** The sync under way has completed: the steps that follow from it, in order. */
+/** Returns, in order, the steps covered by the sync that has just completed, and issues the next sync if needed. */
 export function takeSynced<T>(
   queue: SyncedSteps<T>,
   ctx: Context,

@@ -6,7 +6,7 @@ import type { Node } from "./node.ts";
 import { forgetSlot } from "./timers.ts";
 import { markUsed } from "../faults/unused-faults.ts";
 
-/** Issues a sync of a node's disk; it takes as long as the cluster's disks take, unless given a `latency`. */
+/** Issues a sync of a node's disk. `latency` overrides the disk's `fsyncLatency`. */
 export function sync(cluster: Cluster, node: Node, token: number, latency?: Distribution): void {
   const { fsyncLatency: usual, flushIntervalUs } = diskOf(cluster, node);
   const stream = (node.diskStream ??= cluster.kernel.streams.get(`disk:${node.name}`));
@@ -19,7 +19,10 @@ export function sync(cluster: Cluster, node: Node, token: number, latency?: Dist
   scheduleSync(cluster, node, doneUs, token, cluster.kernel.current);
 }
 
-/** The number of the interval between two flushes; nodes flush one after the other. Undefined where each sync is real. */
+/**
+ * Returns the index of the current flush interval, or undefined if every sync flushes. The flushes of different
+ * replicas are staggered.
+ */
 export function flushInterval(cluster: Cluster, node: Node): number | undefined {
   const { flushIntervalUs } = diskOf(cluster, node);
   if (flushIntervalUs === undefined) return undefined;
@@ -40,7 +43,7 @@ function diskOf({ spec }: Cluster, node: Node): DiskSpec {
   return node.spec.disk ?? spec.disk;
 }
 
-/** Syncs that are under way or will be issued complete only after the stall. */
+/** Stalls a disk, so that syncs in flight and new syncs complete only after the stall. */
 export function stallDisk(cluster: Cluster, node: Node, forUs: number, faultId: number): void {
   const { queue } = cluster.kernel;
   const endUs = queue.nowUs + forUs;
@@ -49,7 +52,7 @@ export function stallDisk(cluster: Cluster, node: Node, forUs: number, faultId: 
   if (queue.nowUs >= node.disk.stalledUntilUs) node.disk.stalledSinceUs = queue.nowUs;
   node.disk.stalledUntilUs = endUs;
   node.disk.stalledBy = faultId;
-  // A sync that has completed and waits for the processor has a mark on its kind: the disk is done with it.
+  // A completed sync that waits for the CPU has a flag on its kind, so this filter excludes it.
   const underWay = node.syncSlots.filter((slot) => queue.kind[slot] === EventKind.disk);
   if (underWay.length > 0) cluster.recorder.unusedFaults.delete(faultId);
   underWay.sort((a, b) => queue.time[a]! - queue.time[b]! || queue.sequence[a]! - queue.sequence[b]!);
@@ -68,7 +71,7 @@ function scheduleSync(cluster: Cluster, node: Node, doneUs: number, token: numbe
   node.syncSlots.push(slot);
 }
 
-/** The latency of a sync that is issued now, given the disk's own. */
+/** Applies the active `disk-slow` faults to the latency of a sync. */
 function slowedSyncUs({ outages }: Node, latencyUs: number): number {
   let factor = 1;
   let addUs = 0;

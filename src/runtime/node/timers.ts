@@ -6,7 +6,7 @@ import type { Node } from "./node.ts";
 import { readWorkClock, workDurationUs, type SuspendedTimer } from "./work-clock.ts";
 import { markUsed } from "../faults/unused-faults.ts";
 
-/** Arms a timer of a node, `delayUs` on its own clock. The same name and key again re-arm it. */
+/** Sets a timer to fire after `delayUs` on the node's own clock. Setting the same name and key again resets it. */
 export function setTimer(cluster: Cluster, node: Node, name: string, delayUs: number, key: number): void {
   const index = numberOf(name, node);
   if (index < 0 || key !== (key & 0x7fff_ffff)) throw badTimer(node, name, key);
@@ -27,16 +27,20 @@ function virtualDelayUs(node: Node, index: number, delayUs: number): number {
   if (((node.workTimerMask >> index) & 1) !== 0) return workDurationUs(node.workClock, delayUs);
   if (delayUs <= 0) return 0;
   const drifts = node.clock.driftPpm !== 0 && node.program.ignoresWallClock !== true;
-  // However fast the clock, a delay takes time: a program that waits for its clock to move would otherwise wait for ever.
+  // A positive delay takes at least 1 µs, however fast the clock is. Otherwise, a program that waits for its clock to
+  // advance would wait forever.
   return Math.max(1, Math.round(drifts ? toVirtualUs(node.clock, delayUs) : delayUs));
 }
 
-/** True when the timer was armed. */
+/** Cancels a timer. Returns true if it was armed. */
 export function cancelTimer(cluster: Cluster, node: Node, name: string, key: number): boolean {
   return cancel(cluster, node, numberOf(name, node), key);
 }
 
-/** The timer's place in `Program.timers`, −1 for none. A loop of its own is three times as fast as `indexOf` for a few names. */
+/**
+ * Returns the timer's index in `Program.timers`, or -1 if it is not declared. For a few names, this loop is three times
+ * as fast as `indexOf`.
+ */
 function numberOf(name: string, { program: { timers } }: Node): number {
   let index = timers.length - 1;
   while (index >= 0 && timers[index] !== name) index--;
@@ -69,7 +73,9 @@ export function disarm(cluster: Cluster, node: Node): void {
   node.syncSlots.length = 0;
 }
 
-/** Adjusts the clock to the node's status and cost factor, and reschedules the remainder of all work in progress. */
+/**
+ * Adjusts the work clock to the node's status and cost factor, and reschedules the remainder of all work in progress.
+ */
 export function updateWorkClock(cluster: Cluster, node: Node): void {
   const before = node.workClock;
   const slowdown = node.status === "paused" ? Infinity : node.costFactor;
@@ -119,7 +125,7 @@ function armedSlots(node: Node, name: string): number[] {
   return slots;
 }
 
-/** Remembers the slot of a timer or of a sync, to be found when it is cancelled. */
+/** Records the event queue slot of a timer or sync, so that it can be canceled. */
 export function register(
   cluster: Cluster,
   node: Node,
@@ -135,7 +141,7 @@ export function register(
   else (node.keyedTimers[index] ??= new DenseMap()).set(key, slot);
 }
 
-/** Forgets the slot of an event that has left the queue. */
+/** Removes the recorded slot of an event that has left the queue. */
 export function unregister(
   cluster: Cluster,
   node: Node,
@@ -151,7 +157,7 @@ export function unregister(
   else node.keyedTimers[index]!.delete(key);
 }
 
-/** Registers whatever a restored queue holds. */
+/** Registers all timers and syncs in a restored event queue. */
 export function registerAll(cluster: Cluster): void {
   const { queue } = cluster.kernel;
   queue.forEachWaiting((slot) => {
@@ -161,7 +167,7 @@ export function registerAll(cluster: Cluster): void {
   });
 }
 
-/** Removes one slot; the others' order does not matter. */
+/** Removes one slot without preserving the order of the others. */
 export function forgetSlot(slots: number[], slot: number): void {
   slots[slots.indexOf(slot)] = slots[slots.length - 1]!;
   slots.pop();

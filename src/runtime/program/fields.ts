@@ -13,12 +13,11 @@ import {
 import { DISTRIBUTION_FORMS, meanUs, parseDistribution, type Distribution } from "../../kernel/index.ts";
 
 /**
- * The fields that scenario documents are made of: text with a unit goes in, the engine's number comes out.
+ * Schema fields that parse scenario text with a unit into the engine's numeric values.
  *
- * An option's schema is built of these, so every program reads quantities alike, and editors get one JSON
- * Schema. Use `.prefault("150ms")` for what holds when a field is left out: it is written as a person would
- * write it. An issue's `params` carry what was found and what is accepted; a schema's meta has its `title` and, as
- * `forms`, how it may be written.
+ * Option schemas are built from these fields, so all programs parse quantities the same way and editors get one JSON
+ * Schema. Specify a default with `.prefault("150ms")`, in the form that a user would write. An issue's `params` contain
+ * the value found and the accepted forms. A schema's metadata has its `title` and its accepted `forms`.
  */
 export interface FieldParams {
   readonly found: string;
@@ -28,7 +27,7 @@ export interface FieldParams {
 type Text = string | number;
 type Field<T> = z.ZodType<T, Text>;
 
-/** `150ms` → µs, whole and not negative. */
+/** A non-negative duration such as `150ms`, parsed to whole microseconds. */
 export const duration: Field<number> = field("a duration", ["150ms", "2s", "400us"], (text) => {
   const us = parseDuration(text);
   return us.ok && us.value < 0 ? refuse(`the duration ${text} is negative`, ["150ms", "2s"]) : us;
@@ -40,17 +39,17 @@ export const positiveDuration: Field<number> = duration.refine(
   "the duration must be greater than 0",
 );
 
-/** `-5ms`, `150ms` → µs. */
+/** A duration that may be negative, such as `-5ms`, parsed to microseconds. */
 export const signedDuration: Field<number> = field("a duration", ["5ms", "-5ms"], parseDuration);
 
-/** `150ms..300ms` → shortest and longest, µs. */
+/** A range such as `150ms..300ms`, parsed to its minimum and maximum in microseconds. */
 export const durationRange: Field<readonly [number, number]> = field(
   "a range of durations",
   ["150ms..300ms", "150ms"],
   parseDurationRange,
 );
 
-/** `lognormal(5ms, 0.4)` → a distribution; the forms are those of `parseDistribution`. */
+/** A distribution such as `lognormal(5ms, 0.4)`. See `parseDistribution` for the accepted forms. */
 export const distribution: Field<Distribution> = field(
   "a distribution",
   DISTRIBUTION_FORMS,
@@ -63,26 +62,26 @@ export const positiveDistribution: Field<Distribution> = distribution.refine(
   "the mean must be greater than 0",
 );
 
-/** `150ms..300ms`, whose longest duration is above 0; see {@link positiveDuration}. */
+/** A duration range whose maximum is greater than 0; see {@link positiveDuration}. */
 export const positiveDurationRange: Field<readonly [number, number]> = durationRange.refine(
   ([, maxUs]) => maxUs > 0,
   "the duration must be greater than 0",
 );
 
-/** `20/s` → events per µs. */
+/** A rate such as `20/s`, parsed to events per microsecond. */
 export const rate: Field<number> = field("a rate", ["20/s", "0.5/ms", "1200/min"], parseRate);
 
-/** `64KiB` → bytes. */
+/** A size such as `64KiB`, parsed to bytes. */
 export const bytes: Field<number> = field("a size", ["512B", "64KiB", "1.5MB"], parseBytes);
 
-/** `10Mbit/s` → bytes per µs. */
+/** A bandwidth such as `10Mbit/s`, parsed to bytes per microsecond. */
 export const bandwidth: Field<number> = field(
   "a bandwidth",
   ["1MB/s", "10Mbit/s", "1Gbit/s"],
   parseBandwidth,
 );
 
-/** `0.05` or `5%` → 0 … 1. */
+/** A probability such as `0.05` or `5%`, parsed to a number from 0 to 1. */
 export const probability: Field<number> = field("a probability", ["0.05", "5%"], (text) => {
   const match = /^(\d*\.?\d+(?:e-?\d+)?)\s*(%?)$/.exec(String(text).trim());
   const value = match === null ? Number.NaN : Number(match[1]) / (match[2] === "%" ? 100 : 1);
@@ -91,7 +90,7 @@ export const probability: Field<number> = field("a probability", ["0.05", "5%"],
     : refuse(`"${text}" is not a probability from 0 to 1`, ["0.05", "5%"]);
 });
 
-/** A whole number from `least` to `most`. */
+/** Returns a field for an integer within the given inclusive bounds. */
 export function wholeNumber(least: number, most = Number.MAX_SAFE_INTEGER): Field<number> {
   const span = most === Number.MAX_SAFE_INTEGER ? `at least ${least}` : `${least} to ${most}`;
   const description = `a whole number ${most === Number.MAX_SAFE_INTEGER ? "of" : "from"} ${span}`;
@@ -103,8 +102,8 @@ export function wholeNumber(least: number, most = Number.MAX_SAFE_INTEGER): Fiel
 }
 
 /**
- * A field read by `parse`, for what is none of the above. Whatever is not text or a number is refused in the same words as text that cannot be
- * read, so there is one kind of issue; the JSON Schema says what goes in.
+ * Returns a field with a custom parser. A value that is neither a string nor a number produces the same kind of issue
+ * as unparsable text. The JSON Schema declares the input types.
  */
 export function field<T>(
   what: string,

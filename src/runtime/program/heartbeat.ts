@@ -5,8 +5,9 @@ import type { Node } from "../node/node.ts";
 import type { ClientReply, ClientRequest, Message, NodeId } from "./program.ts";
 
 /**
- * Asks whether a process is running. The response waits for the CPU and for a pause to end, but not for the program's work. Its value
- * is the time at which the process started to accept requests, in µs, so a different value means a restart. There is no response before then.
+ * A request that probes whether a process is running. The response waits for the CPU and for a pause to end, but not
+ * for the program's work. Its value is the time in microseconds at which the process started to accept requests, so a
+ * different value means a restart. The process does not respond before that time.
  */
 export const HEARTBEAT: Operation = { f: "heartbeat", key: "", value: null };
 

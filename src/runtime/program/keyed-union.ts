@@ -3,11 +3,13 @@ import * as z from "zod";
 type Variants = Readonly<Record<string, z.ZodObject>>;
 
 /**
- * One of several forms of a map, told apart by which key it has: `{ at: 2s, crash: n1 }` is the form `crash`.
+ * Returns a schema for a union of maps that are discriminated by which key is present. For example,
+ * `{ at: 2s, crash: n1 }` is the variant `crash`.
  *
- * A plain union would answer with the problems of every form; this one finds the form that was meant and
- * answers with the problems of that. `what` is what such a map is called, in the singular. The forms stand in the
- * schema's meta as `variants`, for whoever generates a JSON Schema.
+ * A plain union reports the errors of every variant. This one selects the intended variant and reports only its errors.
+ * The variants are stored in the schema's metadata as `variants`, for JSON Schema generation.
+ *
+ * @param what - The name of such a map in error messages, in the singular.
  */
 export function keyedUnion<V extends Variants>(
   what: string,
@@ -52,7 +54,7 @@ function chooseVariant(what: string, variants: Variants, raw: unknown): Chosen {
     : { problem: `unknown key "${strange}"`, path: [strange] };
 }
 
-/** Keys that every form has. */
+/** Returns the keys that every variant has. */
 function commonKeys(variants: Variants): Set<string> {
   const keySets = Object.values(variants).map((variant) => Object.keys(variant.shape));
   return new Set(keySets[0]!.filter((key) => keySets.every((keys) => keys.includes(key))));

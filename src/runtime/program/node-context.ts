@@ -13,10 +13,10 @@ import { readWorkClock } from "../node/work-clock.ts";
 import type { WrittenValue } from "../faults/fault.ts";
 import type { ClientEntry } from "../recording/recorder.ts";
 
-/** The cluster as a node's handlers see it: `Context`, bound to one node. */
+/** The implementation of `Context` for one node. */
 export class NodeContext implements Context {
-  // What every event at the node reads comes first, side by side: with a thousand nodes, the memory that an event touches is
-  // most of what it costs. The first four are the node's own fields.
+  // The fields that every event reads come first, for cache locality: with a thousand nodes, memory access dominates
+  // the cost of an event. The first four belong to `Node`.
   status: NodeStatus = "up";
   state: unknown = undefined;
   readonly program: Program;
@@ -46,7 +46,7 @@ export class NodeContext implements Context {
     this.disk = new NodeDisk(cluster, node);
   }
 
-  /** Made when first asked for: in a crowd, all lists together would be the square of its size. */
+  /** Computed lazily, because the lists of all nodes together are quadratic in the cluster size. */
   get peers(): readonly NodeId[] {
     return (this.#peers ??= this.replicas.filter((id) => id !== this.self));
   }
@@ -141,7 +141,7 @@ export class NodeContext implements Context {
   }
 }
 
-/** A node's disk as its handlers see it. One class for all: closures of each node would never be inlined. */
+/** The implementation of `Disk` for one node. It is a class because per-node closures would never be inlined. */
 class NodeDisk implements Disk {
   readonly #cluster: Cluster;
   readonly #node: Node;
@@ -173,7 +173,9 @@ class NodeDisk implements Disk {
   }
 }
 
-/** The response as a message; written out, since every operation passes here and a spread is slow. */
+/**
+ * Converts a response to a message. Fields are copied explicitly, because this is a hot path and object spread is slow.
+ */
 function replyOf(response: ClientResponse): ClientReply {
   const { session, id, outcome, value, error, leader, token, retryAfterUs, attempt } = response;
   const reply: { -readonly [field in keyof ClientReply]: ClientReply[field] } =

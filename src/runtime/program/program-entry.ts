@@ -1,48 +1,52 @@
 import type * as z from "zod";
 import type { Message, Program } from "./program.ts";
 
-/** A program as a registry lists it: what a node runs, and how a scenario's `options` are read. */
+/** A registry entry: a program and the parser for its scenario `options`. */
 export interface ProgramEntry {
   readonly program: Program;
-  /** Scenario text in, the program's options out. */
+  /** The schema that parses scenario text into the program's options. */
   readonly options: z.ZodType;
-  /** Problems of options that have been read, given the replicas' names: a node that does not exist, … */
+  /** Validates parsed options against the replicas' names, for example to detect a node that does not exist. */
   readonly problems: (options: unknown, replicas: readonly string[]) => readonly OptionProblem[];
-  /** Other systems that it calls, by the names in its options. */
+  /** Returns the other systems that the program calls, as named in its options. */
   readonly calls: (options: unknown) => readonly SystemCall[];
   /**
-   * True for services, which a document describes by their options alone: under `services` these stand beside the other keys instead
-   * of under `options`, and the number of nodes is `replicas`. The schema is a strict object then.
+   * Whether the program is a service that a scenario configures by its options alone. Under `services`, its options are
+   * written next to the other keys instead of under `options`, and the number of nodes is `replicas`. The schema must
+   * then be a strict object.
    */
   readonly isFlat?: boolean;
 }
 
 /** An option that names another system. */
 export interface SystemCall {
-  /** Its place below the options. */
+  /** The path of the option, relative to the options. */
   readonly at: readonly (string | number)[];
   readonly system: string;
   /** The only kind of request that leads to this call. Default: all requests that the program accepts. */
   readonly only?: "reads" | "writes" | undefined;
   /** The fraction of those requests that make the call. Default: 1. */
   readonly share?: number | undefined;
-  /** True if a call that fails is repeated without limit. */
+  /** Whether a failed call is retried without limit. */
   readonly retriesForever?: boolean;
-  /** The relative share of each of its nodes, by name, if they differ. Default for a node: 1. */
+  /** The relative weight of each of the callee's nodes, by name, if they differ. Default for a node: 1. */
   readonly weights?: Readonly<Record<string, number>> | undefined;
-  /** How a balancer selects among its nodes: from those that pass health checks, from fixed shards, or from all. */
+  /** The nodes that a load balancer selects from: those that pass health checks, fixed shards, or all. */
   readonly membership?: "checked" | "sharded" | "static";
   /** Set if an option other than `policy` limits the number of these calls in flight. */
   readonly concurrency?: { readonly option: string; readonly bound?: InFlightBound | undefined } | undefined;
-  /** The position of the call's policy below the options, if it has one. */
+  /** The path of the call's policy relative to the options, if it has one. */
   readonly policyAt?: readonly (string | number)[];
-  /** The `CallPolicy` at that position, with its defaults. */
+  /** The `CallPolicy` at that path, with defaults applied. */
   readonly policy?: unknown;
-  /** Programs that understand its messages, by name; all that answer clients unless given. */
+  /** The names of the programs that understand the caller's messages. Default: all programs that serve clients. */
   readonly programs?: readonly string[];
-  /** Problems of options that speak of its nodes, given their names. */
+  /** Validates the options that refer to the callee's nodes, given their names. */
   readonly problems?: (nodes: readonly string[]) => readonly OptionProblem[];
-  /** Remarks on what is valid and hardly meant, given their names and the shortest time in which they can answer, µs. */
+  /**
+   * Returns warnings about settings that are valid but probably unintended, given the names of the callee's nodes and
+   * their minimum response time in microseconds.
+   */
   readonly warnings?: (nodes: readonly string[], answerUs: number) => readonly string[];
 }
 
@@ -55,14 +59,14 @@ export interface InFlightBound {
 export interface OptionProblem {
   /** The option's name. */
   readonly option: string;
-  /** The key in the option's map that is wrong. */
+  /** The invalid key within the option's map. */
   readonly key?: string;
   readonly problem: string;
   readonly found: string;
   readonly accepted: readonly string[];
 }
 
-/** Joins a program with its options' schema; the compiler sees to it that they fit. */
+/** Pairs a program with the schema of its options. The compiler checks that their types match. */
 export function createProgramEntry<S, M extends Message, O>(
   program: Program<S, M, O>,
   options: z.ZodType<O>,

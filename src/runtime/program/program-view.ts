@@ -1,37 +1,44 @@
 import type { Message, NodeId } from "./program.ts";
 
-/** A program for people: the page, exports and verdicts describe its nodes with it. No run depends on it. */
+/**
+ * The presentation and measurement hooks of a program. The UI, exports and verdicts use them to describe its nodes.
+ * They never affect a run.
+ */
 export interface ProgramView<S = unknown, M extends Message = Message> {
-  /** A description of the state for people, at a glance and in the inspector. `nowUs` is `Context.monotonicTime`. */
+  /** Describes the state for display, in summary and in the inspector. `nowUs` is `Context.monotonicTime`. */
   describe(state: S, names: NodeNames, nowUs: number): NodeDescription;
-  /** A description of one message, in a few words. `replicas` is the group of the node that runs this program. */
+  /** Describes a message in a few words. `replicas` is the group of the node that runs this program. */
   describeMessage?(message: M, names: NodeNames, replicas: readonly NodeId[]): string;
-  /** A description of one cell of the disk; its fields when left out. */
+  /** Describes one disk cell. By default, its fields are shown. */
   describeCell?(cell: string, value: unknown, names: NodeNames): string;
-  /** Its numbers over time, by name, for charts and metrics; none when left out. */
+  /** The measures that are sampled over time for charts and metrics, by name. Default: none. */
   readonly measures?: Readonly<Record<string, Measure>>;
-  /** What they are now, in the same order. `nowUs` is `Context.monotonicTime`. The timers of a paused node may be overdue. */
+  /**
+   * Returns the current values of `measures`, in the same order. `nowUs` is `Context.monotonicTime`. The timers of a
+   * paused node may be overdue.
+   */
   measure?(state: S, nowUs: number): readonly number[];
   /**
-   * The measures while the node is down, given the result of `Program.saveAccounting`. Levels describe the work on its disk, and
-   * totals what was lost in the crash or has expired since, which the next process must count too. Required with
-   * `saveAccounting`; without it, all are 0.
+   * Returns the measures while the node is down, given the result of `Program.saveAccounting`. Gauges describe the work
+   * on its disk. Counters describe the work that was lost in the crash or has expired since, which the next process
+   * must also count. Required with `saveAccounting`; without it, all measures are 0.
    */
   measureDown?(accounting: unknown, nowUs: number): readonly number[];
   /**
-   * For a store in which every replica applies every update: what this one has applied, as one log for each origin that orders
-   * updates. Undefined if the node keeps no such log. It is called at every sample.
+   * For a store in which every replica applies every update, returns the updates that this replica has applied, as one
+   * log for each origin that orders updates. Returns undefined if the node has no such log. It is called at every
+   * sample.
    */
   appliedLogs?(state: S): readonly AppliedLog[] | undefined;
   /** The cooldowns in effect at `nowUs`, which is `workUs` on the work clock. A run that is short compared with one of them cannot show that a system stays down. */
   cooldowns?(state: S, nowUs: number, workUs: number): readonly Cooldown[];
-  /** How often the process has begun each reaction that writes no note, such as a cold start. */
+  /** Returns how often the process has started each reaction that writes no note, such as a cold start. */
   reactions?(state: S): readonly Reaction[];
   /** The node's progress toward reactions that no timer announces, at `localUs` on its wall clock and `nowUs` of virtual time. */
   countdowns?(state: S, localUs: number, nowUs: number): readonly Countdown[];
   /**
-   * For a node that responds from a copy of another system's data: when it last fetched any, and for how long it serves a copy, µs.
-   * Until the copies expire, they can hide a failure of that system.
+   * For a node that serves a copy of another system's data, returns when it last fetched any and for how long it serves
+   * a copy, in microseconds. Until the copies expire, they can hide a failure of that system.
    */
   storedData?(state: S): { readonly refreshedUs: number; readonly lifetimeUs: number } | undefined;
   /** Whether the node can end a long overload by itself, for example with a circuit breaker, a retry budget or an ejection. */
@@ -39,8 +46,9 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   /** Names a finite reserve that the node has partly spent, such as a retry budget. Until it runs out, it can hide a fault. */
   spentReserve?(state: S): string | undefined;
   /**
-   * By the dotted path of an option: what it has not caused since the node started, such as "no eviction"; false if it may have acted.
-   * A protocol keeps the evidence in the field `observed` of its state, which an exploration ignores.
+   * Maps the dotted path of each option to the effect that it has not had since the node started, such as "no
+   * eviction", or to false if it may have had one. A protocol stores the evidence in the `observed` field of its state,
+   * which model checking ignores.
    *
    * @param neverFired - Returns that result for an option that only sets the duration of the given timers.
    */
@@ -55,8 +63,9 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   /** The saturation of the concurrency limit of each of its calls since the node started, in the order of `ProgramEntry.calls`. */
   saturation?(state: S): readonly (Saturation | undefined)[];
   /**
-   * Counts the acknowledged messages or writes that the node has yet to deliver, and returns since when the oldest has been due, µs
-   * (Infinity if none is). It is called at the end of a run. `missing` has the ids of the `atMostOnceDeliveries` that no consumer has.
+   * Counts the acknowledged messages or writes that the node has yet to deliver, and returns the time in microseconds
+   * since which the oldest has been due (Infinity if none is). It is called at the end of a run. `missing` contains the
+   * IDs of the `atMostOnceDeliveries` that no consumer has.
    */
   undelivered?(
     state: S,
@@ -67,50 +76,60 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   atMostOnceDeliveries?(state: S): readonly { readonly node: number; readonly id: number }[];
   /** The start times of the calls that hold some of the node's capacity while it waits for their responses, µs. */
   outstanding?(state: S): readonly number[];
-  /** The word for a role's number where a person reads it: `ballot`, `epoch`; `term` unless given. */
+  /** The protocol's name for a term, such as `ballot` or `epoch`, for display. Default: `term`. */
   readonly termWord?: string;
-  /** Kinds of its notes that a reader would stop at, besides roles and commits; none when left out. */
+  /** The kinds of notes that count as key events, in addition to role changes and commits. Default: none. */
   readonly moments?: readonly string[];
-  /** Simplifications of this model, one sentence each; the page shows it under Assumptions. */
+  /** The simplifications of this model, one sentence each. The web app lists them under Assumptions. */
   readonly assumptions?: readonly string[];
 }
 
 /**
- * `total`: a counter that starts at 0 with each process and never decreases; `measureNode` adds what earlier processes counted.
- * `level`: the current value.
+ * A value that is sampled over time. Its `kind` is one of:
+ *
+ * - `total`: a counter that starts at 0 with each process and never decreases. `measureNode` adds the counts of earlier
+ *   processes.
+ * - `level`: a gauge.
  */
 export interface Measure {
   readonly kind: "counter" | "gauge";
   readonly says: string;
   /**
-   * How the recovery analysis reads the measure, if at all.
-   * - `backlog`: a level of waiting work. It must return to its baseline.
-   * - `lag`: the time for which the oldest unfinished work has been due, µs. It shows whether a backlog turns over, however short it is.
-   * - `in-flight`: a level of accepted work. Only its trend matters, because requests that were lost can stay in it forever.
-   * - `warmth`: a level whose growth takes load off other systems, such as the entries of a cache.
-   * - `burst`: a level of a finite allowance in use. While it grows, a healthy state will not last.
-   * - `completed`: a total of finished work.
-   * - `dropped`: a total of work that was turned away or discarded.
+   * How the recovery analysis interprets the measure, if at all.
+   *
+   * - `backlog`: a gauge of queued work. It must return to its baseline.
+   * - `lag`: the time for which the oldest unfinished work has been due, in microseconds. It shows whether a backlog
+   *   turns over, however short the backlog is.
+   * - `in-flight`: a gauge of accepted work. Only its trend matters, because lost requests can stay in it forever.
+   * - `warmth`: a gauge whose growth reduces the load on other systems, such as the number of cache entries.
+   * - `burst`: a gauge of how much of a finite allowance is in use. While it grows, a healthy state will not last.
+   * - `completed`: a counter of finished work.
+   * - `dropped`: a counter of work that was rejected or discarded.
    */
   readonly role?: "backlog" | "lag" | "in-flight" | "warmth" | "burst" | "completed" | "dropped";
   /**
    * How a run's summary counts the measure of a queue, a stream or a cache, if at all.
-   * - `dropped`, `lost`, `dead-lettered`: accepted messages that will not be processed. Each message counts in at most one of them.
-   * - `refused`: sends that were rejected. The sender knows, and may try again.
-   * - `unflushed`: acknowledged writes that a crash removed before they were sent on.
-   * - `unconfirmed`: deliveries that got no response and whose message is no longer held. They may or may not have been processed.
+   *
+   * - `dropped`, `lost`, `dead-lettered`: accepted messages that will not be processed. Each message counts in at most
+   *   one of them.
+   * - `refused`: sends that were rejected. The sender is notified and may retry.
+   * - `unflushed`: acknowledged writes that were lost in a crash before they were forwarded.
+   * - `unconfirmed`: deliveries that got no response and whose message is no longer held. They may or may not have been
+   *   processed.
    */
   readonly fate?: "dropped" | "lost" | "dead-lettered" | "refused" | "unflushed" | "unconfirmed";
   /**
-   * What `measureNode` adds for requests that wait for the paused node, which its program has not seen yet.
-   * - `requests`: their number, to a level.
-   * - `time`: the time that they have waited in µs, to a total.
-   * - `arrivals`, `retries`: each request, or each retry, to a total when it arrives. It does not count again after the pause.
+   * How `measureNode` accounts for requests that wait for the paused node, which its program has not seen yet.
+   *
+   * - `requests`: adds their number to a gauge.
+   * - `time`: adds their waiting time, in microseconds, to a counter.
+   * - `arrivals`, `retries`: adds each request, or each retry, to a counter on arrival. It is not counted again after
+   *   the pause.
    */
   readonly whilePaused?: "requests" | "time" | "arrivals" | "retries";
-  /** True for a total of time that does not grow while the node is paused, such as CPU time. */
+  /** Set for a time counter that does not grow while the node is paused, such as CPU time. */
   readonly stopsWhilePaused?: true;
-  /** Its entry in `Program.measure`, computed alone. It makes a level cheaper to track at every event. */
+  /** Computes only this measure's entry of `Program.measure`, which makes a gauge cheaper to track at every event. */
   of?(state: unknown, nowUs: number): number;
   /** False if it is always 0 with these options of the node, so that the recovery analysis need not sample it. */
   readonly canChange?: (options: unknown) => boolean;
@@ -119,7 +138,10 @@ export interface Measure {
 /** The updates of one origin that a replica has applied, in order. */
 export interface AppliedLog {
   readonly length: number;
-  /** Required if logs can diverge. Two logs that give the same value for an index, from 0, are equal up to that index. */
+  /**
+   * Returns the version of the entry at a zero-based index. Two logs with the same version at an index are equal up to
+   * that index. Required if logs can diverge.
+   */
   readonly versionAt?: (index: number) => unknown;
 }
 
@@ -141,13 +163,19 @@ export type Countdown = {
   readonly name: string;
 } & (
   | {
-      /** Events or tokens that are left; 0 if none are being counted. Countdowns of two times are matched by their index. */
+      /**
+       * The number of events or tokens left, or 0 if none are being counted. Countdowns from two different times are
+       * matched by index.
+       */
       readonly remaining: number;
-      /** For how long an event counts, µs; forever if omitted. */
+      /** How long an event counts, in microseconds. Default: forever. */
       readonly windowUs?: number;
     }
   | {
-      /** For how long a condition has held, such as the silence of a peer, µs; 0 if it does not hold or has had its effect. */
+      /**
+       * How long a condition has held, such as the silence of a peer, in microseconds. It is 0 if the condition does
+       * not hold or has already had its effect.
+       */
       readonly elapsedUs: number;
     }
 );
@@ -160,20 +188,23 @@ export interface Role {
 }
 
 export interface NodeDescription extends Partial<Role> {
-  /** Name and value, in the order to show. */
+  /** Label and value pairs, in display order. */
   readonly rows: readonly (readonly [label: string, value: string])[];
-  /** A few words that stand beside a node without a role: `→ store2`, a document's text. */
+  /**
+   * A short label shown next to a node without a role, such as `→ store2` or the text of a collaboratively edited
+   * document.
+   */
   readonly brief?: string;
-  /** A replicated log's newest entries; `from` is the first one's index. */
+  /** The newest entries of a replicated log. */
   readonly log?: readonly LogCell[];
   /** The partitions of a stream. */
   readonly partitions?: readonly PartitionView[];
 }
 
-/** A partition of a stream: the offset of its next message, and how far each group of consumers has come. */
+/** A partition of a stream: its end offset and the progress of each consumer group. */
 export interface PartitionView {
   readonly end: number;
-  /** Of each group: done ≤ end. `consumer` has the partition; nobody where it is left out. */
+  /** One entry per consumer group, with `done` ≤ `end`. `consumer` is the partition's assigned consumer, if any. */
   readonly readers: readonly {
     readonly name: string;
     readonly committed: number;
@@ -195,7 +226,7 @@ export interface Reaction {
   /** A noun phrase, such as "a cold start". */
   readonly name: string;
   readonly count: number;
-  /** For a reaction that rejects requests: for how long it does so each time, µs. */
+  /** For a reaction that rejects requests, the duration of each occurrence, in microseconds. */
   readonly outageUs?: number;
   /** True if nothing has counted toward it, such as a failed call toward opening a circuit breaker. */
   readonly hasNoCause?: boolean;

@@ -12,90 +12,115 @@ import type { ClientEntry } from "../recording/recorder.ts";
  */
 export type NodeId = number;
 
-/** One thing sent. Plain data, never changed after it was sent. `kind` is one of the program's declared messages. */
+/** A message, as plain data that is immutable once sent. `kind` is one of the messages that the program declares. */
 export interface Message {
   readonly kind: string;
 }
 
-/** The look of a kind of message: its family gives hue, dash and glyph; a reply is the hollow glyph. */
+/**
+ * The display style of a message kind. The family determines the hue, dash pattern and glyph. A reply has a hollow
+ * glyph.
+ */
 export interface MessageLook {
   readonly family: "append" | "vote" | "client" | "other";
   readonly reply?: boolean;
 }
 
 /**
- * The program of a node: a state machine over plain data. What the engine needs of it stands here, what people see in
- * `ProgramView`, and what a document is checked against in `ProgramFacts`.
+ * The program that a node runs: a state machine over plain data. This interface declares what the engine needs.
+ * `ProgramView` covers presentation, and `ProgramFacts` covers scenario validation.
  *
- * Law: a handler touches nothing but `state` and `ctx`. The state holds only plain data (see `clone`), so that
- * checkpoint, fork, diff, hash and display work for every program without code of its own. Handlers change
- * the state in place. A message is immutable once sent: its sender gives away what it puts in.
+ * A handler must access only `state` and `ctx`, and it modifies the state in place. The state must contain only plain
+ * data (see `clone`), so that checkpointing, forking, diffing, hashing and display need no program-specific code. A
+ * message is immutable once sent, so the sender must not modify anything that it references.
  */
 export interface Program<S = unknown, M extends Message = Message, O = unknown>
   extends ProgramView<S, M>, ProgramFacts<O> {
   readonly name: string;
-  /** Every kind of message it sends, and how each is drawn. Without `Response` it answers no clients. */
+  /**
+   * Every kind of message that the program sends, with its display style. A program without `Response` does not serve
+   * clients.
+   */
   readonly messages: Readonly<Record<string, MessageLook>>;
-  /** Every timer it sets. */
+  /** The name of every timer that the program sets. */
   readonly timers: readonly string[];
   /**
-   * The timers that stand for service time; each is among the first 31 of `timers`. They run on `Context.workTime`, so
-   * `slow-node` stretches them and `pause` suspends them. Default: none.
+   * The timers that represent service time. Each must be among the first 31 of `timers`. They run on
+   * `Context.workTime`, so `slow-node` stretches them and `pause` suspends them. Default: none.
    */
   readonly workTimers?: readonly string[];
-  /** Prefix of the node's own random stream: `timer` unless given, so `timer:n3`. */
+  /** The name prefix of the node's random stream, as in `timer:n3`. Default: `timer`. */
   readonly stream?: string;
 
-  /** The content of the node's disk before the start; empty unless given. */
+  /** Returns the initial content of the node's disk. Default: empty. */
   formatDisk?(options: O, ctx: Context): Durable;
-  /** The state at the start of the run. */
+  /** Returns the initial state. */
   init(options: O, ctx: Context): S;
   onMessage(state: S, from: NodeId, message: M, ctx: Context): void;
-  /** A timer fired. `key` is what `setTimer` was given, 0 unless the program runs many of one name. */
+  /**
+   * Handles an expired timer. `key` is the value passed to `setTimer`, which is 0 unless the program uses several
+   * timers with one name.
+   */
   onTimer(state: S, name: string, ctx: Context, key: number): void;
-  /** Everything written before `disk.sync(token)` is durable now. */
+  /** Called when everything written before `disk.sync(token)` is durable. */
   onDisk?(state: S, token: number, ctx: Context): void;
   /**
-   * This node's connection to another is no more; only where the network has connections. What was under way on it is lost.
-   * The next message to that node dials a new one.
+   * Called when this node's connection to `peer` closes, if the network uses connections. Messages in flight on it are
+   * lost. The next message to that peer dials a new connection.
    */
   onDisconnect?(state: S, peer: NodeId, reason: DisconnectReason, ctx: Context): void;
   /**
-   * The state after a restart: whatever is not in `durable` is gone. `accounting` is what `saveAccounting` returned at the crash.
+   * Returns the state after a restart. Anything that is not in `durable` is lost. `accounting` is the value that
+   * `saveAccounting` returned at the crash.
    */
   onRestart(durable: Durable, ctx: Context, options: O, accounting?: unknown): S;
   /**
-   * Returns plain data that keeps the measures exact after a crash, such as which messages were already delivered. `measureDown`
-   * and the next process receive it. `durable` is what the crash left on disk; `ctx` is for reading only.
-   * A real process would have lost it, so it may influence behavior only where one of the `assumptions` makes a write durable immediately.
+   * Returns plain data that keeps the measures exact after a crash, such as which messages were already delivered.
+   * `measureDown` and the next process receive it. `durable` is the disk content after the crash, and `ctx` is
+   * read-only.
+   *
+   * A real process would have lost this data, so it may influence behavior only where one of the `assumptions` makes a
+   * write durable immediately.
    */
   saveAccounting?(state: S, durable: Durable, ctx: Context): unknown;
-  /** Executes an admin command (a fault plan's `ask`), one of `requests`. If it has no effect, returns the reason. */
+  /**
+   * Executes an admin command from an `admin` fault. The command is one of `requests`. If it has no effect, returns the
+   * reason.
+   */
   onAsk?(state: S, request: string, about: NodeId | undefined, ctx: Context): string | undefined;
-  /** A fault plan has this client issue an operation; its workload knows such operations. */
+  /** Makes this client issue an operation from an `operation` fault. Its workload supports such operations. */
   onOperation?(state: S, operation: Operation, ctx: Context): void;
-  /** A fault plan gives this node new settings, of those that `changes` names; they are checked like its options. */
+  /**
+   * Applies new settings from a `reconfigure` fault. They are among those that `changes` lists, and are validated like
+   * options.
+   */
   onChange?(state: S, to: Readonly<Record<string, unknown>>, ctx: Context): void;
   /**
-   * A fault plan gives all draws another seed. Delays that were drawn before and have no memory (exponential ones) are drawn
-   * again: otherwise they would go on deciding what happens for a while.
+   * Called when a `reseed` fault changes the seed of all random streams. The program should resample its pending
+   * memoryless (exponential) delays, or the old seed would keep determining events for a while.
    */
   onReseed?(state: S, ctx: Context): void;
-  /** A fault plan changes the rate at which this client begins operations, within `overUs`; undefined: to its own again. */
+  /**
+   * Changes this client's request rate, as a `load` fault specifies. If `load` is undefined, the client returns to its
+   * configured rate.
+   */
   onLoad?(state: S, load: Load | undefined, ctx: Context): void;
-  /** The node resumes from a pause, during which the named timers expired. They fire next unless they are canceled. */
+  /**
+   * Called when the node resumes from a pause during which the named timers expired. They fire next unless they are
+   * canceled.
+   */
   onResume?(state: S, expiredTimers: readonly string[], ctx: Context): void;
   /** True if this client's workload starts no further operations, whatever its rate. */
   hasFinished?(state: S, nowUs: number): boolean;
   /**
-   * This node's own value of each key: its answer if no other node were asked. For the check that replicas agree in the
-   * end, and for counting lost updates. A key that was never written is left out. Undefined for
-   * a node that is to keep no copy at all.
+   * Returns this node's local value of each key, without consulting other nodes. It is used to check convergence and to
+   * count lost updates. Keys that were never written are omitted. Returns undefined for a node that is not meant to
+   * store data.
    */
   contents?(state: S): ReadonlyMap<string, Value> | undefined;
   /**
-   * The clients' commands that this node's state comes from, or will come from: its log. For counting acknowledged updates
-   * that a later leader discarded; undefined for a node without one.
+   * Returns this node's log: the client commands from which its state is or will be derived. It is used to count
+   * acknowledged updates that a later leader discarded. Returns undefined for a node without a log.
    */
   commands?(state: S): readonly (ClientRequest | null)[] | undefined;
   /** True if it executes all of its `commands`. Default: a session table skips those that are not newer than their session's latest. */
@@ -107,29 +132,35 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    * in service. Delivery checks treat them as pending, not lost. Default: none.
    */
   owes?(state: S, nowUs: number): readonly PendingUpdate[];
-  /** False for a key of which this node is to keep no copy, for others do; each keeps all unless given. */
+  /**
+   * Returns false for a key that is stored by other nodes and not by this one. By default, every node stores every key.
+   */
   keeps?(state: S, key: string): boolean;
   /**
-   * Makes the state another one from which everything goes on alike, where it differs by numbers that only count: a sync's, a round's. For
-   * the exploration of all orders, which would otherwise never see a state twice.
+   * Normalizes the state in place to an equivalent one, by resetting counters that do not affect behavior, such as sync
+   * or round numbers. Without this, the model checker would never see a state twice.
    */
   canonical?(state: S): void;
   /**
-   * The same state with other ids for the nodes that it names; lists of nodes stay in order. Only for a program whose messages and
-   * invariants' ghosts name no node: of its replicas those that start alike are then interchangeable, and exploration needs fewer states.
+   * Returns the state with its node IDs permuted by `to`, with lists of nodes still in order. This enables symmetry
+   * reduction: replicas that start identically are interchangeable, so the model checker visits fewer states. Implement
+   * it only if the program's messages and its invariants' ghost state contain no node IDs.
    */
   renamed?(state: S, to: (id: NodeId) => NodeId): S;
-  /** Role (`leader`, `follower`, …) and term, cheaply: fault plans that say `leader` and lane colours use it. */
+  /**
+   * Returns the node's role (such as `leader` or `follower`) and term. It must be cheap, because the `leader` selector
+   * and the timeline's lane colors use it.
+   */
   roleOf?(state: S): Role;
   /** For a program that ignores requests while it starts: the monotonic time since which it has ignored none, or Infinity until it is ready. */
   readySince?(state: S, ctx: Context): number;
-  /** Bytes on the wire, for links with a bandwidth; 100 when left out. */
+  /** Returns the size of a message on the wire, for links with a bandwidth. Default: 100. */
   sizeBytes?(message: M): number;
   /** Predicates over all nodes' states that must hold after every event. */
   readonly invariants?: readonly Invariant[];
   /**
-   * Checks all `invariants`, each once and in order. Optional, for speed: a function that is only known at run time costs more to call than
-   * most invariants take. Undefined while all hold, otherwise what each `check` returned.
+   * Checks all `invariants`, each once and in order. This is an optional optimization, because a dynamic call costs
+   * more than most invariant checks. Returns undefined if all hold, and otherwise the result of each `check`.
    */
   checkAll?(
     watches: readonly { readonly ghost: unknown }[],
@@ -139,9 +170,9 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
   ): readonly (string | undefined)[] | undefined;
 }
 
-/** A new request rate, in operations per microsecond, which is reached linearly within `overUs`. */
+/** A new request rate, in operations per microsecond, which is reached linearly over `rampUs`. */
 export interface Load {
-  /** The fault that sets it. A load is passed again when a later one ends. */
+  /** The ID of the fault that sets it. A load is passed again when a later one ends. */
   readonly id?: number;
   readonly perUs: number;
   readonly rampUs: number;
@@ -156,20 +187,21 @@ export interface PendingUpdate extends Operation {
   readonly id?: number;
   /** The systems that may still receive it. Default: every system that the node calls. */
   readonly to?: readonly string[];
-  /** Given if only the process that ran on this node at this time can still apply it. */
+  /** Set if only the process that ran on `node` at `atUs` can still apply the update. */
   readonly sentTo?: { readonly node: NodeId; readonly atUs: number };
 }
 
 /**
- * Why a connection ended. `refused`: the other process was not running when it was dialled. `closed`: it was killed, or gave
- * the connection up. `silent`: it answered nothing for too long.
+ * The reasons for which a connection closes:
+ *
+ * - `refused`: the peer process was not running when it was dialed.
+ * - `closed`: the peer process was killed or closed the connection.
+ * - `silent`: the peer acknowledged nothing within the timeout.
  */
 export const DISCONNECT_REASONS = ["refused", "closed", "silent"] as const;
 export type DisconnectReason = (typeof DISCONNECT_REASONS)[number];
 
-/**
- * The only way out of a handler. A node draws only from its own stream.
- */
+/** A handler's only interface to the rest of the simulation. A node takes random numbers only from its own stream. */
 export interface Context {
   readonly self: NodeId;
   /** This node's position in its group, so that `replicas[index] === self`; −1 for a client. */
@@ -178,41 +210,56 @@ export interface Context {
   readonly replicas: readonly NodeId[];
   /** The replicas other than this node. */
   readonly peers: readonly NodeId[];
-  /** The replicas of another group, in order; none when there is no group of that name. */
+  /** Returns the replicas of the named group in order, or an empty list if there is no such group. */
   resolve(group: string): readonly NodeId[];
-  /** True for a group whose nodes have roles: a caller has to find the one that answers. */
+  /** Returns true if the group's nodes have roles, so that a caller must find the node that serves requests. */
   hasRoles(group: string): boolean;
-  /** True for a group whose program takes `Cancel`. */
+  /** Returns true if the group's program handles `Cancel`. */
   cancels(group: string): boolean;
   /** True for a spare that is not running, which a service registry would not list. Only for building a member list at startup. */
   isStoppedSpare(id: NodeId): boolean;
   /**
-   * Returns the ids of this node's calls that a restart of `callee` has not undone: the request is in flight or in progress, or a successful
-   * response is in flight or was dropped. A real node cannot know this, so use it only to count losses. It scans all pending events.
-   * `isOwn` tells whether a session is one of this node's.
+   * Returns the IDs of this node's calls that a restart of `callee` has not undone: the request is in flight or in
+   * progress, or a successful response is in flight or was dropped. A real node cannot know this, so use it only to
+   * count losses. It scans all pending events.
+   *
+   * @param isOwn - Returns whether a session belongs to this node.
    */
   callsInDoubt(callee: NodeId, isOwn: (session: number) => boolean): ReadonlySet<number>;
-  /** For people: notes, and options that name a node. */
+  /** Returns a node's name, for notes and for options that name a node. */
   nameOf(id: NodeId): string;
-  /** True when somebody looks at this run: notes that only explain are worth their cost. Never decides anything. */
+  /**
+   * Whether the run is traced, so that purely explanatory notes are worth their cost. It must never affect behavior.
+   */
   readonly traced: boolean;
-  /** False in a run that only counts: a program may fold what it would keep for people alone. Never decides anything. */
+  /**
+   * Whether the run records its history. If not, a program may compact data that it retains only for display. It must
+   * never affect behavior.
+   */
   readonly keepsPast: boolean;
 
-  // The type parameter lets a message be written out in the call: a plain `Message` would refuse its fields.
+  // The type parameter allows a message literal in the call. With a plain `Message`, its fields would be rejected as
+  // excess properties.
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters
   // oxlint-disable-next-line typescript/no-unnecessary-type-parameters
   send<M extends Message>(to: NodeId, message: M): void;
-  /** Answers a client's request; see `ClientResponse`. */
+  /** Responds to a client's request. See `ClientResponse`. */
   respond(to: NodeId, response: ClientResponse): void;
-  /** Arms a timer of this node, `delayUs` on its own clock; the same name and key (0 ≤ key < 2^31) again re-arms it. */
+  /**
+   * Sets a timer to fire after `delayUs` on this node's clock. Setting the same name and key (0 ≤ key < 2^31) again
+   * resets it.
+   */
   setTimer(name: string, delayUs: number, key?: number): void;
-  /** True when the timer was armed. */
+  /** Cancels a timer. Returns true if it was armed. */
   cancelTimer(name: string, key?: number): boolean;
-  /** [0, 1) from this node's stream. */
+  /** Returns a uniform random number in [0, 1) from this node's stream. */
   random(): number;
-  /** A delay from this node's stream, whole µs. */
+  /** Samples a delay in whole microseconds from this node's stream. */
   drawUs(distribution: Distribution): number;
-  /** This node's wall clock, µs: offset, drift and steps included. Protocols that depend on clocks must use this one. */
+  /**
+   * Returns this node's wall clock in microseconds, including offset, drift and steps. Protocols that depend on clocks
+   * must use this one.
+   */
   localTime(): number;
   /**
    * Reads the wall clock to start an interval. The value may only be compared with a later `localTime()`, so this reading alone
@@ -227,13 +274,13 @@ export interface Context {
   /** The clock of `Program.workTimers`, in fractional µs. It slows down under `slow-node` and stops during a `pause`. */
   workTime(): number;
   readonly disk: Disk;
-  /** Marks what just happened for people, metrics and moments: `role`, `commit`, … */
+  /** Annotates the current event for display, metrics and key events. Examples of `kind` are `role` and `commit`. */
   note(kind: string, text: string, value?: number): void;
-  /** Notes `discard`: of two writes of a key this node keeps one, and drops the other because it is older. */
+  /** Records a `discard` note: of two writes to a key, this node keeps one and drops the other because it is older. */
   noteDiscard(key: string, dropped: WrittenValue, kept: WrittenValue): void;
   /** The `operationId` of the next invocation that is recorded; clients only. */
   nextOperationId(): number;
-  /** Records one line of the history; clients only. */
+  /** Records one history entry. For clients only. */
   record(entry: ClientEntry): void;
 }
 
@@ -244,20 +291,20 @@ export interface Disk {
   /** Adds a value to the end of a file. */
   append(file: string, value: unknown): void;
   /**
-   * Replaces the beginning of a file by what it leads to (see `foldList`), if so much of it is durable. The disk is the same for
-   * whoever reads it with that in mind.
+   * Compacts a file by replacing its first `count` values with `result` (see `foldList`), if that many are durable. The
+   * content is equivalent for a reader that handles compacted files.
    */
   fold(file: string, count: number, result: unknown): void;
-  /** Cuts a file back to its first `length` values. */
+  /** Truncates a file to its first `length` values. */
   truncate(file: string, length: number): void;
   /**
-   * Makes all writes so far durable; `onDisk(token)` runs when they are. Syncs complete in order. It takes as long as
-   * the cluster's disks take, unless the program's options give this kind of sync a `latency` of its own.
+   * Makes all writes so far durable, and then calls `onDisk(token)`. Syncs complete in order. `latency` overrides the
+   * disk's `fsyncLatency`, for programs whose options give this kind of sync its own latency.
    */
   sync(token: number, latency?: Distribution): void;
 }
 
-/** The durable content of a disk, as a restart finds it. */
+/** The durable content of a disk, as read after a restart. */
 export interface Durable {
   readonly cells: Readonly<Record<string, unknown>>;
   readonly files: Readonly<Record<string, AppendList<unknown>>>;
@@ -272,35 +319,43 @@ export interface ReceiverTime {
 }
 
 /**
- * A client's operation on its way to a replica: the one protocol between workloads and all stores.
- * `session` and `id` name it for ever, so a store that remembers them makes retries exactly-once.
+ * A client operation sent to a replica. All workloads and stores use this one protocol. `session` and `id` identify the
+ * request permanently, so a store that remembers them can execute retries exactly once.
  */
 export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "operationId"> {
   readonly kind: "Request";
   readonly session: number;
   readonly id: number;
-  /** Number of times its client has sent it to any node, this one included; 1 when left out. Links may duplicate each. */
+  /**
+   * The number of times that the client has sent the request to any node, including this time. The network may
+   * duplicate each attempt. Default: 1.
+   */
   readonly attempt?: number;
-  /** Set on a balancer's retry, a queue's redelivery, and a repeated publish or flush. `attempt` stays the caller's, because responses and cancellations name it. */
+  /**
+   * Set on a load balancer's retry, a queue's redelivery, and a retried publish or flush. `attempt` keeps the caller's
+   * value, because responses and cancellations refer to it.
+   */
   readonly isResent?: true;
   readonly f: string;
-  /** "" for an operation without one key of its own. */
+  /** Empty for an operation that does not have a single key. */
   readonly key: string;
   readonly value: Value;
-  /** For whom it is, where servers tell tenants apart; its client unless given. */
+  /** The tenant, for servers that distinguish tenants. Default: the client. */
   readonly tenant?: string;
-  /** 0, first, to 9, last; 5 unless given. */
+  /** From 0 (highest) to 9 (lowest). Default: 5. */
   readonly priority?: number;
-  /** The last token that this session was given, null before the first; only clients that keep sessions send one. */
+  /** The latest token that this session received, or null before the first. Only clients that use sessions send one. */
   readonly token?: Value;
   /**
-   * The time for which its caller waits for the answer, µs from when it was sent; unknown when left out. A time left, as in gRPC's
-   * `grpc-timeout`, and not an instant: two nodes' clocks differ. What a server has not begun by then, nobody waits for.
+   * How long the caller will wait for the response, in microseconds from the send time. Unknown if omitted. Like gRPC's
+   * `grpc-timeout`, it is a remaining duration and not a timestamp, because the clocks of two nodes differ. No caller
+   * waits for work that a server starts after the deadline.
    */
   readonly deadlineUs?: number;
   /**
-   * The start of the one process that may carry it out, and that does so once however often it comes; any process, each time, when left out.
-   * Only services honor this. The response to a heartbeat reports the start.
+   * The start time of the only process that may execute the request, which does so at most once however often it
+   * arrives. If omitted, any process executes every copy. Only services honor this. The response to a heartbeat reports
+   * the start time.
    */
   readonly process?: number;
   /** Set by a stream on a copy that it sends in case the first was lost. The receiver executes only one of them. */
@@ -311,19 +366,26 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
   readonly pausedUs?: number;
 }
 
-/** The caller no longer waits for the answer to this attempt: only servers that say so are told (`ProgramFacts.cancels`). */
+/**
+ * Notifies a server that the caller has abandoned an attempt. It is sent only to servers that declare
+ * `ProgramFacts.cancels`.
+ */
 export interface Cancel extends Message {
   readonly kind: "Cancel";
   readonly session: number;
   readonly id: number;
-  /** As in the request; 1 when left out. */
+  /** The `attempt` of the request. Default: 1. */
   readonly attempt?: number;
 }
 
 /**
- * The answer. `ok`: done, `value` is the result. `fail`: certainly not done, and why; a `cas` whose expectation was
- * wrong fails with no error. `info`: nobody knows, since the server gave up a call of its own. `redirect`: not here; ask
- * `leader` if it is known.
+ * The response to a `ClientRequest`. Its `outcome` is one of:
+ *
+ * - `ok`: the operation was executed, and `value` is the result.
+ * - `fail`: it was definitely not executed, and `error` says why. A `cas` that finds an unexpected value fails without
+ *   an error.
+ * - `info`: the outcome is indeterminate, because the server abandoned one of its own calls.
+ * - `redirect`: the client should retry at another node, namely `leader` if it is known.
  */
 export interface ClientResponse extends ReceiverTime {
   readonly session: number;
@@ -331,29 +393,37 @@ export interface ClientResponse extends ReceiverTime {
   readonly outcome: "ok" | "fail" | "info" | "redirect";
   readonly value?: Value;
   /**
-   * One word. Callers act upon these: `throttled`, this caller asks too often (HTTP 429); `refused`, the server has no room for any
-   * (503); `too-late`, its `deadlineUs` has passed (504); `unsupported`, never repeated. Every other word is an error of the server (500).
+   * A one-word error code. Callers handle the following specially, and treat any other as a server error (HTTP 500):
+   *
+   * - `throttled`: this caller exceeded its rate limit (429).
+   * - `refused`: the server has no capacity for any caller (503).
+   * - `too-late`: the request's `deadlineUs` has passed (504).
+   * - `unsupported`: the operation is not supported, and is never retried.
    */
   readonly error?: string;
-  /** With `throttled` or `refused`: not to be asked again before this has passed, µs (HTTP's Retry-After). */
+  /** With `throttled` or `refused`, the minimum delay before a retry, in microseconds (HTTP Retry-After). */
   readonly retryAfterUs?: number;
   /**
-   * The request's `attempt`, from servers that give it back: a caller that has given up an attempt then knows its late answer from
-   * the next one's. Stores leave it out, since one answer of theirs settles all attempts.
+   * The request's `attempt`, if the server echoes it. A caller can then distinguish a late response to an abandoned
+   * attempt from the response to the next one. Stores omit it, because one response from a store settles all attempts.
    */
   readonly attempt?: number;
-  /** From servers that tell where their time went, from the request's arrival to this answer: µs by `TIME_PART` of `calls`. */
+  /**
+   * The latency breakdown from the request's arrival to this response, in microseconds, indexed by `TIME_PART`. Set
+   * only by servers that report one.
+   */
   readonly spent?: readonly number[] | undefined;
-  /** The request reached no system with state: the response has no value, and no data was changed. */
+  /** Set if the request reached no stateful system, so the response has no value and no data was changed. */
   readonly isStateless?: true;
-  /** From a store that does not deduplicate attempts, so that another attempt may have had a different outcome. */
+  /** Set by a store that does not deduplicate attempts, so another attempt may have had a different outcome. */
   readonly executesRetries?: true;
   /** The `copy` of a duplicated request that failed. The other copy may still succeed. */
   readonly copy?: 1 | 2;
   readonly leader?: NodeId;
   /**
-   * The state that the session has seen, in the store's own form. It comes back with the session's next request, so that any
-   * replica can tell whether it is as recent. Never older than the request's token. A redirect may carry one, too.
+   * A session token: the state that the session has seen, in a store-specific format. The client sends it with the
+   * session's next request, so that any replica can check whether it is at least as recent. It is never older than the
+   * request's token. A redirect may also carry one.
    */
   readonly token?: Value;
 }
@@ -362,31 +432,34 @@ export interface ClientReply extends Message, ClientResponse {
   readonly kind: "Response";
 }
 
-/** Drawn alike whatever the store. */
+/** The display styles of client messages, which are the same for all stores. */
 export const CLIENT_MESSAGES: Readonly<Record<string, MessageLook>> = {
   Request: { family: "client" },
   Response: { family: "client", reply: true },
 };
 
 /**
- * A property that must hold after every event. `check` runs after each event at a replica and looks at that
- * replica; what it must remember of the past it keeps in its `ghost`, plain data that no program sees.
+ * A property that must hold after every event. `check` runs after each event at a replica and examines that replica.
+ * Any history that it needs is stored in its ghost state, which is plain data that no program can read.
  */
 export interface Invariant<S = unknown, G = unknown, O = unknown> {
-  /** `election-safety`; a scenario names it `raft/election-safety`. */
+  /** A name such as `election-safety`. A scenario refers to it as `raft/election-safety`. */
   readonly name: string;
   /** The property, in one sentence. */
   readonly says: string;
-  /** Paper and section. */
+  /** The paper and section that state the property. */
   readonly source: string;
   /** True if it tests the simulator's own bookkeeping rather than the simulated system. Reports omit it unless it fails. */
   readonly isSelfCheck?: true;
-  /** For ids 0 ≤ id < nodes; `replicas` of them run this program. */
+  /** Creates the ghost state for node IDs 0 ≤ id < `nodes`, of which `replicas` run this program. */
   ghost(nodes: number, replicas: number): G;
-  /** Undefined while the property holds, otherwise the violation in one sentence. */
+  /** Returns undefined if the property holds, or else a one-sentence description of the violation. */
   check(ghost: G, state: S, node: NodeId, names: NodeNames): string | undefined;
-  /** The node restarts: its state is a new one. Called before the next check. */
+  /** Called when a node restarts with a new state, before the next check. */
   onRestart?(ghost: G, node: NodeId): void;
-  /** Why the program does not promise it with these options; undefined where it does. It holds with all options unless given. */
+  /**
+   * Returns the reason why the program does not guarantee the property with these options, or undefined if it does. By
+   * default, the property applies with all options.
+   */
   doesNotApply?(options: O, replicas: number): string | undefined;
 }

@@ -2,17 +2,20 @@ import { countLeading, createAppendList, forkList, pushTo, type AppendList } fro
 import type { Node } from "../node/node.ts";
 import type { NodeId } from "../program/program.ts";
 
-/** A level that a run follows event by event, because its samples would miss what happens between them. */
+/** A gauge that is tracked at every event, because periodic samples would miss the values between them. */
 export interface TrackedLevel {
   /** The name of a `SampleColumn`. Between the events of a node, its value must not rise, unless it is an age. */
   readonly measure: string;
   /** True for an age in µs, which rises with time. It may drop without an event, but only at a fixed limit, such as a retention. */
   readonly isAge?: boolean | undefined;
-  /** If given, the result is the first time at which the level is in this range, both ends included. Otherwise it is the maximum. */
+  /**
+   * If set, the result is the first time at which the gauge is in this inclusive range. Otherwise, the result is the
+   * maximum.
+   */
   readonly range?: { readonly atLeast: number; readonly atMost: number } | undefined;
 }
 
-/** A tracked level of one node. */
+/** A tracked gauge of one node. */
 export interface Probe extends TrackedLevel {
   readonly node: Node;
   readonly read: (nowUs: number) => number;
@@ -21,7 +24,10 @@ export interface Probe extends TrackedLevel {
 /** The results from the end of the previous interval until `endUs`, exclusive. */
 export interface LevelInterval {
   readonly endUs: number;
-  /** By probe: a maximum, or a time in µs that is Infinity if the level was not in its range. */
+  /**
+   * For each probe, either a maximum or a time in microseconds. The time is Infinity if the gauge was never in its
+   * range.
+   */
   readonly results: Float64Array;
 }
 
@@ -33,15 +39,19 @@ export interface SavedLevels {
 }
 
 /**
- * Records exact maxima and first-crossing times of levels, for each interval between two samples.
+ * Records the exact maxima and first-crossing times of gauges for each interval between two samples.
  *
- * A maximum or a lower limit counts the level after every event. An upper limit counts only the level after the last event of an
- * instant: a resumed node, for example, moves the requests that waited for it into its own queue one event at a time.
+ * A maximum or a lower bound uses the value after every event. An upper bound uses only the value after the last event
+ * at each virtual time, because intermediate values can be transient. For example, a resumed node moves the requests
+ * that waited for it into its own queue one event at a time.
  */
 export class LevelTracker {
   readonly probes: readonly Probe[];
   #intervals: AppendList<LevelInterval> = createAppendList();
-  /** By probe: the result of the open interval, the latest value, and the time of that value. */
+  /**
+   * Indexed by probe. `#results` holds the result of the open interval, `#values` the latest value, and `#sinceUs` the
+   * time of that value.
+   */
   #results: Float64Array;
   #values: Float64Array;
   #sinceUs: Float64Array;
@@ -60,7 +70,7 @@ export class LevelTracker {
     probes.forEach(({ node }, index) => this.#byNode[node.id]!.push(index));
   }
 
-  /** The closed intervals, in order of time. */
+  /** The closed intervals, in time order. */
   get intervals(): AppendList<LevelInterval> {
     return this.#intervals;
   }
@@ -142,7 +152,10 @@ function maxAge({ read }: Probe, max: number, originUs: number, nowUs: number): 
   return max + countLeading(nowUs - recordUs, (us) => isPresent(recordUs + us));
 }
 
-/** Returns the first time up to `lastUs` at which a level is in its range, or Infinity. From `value` at `sinceUs`, it can only fall. */
+/**
+ * Returns the first time up to `lastUs` at which a gauge is in its range, or Infinity. The gauge can only fall from
+ * `value` at `sinceUs`.
+ */
 function firstTimeInRange(
   { node, range, read }: Probe,
   value: number,

@@ -19,8 +19,8 @@ import type { Observer, Recording } from "./recording.ts";
 export interface ClientEntry extends Omit<HistoryEntry, "timeUs"> {
   readonly update?: UpdateStep;
   /**
-   * On the last entry of a successful request: its latency in µs, by `TIME_PART` of `calls`. Omitted if a store accounts for all of
-   * it. For measurements only.
+   * The latency breakdown in microseconds, indexed by `TIME_PART`. Set on the last entry of a successful request,
+   * unless a store accounts for all of its latency. For measurements only.
    */
   readonly spent?: readonly number[];
 }
@@ -40,38 +40,38 @@ export interface RecordedEntry extends ClientEntry {
   readonly node: NodeId;
 }
 
-/** Something worth telling a person about an event: a role change, a commit, a fault. */
+/** An annotation on an event, such as a role change, a commit or a fault. */
 export interface Note {
   readonly event: number;
   readonly timeUs: number;
-  /** NO_NODE when it concerns none in particular. */
+  /** `NO_NODE` if the note does not concern a particular node. */
   readonly node: NodeId;
   readonly kind: string;
   readonly text: string;
   readonly value: number;
-  /** Of notes `fault` only. */
+  /** Set only on `fault` notes. */
   readonly fault?: FaultNote;
-  /** Of notes `discard` only. */
+  /** Set only on `discard` notes. */
   readonly discard?: { readonly key: string; readonly dropped: WrittenValue; readonly kept: WrittenValue };
 }
 
-/** A fault that has taken effect, or had none. */
+/** The record of a fault that has started, whether or not it had an effect. */
 export interface FaultNote {
   readonly fault: Fault;
-  /** The nodes that it affects, itself or by their links. */
+  /** The nodes that it affects, directly or through their links. */
   readonly nodes: readonly NodeId[];
   /** The sides of a partition. */
   readonly groups?: readonly (readonly NodeId[])[];
-  /** The ends of the links of a fault with `from` and `to`, such as `cut` or `slow`. */
+  /** The ends of the links of a fault with `from` and `to`, such as `cut` or `slow-link`. */
   readonly senders?: readonly NodeId[];
   readonly receivers?: readonly NodeId[];
-  /** The admin commands of an `ask` that had an effect: the node that executed each, and the node that it was about. */
+  /** The commands of an `admin` fault that had an effect, each with the node that executed it and its target node. */
   readonly commands?: readonly (readonly [node: NodeId, about?: NodeId])[];
-  /** Why it had no effect: no node, link or message was there for it. */
+  /** The reason why the fault had no effect, such as the lack of a matching node, link or message. */
   readonly missed?: string;
 }
 
-/** A recorder's content at a moment; immutable. Its size does not follow the past. */
+/** An immutable snapshot of a recorder. Its cost does not grow with the length of the run. */
 export interface Recorded {
   readonly history: AppendList<RecordedEntry>;
   readonly notes: AppendList<Note>;
@@ -80,29 +80,29 @@ export interface Recorded {
   readonly droppedReplies: Recorder["droppedReplies"];
   readonly begun: number;
   readonly unusedFaults: ReadonlyMap<number, string>;
-  /** The observer's part. */
+  /** The observer's checkpoint. */
   readonly observed: unknown;
 }
 
 const NO_ARRIVALS: readonly number[] = Array.from({ length: 16 }, () => 0);
 
-/** The only writer of a run's history and notes, and the counter of its messages by outcome. */
+/** Records a run's history and notes, and counts its messages by outcome. No other code writes them. */
 export class Recorder {
   history: AppendList<RecordedEntry> = createAppendList();
   notes: AppendList<Note> = createAppendList();
-  /** Messages so far by outcome, as `EventKind`: delivered, or dropped and why. */
+  /** Message counts by outcome (delivered, or the cause of the drop), indexed by `EventKind`. */
   readonly arrivals: number[] = NO_ARRIVALS.slice();
   /** The successful responses that did not reach a queue or stream, for `Context.callsInDoubt`. */
   droppedReplies: AppendList<{ readonly from: NodeId; readonly to: NodeId; readonly id: number }> =
     createAppendList();
-  /** Operations that clients have begun. */
+  /** The number of operations that clients have invoked. */
   begun = 0;
   /**
    * Faults that have begun but have not affected anything yet, by id (the value of their note), with the reason to report if they
    * never do. The code that applies a fault to a sync, timer or event deletes its entry. See also `Network.unusedConditions`.
    */
   unusedFaults = new Map<number, string>();
-  /** Counts what is not kept; undefined where everything is. */
+  /** Aggregates metrics when the history is not recorded. Undefined if it is. */
   readonly observer: Observer | undefined;
   #historyDigest: Digest = createDigest();
   readonly #kernel: Kernel;
@@ -151,7 +151,8 @@ export class Recorder {
   #keep(node: NodeId, entry: ClientEntry, timeUs: number): void {
     const { type, process, f, key, value, error, update, spent } = entry;
     const event = this.#kernel.current;
-    // Written out: a spread followed by more fields is slow, and a field added later takes memory of its own.
+    // Explicit literals, because a spread followed by more fields is slow, and a field added later needs a separate
+    // allocation.
     const recorded: { -readonly [field in keyof RecordedEntry]: RecordedEntry[field] } =
       key === undefined
         ? { type, process, f, value, timeUs, event, node }

@@ -3,28 +3,36 @@ import type { NodeId } from "../program/program.ts";
 import type { ClientEntry } from "./recorder.ts";
 
 /**
- * The part of its past that a run keeps, besides its trace: everything unless given. Neither the run nor its fingerprint
- * depends on it.
+ * Limits what a run records in addition to its trace. By default, a run records everything. This affects neither the
+ * run nor its fingerprint.
  */
 export interface Recording {
-  /** Kinds of notes that are kept, besides faults. Operations are not: an observer counts them. */
+  /**
+   * The kinds of notes to record, in addition to faults. Operations are not recorded; the observer counts them instead.
+   */
   readonly notes: ReadonlySet<string>;
   readonly observer: Observer;
 }
 
 /**
- * An observer follows a run as it goes. It sees messages and operations in order of time and changes nothing. What it holds
- * is part of the run's checkpoints.
+ * Receives the messages and operations of a run in time order, without affecting the run. Its state is included in the
+ * run's checkpoints.
  */
 export interface Observer {
-  /** A message leaves; a duplicate counts as a message of its own. */
+  /** Called when a message is sent. A duplicate counts as a separate message. */
   onSend(timeUs: number, from: NodeId, to: NodeId): void;
-  /** The message is handled, or dropped: `fate` is `deliver` or one of the drops. Every message sent comes to this once. */
+  /**
+   * Called once for every sent message, when it is handled or dropped. The event kind is `deliver` or one of the drop
+   * kinds.
+   */
   onArrival(timeUs: number, from: NodeId, to: NodeId, fate: EventKind): void;
-  /** A client begins or completes an operation. */
+  /** Called when a client invokes or completes an operation. */
   onEntry(timeUs: number, client: NodeId, entry: ClientEntry): void;
-  /** A copy that later changes leave alone. Its cost follows what is new, or is small. */
+  /**
+   * Returns a snapshot that later changes do not affect. Its cost must be small or proportional to the changes since
+   * the last one.
+   */
   checkpoint(): unknown;
-  /** Goes on from what `checkpoint` gave. */
+  /** Restores a snapshot that `checkpoint` returned. */
   restore(saved: unknown): void;
 }

@@ -7,16 +7,16 @@ import type { ClientRequest, Message, NodeId, ReceiverTime } from "../program/pr
 import type { Measure } from "../program/program-view.ts";
 import { groupReplicas, measureProgress, type ReplicaProgress } from "../program/replication-progress.ts";
 
-/** The numbers of all nodes at one time. */
+/** The measures of all nodes at one time. */
 export interface Sample {
   readonly timeUs: number;
-  /** By column of the samples. */
+  /** Indexed like `Samples.columns`. */
   readonly values: Float64Array;
-  /** The same without the events at exactly `timeUs`, for time spans that exclude their end. */
+  /** The values before the events at exactly `timeUs`, for time spans that exclude their end. */
   readonly before: Float64Array;
   /** Events in the kernel's queue. This includes work that waits for a CPU, a disk or a link, which no program measures. */
   readonly pendingEvents: number;
-  /** The resources that have at least `MIN_WAIT_US` of work ahead of them. */
+  /** The resources that have at least `MIN_WAIT_US` of queued work. */
   readonly waits: readonly ResourceWait[];
   /** The number of requests that wait for the CPU of each node that has any. */
   readonly cpuQueues: ReadonlyMap<NodeId, number>;
@@ -25,15 +25,21 @@ export interface Sample {
   readonly offGrid: OffGridSample;
 }
 
-/** The backlogs at a time since the previous sample. Its phase varies, so that a periodic workload cannot stay in step with it. */
+/**
+ * The backlogs at some time since the previous sample. The phase varies, so that a periodic workload cannot stay in
+ * step with it.
+ */
 export interface OffGridSample {
-  /** By entry of `Samples.offGridColumns`. */
+  /** Indexed like `Samples.offGridColumns`. */
   readonly values: readonly number[];
   readonly cpuQueues: Sample["cpuQueues"];
   readonly stores: Sample["stores"];
 }
 
-/** The time that a resource of a node needs for the work that it has been given. Of a node's outgoing links, the busiest one counts. */
+/**
+ * The time that a node's resource needs to finish its queued work. For the network, this is the node's busiest outgoing
+ * link.
+ */
 export interface ResourceWait {
   readonly node: NodeId;
   readonly resource: "CPU" | "disk" | "network";
@@ -46,29 +52,35 @@ const NO_WAITS: readonly ResourceWait[] = [];
 const NO_CPU_QUEUES: Sample["cpuQueues"] = new Map();
 
 /**
- * Which measures a run samples. `all`: those of every node. `recovery`: only those with a `Measure.role`. By default a run samples all
- * measures if it has services, and otherwise those with a role. Queues and streams always sample all, because searches count their losses by time span.
+ * Selects the measures that a run samples: `all` of every node, or with `recovery` only those that have a
+ * `Measure.role`.
+ *
+ * By default, a run samples all measures if it has services, and otherwise those with a role. Queues and streams always
+ * sample all, because searches count their losses by time span.
  */
 export type Sampling = "all" | "recovery";
 
-/** A number of one node over time. */
+/** Identifies the time series of one measure of one node. */
 export interface SampleColumn {
   readonly node: NodeId;
   /**
-   * The name of one of the program's measures, or of one that the cluster keeps for a replica:
-   * - `offered`, `offered retries`: totals of the requests sent to it.
-   * - `queued`: a level of all that waits at it: in the program's own queue, for the end of a pause, or for the CPU.
-   * - `delayed`: a total of the requests that found it paused or its CPU busy. Absent if the program measures `waited`.
+   * The name of one of the program's measures, or of one that the cluster maintains for a replica:
+   *
+   * - `offered`, `offered retries`: counters of the requests sent to it.
+   * - `queued`: a gauge of all requests that wait in the program's own queue, for a pause to end, or for the CPU.
+   * - `delayed`: a counter of the requests that found it paused or its CPU busy. Absent if the program measures
+   *   `waited`.
    */
   readonly name: string;
 }
 
 /**
- * The measures of a run's programs at regular times: what charts and the metrics of services are made from. A sample at a time
- * tells what all events up to then have led to, that time included.
+ * Periodic samples of the programs' measures, from which charts and service metrics are computed. A sample reflects all
+ * events up to and including its time.
  *
- * Programs are asked when a sample is due. Samples are ten a second in the first ten minutes, and ten
- * times rarer with each further power of ten, whatever the length of the run: a branch can share them.
+ * Programs are polled when a sample is due. There are 10 samples per second in the first 10 minutes, and the interval
+ * grows tenfold with each further power of ten. The schedule does not depend on the length of the run, so a branch can
+ * share the samples.
  */
 export class Samples {
   readonly columns: readonly SampleColumn[];
@@ -76,7 +88,7 @@ export class Samples {
   readonly offGridColumns: readonly number[];
   /** The replicas of each entry of `Sample.stores`. */
   readonly stores: readonly (readonly NodeId[])[];
-  /** Undefined if no level is tracked. */
+  /** Undefined if no gauge is tracked. */
   readonly levels: LevelTracker | undefined;
   /** Time of the next sample, µs; Infinity in a run with neither measures nor clients. */
   nextUs: number;
@@ -95,7 +107,7 @@ export class Samples {
   readonly #queued: readonly { readonly id: NodeId; readonly waiting: number | undefined }[];
   /** The nodes with a `delayed` column. */
   readonly #delayed: readonly NodeId[];
-  /** The memory of the newest samples, and how many of them are in it. */
+  /** The buffer that backs the newest samples. `#rows` is the number of samples in it. */
   #page = NO_PAGE;
   #rows = ROWS_A_PAGE;
 
@@ -150,7 +162,7 @@ export class Samples {
     this.#offGridUs = offGridTimeUs(this.nextUs);
   }
 
-  /** In order of time. */
+  /** The samples so far, in time order. */
   get taken(): AppendList<Sample> {
     return this.#taken;
   }
@@ -224,7 +236,10 @@ export class Samples {
     return values;
   }
 
-  /** Room for another sample. Memory of its own for each would cost more than the asking. */
+  /**
+   * Allocates a row for a sample from the current page. A separate buffer for each sample would cost more than polling
+   * the programs.
+   */
   #row(): Float64Array {
     const { length } = this.columns;
     if (this.#rows === ROWS_A_PAGE) {
@@ -234,7 +249,7 @@ export class Samples {
     return new Float64Array(this.#page, this.#rows++ * length * Float64Array.BYTES_PER_ELEMENT, length);
   }
 
-  /** No more are taken, in a run of which nobody will ask for them. */
+  /** Stops sampling, for a run whose samples will not be used. */
   stop(): void {
     this.nextUs = this.#offGridUs = Infinity;
   }
@@ -285,8 +300,8 @@ function measureWaits(nodes: readonly Node[], network: Network, nowUs: number): 
 }
 
 /**
- * Returns a node's measures at `nowUs`, in the order of `Program.measures`. Totals cover all processes of the node, so they never
- * decrease. The levels of a node that is down count only what is on its disk.
+ * Returns a node's measures at `nowUs`, in the order of `Program.measures`. Counters cover all processes of the node,
+ * so they never decrease. The gauges of a node that is down count only the work on its disk.
  */
 export function measureNode(node: Node, nowUs: number): readonly number[] {
   const { program, state, pastTotals, accounting } = node;
@@ -320,7 +335,7 @@ function hasStoppingTotals({ measures = {} }: Node["program"]): boolean {
   return Object.values(measures).some(({ stopsWhilePaused }) => stopsWhilePaused);
 }
 
-/** Takes a pause that ends now out of the totals with `stopsWhilePaused`. The node must still be paused. */
+/** Subtracts a pause that ends now from the counters with `stopsWhilePaused`. The node must still be paused. */
 export function discountPause(node: Node, nowUs: number): void {
   if (node.state === undefined || !hasStoppingTotals(node.program)) return;
   const [stopped, running] = [measureProcess(node, nowUs), node.program.measure!(node.state, nowUs)];
@@ -329,7 +344,7 @@ export function discountPause(node: Node, nowUs: number): void {
   );
 }
 
-/** Returns a function that reads one level of a node as a sample would, without computing its other measures. */
+/** Returns a function that reads one gauge of a node as a sample would, without computing its other measures. */
 function levelReader(node: Node, name: string): (nowUs: number) => number {
   const { measures = {} } = node.program;
   if (name === "queued") {
@@ -345,19 +360,27 @@ function levelReader(node: Node, name: string): (nowUs: number) => number {
       : measure.of(node.state, nowUs) + (measure.whilePaused === "requests" ? (node.held?.count ?? 0) : 0);
 }
 
-/** True for a heartbeat or a balancer's health check: a request about the receiving node rather than its data. */
+/**
+ * Returns true for a heartbeat or a load balancer's health check, which concerns the receiving node and not its data.
+ */
 export function isProbe({ f }: ClientRequest): boolean {
   return f === "check" || f === "heartbeat";
 }
 
-/** Probes continue after the traffic has moved away from a node, and a retransmission adds no work, so they are not load. */
+/**
+ * Returns true for a request that counts as load. Probes do not, because they continue after traffic has moved away
+ * from a node. Neither do retransmissions, which add no work.
+ */
 export function isLoad(message: Message): message is ClientRequest {
   if (message.kind !== "Request") return false;
   const request = message as ClientRequest;
   return !isProbe(request) && request.isRetransmission !== true;
 }
 
-/** Returns true for a retry, a hedge or a redelivery, by the caller or by a balancer on the way. Probes do not count. */
+/**
+ * Returns true for a retry, a hedge or a redelivery, by the caller or by an intermediate load balancer. Probes do not
+ * count.
+ */
 export function isRetry(request: ClientRequest): boolean {
   const { attempt = 1, isResent } = request;
   return (attempt > 1 || isResent === true) && !isProbe(request);
@@ -426,7 +449,7 @@ function addToTotals(node: Node, amountOf: (measure: Measure, index: number) => 
   );
 }
 
-/** Ends the wait of the held requests when a node resumes, and keeps their waiting time in its totals. */
+/** Ends the wait of the held requests when a node resumes, and adds their waiting time to its counters. */
 export function releaseRequests(node: Node, nowUs: number): void {
   if (node.held === undefined) return;
   const waitedUs = heldTimeUs(node, nowUs);
@@ -438,7 +461,7 @@ function heldTimeUs({ held }: Node, nowUs: number): number {
   return held === undefined ? 0 : held.waitedUs + held.count * (nowUs - held.sinceUs);
 }
 
-/** Saves the totals of a node that is about to lose its state. */
+/** Saves the counters of a node that is about to lose its state. */
 export function saveTotals(node: Node, nowUs: number): void {
   const { measures } = node.program;
   if (measures === undefined) return;
@@ -474,7 +497,7 @@ const ROWS_A_PAGE = 32;
 const FIRST_STEP_US = 100_000;
 const FIRST_SPAN_US = 600_000_000;
 
-/** Time from a sample to the next one, µs. */
+/** Returns the sampling interval at a given time, in microseconds. */
 export function stepAt(timeUs: number): number {
   let stepUs = FIRST_STEP_US;
   for (let spanUs = FIRST_SPAN_US; timeUs >= spanUs; spanUs *= 10) stepUs *= 10;

@@ -1,20 +1,26 @@
 import { heldLength, isAppendList, isDenseMap, isPersistentMap } from "../../base/index.ts";
 import type { Cluster } from "../cluster.ts";
 
-/** Looks after the first one in which all nodes' states are measured once, if they are few, and nodes measured at one look at most. */
+/**
+ * The target number of calls in which every node is measured again. The limit on nodes per call takes precedence in a
+ * large cluster.
+ */
 const LOOKS = 64;
 const NODES_A_LOOK = 4;
 
 interface Measured {
   readonly bytes: Float64Array;
   sum: number;
-  /** The node to be measured next. */
+  /** The index of the next node to measure. */
   next: number;
 }
 
 const measured = new WeakMap<Cluster, Measured>();
 
-/** About how many bytes the programs' states and the disks take. Each call brings some nodes up to date. */
+/**
+ * Estimates the memory, in bytes, that the programs' states and the disks use. The first call measures all nodes, and
+ * each later call updates only a few.
+ */
 export function stateBytes(cluster: Cluster): number {
   const { nodes } = cluster;
   let known = measured.get(cluster);
@@ -35,8 +41,8 @@ export function stateBytes(cluster: Cluster): number {
 }
 
 /**
- * About how many bytes plain data take, by the number of values in each list and map: the cost is that of the data's
- * shape, not of their amount. Entries of logs stand in several lists at once, so each list counts a part of them.
+ * Estimates the size of plain data in bytes from the length of each list and map, without visiting their elements. Log
+ * entries are shared between several lists, so each list is charged only a part of their size.
  */
 function bytesOf(value: unknown): number {
   if (typeof value !== "object" || value === null) return 0;

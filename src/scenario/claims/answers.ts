@@ -18,33 +18,42 @@ import type { Call } from "./expression.ts";
 import { MISSING, type Interval } from "./interval.ts";
 import type { QuestionName } from "./questions.ts";
 
-/** A run that is over, as claims see it. */
+/** A finished run against which claims are evaluated. */
 export interface JudgedRun {
-  /** Given if the claim is the condition of a search: the metrics that an enclosing `and` bounds from below. See `objectiveValue`. */
+  /**
+   * Set if the claim is a search condition: the metrics that an enclosing `and` bounds from below. See
+   * `objectiveValue`.
+   */
   readonly bounded?: readonly MetricRequest[];
-  /** In a search: why the run is too short for a metric that extends to its end. */
+  /** In a search, the reason why the run is too short for a metric that extends to its end. */
   readonly shortRun?: string | undefined;
-  /** In a search: makes a metric unknown if a transient at the end of the run can still change it. */
+  /** In a search, whether a metric is unknown if a transient at the end of the run can still change it. */
   readonly rejectsTransients?: true;
-  /** In a search: assumes the best outcome for requests that had not completed when the follow-up ended. */
+  /** In a search, whether to assume the best outcome for requests that had not completed when the follow-up ended. */
   readonly assumesBestCase?: true;
   readonly view: RunView;
   readonly checks: readonly CheckResult[];
 }
 
-/** The answer to a question: `null` is none. A verdict that is itself unknown makes the claim unknown. */
+/**
+ * The result of a claim function. `null` represents `none`. An `unknown` result carries the reason why the value is
+ * unknown.
+ */
 export type Answer =
   | {
       readonly value: boolean | number | string | null;
-      /** Replaces the value in calculations and comparisons, if it is censored or missing. */
+      /** The bounds that replace a censored or missing value in calculations and comparisons. */
       readonly interval?: Interval;
       readonly note?: string;
-      /** Replaces the value in the evidence. */
+      /** The text that replaces the value in the evidence. */
       readonly text?: string;
     }
   | { readonly unknown: string };
 
-/** The answer to each question; apart from the questions, because a document is read without it. */
+/**
+ * The implementations of the claim functions. They are separate from the signatures because parsing a scenario does not
+ * need them.
+ */
 export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun) => Answer>> = {
   check(call, run) {
     const check = checkOf(call, run);
@@ -60,12 +69,13 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
   metric({ metric }, { view, bounded, shortRun, rejectsTransients, assumesBestCase }) {
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
     const objective = bounded && objectiveValue(metric!, bounded, view);
-    // An objective value with a coverage includes the eventual outcomes of the requests in flight. Others are as uncertain as in a run.
+    // An objective value with a coverage includes the eventual outcomes of in-flight requests. Other values are as
+    // uncertain as they are outside a search.
     const isOpen =
       objective?.unknown === undefined && (objective?.coverage === undefined || objective.value === null);
     const unknown = isOpen ? whyUnknown(metric!, view) : undefined;
     if (unknown !== undefined) return { unknown };
-    // An unbounded value stays so in a longer run, and an explicit end asks about that time span only.
+    // An unbounded value stays unbounded in a longer run, and a metric with an explicit end covers only that time span.
     if (
       shortRun !== undefined &&
       metric!.toUs === undefined &&
@@ -145,7 +155,7 @@ function checkOf({ args }: Call, { checks }: JudgedRun): CheckResult | undefined
   return checks.find(({ name }) => name === args[0]);
 }
 
-/** In the units of expressions: µs, and events per µs. */
+/** Converts a metric's value to the units of expressions: microseconds, or events per microsecond. */
 function inClaimUnits(request: MetricRequest, value: number): number {
   const { unit } = knownMetric(request.name)!;
   if (unit === "ms") return value * 1000;

@@ -1,6 +1,6 @@
 import type { Call, Expression } from "./expression.ts";
 
-/** The questions that an expression asks. */
+/** Returns the function calls in an expression, from left to right. */
 export function callsIn(expression: Expression): Call[] {
   switch (expression.is) {
     case "literal":

@@ -14,7 +14,8 @@ interface CheckedClaims {
 }
 
 /**
- * Reads all claims, and sorts them: a run is judged by those that name the most of its settings, and none that it does not have.
+ * Parses all claims and selects those that apply to this run. A claim applies if the run has all settings in its `with`
+ * and no other matching claim lists more settings.
  */
 export function checkClaims(
   { claims: written = [] }: Sections,
@@ -54,7 +55,10 @@ export function checkClaims(
   };
 }
 
-/** The sections that determine what is simulated. Another seed is another sample of the same system, so it does test a claim. */
+/**
+ * The sections that determine what is simulated. The seed is excluded, because another seed samples the same system and
+ * so still tests the claim.
+ */
 const MODEL_SECTIONS = [
   "cluster",
   "services",
@@ -65,7 +69,10 @@ const MODEL_SECTIONS = [
   "nemesis",
 ] as const;
 
-/** Whether a claim comes from the original scenario, and the model or the duration differs from that in more than the claim's `with`. */
+/**
+ * Returns whether a claim comes from the original scenario and the model or the duration has changed beyond the claim's
+ * `with` settings.
+ */
 function isForOtherSettings(
   { description, expect }: Claim,
   settings: readonly (readonly [name: string, value: unknown])[],
@@ -87,7 +94,7 @@ function isForOtherSettings(
   );
 }
 
-/** Whether the model or the duration differs between the data of two documents, other than at the `ignored` paths. */
+/** Returns whether the model or the duration differs between two scenarios, except at the `ignored` paths. */
 export function hasOtherSettings(
   data: unknown,
   original: unknown,
@@ -132,7 +139,7 @@ function isSet(yaml: DocumentData, settings: readonly (readonly [name: string, v
   });
 }
 
-/** As `--set` takes it: YAML has JSON within it. */
+/** Formats a value for `--set`. JSON is valid here because it is a subset of YAML. */
 function textOf(value: unknown): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }

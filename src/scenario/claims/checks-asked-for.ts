@@ -3,8 +3,8 @@ import type { Claim } from "./claim.ts";
 import { questions } from "./questions.ts";
 
 /**
- * The names of checks that claims ask for. A claim may ask for a level that the document's `checks` do not name: a lesson
- * tells what does not hold without the run being bad for it.
+ * Returns the names of the checks that claims refer to. A claim may use a consistency level that is not in the
+ * scenario's `checks`, so that a lesson can show a violation without failing the run.
  */
 export function checksAskedFor(claims: readonly Claim[]): string[] {
   return claims

@@ -12,7 +12,7 @@ export interface ClaimElsewhere {
   readonly set: readonly SettingText[];
 }
 
-/** An assertion of a lesson, in words and as an expression over the result. */
+/** An assertion about the result of a run, as a description and as an expression. */
 export interface Claim {
   readonly description: string;
   readonly expect: string;
@@ -25,15 +25,18 @@ export interface ClaimResult {
   readonly description: string;
   readonly expect: string;
   readonly verdict: Verdict;
-  /** See `Claim.isForOtherSettings`. The verdict is then about `expect` only. */
+  /** See `Claim.isForOtherSettings`. If set, the verdict applies only to `expect`. */
   readonly isForOtherSettings?: true;
-  /** The run's answer to each question in the expression. */
+  /** The result of each function call in the expression. */
   readonly found: string;
-  /** For a false claim: the comparisons that make it false, or else the whole expression, with the values found. */
+  /** For a false claim, the comparisons that make it false (or else the whole expression), with the observed values. */
   readonly failed?: string;
-  /** In a search: the verdict is unknown because the run ends in a transient, or because it depends on requests that have not completed. */
+  /**
+   * In a search, whether the verdict is unknown because the run ends in a transient or because it depends on incomplete
+   * requests.
+   */
   readonly isUnconfirmed?: true;
-  /** In a search, if the claim holds: describes a backlog that keeps growing and that has had no effect on its metrics. */
+  /** For a claim that holds in a search, a description of a growing backlog that has not affected its metrics. */
   readonly growingBacklog?: string;
 }
 

@@ -14,8 +14,8 @@ export function delayClaim(claim: Claim, delayUs: number): Claim {
 }
 
 /**
- * Returns whether a claim can be asked about a later time span: `delayClaim` moves one of its metrics, and it has no total over the whole
- * run, which would grow with the duration.
+ * Returns whether a claim can be evaluated over a later time span: `delayClaim` shifts at least one of its metrics, and
+ * it has no whole-run total, which would grow with the duration.
  */
 export function isOpenEnded({ expression }: Claim): boolean {
   const calls = callsIn(expression);
@@ -91,7 +91,7 @@ const NEGATED: Readonly<Record<string, string>> = {
   "!=": "==",
 };
 
-/** Metrics without a unit that are levels, and so do not accumulate. */
+/** Matches the unitless metrics that are gauges and so do not accumulate. */
 const LEVEL =
   /^(in-flight mean|queue-length max|consumer-lag max|operations-in-flight|staleness-versions .*)$/;
 

@@ -1,6 +1,9 @@
 import type { MetricRequest } from "../metrics/metric-request.ts";
 
-/** The kind of an expression's value; only equal kinds are compared. `word` is a literal that fits several. */
+/**
+ * The type of an expression's value. Only values of the same kind can be compared. `word` is a literal that can take
+ * several kinds.
+ */
 export type Kind =
   | "boolean"
   | "verdict"
@@ -15,7 +18,10 @@ export type Kind =
 
 export type Operator = "or" | "and" | "==" | "!=" | "<" | "<=" | ">" | ">=" | "+" | "-" | "*" | "/";
 
-/** A claim's expression, read and known to make sense. Plain data. Durations are in µs, rates per µs. */
+/**
+ * A parsed and type-checked claim expression, as plain data. Durations are in microseconds, and rates are per
+ * microsecond.
+ */
 export type Expression =
   | { readonly is: "literal"; readonly kind: Kind; readonly value: boolean | number | string | null }
   | { readonly is: "call"; readonly kind: Kind; readonly call: Call }
@@ -26,19 +32,19 @@ export type Expression =
       readonly operator: Operator;
       readonly left: Expression;
       readonly right: Expression;
-      /** The source text, for comparisons only. */
+      /** The source text. Set only for comparisons. */
       readonly text?: string;
     };
 
-/** A question to the run's result. */
+/** A call to a claim function, which queries the result of the run. */
 export interface Call {
   readonly name: string;
-  /** As it was written, for telling what was found. */
+  /** The source text, for reporting the call's result. */
   readonly text: string;
   readonly args: readonly string[];
-  /** `at`, `from`, `to` in µs. */
+  /** The `at`, `from` and `to` arguments, in microseconds. */
   readonly times: Readonly<Partial<Record<TimeName, number>>>;
-  /** Of `metric(…)` only. */
+  /** Set only for `metric(…)`. */
   readonly metric?: MetricRequest;
 }
 

@@ -3,11 +3,11 @@ import type { Bounds } from "../metrics/metric.ts";
 import type { Operator } from "./expression.ts";
 
 export interface Interval extends Bounds {
-  /** True if the run gives no number, so that `== none` holds. */
+  /** Whether the run produced no value, so that `== none` holds. */
   readonly isNone?: boolean;
 }
 
-/** A missing number about which nothing is known. */
+/** A missing value with no known bounds. */
 export const MISSING: Interval = { low: -Infinity, high: Infinity, isNone: true };
 
 type Arithmetic = "+" | "-" | "*" | "/";
@@ -24,12 +24,12 @@ export function isArithmetic(operator: Operator): operator is Arithmetic {
   return Object.hasOwn(ARITHMETIC, operator);
 }
 
-/** Returns an interval that contains every possible result. The result is none if an operand is. */
+/** Returns an interval that contains every possible result. The result is `none` if either operand is. */
 export function calculate(operator: Arithmetic, left: Interval, right: Interval): Interval {
   const corners = [left.low, left.high].flatMap((a) =>
     [right.low, right.high].map((b) => ARITHMETIC[operator](a, b)),
   );
-  // A corner such as ∞ / ∞ has no value, but its limits lie between the other corners.
+  // A corner such as ∞ / ∞ is NaN, but its limits lie between the other corners.
   const values = corners.filter((value) => !Number.isNaN(value));
   const crossesZero = operator === "/" && right.low < right.high && right.low <= 0 && right.high >= 0;
   const isUnbounded = crossesZero || values.length === 0;
@@ -41,7 +41,7 @@ export function calculate(operator: Arithmetic, left: Interval, right: Interval)
   };
 }
 
-/** Returns the result that a comparison has for all values in the intervals; undefined if it depends on the values. */
+/** Returns the result of a comparison if it is the same for all values in the intervals, and undefined otherwise. */
 export function compare(operator: Comparison, left: Interval, right: Interval): boolean | undefined {
   switch (operator) {
     case "<":
@@ -60,7 +60,10 @@ export function compare(operator: Comparison, left: Interval, right: Interval): 
   }
 }
 
-/** Ignores floating-point rounding: `99.9%` is 0.9990000000000001, but 999 / 1000 is 0.999. Whole numbers compare exactly. */
+/**
+ * Returns whether `left` is less than `right`, ignoring floating-point rounding: `99.9%` is 0.9990000000000001, but 999
+ * / 1000 is 0.999. Integers compare exactly.
+ */
 export function isLess(left: number, right: number): boolean {
   return right - left > Math.min(1e-3, 1e-10 * Math.abs(left));
 }

@@ -9,7 +9,7 @@ import type { Call, Expression, Operator } from "./expression.ts";
 import { calculate, compare, isArithmetic, isLess, MISSING, type Interval } from "./interval.ts";
 import type { QuestionName } from "./questions.ts";
 
-/** Executes a claim over a run that is over. `unknown` when an answer it depends on is. */
+/** Evaluates a claim against a finished run. The verdict is `unknown` if it depends on an unknown value. */
 export function judgeClaim({ description, expect, expression }: Claim, run: JudgedRun): ClaimResult {
   const found: string[] = [];
   const failed: string[] = [];
@@ -50,7 +50,7 @@ export function judgeClaim({ description, expect, expression }: Claim, run: Judg
   return { ...result, failed: failed.length > 0 ? failed.join("; ") : formatFailure(expect, found) };
 }
 
-/** The reasons why an objective value has a best case, each with advice. */
+/** The reasons why an objective value can differ from its best case, each with advice. */
 const UNCERTAINTIES = {
   "in-flight": ["if the remaining requests complete,", "Use a longer run.until, or a client `deadline`"],
   unconfirmed: [
@@ -75,11 +75,12 @@ function formatFailure(text: string, found: readonly string[]): string {
   return found.length === 0 ? text : `${text}, because ${joinDistinct(found)}`;
 }
 
-/** `null` is none; undefined is unknown. */
+/** The value of an expression. `null` represents `none`, and undefined represents an unknown value. */
 type Value = boolean | number | string | Interval | null | undefined;
 
 /**
- * Appends every answer to `found`, and the comparisons that make the expression false to `failed`.
+ * Evaluates an expression. Appends the result of each call to `found`, and the comparisons that make the expression
+ * false to `failed`.
  *
  * @param limit - The number that the expression is compared with, if it is a literal.
  */
@@ -173,7 +174,7 @@ function binary(operator: Operator, left: Value, right: Value): Value {
         ? undefined
         : false;
   if (left === undefined || right === undefined) return undefined;
-  // None is an ordinary value of a leader, a role or an answer, but it has no order.
+  // `none` is an ordinary value for a leader, a role or a result, but it is unordered.
   const areNumbers = typeof left === "number" && typeof right === "number";
   if ((operator === "==" || operator === "!=") && !areNumbers && !isInterval(left) && !isInterval(right))
     return (left === right) === (operator === "==");
@@ -190,7 +191,7 @@ function toInterval(value: Value): Interval {
   return isInterval(value) ? value : typeof value === "number" ? { low: value, high: value } : MISSING;
 }
 
-/** Reduces an interval to null if the run gives no number, and otherwise to any of its numbers. */
+/** Reduces an interval to null if the run produced no value, and otherwise to its lower bound. */
 function orNone(value: Value): Value {
   return isInterval(value) ? (value.isNone === true ? null : value.low) : value;
 }
@@ -203,7 +204,10 @@ function describe(value: boolean | number | string | null, kind: Expression["kin
   return kind === "rate" ? `${round(value * 1e6, limit && limit * 1e6)}/s` : String(round(value, limit));
 }
 
-/** Rounds to three decimals, or to as many as give two significant digits and keep the value on the same side of `limit`. */
+/**
+ * Rounds to three decimals, or to more if needed to show two significant digits and keep the value on the same side of
+ * `limit`.
+ */
 function round(value: number, limit = value): number {
   const sideOf = (one: number): number => Number(isLess(limit, one)) - Number(isLess(one, limit));
   for (let scale = 1e3; scale < 1e12; scale *= 10) {

@@ -9,7 +9,7 @@ const MOST_CHARACTERS = 1000;
 const MOST_DEPTH = 40;
 
 /**
- * Reads a claim's expression:
+ * Parses a claim expression:
  *
  *     claim      = comparison { ("and" | "or") comparison } | "not" claim
  *     comparison = sum [ ("==" | "!=" | "<" | "<=" | ">" | ">=") sum ]
@@ -17,7 +17,7 @@ const MOST_DEPTH = 40;
  *     product    = factor { ("*" | "/") factor }
  *     factor     = number | word | "text" | name(…) | "(" claim ")" | "-" factor
  *
- * `and` binds closer than `or`. Kinds are checked while reading: a duration is never compared with a count.
+ * `and` binds more tightly than `or`. The parser also checks kinds, so a duration cannot be compared with a count.
  */
 export function parseExpression(source: string, known: KnownNames): Result<Expression, TextProblem> {
   if (source.length > MOST_CHARACTERS) {
@@ -34,7 +34,7 @@ export function parseExpression(source: string, known: KnownNames): Result<Expre
   }
 }
 
-/** Thrown inside of the parser at the first thing that makes no sense. */
+/** Thrown within the parser at the first syntax or type error. */
 class Refused extends Error {
   readonly details: TextProblem;
   constructor(details: TextProblem) {
@@ -184,7 +184,10 @@ class Parser {
     };
   }
 
-  /** The same request as in the document's `metrics`; `client=c1, from=2s` is another way to write `of c1 from 2s`. */
+  /**
+   * Parses a metric request with the syntax of the scenario's `metrics`. `client=c1, from=2s` is equivalent to
+   * `of c1 from 2s`.
+   */
   #metric(token: Extract<Token, { is: "call" }>): Pick<Call, "args" | "times" | "metric"> {
     const text = withClauses(token);
     if (/^\s*((of|from|to|number)\b|$)/.test(text))
@@ -248,7 +251,10 @@ class Parser {
     return text;
   }
 
-  /** Words take the kind of the other side, if they are among its words. */
+  /**
+   * Checks that the operands of a comparison are compatible. A word takes the kind of the other operand if it is a
+   * valid value of that kind.
+   */
   #matchKinds(
     left: Expression,
     right: Expression,
@@ -304,7 +310,7 @@ class Parser {
   }
 }
 
-/** Names of a metric's arguments, and the words that begin the same clauses. */
+/** Maps the named arguments of `metric(…)` to the keywords of the equivalent clauses. */
 const CLAUSE_OF: Readonly<Record<string, string>> = {
   client: "of",
   node: "of",
@@ -341,7 +347,7 @@ function withClauses({ inside, insideOffset }: Extract<Token, { is: "call" }>): 
   });
 }
 
-/** Why a function cannot be asked about these times; undefined when it can. */
+/** Returns an error message if a call's times are invalid for the run, and undefined otherwise. */
 function outsideOf({ at, from, to }: Call["times"], untilUs: number): string | undefined {
   if (at !== undefined && at > untilUs) return spanProblem(at, undefined, untilUs);
   return from === undefined && to === undefined ? undefined : spanProblem(from, to, untilUs);

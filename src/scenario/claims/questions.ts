@@ -4,27 +4,30 @@ import { knownMetric, metricNames } from "../metrics/metric-names.ts";
 import type { MetricNames } from "../metrics/metric-request.ts";
 import type { Kind, TimeName } from "./expression.ts";
 
-/** Names and times that an expression may use. */
+/** The names and times that an expression may use. */
 export interface KnownNames extends MetricNames {
   readonly checks: readonly string[];
-  /** Kinds of notes that the run can have. */
+  /** The kinds of notes that the run can record. */
   readonly notes: readonly string[];
-  /** Roles that the program gives its nodes; none for a program without roles. */
+  /** The roles that the program assigns to its nodes. Empty if the program has no roles. */
   readonly roles: readonly string[];
 }
 
-/** The kind of an argument decides which are accepted. */
+/** The kind of an argument, which determines the accepted values. */
 export type ArgumentKind = "check" | "metric" | "replica" | "client" | "ordinal" | "kind of note";
 
-/** A function of the claim language, as documents are read with it; `answers.ts` has how it is answered. */
+/** The signature and documentation of a claim function. Its implementation is in `evaluators.ts`. */
 export interface Question {
-  /** An example, for the reference. */
+  /** An example call for the reference. */
   readonly form: string;
   readonly says: string;
   readonly args: readonly ArgumentKind[];
   readonly times: readonly TimeName[];
   kindOf(args: readonly string[]): Kind;
-  /** True for a role without which the answer would always be the same. */
+  /**
+   * Matches the roles that the function depends on. If the program has no such role, the result would be constant, so
+   * the call is rejected.
+   */
   readonly needsRole?: (role: string) => boolean;
 }
 
@@ -122,11 +125,11 @@ const all = {
   },
 } satisfies Readonly<Record<string, Question>>;
 
-/** Every function of the claim language. A new one is an entry above and one in `answers.ts`. */
+/** All claim functions. To add one, add an entry above and an implementation in `evaluators.ts`. */
 export const questions: Readonly<Record<string, Question>> = all;
 export type QuestionName = keyof typeof all;
 
-/** All accepted arguments; undefined for a number. */
+/** Returns the accepted values of an argument, or undefined for an ordinal. */
 export function acceptedArguments(kind: ArgumentKind, known: KnownNames): readonly string[] | undefined {
   switch (kind) {
     case "check":

@@ -1,13 +1,13 @@
 import { err, ok, parseExactDuration, parseRate, type Result } from "../../base/index.ts";
 import type { TextProblem } from "../parse/diagnostic.ts";
 
-/** A piece of an expression. `offset` counts characters from its beginning. */
+/** A token of an expression. `offset` is the character offset from the start of the expression. */
 export type Token = { readonly offset: number; readonly text: string } & (
   | { readonly is: "number"; readonly kind: "number" | "duration" | "rate"; readonly value: number }
   | { readonly is: "word" }
   | { readonly is: "text"; readonly value: string }
   | { readonly is: "symbol" }
-  /** `name(…)`: the function of that name reads the text between the parentheses. */
+  /** A call, `name(…)`. The text between the parentheses is parsed later, according to the function. */
   | { readonly is: "call"; readonly name: string; readonly inside: string; readonly insideOffset: number }
   | { readonly is: "end" }
 );
@@ -20,7 +20,7 @@ const WORD = /[A-Za-z][A-Za-z0-9_/-]*/y;
 const TEXT = /"([^"]*)"|'([^']*)'/y;
 const SYMBOL = /==|!=|<=|>=|[<>()+\-*/]/y;
 
-/** Cuts an expression into tokens; the last one is the end. */
+/** Splits an expression into tokens. The last token is always `end`. */
 export function tokenize(source: string): Result<readonly Token[], TextProblem> {
   const tokens: Token[] = [];
   let offset = 0;

@@ -18,12 +18,15 @@ import {
 import { programs } from "../programs.ts";
 import { workloadOf } from "./workload.ts";
 
-/** The cluster that a scenario describes, with its plan drawn. Equal arguments give equal clusters. */
+/**
+ * Compiles a scenario into a cluster specification, including its fault plan. The result is deterministic for a given
+ * seed.
+ */
 export function compile(scenario: Scenario, seed: string = scenario.seed): ClusterSpec {
   return withPlan(withoutPlan(scenario), scenario, seed);
 }
 
-/** The same cluster with the plan that another seed draws: nothing else in it depends on the seed. */
+/** Returns `spec` with the fault plan for `seed`. No other part of the specification depends on the seed. */
 export function withPlan(
   spec: Omit<ClusterSpec, "faults" | "drawnFaults">,
   scenario: Scenario,
@@ -75,7 +78,7 @@ function replicaSpecs(systems: readonly System[], { replicaOptions }: Scenario):
   );
 }
 
-/** Clients are ordered as their groups are in the document. */
+/** Returns the client nodes, in the order of their groups in the scenario. */
 function clientSpecs(systems: readonly System[], { document, replicas, untilUs }: Scenario): NodeSpec[] {
   const groups = clientGroupsOf(document);
   const total = groups.reduce((sum, { clients }) => sum + clients.length, 0);
@@ -119,7 +122,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
   });
 }
 
-/** Client groups with rates up to this one, 10 per second, are too small to be distinguished by their rates. */
+/** Client groups with rates of at most 10 per second are too small to be distinguished by rate. */
 const MAX_SMALL_RATE_PER_US = 1e-5;
 
 /** Timeouts and deadlines up to this multiple of a lower one do not distinguish client groups. */
@@ -144,7 +147,10 @@ function timeLimitRounding(groups: readonly ClientGroup[]): (policy: CallPolicy)
   });
 }
 
-/** Identifies the workload of a client group, apart from its number of clients and the exact values of a small rate and of time limits. */
+/**
+ * Returns a key that identifies a client group's workload. Ignores the number of clients and the exact values of small
+ * rates and time limits.
+ */
 function workloadKey(
   { kind, calls, discovery, workload }: ClientGroup,
   roundLimits: (policy: CallPolicy) => object,
@@ -159,7 +165,7 @@ function workloadKey(
   ]);
 }
 
-/** It keeps no data and has no leader. */
+/** Returns whether a system is a service, which stores no data and has no leader. */
 function isService({ program, settings }: System): boolean {
   return programs[settings.program]!.isFlat === true && program.roleOf === undefined;
 }

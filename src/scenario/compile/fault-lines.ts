@@ -3,10 +3,10 @@ import { placeOfPath } from "../parse/source-location.ts";
 import type { Scenario } from "../scenario.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
-/** Computed once per scenario: every run of a sweep may miss the same fault. */
+/** Line numbers are cached per scenario, because every run of a sweep may skip the same fault. */
 const lines = new WeakMap<Scenario["document"], readonly number[]>();
 
-/** Records the line of each fault from the parsed text of the scenario, which saves parsing it again. */
+/** Records the line of each fault from the scenario's parsed YAML, which avoids parsing it again. */
 export function recordFaultLines({ document }: Scenario, yaml: YamlText): void {
   lines.set(
     document,

@@ -5,17 +5,17 @@ import type { FaultEntry } from "../schema/fault-schema.ts";
 import type { Path } from "../parse/source-location.ts";
 import { takesOperation } from "./workload.ts";
 
-/** A fault of the plan, and which entry of the document it comes from. */
+/** A planned fault and the scenario entry that it comes from. */
 export interface PlannedEntry extends PlannedFault {
-  /** The entry's place in `faults`. */
+  /** The index of the entry in `faults`. */
   readonly entry: number;
-  /** It is shown and has no effect. */
+  /** Whether the fault is disabled. A disabled fault is displayed but has no effect. */
   readonly disabled: boolean;
 }
 
 /**
- * The faults of a document in order, those that repeat spelt out; times that are distributions are drawn here, once, also for
- * muted ones, so that muting leaves all other random choices as they are.
+ * Returns the scenario's faults in order, with repeating faults expanded. Samples each random start time once, even for
+ * disabled faults, so that disabling a fault does not change other random draws.
  */
 export function planFaults(
   entries: readonly FaultEntry[],
@@ -36,16 +36,16 @@ export function planFaults(
   });
 }
 
-/** Most faults of a plan: the cluster reserves this number of ranks. */
+/** The maximum number of faults in a plan. The cluster reserves this number of ranks. */
 export const MOST_FAULTS = 32_000;
 
-/** Greatest number of times that an entry takes effect. */
+/** Returns the maximum number of times that an entry can be injected. */
 export function countStrikes({ at, every, until }: FaultEntry, untilUs: number): number {
   if (every === undefined) return 1;
   return Math.max(0, Math.ceil((Math.min(until ?? untilUs, untilUs) - earliestUs(at)) / every));
 }
 
-/** The earliest time that a distribution can give, µs. */
+/** Returns the lower bound of a distribution, in microseconds. */
 export function earliestUs(at: Distribution): number {
   switch (at.kind) {
     case "constant":
@@ -67,7 +67,7 @@ export function earliestUs(at: Distribution): number {
   }
 }
 
-/** A document's form of a fault as the cluster's. */
+/** Converts an entry of `faults` to the runtime's representation. */
 export function toFault(entry: FaultEntry): Fault {
   const forUs = "for" in entry && entry.for !== undefined ? { forUs: entry.for } : {};
   if ("crash" in entry) return { do: "crash", nodes: entry.crash, ...forUs };
@@ -132,20 +132,23 @@ function messageOf({ sent, type, nth }: Extract<FaultEntry, { sent: number }>): 
   };
 }
 
-/** Of whichever workload writes it like this: that the document's own does is checked elsewhere. */
+/**
+ * Converts an operation using the first workload that accepts its syntax. Validation separately checks that the
+ * scenario's own workload accepts it.
+ */
 export function toOperation(form: object): Operation {
   return workloads.find((kind) => takesOperation(kind, form))!.toOperation(form);
 }
 
-/** A node's name or word in a fault, and where it stands below the entry. */
+/** A node name or selector keyword in a fault, with its path relative to the entry. */
 export interface NamedNode {
   readonly name: string;
   readonly at: Path;
-  /** The fault can affect replicas only. */
+  /** Whether the fault applies only to replicas. */
   readonly onlyReplicas: boolean;
-  /** The fault can affect clients only. */
+  /** Whether the fault applies only to clients. */
   readonly onlyClients: boolean;
-  /** A word that stands for a node is not enough. */
+  /** Whether the fault requires a node name rather than a selector keyword. */
   readonly onlyNames: boolean;
 }
 
@@ -164,7 +167,7 @@ const FOR_ALL = ["reconfigure", "pause", "resume", "clock-step", "clock-drift", 
 const FOR_LINKS = ["cut", "slow-link", "packet-loss", "duplicate", "reorder"];
 const FOR_MESSAGES = ["drop-message", "delay-message", "deliver"];
 
-/** Every node that an entry names, with its place. */
+/** Returns every node that an entry names, with its path. */
 export function nodesNamedBy(entry: FaultEntry): NamedNode[] {
   const found: NamedNode[] = [];
   mapSelectors(entry, (selector, { at, ...limits }) => {

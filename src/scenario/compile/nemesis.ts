@@ -3,20 +3,20 @@ import { drawUs, meanUs, type RandomStream } from "../../kernel/index.ts";
 import { earliestUs } from "./fault-plan.ts";
 import type { Nemesis, NemesisKind } from "../schema/fault-schema.ts";
 
-/** The last 5 s are without faults unless the document says otherwise: the system can recover. */
+/** The default quiet period at the end of the run, which lets the system recover. */
 const QUIET_US = 5_000_000;
-/** Greatest accepted mean number of faults. */
+/** The maximum expected number of faults that a nemesis may generate. */
 export const MOST_STRIKES = 10_000;
-/** A limit for distributions without a useful mean; other accepted ones never come near it. */
+/** A hard limit for distributions without a useful mean. Other valid distributions never approach it. */
 const STOP_AFTER = 2 * MOST_STRIKES;
 
-/** Mean number of faults that a nemesis draws. */
+/** Returns the expected number of faults that a nemesis generates. */
 export function expectStrikes(nemesis: Nemesis, untilUs: number): number {
   const gapUs = Math.max(1, meanUs(nemesis.every));
   return Math.max(0, (endOf(nemesis, untilUs) - nemesis.from) / gapUs);
 }
 
-/** Whether the earliest possible fault falls before the end of the nemesis. */
+/** Returns whether the earliest possible fault occurs before the nemesis stops. */
 export function canStrike(nemesis: Nemesis, untilUs: number): boolean {
   return nemesis.from + Math.max(1, earliestUs(nemesis.every)) < endOf(nemesis, untilUs);
 }
@@ -26,8 +26,9 @@ function endOf(nemesis: Nemesis, untilUs: number): number {
 }
 
 /**
- * The faults of a nemesis: drawn one after the other, each with its kind, nodes and length, all healed, resumed and
- * restarted when it stops. Nodes are chosen here, except the leader, which is resolved when the fault takes effect.
+ * Generates the faults of a nemesis in sequence, each with a random kind, target and duration. When the nemesis stops,
+ * it heals the network and resumes and restarts all nodes. Targets are chosen here, except for the leader, which is
+ * resolved when the fault is injected.
  */
 export function planNemesis(
   nemesis: Nemesis,
@@ -49,7 +50,10 @@ export function planNemesis(
   return [...planned, ...quiet(endUs, untilUs)];
 }
 
-/** Slow nodes, drifts and disks are not healed by a fault of their own, so their duration ends by then. */
+/**
+ * Returns the faults that start the quiet period. No fault reverts a slow node, clock drift or disk stall, so
+ * `planNemesis` limits their durations instead.
+ */
 function quiet(endUs: number, untilUs: number): PlannedFault[] {
   if (endUs >= untilUs) return [];
   const all = ["all"];
@@ -111,14 +115,16 @@ function drawFault(
   }
 }
 
-/** A directed link between two replicas; of one replica, none. */
+/**
+ * Returns a random directed link between two replicas. A single replica yields a link to itself, which has no effect.
+ */
 function drawLink(replicas: readonly string[], random: RandomStream): { from: string[]; to: string[] } {
   const from = Math.floor(random() * replicas.length);
   const further = 1 + Math.floor(random() * (replicas.length - 1));
   return { from: [replicas[from]!], to: [replicas[(from + further) % replicas.length]!] };
 }
 
-/** A shuffled row of the replicas, cut somewhere: each side has at least one. */
+/** Shuffles the replicas and splits them at a random index. Given two or more replicas, neither side is empty. */
 function drawHalves(replicas: readonly string[], random: RandomStream): string[][] {
   const row = replicas.slice();
   for (let index = row.length - 1; index > 0; index--) {

@@ -5,7 +5,7 @@ import { clientGroupsOf, systemsOf } from "../topology/systems.ts";
 
 type LinkSettings = ScenarioDocument["network"]["clients"] & object;
 
-/** Settings that apply to all messages from some nodes to others. */
+/** Link settings for all messages from one set of nodes to another. */
 export interface LinkOverride {
   readonly from: readonly NodeId[];
   readonly to: readonly NodeId[];
@@ -13,7 +13,7 @@ export interface LinkOverride {
   readonly link: LinkSettings;
 }
 
-/** The links of a scenario's nodes. */
+/** Returns the network specification of a scenario. */
 export function networkOf(scenario: Scenario): NetworkSpec {
   return {
     defaults: toLink(scenario.document.network) as LinkSpec,
@@ -61,7 +61,7 @@ export function linkOverrides({ document, replicas, clients }: Scenario): LinkOv
   return overrides;
 }
 
-/** A document's link settings under the engine's names; what it leaves out stays out. */
+/** Converts a scenario's link settings to the engine's field names. Omitted settings stay omitted. */
 function toLink(link: LinkSettings): Partial<LinkSpec> {
   const {
     latency,

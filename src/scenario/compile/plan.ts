@@ -5,20 +5,22 @@ import { planNemesis } from "./nemesis.ts";
 import type { Scenario } from "../scenario.ts";
 import { sparesOf, systemsOf } from "../topology/systems.ts";
 
-/** Everything that is to happen to a cluster, known before the start. */
+/** All faults of a run, determined before it starts. */
 export interface Plan {
-  /** Crashes at time 0, before anything else of the plan, of nodes that are down from the start. */
+  /** The crash of the nodes in `initiallyDown`, which occurs at time 0 before any other fault. */
   readonly initial: readonly PlannedFault[];
-  /** The document's faults in its order, muted ones too. */
+  /** The scenario's faults in source order, including disabled ones. */
   readonly entries: readonly PlannedEntry[];
-  /** The nemesis' faults. */
+  /** The faults that the nemesis generates. */
   readonly drawn: readonly PlannedFault[];
 }
 
-/** Times of faults are drawn from the stream `fault-times`, the nemesis' plan from the stream `nemesis`. */
+/**
+ * Builds the fault plan. Fault times use the random stream `fault-times`, and the nemesis uses the stream `nemesis`.
+ */
 export function planOf({ document, replicas, untilUs }: Scenario, seed: string): Plan {
   const { faults, nemesis } = document;
-  // Most runs of a sweep draw nothing here, and are short.
+  // Most runs in a sweep are short and need no randomness here, so avoid creating the streams.
   const streams = faults.length === 0 && nemesis === undefined ? undefined : new RandomStreams(seed);
   const nodes = systemsOf(document).flatMap(sparesOf);
   return {
@@ -28,12 +30,14 @@ export function planOf({ document, replicas, untilUs }: Scenario, seed: string):
   };
 }
 
-/** Whether the plan is the same with every seed, for want of faults. */
+/**
+ * Returns whether the scenario has neither faults nor a nemesis, in which case the plan does not depend on the seed.
+ */
 export function isPlanEmpty({ document: { faults, nemesis } }: Scenario): boolean {
   return faults.length === 0 && nemesis === undefined;
 }
 
-/** Faults that take effect, without the nemesis' ones, in the order that decides between faults of one time. */
+/** Returns the enabled faults, excluding those of the nemesis. Their order breaks ties between simultaneous faults. */
 export function strikingFaults({ initial, entries }: Plan): PlannedFault[] {
   const heard = entries.filter(({ disabled }) => !disabled);
   return [

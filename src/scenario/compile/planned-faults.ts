@@ -4,22 +4,22 @@ import { planOf } from "./plan.ts";
 import type { Scenario } from "../scenario.ts";
 import { withoutKeys } from "../edit/yaml-edit.ts";
 
-/** A fault as a timeline marks it. */
+/** A fault as displayed on a timeline. */
 export interface MarkedFault {
   readonly atUs: number;
-  /** In a few words: `crash n3 for 2s`. */
+  /** A short description, such as `crash n3 for 2s`. */
   readonly text: string;
-  /** Place of its entry in the document's `faults`, from 0; none when no entry says it. */
+  /** The zero-based index of the entry in the scenario's `faults`. Undefined if the fault has no entry. */
   readonly entry?: number;
   /** The entry in one line, without its time and without `disabled`, to be edited. */
   readonly yaml?: string;
-  /** It stays in the plan and has no effect. */
+  /** Whether the fault is disabled. A disabled fault stays in the plan but has no effect. */
   readonly disabled: boolean;
 }
 
 /**
- * Everything that is planned: the document's entries in order, each as often as it takes effect; then the nodes that are down from
- * the start; then what the nemesis does.
+ * Returns all planned faults: every occurrence of the scenario's entries in order, then the crash of the initially down
+ * nodes, then the faults of the nemesis.
  */
 export function plannedFaults(scenario: Scenario, seed: string): readonly MarkedFault[] {
   const { entries, initial, drawn } = planOf(scenario, seed);

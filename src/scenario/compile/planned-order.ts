@@ -1,13 +1,16 @@
 import type { ClusterSpec, DiskSpec } from "../../runtime/index.ts";
 
-/** Longer than any run, µs. */
+/** A delay that is longer than any run. */
 const HELD = { kind: "constant", us: 1e12 } as const;
-/** A clock that loses all but a millionth: its timers wait a million times as long. */
+/** A drift that slows a clock by a factor of one million, so that its timers effectively never fire. */
 const STANDING_PPM = -999_999;
 
 type Fixed = Omit<ClusterSpec, "faults" | "drawnFaults">;
 
-/** The same cluster in which nothing that takes time happens by itself: its fault plan takes every step. */
+/**
+ * Returns a copy of the cluster for `scheduling: manual`. Deliveries, timers and disk syncs happen only when the fault
+ * plan triggers them.
+ */
 export function withPlannedOrder({ nodes, disk, ...spec }: Fixed): Fixed {
   return {
     ...spec,
@@ -25,7 +28,7 @@ export function withPlannedOrder({ nodes, disk, ...spec }: Fixed): Fixed {
   };
 }
 
-/** True where a sync completes with the step that issues it. */
+/** Returns whether an fsync completes in the step that issues it. */
 export function isInstant({ fsyncLatency }: DiskSpec): boolean {
   return fsyncLatency.kind === "constant" && fsyncLatency.us === 0;
 }

@@ -2,7 +2,10 @@ import type * as whole from "./recording.ts";
 
 let recording: typeof whole | undefined;
 
-/** As in `recording.ts`, which the page's engine has behind this as soon as a document asks for counts only: it knows all metrics. */
+/**
+ * See `recording.ts`. That module depends on all metrics, so the web app's engine loads it only when a scenario sets
+ * `run.record: metrics`.
+ */
 export const countingOnly: typeof whole.countingOnly = (...args) => recording!.countingOnly(...args);
 export const needsHistory: typeof whole.needsHistory = (scenario) => recording!.needsHistory(scenario);
 

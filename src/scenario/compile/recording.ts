@@ -11,15 +11,18 @@ import { findMetric } from "../metrics/registry.ts";
 import { groupNames } from "../metrics/request-log.ts";
 import type { Scenario } from "../scenario.ts";
 
-/** Notes that metrics, questions about roles, and reports of faults are answered from; there are few of them. */
+/**
+ * The kinds of notes that metrics, role queries and fault reports depend on. They are infrequent, so they are always
+ * recorded.
+ */
 const NEEDED_NOTES = ["role", "status", "elected", "leader-heard", "fault", "fault-end"];
 
-/** Questions about single operations. */
+/** The claim functions that inspect individual operations. */
 const HISTORY_QUESTIONS: readonly string[] = ["outcome", "result"];
 
 /**
- * What a run of a scenario that keeps no history records instead: the numbers that the scenario asks for, and with `hasSeries`
- * all messages and operations over time.
+ * Returns the recording configuration for a run without a history. It records the metrics that the scenario requests
+ * and, if `hasSeries` is set, time series of all messages and operations.
  */
 export function countingOnly(
   scenario: Scenario,
@@ -41,9 +44,9 @@ export function countingOnly(
   };
 }
 
-/** True when the result would be another, if only in the last digits of a quantile, without a history. */
+/** Returns whether the result would differ without a history, even if only in the last digits of a quantile. */
 export function needsHistory(scenario: Scenario): boolean {
-  // The last update of one system among several is not counted apart.
+  // The time of the last update is not tracked per system, so convergence needs a history if there are several.
   const hasOneStore = scenario.document.workload !== undefined;
   const isCounted = (check: string): boolean => check.includes("/") || (check === CONVERGENCE && hasOneStore);
   const calls = callsOf(scenario);
@@ -60,10 +63,16 @@ function callsOf({ claims }: Scenario): Call[] {
   return claims.flatMap(({ expression }) => callsIn(expression));
 }
 
-/** False before `loadRecording`, which never happens here: a document that asks for counts only is not to be read until then. */
+/**
+ * Returns whether this module is loaded, which is always true here. A scenario with `run.record: metrics` must not be
+ * parsed until it is.
+ */
 export const hasRecording = (): boolean => true;
 
-/** Has these loaded; false when they were, as here. The page's engine begins with `recording.on-demand.ts`. */
+/**
+ * Loads this module and resolves to false if it was already loaded, which is always the case here. The web app's engine
+ * uses `recording.on-demand.ts` instead.
+ */
 export const loadRecording = (): Promise<boolean> => Promise.resolve(false);
 
 /** Returns a request for each client group, if there are several. */

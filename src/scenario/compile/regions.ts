@@ -3,9 +3,10 @@ import type { Sections } from "../parse/readable-sections.ts";
 import { callersOf, clientGroupsOf, systemsOf, type System } from "../topology/systems.ts";
 
 /**
- * Replaces each region with its members wherever a scenario names a set of nodes: in faults, in `down`, and in the keys of
- * `clocks`, `cpu`, `nodeOptions`, a balancer's `weights` and a client group's `overrides`. A region stands for those of its members
- * that are allowed in that position, and an entry for a single node takes precedence over its region.
+ * Replaces each region with its members wherever a scenario names a set of nodes: in faults, in `initiallyDown`, and in
+ * the keys of `clocks`, `cpuPerEvent`, `nodeOptions`, a load balancer's `weights` and a client group's `overrides`. A
+ * region expands to the members that are allowed in that position, and an entry for a single node takes precedence over
+ * its region.
  */
 export function expandRegions(sections: Sections): Sections {
   const regions = sections.network?.regions ?? {};
@@ -15,7 +16,7 @@ export function expandRegions(sections: Sections): Sections {
   const replicas = new Set(systems.flatMap((system) => system.replicas));
   const clients = new Set(groups.flatMap((group) => group.clients));
 
-  // A region without an allowed member is kept, so that validation reports it.
+  // Leave a region with no allowed members unexpanded, so that validation reports it.
   const expand = (name: string, allowed?: ReadonlySet<string>): readonly string[] => {
     const found = members.get(name)?.filter((node) => allowed?.has(node) !== false) ?? [];
     return found.length > 0 ? found : [name];
@@ -75,7 +76,10 @@ export function expandRegions(sections: Sections): Sections {
   return expanded;
 }
 
-/** Returns the names of the nodes in each region. A region whose name is also that of a node, system or client group is left out. */
+/**
+ * Returns the names of the nodes in each region. Omits a region that has the same name as a node, system or client
+ * group.
+ */
 export function regionMembers(sections: Sections): ReadonlyMap<string, readonly string[]> {
   const nodesOf = new Map([
     ...systemsOf(sections).map(({ name, replicas }) => [name, replicas] as const),

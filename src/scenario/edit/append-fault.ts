@@ -20,9 +20,10 @@ import { migrateSetting } from "../migrate/migrate.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
 /**
- * The document with one more fault at the end of its plan. `faultYaml` is an entry of `faults:` without its time,
- * `crash: n1` or `{ cut: [n1, n2], for: 2s }`. Comments and layout stay as they are. What the fault says is checked
- * when the new text is.
+ * Appends a fault to the scenario's `faults`, preserving comments and formatting. The fault is validated only when the
+ * new text is parsed.
+ *
+ * @param faultYaml - The entry without its time, such as `crash: n1` or `{ cut: [n1, n2], for: 2s }`.
  */
 export function appendFault(
   text: string,
@@ -43,7 +44,7 @@ export function appendFault(
   return ok(holds(after, { ...(data as object), faults }) ? after : byDocument(yaml.value, entry));
 }
 
-/** A fault in YAML, without its time and without `muted`. */
+/** Parses a fault from YAML and drops its `at` and `disabled` keys. */
 export function readFault(faultYaml: string): Result<Entry, readonly InputError[]> {
   // Links and saved runs can contain faults in version 1 syntax.
   const [, migrated] = migrateSetting(["faults[0]", faultYaml], {});
@@ -76,14 +77,17 @@ function additions(yaml: YamlText, entry: Entry): Splice[] {
   return isSeq(faults) ? [inPlaceOfEmpty(yaml, faults, line)] : [];
 }
 
-/** `faults: []` becomes a list with a line for each. */
+/** Returns the splice that turns `faults: []` into a block sequence containing `line`. */
 function inPlaceOfEmpty({ text }: YamlText, faults: YAMLSeq, line: string): Splice {
   const from = startOf(faults);
   const blanks = /[ \t]*$/.exec(text.slice(0, from))![0].length;
   return { from: from - blanks, to: endOf(text, faults), text: line };
 }
 
-/** The text cannot simply be longer: it is written anew, with its comments. */
+/**
+ * Appends the fault by reserializing the whole YAML document, including its comments. This is the fallback when
+ * splicing fails.
+ */
 function byDocument({ document, text }: YamlText, entry: Entry): string {
   const before: unknown = document.get("faults", true);
   const faults = isSeq(before) ? before : (document.createNode([]) as YAMLSeq);

@@ -6,19 +6,22 @@ import { withLineEndsOf } from "./yaml-edit.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
 /**
- * Edits of a document's cluster as its text: a node more, a node less, where a node stands on the stage. Comments and
- * layout stay. What comes out is checked where it is opened: a fault that names a node which is no more is an error there.
+ * The result of a text edit that adds, removes or positions a node. Edits preserve comments and formatting. The new
+ * text is validated only when it is loaded, so a fault that names a removed node is reported then.
  */
 type Edited = Result<string, readonly InputError[]>;
 
-/** Number of replicas of a document that does not give it: of a store, and of a service. */
+/** The default number of nodes in a store. The default for a service follows. */
 const USUAL_NODES = 3;
 const USUAL_REPLICAS = 1;
 
-/** Programs whose options stand beside `replicas`. The registry knows them, and is more than an editor needs. */
+/**
+ * The programs whose options are written next to `replicas`. They are listed here so that the editor does not depend on
+ * the program registry.
+ */
 const SERVICES: readonly unknown[] = [undefined, "service", "load-balancer", "cache", "queue", "stream"];
 
-/** One replica more, with the next free name; of the named system where the document has several. */
+/** Adds a replica with the next unused name. `system` selects the system and defaults to the first one. */
 export function addNode(text: string, file: string, system?: string): Edited {
   return editDocument(text, file, (yaml) => {
     const all = systemsIn(yaml);
@@ -32,7 +35,10 @@ export function addNode(text: string, file: string, system?: string): Edited {
   });
 }
 
-/** One replica less. The last of numbered ones is counted no more; any other leaves a list of names. */
+/**
+ * Removes a replica. Removing the last numbered replica decrements the count. Removing any other turns the count into a
+ * list of names.
+ */
 export function removeNode(text: string, file: string, name: string): Edited {
   return editDocument(text, file, (yaml) => {
     const all = systemsIn(yaml);
@@ -50,7 +56,7 @@ export function removeNode(text: string, file: string, name: string): Edited {
   });
 }
 
-/** A node's position on the stage: shares of its width and its height, from the upper left. */
+/** Sets a node's position in the topology view, as fractions of its width and height from the top left corner. */
 export function placeNode(
   text: string,
   file: string,
@@ -64,7 +70,7 @@ export function placeNode(
   });
 }
 
-/** Every node stands again where the page puts it. */
+/** Removes all stored node positions, which restores the automatic layout. */
 export function forgetPlaces(text: string, file: string): Edited {
   return editDocument(text, file, (yaml) => {
     const { positions: _, ...view } = viewOf(yaml);
@@ -82,14 +88,14 @@ function refuse(file: string, problem: string, accepted: readonly string[] = [])
   return err([{ file, line: 0, column: 0, problem, ...(accepted.length === 0 ? {} : { accepted }) }]);
 }
 
-/** The replicas of a system, as the document has them. */
+/** The replicas of a system, as written in the scenario. */
 interface SystemText {
-  /** The place of their number or their names. */
+  /** The path of the replica count or the list of names. */
   readonly path: Path;
-  /** Numbered nodes begin with it: the system's name, or `n`. */
+  /** The prefix of numbered nodes: the system's name, or `n`. */
   readonly prefix: string;
   readonly names: readonly string[];
-  /** The document names them; otherwise it counts them. */
+  /** Whether the scenario lists the replicas by name instead of giving a count. */
   readonly isList: boolean;
 }
 
@@ -120,7 +126,10 @@ function freeName({ names, prefix }: SystemText): string {
 
 const share = (value: number): number => Math.round(Math.min(1, Math.max(0, value)) * 1_000) / 1_000;
 
-/** A count or a list in one line takes the old one's place in the text; anything else is written by the library. */
+/**
+ * Sets the replicas of a system. Replaces a count or a flow sequence directly in the text, and otherwise reserializes
+ * the YAML document.
+ */
 function withNodes(yaml: YamlText, { path }: SystemText, nodes: number | readonly string[]): string {
   const before: unknown = yaml.document.getIn(path, true);
   if (isScalar(before) || (isSeq(before) && before.flow === true))
@@ -129,7 +138,7 @@ function withNodes(yaml: YamlText, { path }: SystemText, nodes: number | readonl
   return written(yaml);
 }
 
-/** The entries that stay are the same ones, with their comments. */
+/** Updates a sequence, reusing the YAML nodes of the remaining items to preserve their comments. */
 function keepItems(document: Document, before: YAMLSeq, nodes: number | readonly string[]): unknown {
   if (typeof nodes === "number") return document.createNode(nodes);
   const known = new Map(before.items.map((item) => [isScalar(item) ? String(item.value) : "", item]));
@@ -153,7 +162,10 @@ function withoutView(yaml: YamlText, name: string): string {
   });
 }
 
-/** `view:` in one line: at its place, or as the last line of the document; none where it says nothing. */
+/**
+ * Writes `view` on a single line, at its current location or at the end of the scenario. Removes the key if `view` is
+ * empty.
+ */
 function withView(yaml: YamlText, view: Record<string, unknown>): string {
   const { document, text } = yaml;
   const root = document.contents as YAMLMap;

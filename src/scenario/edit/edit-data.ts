@@ -15,15 +15,15 @@ import {
 } from "./yaml-edit.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
-/** The plain data of a document's text; nothing where it cannot be read, or is no map. */
+/** Parses a scenario's text into plain data. Returns an empty object if the text is invalid or is not a map. */
 export function dataOf(text: string): Entry {
   const yaml = readYaml(text, "");
   return yaml.ok && isEntry(yaml.value.data) ? yaml.value.data : {};
 }
 
 /**
- * A document's text with the data that `change` makes of it. Only lines whose values change are written, comments and layout of all
- * others stay. What comes out is checked where it is opened.
+ * Applies `change` to a scenario's data and returns the updated text. Rewrites only the lines whose values change, and
+ * preserves all other comments and formatting. The new text is validated only when it is loaded.
  */
 export function editData(
   text: string,
@@ -45,7 +45,7 @@ function refuse(file: string, problem: string): Result<string, readonly InputErr
   return err([{ file, line: 0, column: 0, problem }]);
 }
 
-/** Goes down to the smallest maps that differ. */
+/** Returns the splices that update a map, recursing to the innermost maps that differ. */
 function mapPieces(yaml: YamlText, map: YAMLMap, before: Entry, after: Entry): readonly Splice[] {
   const inner = map.items.flatMap(({ key, value }): readonly (readonly [string, readonly Splice[]])[] => {
     const name = String(nodeOf(key).toJSON());
@@ -56,7 +56,7 @@ function mapPieces(yaml: YamlText, map: YAMLMap, before: Entry, after: Entry): r
   return [...changeMap(yaml, map, before, { ...after, ...kept }), ...inner.flatMap(([, pieces]) => pieces)];
 }
 
-/** Undefined where the whole value is to be written anew. */
+/** Returns the splices that update a nested collection, or undefined if the whole value must be replaced. */
 function innerPieces(
   yaml: YamlText,
   node: unknown,
@@ -70,7 +70,10 @@ function innerPieces(
     : undefined;
 }
 
-/** Lists of the same length change entry by entry; others must have lost some entries, or got one at their end. */
+/**
+ * Returns the splices that update a list. Supports changing items in a list of the same length, appending one item, and
+ * removing items. Returns undefined for any other change.
+ */
 function listPieces(
   yaml: YamlText,
   list: YAMLSeq,

@@ -24,10 +24,11 @@ import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 type Edited = Result<string, readonly InputError[]>;
 
 /**
- * The document with one fault of its plan changed; comments and layout of everything else stay as they are. `index` is the
- * place in its `faults`, from 0. What the fault says is checked when the new text is.
+ * Replaces one fault and preserves all other comments and formatting. The entry retains its `at` and `disabled` keys.
+ * The fault is validated only when the new text is parsed.
  *
- * `faultYaml` is the entry without its time, as for `appendFault`. The entry keeps its `at`, and `muted` if it has it.
+ * @param index - The zero-based index in `faults`.
+ * @param faultYaml - The entry without its time, as for `appendFault`.
  */
 export function replaceFault(text: string, file: string, index: number, faultYaml: string): Edited {
   const fault = readFault(faultYaml);
@@ -37,7 +38,9 @@ export function replaceFault(text: string, file: string, index: number, faultYam
   );
 }
 
-/** The same fault at another time. One that repeats begins then. A time that is drawn from the seed cannot be moved. */
+/**
+ * Sets the time of a fault, or the start time of a repeating fault. Fails if the current time is a random distribution.
+ */
 export function moveFault(text: string, file: string, index: number, atUs: number): Edited {
   return changeEntry(text, file, index, ({ data, yaml }) => {
     const { at } = data;
@@ -49,14 +52,14 @@ export function moveFault(text: string, file: string, index: number, atUs: numbe
   });
 }
 
-/** A muted fault stays in the plan and has no effect. */
+/** Disables or enables a fault. A disabled fault stays in the plan but has no effect. */
 export function muteFault(text: string, file: string, index: number, muted: boolean): Edited {
   return changeEntry(text, file, index, ({ data }) => {
     return ok(muted ? { ...data, disabled: true } : withoutKeys(data, ["disabled"]));
   });
 }
 
-/** An empty list stays when the last one is removed. */
+/** Removes a fault. Removing the only fault leaves an empty list. */
 export function removeFault(text: string, file: string, index: number): Edited {
   const found = findEntry(text, file, index);
   if (!found.ok) return found;
@@ -115,7 +118,10 @@ function pairOfFaults({ document }: YamlText): Pair | undefined {
   return document.contents.items.find(({ key }) => nodeOf(key).toJSON() === "faults");
 }
 
-/** The list with its only entry taken out: `[]`, where a list of lines stood below its key. */
+/**
+ * Returns the splices that replace a single-item list with `[]`. For a block sequence, `[]` goes on the line of the
+ * key.
+ */
 function emptyList(yaml: YamlText, list: YAMLSeq): Splice[] {
   const { text } = yaml;
   const end = endOf(text, list);
@@ -125,7 +131,10 @@ function emptyList(yaml: YamlText, list: YAMLSeq): Splice[] {
   return [insert(text.indexOf(":", endOf(text, key)) + 1, " []"), removeLines(text, from, end)];
 }
 
-/** The new text, if it means what was meant: an anchor in what changed may have carried the change elsewhere. */
+/**
+ * Applies the splices and verifies that the new text has the intended data. An edit to a YAML anchor could otherwise
+ * change other values.
+ */
 function settle(
   yaml: YamlText,
   index: number,

@@ -8,8 +8,9 @@ import { changeMap, endOf, nodeOf, splice, startOf, type Entry, type Splice } fr
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
 /**
- * A document's text with other values: only what stands at their paths is another text, comments and layout stay. Undefined
- * where that is more than a piece of text, such as with aliases: somebody else must write the document then.
+ * Applies settings to a scenario's text by replacing only the values at their paths, which preserves comments and
+ * formatting. Returns undefined if splicing is not enough, as with YAML aliases. The caller must then reserialize the
+ * scenario.
  */
 export function withValues(text: string, settings: readonly Setting[]): YamlText | undefined {
   let yaml = read(text);
@@ -23,7 +24,9 @@ export function withValues(text: string, settings: readonly Setting[]): YamlText
   return yaml;
 }
 
-/** Texts that were read last. A sweep changes one document again and again, and its first settings always alike. */
+/**
+ * An LRU cache of parsed texts. A sweep edits the same scenario repeatedly, and its first settings are often identical.
+ */
 const known = new Map<string, YamlText | undefined>();
 const MOST_KNOWN = 16;
 
@@ -40,7 +43,7 @@ function readNew(text: string): YamlText | undefined {
   return yaml.ok ? yaml.value : undefined;
 }
 
-/** Changes the map or list nearest to the value that is there already. */
+/** Returns the splices that update the innermost existing map or list on `path`. */
 function piecesFor(yaml: YamlText, path: Path, wanted: unknown): Splice[] | undefined {
   let node: unknown = yaml.document.contents;
   let before: unknown = yaml.data;

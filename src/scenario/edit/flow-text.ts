@@ -1,4 +1,4 @@
-/** A value in one line, as it may stand inside of braces: `{ cut: [n1, n2], for: 2s }`. */
+/** Formats a value as single-line YAML in flow style, such as `{ cut: [n1, n2], for: 2s }`. */
 export function flowText(value: unknown, isJson = false): string {
   if (isJson) return JSON.stringify(value);
   if (Array.isArray(value)) return `[${value.map((part) => flowText(part)).join(", ")}]`;
@@ -7,12 +7,15 @@ export function flowText(value: unknown, isJson = false): string {
   return pairs.length === 0 ? "{}" : `{ ${pairs.join(", ")} }`;
 }
 
-/** Quoted where YAML could make something else of it; JSON is YAML. */
+/** Formats a scalar. Uses JSON, which is valid YAML, unless the value is safe as a plain string. */
 function scalarText(value: unknown): string {
   return typeof value === "string" && isPlain(value) ? value : JSON.stringify(value);
 }
 
-/** True of words and of numbers with a unit, which YAML reads as the text that they are, wherever they stand. */
+/**
+ * Returns whether YAML parses `text` as a string in any context without quotes. This holds for words and for numbers
+ * with a unit.
+ */
 export function isPlain(text: string): boolean {
   return (
     /^[a-z\d][\w.%/>+*()-]*(?: [\w.%/>+*()-]+)*$/i.test(text) &&

@@ -4,8 +4,8 @@ import { changeMap, holds, splice, withLineEndsOf, withoutKeys, type Entry } fro
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
 /**
- * A scenario's document as a file that gives the same run wherever it is put: with the seed of the run, and without
- * the name of a lesson, which would have to lie beside it. Comments and layout stay.
+ * Returns a self-contained scenario file that reproduces a run. Sets the run's seed and removes `lesson`, which refers
+ * to a neighboring file. Preserves comments and formatting.
  */
 export function standaloneText({ text, file, document }: Scenario, seed: string): string {
   const alone = changed(text, file, (data) => withoutKeys(data, ["lesson"]));
@@ -14,12 +14,15 @@ export function standaloneText({ text, file, document }: Scenario, seed: string)
     : changed(alone, file, (data) => ({ ...data, seed: seedValue(seed) }));
 }
 
-/** `seed: 42` as people write it. */
+/** Converts an integer seed to a number, so that it is written without quotes: `seed: 42`. */
 function seedValue(seed: string): string | number {
   return /^\d+$/.test(seed) && String(Number(seed)) === seed ? Number(seed) : seed;
 }
 
-/** A change that touches an anchor writes the document anew, without comments. */
+/**
+ * Applies `change` to the text. If the change affects a YAML anchor, the scenario is reserialized and loses its
+ * comments.
+ */
 function changed(text: string, file: string, change: (data: Entry) => Entry): string {
   const before = readDocument(text, file);
   const data = before.data as Entry;
@@ -28,7 +31,7 @@ function changed(text: string, file: string, change: (data: Entry) => Entry): st
   return holds(spliced, after) ? spliced : withLineEndsOf(text, stringify(after, { lineWidth: 0 }));
 }
 
-/** The text of a scenario has been read before. */
+/** Parses text that is already known to be a valid scenario. */
 function readDocument(text: string, file: string): YamlText {
   const read = readYaml(text, file);
   if (!read.ok || !isMap(read.value.document.contents)) throw new Error(`${file} is no scenario`);

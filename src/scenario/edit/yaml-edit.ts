@@ -4,9 +4,9 @@ import { flowText } from "./flow-text.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
 /**
- * Small changes to the text of a document that leave comments and layout of everything else as they are: pieces of the
- * text are replaced where the parser says that they stand. What anchors, block scalars and the like make of such a piece is
- * not worked out; {@link holds} reads the new text and says whether it means what was meant.
+ * A replacement of a range of YAML text. Splices use the parser's source ranges, so they preserve all other comments
+ * and formatting. They do not account for anchors, block scalars and similar features, so verify the result with
+ * {@link parsesTo}.
  */
 export interface Splice {
   readonly from: number;
@@ -14,14 +14,17 @@ export interface Splice {
   readonly text: string;
 }
 
-/** Plain data of a map. */
+/** The plain data of a YAML map. */
 export type Entry = Readonly<Record<string, unknown>>;
 
 export function withoutKeys(entry: Entry, keys: readonly string[]): Entry {
   return Object.fromEntries(Object.entries(entry).filter(([key]) => !keys.includes(key)));
 }
 
-/** Splices must not overlap; what is put in where something is taken out stays. Lines end as the text's do. */
+/**
+ * Applies splices, which must not overlap. An insertion at the start of a removed range is preserved. Inserted text
+ * uses the line endings of `text`.
+ */
 export function splice(text: string, splices: readonly Splice[]): string {
   const fromTheEnd = [...splices].sort((a, b) => b.from - a.from || b.to - a.to);
   return fromTheEnd.reduce(
@@ -30,20 +33,20 @@ export function splice(text: string, splices: readonly Splice[]): string {
   );
 }
 
-/** `written` with the line ends of `text`, where it comes from something that knows only of line feeds. */
+/** Converts the LF line endings in `written` to CRLF if `text` uses CRLF. */
 export function withLineEndsOf(text: string, written: string): string {
   return text.includes("\r\n") ? written.replaceAll(/\r?\n/g, "\r\n") : written;
 }
 
-/** True when a text can be read and has these data. */
+/** Returns whether `text` is valid YAML that parses to `data`. */
 export function holds(text: string, data: unknown): boolean {
   const read = readYaml(text, "");
   return read.ok && hashValue(read.value.data) === hashValue(data);
 }
 
 /**
- * The splices that change a map's data to `after`. Unchanged values are not touched. A removed key gets the name and value of
- * an added one, in order: `crash: n1` that becomes `pause: n1` keeps its place and its comments.
+ * Returns the splices that change a map's data to `after`, leaving unchanged values untouched. Removed keys are paired
+ * with added keys in order, so changing `crash: n1` to `pause: n1` preserves the entry's position and comments.
  */
 export function changeMap(yaml: YamlText, map: YAMLMap, before: Entry, after: Entry): Splice[] {
   const gone = Object.keys(before).filter((key) => !Object.hasOwn(after, key));
@@ -67,7 +70,10 @@ export function changeMap(yaml: YamlText, map: YAMLMap, before: Entry, after: En
   ];
 }
 
-/** `value` is a list of the one new value; undefined leaves what stands there. */
+/**
+ * Returns the splices that update a pair. `value` wraps the new value in a tuple, or is undefined to leave the value
+ * unchanged.
+ */
 function changePair(text: string, pair: Pair, name: string, value: readonly [unknown] | undefined): Splice[] {
   const key = nodeOf(pair.key);
   const isJson = isQuoted(text, key);
@@ -80,7 +86,9 @@ function changePair(text: string, pair: Pair, name: string, value: readonly [unk
   return [...rename, { from, to: endOf(text, old), text: (isBelow ? " " : "") + flowText(value[0], isJson) }];
 }
 
-/** Behind the last pair: inside of its braces, or in lines of their own. */
+/**
+ * Returns the splices that append pairs to a map: inside the braces in flow style, or on separate lines in block style.
+ */
 export function addPairs(
   yaml: YamlText,
   map: YAMLMap,
@@ -115,7 +123,7 @@ function removePairs(text: string, map: YAMLMap, removed: readonly string[]): Sp
   });
 }
 
-/** Takes one entry out of a list that has others, with the comment behind it. */
+/** Returns the splice that removes an item and its trailing comment. The list must have other items. */
 export function removeItem(yaml: YamlText, list: YAMLSeq, index: number): Splice {
   const { text } = yaml;
   const item = nodeOf(list.items[index]);
@@ -126,7 +134,7 @@ export function removeItem(yaml: YamlText, list: YAMLSeq, index: number): Splice
   return remove(endOf(text, nodeOf(list.items[index - 1])), endOf(text, item));
 }
 
-/** Below or behind the last entry of a list that has some, laid out as the others are. */
+/** Returns the splice that appends an item to a nonempty list, in the style of the existing items. */
 export function addItem(yaml: YamlText, list: YAMLSeq, value: unknown): Splice {
   const { text } = yaml;
   const last = nodeOf(list.items.at(-1));
@@ -147,7 +155,10 @@ export function startOf(node: Node): number {
   return node.range?.[0] ?? 0;
 }
 
-/** Behind the last character of a node that is not blank: the parser counts line ends to some of them. */
+/**
+ * Returns the offset after a node's last non-whitespace character. The parser includes trailing line breaks in the
+ * ranges of some nodes.
+ */
 export function endOf(text: string, node: Node): number {
   if (isCollection(node) && node.flow !== true && node.items.length > 0) {
     const last: unknown = node.items.at(-1);
@@ -169,14 +180,14 @@ function lineStart(text: string, at: number): number {
   return text.lastIndexOf("\n", at - 1) + 1;
 }
 
-/** Before the line's end, be it of one character or two. */
+/** Returns the offset of the line ending (LF or CRLF) of the line that contains `at`. */
 export function lineEnd(text: string, at: number): number {
   const end = text.indexOf("\n", at);
   if (end < 0) return text.length;
   return end > at && text[end - 1] === "\r" ? end - 1 : end;
 }
 
-/** The line with the dash of an entry: its own, or one above when the entry begins on a line of its own. */
+/** Returns the start of the line with a list item's dash. This is an earlier line if the item starts below its dash. */
 export function dashLine(text: string, at: number, column: number): number {
   let start = lineStart(text, at);
   while (start > 0 && text.slice(start, start + column).trim() !== "-") start = lineStart(text, start - 1);
@@ -187,7 +198,7 @@ export function insert(at: number, text: string): Splice {
   return { from: at, to: at, text };
 }
 
-/** The lines of what stands from one place to another, with the line end before them. */
+/** Returns the splice that removes the lines spanning `from` to `to`, along with the preceding line ending. */
 export function removeLines(text: string, from: number, to: number): Splice {
   const start = lineStart(text, from);
   return remove(Math.max(0, text[start - 2] === "\r" ? start - 2 : start - 1), lineEnd(text, to));

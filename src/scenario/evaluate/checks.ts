@@ -5,39 +5,42 @@ import { unknownAt, type Problem } from "../parse/diagnostic.ts";
 import { programs } from "../programs.ts";
 import type { CheckVerdict, Verdict } from "../scenario.ts";
 
-/** Replicas agree in the end. */
+/** The name of the check that replicas eventually agree. */
 export const CONVERGENCE = "convergence";
 
-/** Why a check of the history does not apply to a run that keeps none. */
+/** The reason why a history check does not apply to a run without a history. */
 export const NO_HISTORY = "it needs every operation, and `run.record: metrics` only counts them";
 
 /** The result of a check. */
 export interface CheckResult {
-  /** `linearizable`, `raft/election-safety`. */
+  /** The name of the check, such as `linearizable` or `raft/election-safety`. */
   readonly name: string;
   readonly verdict: CheckVerdict;
   /** Set if the scenario expects this check to fail. */
   readonly expected?: "invalid";
-  /** Given for a self-check of the simulator that the scenario does not list by name. */
+  /** Set for a simulator self-check that the scenario does not list by name. */
   readonly isSelfCheck?: true;
-  /** Given for a default check that holds and that leaves out requests: the systems that it covers, such as `"a", "b"`. */
+  /**
+   * The systems that the check covers, such as `"a", "b"`. Set only for a default check that passes but excludes some
+   * requests.
+   */
   readonly scope?: string;
-  /** The reason, or the budget that ran out. */
+  /** The reason for the verdict, or the limit that was exceeded. */
   readonly why: string;
-  /** The event that shows it. */
+  /** The event at which the violation was observed. */
   readonly event?: number;
-  /** Indexes of history entries that make up the witness. */
+  /** The indexes of the history entries that form the witness. */
   readonly witness?: readonly number[];
 }
 
-/** A check's part in the run's verdict: an expected violation is valid, and its absence invalid. */
+/** Returns a check's contribution to the run's verdict. An expected violation is valid, and its absence is invalid. */
 export function outcomeOf({ verdict, expected }: Pick<CheckResult, "verdict" | "expected">): Verdict {
   if (verdict === "unknown") return "unknown";
   const isViolated = verdict === "invalid";
   return isViolated === (expected === "invalid") ? "valid" : "invalid";
 }
 
-/** Returns true for the name of an invariant that tests the simulator itself, such as `service/littles-law`. */
+/** Returns whether `check` names an invariant that tests the simulator itself, such as `service/littles-law`. */
 export function isSelfCheck(check: string): boolean {
   const [name = "", invariant] = check.split("/");
   if (invariant === undefined || !Object.hasOwn(programs, name)) return false;
@@ -49,57 +52,63 @@ export function isSelfCheck(check: string): boolean {
 
 /** The checks that apply to the history of one kind of workload. */
 interface JudgedBy {
-  /** Undefined when it has no consistency levels. */
+  /** The family of consistency levels, or undefined if the workload has none. */
   readonly family: Family | undefined;
-  /** The model of the objects under the keys. */
+  /** The model of the object stored under each key. */
   readonly model: string;
-  /** The checks of a document that names none. */
+  /** The default checks, used if the scenario lists none. */
   readonly unlessNamed: readonly string[];
 }
 
-/** By the name of a workload's kind; one that is not here has no consistency levels. */
+/** The checks for each kind of workload. Kinds that are not listed have no consistency levels. */
 const judgedBy: Readonly<Record<string, JudgedBy>> = {
   "key-value": { family: "objects", model: "key-value", unlessNamed: ["linearizable"] },
   "write-then-read": { family: "objects", model: "key-value", unlessNamed: [] },
   transactions: { family: "transactions", model: "list-append", unlessNamed: ["strict-serializable"] },
 };
 
-/** Without consistency levels, replicas can still be checked for agreement in the end. */
+/** A workload without consistency levels can still be checked for convergence. */
 const WITHOUT_LEVELS: JudgedBy = { family: undefined, model: "key-value", unlessNamed: [CONVERGENCE] };
 
-/** For a document without a workload, what the first kind has: then `checks` may still name levels. */
+/**
+ * Returns the checks for a kind of workload. Defaults to `key-value`, so that a scenario without a workload can still
+ * list consistency levels in `checks`.
+ */
 export function judgementOf(kind = "key-value"): JudgedBy {
   return judgedBy[kind] ?? WITHOUT_LEVELS;
 }
 
-/** The names of the levels that a workload's history can be held against. */
+/** Returns the consistency levels that a workload's history can be checked against. */
 export function levelNamesOf(kind: string | undefined): readonly string[] {
   const { family } = judgementOf(kind);
   return family === undefined ? [] : LEVEL_NAMES[family];
 }
 
-/** The names of checks that any program's run can be put to, given its kinds of workload. */
+/** Returns the names of the program-independent checks for these kinds of workload. */
 function checksOfRuns(kinds: readonly string[]): readonly string[] {
   const levels = kinds.length === 0 ? levelNamesOf(undefined) : kinds.flatMap((kind) => levelNamesOf(kind));
   return [...new Set(levels), CONVERGENCE, ...Object.keys(DELIVERY_CHECKS)];
 }
 
-/** Every check that a run of these programs with these kinds of workload can be put to. */
+/** Returns the names of all checks available for these programs and kinds of workload. */
 export function checkNamesOf(running: readonly Program[], kinds: readonly string[]): string[] {
   return [...checksOfRuns(kinds), ...running.flatMap((program) => invariantNames(program))];
 }
 
-/** An entry of `checks`: a name, or a name with the verdict that is expected. */
+/** An entry of `checks`: a name, or a name with its expected verdict. */
 type CheckEntry = string | Readonly<Record<string, "valid" | "invalid">>;
 
-/** The checks that a document names, aliases spelt out; without any, all that apply. */
+/**
+ * Returns the checks that a scenario lists, with wildcards such as `raft/*` expanded. If it has no `checks`, returns
+ * the default checks.
+ */
 export function expandChecks(
   wanted: readonly CheckEntry[] | undefined,
-  /** Programs of the systems; none where these could not be read. */
+  /** The programs of the systems. Empty if the systems could not be parsed. */
   running: readonly Program[],
-  /** Kinds of workload. */
+  /** The kinds of workload in the scenario. */
   kinds: readonly string[],
-  /** Of these, the ones whose clients read and write data. */
+  /** The subset of `kinds` whose clients read and write data. */
   kindsOfData: readonly string[],
 ): {
   readonly names: readonly string[];
@@ -138,7 +147,10 @@ export function expandChecks(
   return { names: Array.from(new Set(names)), violations, problems };
 }
 
-/** An invariant of a program that no system runs: the words for it, and the nearest invariant of those that are there. */
+/**
+ * If `name` is an invariant of a program that no system runs, returns a specific message that suggests an available
+ * invariant of the same name.
+ */
 function foreignInvariant(name: string, accepted: readonly string[]): Partial<Problem> {
   const [program = "", property = ""] = name.split("/");
   const entry = Object.hasOwn(programs, program) ? programs[program] : undefined;

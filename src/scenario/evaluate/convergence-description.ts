@@ -1,9 +1,9 @@
 import { formatDuration } from "../../base/index.ts";
 
-/** Time that replicas have to agree after the last update and the last fault, µs of virtual time. */
+/** The virtual time that replicas have to converge after the last update or fault. */
 export const SETTLE_US = 1_000_000;
 
-/** The check's property. */
+/** The description of the convergence check. */
 export const CONVERGENCE_SAYS =
   "At the end of the run, all replicas that are up and keep a copy hold the same value under every key. Unknown while they " +
   `differ and some of them cannot reach each other, or the last update or fault is less than ${formatDuration(SETTLE_US)} ago. ` +

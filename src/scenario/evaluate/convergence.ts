@@ -15,15 +15,16 @@ import { callsOf } from "../topology/stores.ts";
 const NO_KEYS = { verdict: "inapplicable", why: "no replica that is up holds a key" } as const;
 
 /**
- * Eventual convergence (Shapiro et al. 2011, §2.1: replicas that have delivered the same updates have equivalent state), as
- * far as one run can show it: it looks at the moment at which the run ends, and disagreement is held against the store
- * only when it had the time and the network to agree. Equal copies are taken for convergence however early.
+ * Checks eventual convergence (Shapiro et al. 2011, §2.1: replicas that have delivered the same updates have equivalent
+ * state), to the extent that a single run can show it. Compares the replicas at the end of the run. A difference is a
+ * violation only if the replicas were connected and had time to converge. Equal replicas always count as converged,
+ * however early the run ends.
  */
 export function judgeConvergence(
   cluster: Cluster,
   lastUpdateUs: number,
   untilUs: number,
-  /** The replicas of one system; all unless given. */
+  /** The replicas of one system. Default: all replicas. */
   among?: ReadonlySet<NodeId>,
   counted?: RunMetrics,
 ): Pick<CheckResult, "verdict" | "why"> {
@@ -56,8 +57,8 @@ export function judgeConvergence(
 }
 
 /**
- * Returns true if a queue, cache or outbox can deliver an update long after the client's operation. The quiet time of the clients then
- * proves nothing about the store behind it.
+ * Returns whether a queue, cache or outbox can deliver an update long after the client's operation. If so, idle clients
+ * do not imply that the downstream store is idle.
  */
 function isFedLater({ nodes }: Cluster, among?: ReadonlySet<NodeId>): boolean {
   return nodes.some(
@@ -65,7 +66,7 @@ function isFedLater({ nodes }: Cluster, among?: ReadonlySet<NodeId>): boolean {
   );
 }
 
-/** Returns a function that tells whether an update of a key may still reach one of the copies. */
+/** Returns a predicate for whether an update of a key may still reach one of the copies. */
 function pendingKeys(cluster: Cluster, copies: readonly Copy[]): (key: string) => boolean {
   const pending = pendingUpdates(cluster.withAllRestarted(), []);
   const stores = new Set(copies.map(({ id }) => cluster.nodes[id]!.spec.group));
@@ -74,7 +75,7 @@ function pendingKeys(cluster: Cluster, copies: readonly Copy[]): (key: string) =
   return (key) => keys.has(plainKey(key));
 }
 
-/** Continues a copy of the run and returns whether the difference remains. */
+/** Continues a copy of the run and returns whether the difference persists. */
 function isLasting(
   run: Parameters<typeof copyOf>[0],
   difference: string,
@@ -111,7 +112,7 @@ function agreement(copies: readonly Copy[]): string {
   return `${namesOf(copies)} hold the same under ${keys} ${keys === 1 ? "key" : "keys"}`;
 }
 
-/** Two of them between which nothing passes one way or the other. */
+/** Describes a pair of replicas that are partitioned in at least one direction. Returns undefined if there is none. */
 function findApart({ network }: Cluster, copies: readonly Copy[]): string | undefined {
   for (const from of copies) {
     for (const to of copies) {
@@ -121,7 +122,7 @@ function findApart({ network }: Cluster, copies: readonly Copy[]): string | unde
   return undefined;
 }
 
-/** Time of the last update, or of the last beginning or end of a fault, µs. */
+/** Returns the time of the last update or the last start or end of a fault, in microseconds. */
 function lastChangeUs(cluster: Cluster, lastUpdateUs: number): number {
   const isChange = (kind: string): boolean => kind === "fault" || kind === "fault-end" || kind === "status";
   const faults = valuesOf(cluster.notes).flatMap(({ kind, timeUs }) => (isChange(kind) ? [timeUs] : []));

@@ -5,7 +5,7 @@ import { replicaSplitter } from "../topology/published-stores.ts";
 import { keyNames } from "./store-histories.ts";
 import { calledReplicas, dataOf, frontsIn } from "../topology/stores.ts";
 
-/** The keys and values of one replica that is up, as its program gives them. */
+/** The keys and values of a running replica, as reported by its program. */
 export interface Copy {
   readonly id: NodeId;
   readonly name: string;
@@ -15,9 +15,11 @@ export interface Copy {
 }
 
 /**
- * Returns the current copy of each replica that is up and keeps one. Keys have their names among all systems (see `keyNames`).
+ * Returns the current copy of each running replica that stores data. Keys are qualified to be unique across systems
+ * (see `keyNames`).
  *
- * @param among - Replicas of the same data, instead of all that clients see. Their keys are named after the first one.
+ * @param among - A set of replicas of the same data, whose keys are qualified like those of the first. Default: all
+ *   replicas that are visible to clients.
  */
 export function copiesOf(cluster: Cluster, among?: ReadonlySet<NodeId>): Copy[] {
   const nameOf = keyNames(cluster);
@@ -51,7 +53,7 @@ function withPrefix(contents: Copy["contents"], prefix: string): Copy["contents"
   return new Map(Array.from(contents, ([key, value]) => [prefix + key, value] as const));
 }
 
-/** The copies of one key: those that are to hold it, and those that hold it all the same. */
+/** Returns the copies that own `key` or that hold it without owning it. */
 export function copiesWith(copies: readonly Copy[], key: string): Copy[] {
   return copies.filter(({ contents, keeps }) => contents.has(key) || keeps(key));
 }

@@ -2,8 +2,9 @@ import { programs } from "../programs.ts";
 import { callersOf, type ClientGroup, type System } from "../topology/systems.ts";
 
 /**
- * Returns the client groups that get a default consistency check: those that call a store, or a system that serves a store's data.
- * Stores that are also written through a queue are left out, because its acknowledgment does not make a write visible.
+ * Returns the client groups that get a default consistency check: those that call a store or a proxy for a store.
+ * Excludes stores that are also written through a queue, because the queue's acknowledgment does not make a write
+ * visible.
  */
 export function groupsWithDefaultChecks(
   systems: readonly System[],

@@ -1,6 +1,7 @@
-// The parser needs only these names. Keeping them apart from `delivery.ts` lets the web app load the checker on demand.
+// The parser needs only these names. They are separate from `delivery.ts` so that the web app can load the checker on
+// demand.
 
-/** Each delivery check, with its guarantee and the updates that violate it. */
+/** The delivery checks, each with its guarantee and the anomaly that violates it. */
 export const DELIVERY_CHECKS: Readonly<
   Record<
     string,

@@ -17,28 +17,41 @@ export type Anomaly = (typeof ANOMALIES)[number];
 /** The outcome of the clients' updates in one store. */
 export interface Delivery {
   readonly system: string;
-  /** False if every client's updates can bypass this store by design (`only: reads` or `share`), so that none counts as lost. */
+  /**
+   * Whether the store must receive updates. False if every client's updates can bypass it by design (`only: reads` or
+   * `probability`), in which case none counts as lost.
+   */
   readonly isRequired: boolean;
-  /** False if no update for this store was acknowledged or reached a store, so that there is nothing to check. */
+  /** Whether any update for this store was acknowledged or reached a store. If not, there is nothing to check. */
   readonly hasUpdates: boolean;
-  /** Acknowledged, or applied in another store, but neither applied here nor still pending. */
+  /** Updates that were acknowledged or applied in another store, but are neither applied here nor pending. */
   readonly lost: readonly Operation[];
-  /** Applied more than once. */
+  /** Updates that were applied more than once. */
   readonly doubled: readonly Operation[];
-  /** Applied after an update of the same key that was invoked after they had been acknowledged. */
+  /** Updates that were applied after an update of the same key that was invoked after their acknowledgment. */
   readonly reordered: readonly Operation[];
-  /** Not applied yet, but in flight, queued (including dead letters) or on the disk of a crashed node. */
+  /**
+   * Updates that are not applied yet but are in flight, queued (including dead letters) or on the disk of a crashed
+   * node.
+   */
   readonly open: readonly Operation[];
-  /** The anomalies that follow only from the uncommitted end of a log. It may yet be discarded, or have been committed before a crash. */
+  /**
+   * The anomalies that follow only from the uncommitted tail of a log. The tail may still be discarded, or may have
+   * been committed before a crash.
+   */
   readonly uncommitted: readonly Anomaly[];
-  /** Whether the store may have applied updates that it now lacks, any number of times, and then lost them in a crash or failover. */
+  /**
+   * Whether the store may have applied its missing updates any number of times and then lost them in a crash or
+   * failover.
+   */
   readonly mayHaveRolledBack: boolean;
 }
 
 /**
- * Returns one result for each store with a log that the clients' updates can reach. Stores without a running node are left out.
+ * Returns one result for each store with a log that the clients' updates can reach. Omits stores without a running
+ * node.
  *
- * @param operations - All operations, with the key names of `withKeyNames`.
+ * @param operations - All operations, with keys qualified by `withKeyNames`.
  */
 export function deliveriesOf(
   cluster: Cluster,
@@ -84,7 +97,10 @@ function findAnomalies(trace: StoreTrace, isFinal: (entry: Receipt) => boolean):
   };
 }
 
-/** Explains why the stores may have more anomalies of a kind than their committed logs show; undefined if they cannot. */
+/**
+ * Explains why the stores may have more anomalies of a kind than their committed logs show. Returns undefined if the
+ * count is exact.
+ */
 export function whyUndercounted(deliveries: readonly Delivery[], kind: Anomaly): string | undefined {
   const pending = deliveries.find(({ uncommitted }) => uncommitted.includes(kind));
   if (kind === "lost")
@@ -100,9 +116,10 @@ export function whyUndercounted(deliveries: readonly Delivery[], kind: Anomaly):
 }
 
 /**
- * Explains why {@link deliveriesOf} leaves out a store that the clients' updates can reach; undefined if it covers all.
+ * Explains why {@link deliveriesOf} omits a store that the clients' updates can reach. Returns undefined if it covers
+ * all of them.
  *
- * @param systems - Limits the question to these stores.
+ * @param systems - If set, only these stores are considered.
  */
 export function whyUninspected(
   cluster: Cluster,
@@ -116,10 +133,13 @@ export function whyUninspected(
   );
 }
 
-/** An update that is younger than this at the end of a run is in transit, not stuck, µs. */
+/** The maximum age at which an undelivered update counts as in transit rather than stuck at the end of a run. */
 export const MAX_TRANSIT_US = 1_000_000;
 
-/** Returns the most updates that one store has yet to apply at `endUs`; 0 if all the acknowledged ones among them are recent. */
+/**
+ * Returns the largest number of updates that any one store has yet to apply at `endUs`. Ignores a store if all of its
+ * acknowledged pending updates are recent.
+ */
 export function countUndelivered(deliveries: readonly Delivery[], endUs: number): number {
   const isStuck = ({ type, completeUs }: Operation): boolean =>
     type === "ok" && endUs - completeUs! > MAX_TRANSIT_US;
@@ -127,9 +147,10 @@ export function countUndelivered(deliveries: readonly Delivery[], endUs: number)
 }
 
 /**
- * Given updates in the order of their first effect, returns those that follow an update that started after their acknowledgment.
+ * Given updates in the order of their first effect, returns those that follow an update that started after their
+ * acknowledgment.
  *
- * @param replaced - By operation ID, the coalesced writes that take effect together with an update.
+ * @param replaced - The coalesced writes that take effect together with each update, by operation ID.
  */
 function findReordered(
   updates: readonly Operation[],
@@ -149,7 +170,10 @@ function waitingWords(deliveries: readonly Delivery[]): string {
   return open === 0 ? "" : `; ${counted(open, "update")} not delivered yet`;
 }
 
-/** The verdict of one of these checks, with the first update that breaks it. `down` describes a store that cannot be inspected. */
+/**
+ * Evaluates a delivery check, with the first violating update as the witness. `down` describes a store that cannot be
+ * inspected.
+ */
 export function judgeDelivery(
   name: string,
   all: readonly Delivery[],

@@ -1,7 +1,7 @@
 import { valueText, type Value } from "../../history/index.ts";
 import { copiesWith, type Copy } from "./copies.ts";
 
-/** The first key, in sorted order, under which two copies do not hold the same, and what they hold, in words. */
+/** Describes the first key, in sorted order, on which two copies differ. Returns undefined if all copies agree. */
 export function findDifference(
   copies: readonly Copy[],
   isIgnored?: (key: string) => boolean,
@@ -18,7 +18,10 @@ export function findDifference(
   return undefined;
 }
 
-/** Of two sets an element that only one of them has, of other values both. */
+/**
+ * Describes how two values differ. For sets, names an element that only one of them contains. Otherwise, shows both
+ * values.
+ */
 function describe(
   name: string,
   value: Value | undefined,

@@ -60,48 +60,71 @@ const NOT_OVER = "the run is not over";
 
 type OperationCounts = Readonly<Record<EntryType | "inFlight", number>>;
 
-/** Verdicts, claims and metrics over a run, or over as much of it as there is: final once it is done. */
+/** The verdicts, claims and metrics of a run. They are provisional until the run is done. */
 export interface Judgement {
   readonly summary: Summary;
   readonly done: boolean;
-  /** Operations by outcome. `info` includes those in flight, as in the history. */
+  /** The number of operations by outcome. As in the history, `info` includes operations in flight. */
   readonly operations: OperationCounts;
   readonly checks: readonly CheckResult[];
-  /** Default checks that were not run, with the reason; given where there are some. They do not affect the verdict. */
+  /**
+   * The default checks that were not run, each with a reason. Omitted if there are none. They do not affect the
+   * verdict.
+   */
   readonly skippedChecks?: readonly CheckResult[];
   readonly claims: readonly ClaimResult[];
-  /** In each metric's own unit; null where the run gives none. */
+  /** The value of each metric in its own unit, or null if the run produced none. */
   readonly metrics: readonly (readonly [name: string, value: number | null])[];
-  /** For each latency and availability among `metrics`, the requests that it is computed from. */
+  /** The requests that each latency or availability metric is computed from. */
   readonly coverage: Readonly<Record<string, Coverage>>;
-  /** Given for a finished run with a fault and with clients that have a rate or a think time. */
+  /** Set for a finished run that has a fault and clients with a rate or a think time. */
   readonly recovery?: Recovery;
-  /** The worst of checks and claims; at best unknown for a run that is not done, or to which none of its checks applies. */
+  /**
+   * The worst verdict among the checks and claims. At best `unknown` if the run is not done or none of its checks
+   * applies.
+   */
   readonly verdict: Verdict;
-  /** By metric, why its value is null, if known. An unfinished run and a search only report times that were not reached. */
+  /**
+   * The reason why a value is null, by metric, if known. For an unfinished run or a search, reports only times that
+   * were not reached.
+   */
   readonly whyUnknown?: Readonly<Record<string, string>>;
-  /** By metric, what qualifies its value, such as an assumption. Not given in a search. */
+  /** A qualification of a value, such as an assumption, by metric. Not set in a search. */
   readonly metricNotes?: Readonly<Record<string, string>>;
-  /** With `JudgeOptions.isObjective`: by metric, why its value is infinite. */
+  /** The reason why a value is infinite, by metric. Set only with `JudgeOptions.isObjective`. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /** See `RunResult.metricBounds`. */
   readonly metricBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
-  /** With `JudgeOptions.isObjective`: the outcomes of the requests of all clients. */
+  /** The outcomes of all client requests. Set only with `JudgeOptions.isObjective`. */
   readonly requests?: Outcomes;
-  /** With `JudgeOptions.isObjective`: the queues, streams and caches that discarded messages or lost writes. */
+  /**
+   * The queues, streams and caches that discarded messages or lost writes. Set only with `JudgeOptions.isObjective`.
+   */
   readonly discards?: readonly Discards[];
-  /** See `JudgeOptions.countsDiscarded`; given where there are some. */
+  /** See `JudgeOptions.countsDiscarded`. Omitted if the count is zero. */
   readonly discarded?: number;
 }
 
 export interface JudgeOptions {
-  /** Evaluates claims and metrics as the condition and the cost of a search, which cannot be improved by leaving requests unserved. See `objectiveValue`. */
+  /**
+   * Whether to evaluate claims and metrics as the condition and cost of a search, so that leaving requests unserved
+   * cannot improve them. See `objectiveValue`.
+   */
   readonly isObjective?: boolean;
-  /** Counts the acknowledged updates that the store threw away, unless the document does: all checks may hold without them. */
+  /**
+   * Whether to count the acknowledged updates that the store discarded, unless the scenario already requests that
+   * metric. A run can lose updates and still pass every check.
+   */
   readonly countsDiscarded?: boolean;
-  /** The run has other settings than the scenario's own, so a violation that the scenario expects is allowed but not required. */
+  /**
+   * Whether the run overrides the scenario's settings. If so, a violation that the scenario expects is allowed but not
+   * required.
+   */
   readonly isVariant?: boolean;
-  /** Asked now and then by costly checks; true ends them with `unknown`. Wall time comes in here. */
+  /**
+   * Polled by expensive checks, which stop with `unknown` if it returns true. Callers use it to enforce a wall-clock
+   * limit.
+   */
   readonly shouldStop?: () => boolean;
   /** See `ExtraRunOptions.limitName`. */
   readonly limitName?: string;
@@ -119,7 +142,8 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const asked = done ? checksAskedFor(scenario.claims) : [];
   const untilUs = done ? cluster.spec.untilUs : cluster.nowUs;
   const run = { cluster, counted, stores, operations: named, untilUs, ...options };
-  // A default check covers only the stores whose clients call for it. A check that a claim names covers all.
+  // A default check covers only the stores for whose clients it is a default. A check that a claim names covers all
+  // stores.
   const storesFor = (name: string) =>
     scenario.document.checks !== undefined || name.includes("/")
       ? stores
@@ -133,10 +157,10 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
         : withScope(runChecks([name], { ...run, stores: storesFor(name) })[0]!, storesFor(name), stores),
     )
     .map((check) => {
-      // An unfinished run may yet have the violation that the scenario expects.
+      // In an unfinished run, the expected violation may still occur.
       const isWaived = (options.isVariant === true || !done) && check.verdict !== "invalid";
       if (scenario.violations.includes(check.name) && !isWaived) return withExpectation(check);
-      // A scenario that lists a self-check by name wants to see its verdict.
+      // If the scenario lists a self-check by name, report it like any other check.
       return isSelfCheck(check.name) && scenario.document.checks?.includes(check.name) !== true
         ? { ...check, isSelfCheck: true as const }
         : check;
@@ -171,11 +195,11 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   }));
   const verdicts = [...checks.map(outcomeOf), ...claims.map(({ verdict }) => verdict)];
   const requests = outcomesOfRun(view);
-  // Without clients, a scenario can be about its invariants or claims, such as those of an election.
+  // A scenario without clients can still test invariants or claims, such as those about an election.
   const hasSubject = claims.length > 0 || checks.some(({ name }) => name.includes("/"));
   const isIdle =
     done && requests.started === 0 && (!hasSubject || cluster.nodes.some(({ isReplica }) => !isReplica));
-  // The default check of a store without traffic says nothing about a run in which other systems have some.
+  // The default check of an idle store is irrelevant if other systems have traffic.
   const relevant = checks.filter(
     ({ name }) =>
       complete.includes(name) ||
@@ -191,7 +215,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const lost = countsLoss ? discarded.compute(view) : null;
   const recovery = done ? recoveryOfView(view) : undefined;
   const unreached = scenario.metrics.map((metric) => {
-    // Without `to`, a recovery verdict is about the last fault of the run, which may not have started yet.
+    // Without `to`, a recovery verdict concerns the last fault of the run, which may not have started yet.
     const needsEnd = knownMetric(metric.name)!.readsRecovery && metric.toUs === undefined;
     return whyUnreached(metric, view) ?? (needsEnd && !done ? NOT_OVER : undefined);
   });
@@ -221,7 +245,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
       ? deliveriesOf(cluster, view.notes, view.operations)
       : [];
   const inFlight = requests.started - requests.succeeded - requests.failed;
-  // Counting takes a pass over the history, which the runs of an experiment make only if they did not recover.
+  // Counting requires a pass over the history, so experiment runs do it only if they did not recover.
   const countsOverdue = done && (options.countsDiscarded === true || recovery?.kind === "not-recovered");
   const hasAcknowledged = countsLoss && view.operations.some((one) => isUpdate(one) && one.type === "ok");
   const growth =
@@ -249,7 +273,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     lostUpdates: countsLoss ? (lost ?? lostUpdates.compute(view) ?? undefined) : undefined,
     lossKind: lost !== null ? "discarded" : countsLoss && hasSizedUpdates(view) ? "amount" : "updates",
     whyLossIsUnknown: hasAcknowledged && lost === null ? discarded.whyUnknown!(view) : undefined,
-    // Where there is a recovery verdict, it reports backlogs, unless a delivery check would lead the summary.
+    // A recovery verdict already reports backlogs. Count them anyway if a delivery check would lead the summary.
     undelivered: recovery === undefined || hasDeliveryCheck ? countUndelivered(deliveries, view.untilUs) : 0,
     skippedChecks,
     discards: done ? withMissingDeliveries(discards, cluster) : discards,
@@ -266,7 +290,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   });
   const metricBounds = scenario.metrics.flatMap((metric, index) => {
     const value = metrics[index]![1];
-    // A coverage already says what a latency leaves out.
+    // A coverage already reports the requests that a latency excludes.
     const needsBounds =
       done && !costs && unreached[index] === undefined && !coverage.some(([text]) => text === metric.text);
     const bounds = needsBounds ? computeBounds(metric, value, view) : costs?.[index]?.bounds;
@@ -304,7 +328,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   };
 }
 
-/** Counts the compare-and-sets that found another value. */
+/** Counts the compare-and-sets that failed because the value did not match. */
 function countMismatches({ counted, operations }: RunView): number {
   if (counted === undefined)
     return operations.filter((one) => one.f === "cas" && one.type === "fail" && one.error === undefined)
@@ -314,8 +338,9 @@ function countMismatches({ counted, operations }: RunView): number {
 }
 
 /**
- * Whether a run has checks and none of them applies. Invariants count only if there are no other checks, because they also hold in a
- * total outage and in an idle system. A run that keeps no history is not meant to be checked.
+ * Returns whether a run has checks but none of them applies. Invariants count only if there are no other checks,
+ * because they also hold in a total outage and in an idle system. Checks that were skipped for lack of a history do not
+ * make this true, because such a run is not meant to be checked.
  */
 function foundNothingToJudge(all: readonly CheckResult[]): boolean {
   const ofHistory = all.filter(({ name }) => !name.includes("/"));
@@ -325,7 +350,10 @@ function foundNothingToJudge(all: readonly CheckResult[]): boolean {
   );
 }
 
-/** A check that could not look shows neither a violation nor its absence. */
+/**
+ * Marks a check as expected to fail, unless it was skipped for lack of a history and so shows neither a violation nor
+ * its absence.
+ */
 function withExpectation(check: CheckResult): CheckResult {
   return check.why === NO_HISTORY ? check : { ...check, expected: "invalid" };
 }
@@ -334,12 +362,12 @@ function notYet({ description, expect }: Claim): ClaimResult {
   return { description, expect, verdict: "unknown", found: NOT_OVER };
 }
 
-/** True when nothing is left to happen before the run's end. */
+/** Returns whether no events remain before the end of the run. */
 export function isDone(cluster: Cluster): boolean {
   return cluster.kernel.queue.earliestUs() > cluster.spec.untilUs;
 }
 
-/** Returns the number of history entries of each type, also for a run that keeps no history. */
+/** Returns the number of history entries of each type. Also works for a run without a history. */
 export function countOperations(cluster: Cluster): OperationCounts {
   const { invoke, ok, fail, info } = countEntries(cluster);
   const inFlight = invoke - ok - fail - info;
@@ -356,13 +384,16 @@ function countEntries({ history, observer }: Cluster): Record<EntryType, number>
   return counts;
 }
 
-/** Without writes, a consistency check passes trivially, so the recovery verdict is the more informative result. */
+/**
+ * Returns whether a run has a recovery verdict and only reads. Consistency checks then pass trivially, so the recovery
+ * verdict is more informative.
+ */
 function isReadOnlyRecovery(view: RunView, recovery: Recovery | undefined): boolean {
   const { operations } = view;
   return recovery !== undefined && operations.length > 0 && operations.every(({ f }) => f === "read");
 }
 
-/** Names the stores that a check covers, if it holds and others have requests. */
+/** Adds the names of the covered stores to a passed check if other stores also received requests. */
 function withScope(check: CheckResult, covered: readonly Store[], all: readonly Store[]): CheckResult {
   const isUsed = ({ operations }: Store): boolean => operations.length > 0;
   const used = covered.filter(isUsed);

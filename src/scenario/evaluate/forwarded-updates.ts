@@ -1,6 +1,6 @@
 /**
- * An outbox forwards updates from one store to another. If clients call both, they form separate histories, but the clients of the
- * second store also see the updates of the first.
+ * An outbox forwards updates from one store to another. If clients call both stores, the histories are separate, but
+ * the clients of the second store also observe the updates of the first.
  */
 import { groupBy } from "../../base/index.ts";
 import type { Cluster, NodeId } from "../../runtime/index.ts";
@@ -14,18 +14,22 @@ type Run = Pick<Cluster, "nodes" | "history">;
 
 /** An update as it appears in the history of a store that its client did not call. */
 export interface ForwardedUpdate {
-  /** A replica of that store. */
+  /** A replica of the receiving store. */
   readonly to: NodeId;
-  /** Indeterminate, in a process of its own, if the client's outcome says nothing about that store. */
+  /**
+   * The update. If the client's outcome does not apply to the receiving store, it is indeterminate and has its own
+   * process.
+   */
   readonly update: Operation;
-  /** Why the outcome was replaced, if it was. */
+  /** The reason why the outcome was made indeterminate, if it was. */
   readonly doubt?: string;
 }
 
 /**
- * Returns the updates that reach the clients of another store, in order of invocation, with their keys as the stores know them.
+ * Returns the updates that are visible to the clients of another store, in order of invocation and with unqualified
+ * keys.
  *
- * @param operations - All operations, with the key names of `withKeyNames`.
+ * @param operations - All operations, with keys qualified by `withKeyNames`.
  */
 export function forwardedUpdates(operations: readonly Operation[], cluster: Run): ForwardedUpdate[] {
   const routes = findRoutes(cluster);
@@ -44,7 +48,7 @@ export function forwardedUpdates(operations: readonly Operation[], cluster: Run)
   return updates.flatMap((update) =>
     routes.get(frontOf(update))!.targets.map(({ to, store, isMandatory }): ForwardedUpdate => {
       const isRejected = update.type === "fail" && update.error !== undefined;
-      // A compare-and-set is executed again, and can find another value if the key has other writers.
+      // A forwarded compare-and-set is executed again, and can find a different value if the key has other writers.
       const isContended = update.f === "cas" && sources.get(slotOf(store, update))!.size > 1;
       if (isRejected || (isMandatory && !isContended)) return { to, update };
       const doubt = isMandatory
@@ -55,7 +59,7 @@ export function forwardedUpdates(operations: readonly Operation[], cluster: Run)
   );
 }
 
-/** Explains why some of the reads cannot be classified as fresh or stale; undefined if all can. */
+/** Explains why some reads cannot be classified as fresh or stale. Returns undefined if all can. */
 export function whyStalenessIsUnknown(
   reads: readonly Operation[],
   all: readonly Operation[],
@@ -69,7 +73,7 @@ export function whyStalenessIsUnknown(
   return read && doubts.get(read.key);
 }
 
-/** Adds the updates that are forwarded to each store to its operations. */
+/** Returns the stores with their forwarded updates merged into their operations. */
 export function storesWithForwarded(
   stores: readonly Store[],
   operations: readonly Operation[],
@@ -90,9 +94,9 @@ export function storesWithForwarded(
 }
 
 /**
- * Adds a copy of each forwarded update under the key's name in the receiving store.
+ * Adds a copy of each forwarded update, with its key qualified for the receiving store.
  *
- * @param operations - All operations, with the key names of `withKeyNames`.
+ * @param operations - All operations, with keys qualified by `withKeyNames`.
  */
 export function withForwarded(operations: readonly Operation[], cluster: Run): readonly Operation[] {
   const nameOf = keyNames(cluster);

@@ -2,8 +2,8 @@ import { judgementOf } from "./checks.ts";
 import { workloadOf } from "../compile/workload.ts";
 
 /**
- * The checkers' model that the history of a document's workload is held against, by name; undefined where no consistency
- * level speaks of it. The model of transactions depends on their kind of write.
+ * Returns the name of the model that a workload's history is checked against, or undefined if the workload has no
+ * consistency levels. For transactions, the model depends on the workload's `style`.
  */
 export function historyModelOf(workload: object): string | undefined {
   const { family, model } = judgementOf(workloadOf(workload).name);

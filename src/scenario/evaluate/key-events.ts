@@ -11,16 +11,17 @@ import { plannedFaults } from "../compile/planned-faults.ts";
 import { createRun, type Run } from "../run/run.ts";
 import type { Scenario } from "../scenario.ts";
 
-/** A place in a run. */
+/** A position in a run. */
 export interface RunMoment {
   readonly atUs: number;
-  /** The event that shows it, where it is one of several at that time. */
+  /** The event number, which distinguishes events at the same time. */
   readonly event?: number;
 }
 
 /**
- * The moment of a run to look at first: its first violation. Without any, what a metric's number is about: the end of the slowest
- * operation, or the last thing that changed the number. For all other metrics the first fault, or the start.
+ * Returns the position in a run to inspect first. This is the first violation, if there is one. Otherwise it depends on
+ * the metric: the completion of the slowest operation for a latency, the last change in value for an event-driven
+ * metric, and the first fault (or time 0) for any other.
  */
 export function interestingMoment(scenario: Scenario, seed: string, metric: string): RunMoment {
   const run = runUntil(scenario, seed, Infinity);
@@ -64,10 +65,13 @@ function slowestUs(request: MetricRequest, view: RunView, kind: string | undefin
   return counted.toSorted((a, b) => tookUs(b) - tookUs(a))[0]?.completeUs;
 }
 
-/** Metrics whose number only changes when something happens: it is the same for a part of the run that holds the last such thing. */
+/**
+ * Metrics that change only at discrete events. Any prefix of the run that includes the last such event has the final
+ * value.
+ */
 const SETTLING = new Set([...electionMetrics, staleReads, discarded].map(({ name }) => name));
 
-/** Where the part of the run ends that is just long enough for the number of the whole. */
+/** Finds by bisection the time at which a metric reached its final value. */
 function lastChangeUs(request: MetricRequest, view: RunView): number | undefined {
   const endUs = Math.min(view.untilUs, request.toUs ?? Infinity);
   const valueAt = (toUs: number): number | null => computeMetric({ ...request, toUs }, view);

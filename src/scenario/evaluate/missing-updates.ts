@@ -7,15 +7,18 @@ import { receiptsFromLog, type Receipt, type Receipts } from "./store-logs.ts";
 import { reachedByEveryWrite, writtenStores } from "../topology/request-paths.ts";
 import { allDataBehind, frontsIn } from "../topology/stores.ts";
 
-/** How far the clients' updates got on their way to one store. Updates are identified by `Operation.index`. */
+/** The progress of the clients' updates toward one store. Updates are identified by `Operation.index`. */
 export interface StoreTrace {
   /** The first replica of the store. */
   readonly store: Node;
-  /** The updates of the clients that can reach the store. */
+  /** The updates of all clients that can reach the store. */
   readonly updates: readonly Operation[];
   /** Whether the store must receive every update of at least one client. */
   readonly isRequired: boolean;
-  /** Whether the store must receive an update. False if `only: reads` or `share` lets it bypass the store. */
+  /**
+   * Returns whether the store must receive an update. False if `only: reads` or `probability` lets the update bypass
+   * the store.
+   */
   readonly isDue: (update: Operation) => boolean;
   readonly received: Receipts;
   /** See {@link pendingUpdates}. */
@@ -39,8 +42,8 @@ export function isCommitted(receipt: Receipt): boolean {
 /**
  * Returns a trace for each store that the clients can reach.
  *
- * @param operations - All operations, with the key names of `withKeyNames`.
- * @param receiptsOf - Lists what a store has received. A store for which it returns undefined is left out.
+ * @param operations - All operations, with keys qualified by `withKeyNames`.
+ * @param receiptsOf - Lists the operations that a store has received. If it returns undefined, the store is omitted.
  */
 export function traceUpdates(
   cluster: Cluster,
@@ -89,10 +92,12 @@ export function traceUpdates(
 }
 
 /**
- * Returns the updates that were acknowledged or took effect in a related store, but did not take effect in this store and no longer can.
- * A compare-and-set that failed in this store, or in a call on the way to it, is missing only if it succeeded in another store.
+ * Returns the updates that were acknowledged or took effect in a related store, but did not take effect in this store
+ * and no longer can. A compare-and-set that failed in this store or in an upstream call is missing only if it succeeded
+ * in another store.
  *
- * @param isFinal - Selects the receipts that cannot be rolled back. Any other receipt leaves the outcome of its update open.
+ * @param isFinal - Selects the receipts that cannot be rolled back. Any other receipt leaves the outcome of its update
+ *   undecided.
  */
 export function findMissing(
   { updates, received, pending, coalesced, skipped, related }: StoreTrace,

@@ -11,15 +11,15 @@ import type { Operation } from "../../history/index.ts";
 import { frontsOf, plainKeys } from "./store-histories.ts";
 import { writtenStores } from "../topology/request-paths.ts";
 
-/** The key of each update, by its `operationId`. */
+/** The key of each update, by `operationId`. */
 export type UpdateKeys = ReadonlyMap<number, string>;
 
 /**
- * Returns the updates that may still reach each store, by the store's name: those that a client, a message in flight or a component
- * in front of the store still holds. They are censored, not lost.
+ * Returns the updates that may still reach each store, by store name. These are held by a client, a message in flight
+ * or an upstream component. They are censored, not lost.
  *
  * @param cluster - The result of `Cluster.withAllRestarted`, so that the disks of crashed nodes are included.
- * @param operations - All operations, with the key names of `withKeyNames`.
+ * @param operations - All operations, with keys qualified by `withKeyNames`.
  */
 export function pendingUpdates(
   cluster: Cluster,
@@ -39,7 +39,8 @@ export function pendingUpdates(
     if (state === undefined) continue;
     for (const update of program.owes?.(state, cluster.nowUs) ?? []) {
       const { to, sentTo } = update;
-      // The receiver has restarted since. A response from its previous process can still make the sender redeliver.
+      // The update is gone if the receiver has restarted since it was sent, unless a response from the receiver's
+      // previous process can still trigger a redelivery.
       const isGone =
         sentTo &&
         cluster.nodes[sentTo.node]!.startedUs > sentTo.atUs &&
@@ -63,17 +64,18 @@ export function pendingUpdates(
   return byStore;
 }
 
-/** The index of the history entry that acknowledges an operation; Infinity if there is none. */
+/** Returns the index of the history entry that acknowledges an operation, or Infinity if there is none. */
 export function acknowledgedAt({ type, completeEntry }: Operation): number {
   return type === "ok" ? completeEntry : Infinity;
 }
 
 /**
- * Returns the writes that need not be applied, because a write-behind cache replaced them with a later or concurrent write that reached
- * the store or still can. Maps the ID of each to the ID of that write. A duplicate of an earlier write excuses nothing.
+ * Returns the writes that need not be applied, because a write-behind cache replaced them with a later or concurrent
+ * write that reached the store or still can. Maps the ID of each to the ID of its replacement. A duplicate of an
+ * earlier write is not a valid replacement.
  *
  * @param operations - All operations.
- * @param store - The name of the store. Only the caches on the way to it count.
+ * @param store - The name of the store. Only caches upstream of it are considered.
  */
 export function coalescedUpdates(
   cluster: Cluster,
@@ -111,7 +113,10 @@ export function coalescedUpdates(
   return new Map(Array.from(chains, ([dropped, { last }]) => [dropped, last]));
 }
 
-/** Returns the writes that a cache replaced, each with its replacement, unless that is a duplicate of a write that arrived earlier. */
+/**
+ * Returns the writes that a cache replaced, each with its replacement. Ignores replacements that duplicate a write that
+ * arrived earlier.
+ */
 function findReplacements(notes: readonly Note[]): (readonly [dropped: number, kept: number])[] {
   const firstArrival = new Map<number, number>();
   return notes.flatMap(({ discard, value }, index) => {

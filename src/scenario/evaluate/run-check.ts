@@ -17,25 +17,25 @@ import { isUpdate } from "./missing-updates.ts";
 import { replicaSetsOf } from "../topology/published-stores.ts";
 import { frontsOf, type Store } from "./store-histories.ts";
 
-/** The input of checks. */
+/** The input to the checks. */
 interface CheckedRun {
   readonly cluster: Cluster;
-  /** The counted operations of a run that keeps no history. */
+  /** The operation counts of a run without a history. */
   readonly counted: RunMetrics | undefined;
-  /** The systems that clients call, each judged by itself. */
+  /** The systems that clients call. Each is checked separately. */
   readonly stores: readonly Store[];
-  /** All operations, with the names that their keys have among all systems. */
+  /** All operations, with keys qualified by `withKeyNames`. */
   readonly operations: readonly Operation[];
-  /** The time up to which the run is computed, µs. */
+  /** The time up to which the run has been simulated. */
   readonly untilUs: number;
-  /** True when wall time is up. */
+  /** Returns true once the wall-clock limit is reached. */
   readonly shouldStop?: () => boolean;
 }
 
 type Found = Omit<CheckResult, "name">;
 type Finding = readonly [store: Pick<Store, "name">, found: Found];
 
-/** The verdicts of checks over a run, or over as much of it as there is. */
+/** Runs the named checks on a run, which may be unfinished. */
 export function runChecks(names: readonly string[], run: CheckedRun): CheckResult[] {
   const isCounted = run.counted !== undefined;
   const levels = (isCounted ? [] : run.stores).map((store) =>
@@ -74,7 +74,9 @@ function judgeCopies({ cluster, counted, stores, operations, untilUs }: CheckedR
   });
 }
 
-/** Time of the last invocation or answer of an update that may have happened, µs; 0 for none. */
+/**
+ * Returns the time of the last invocation or completion of an update that may have taken effect, or 0 if there is none.
+ */
 function findLastUpdateUs(operations: readonly Operation[]): number {
   return operations
     .filter(({ f, type }) => f !== "read" && type !== "fail")
@@ -83,7 +85,7 @@ function findLastUpdateUs(operations: readonly Operation[]): number {
 
 const GRAVITY = ["inapplicable", "valid", "unknown", "invalid"];
 
-/** Of several systems the gravest finding, with its name. */
+/** Returns the most severe finding. With several systems, prefixes each reason with the system's name. */
 function worstOf(found: readonly Finding[], name: string, run: CheckedRun): Found {
   if (found.length === 0) return judgeWithoutClients(name, run);
   const [, worst] = found.reduce((first, next) =>
@@ -95,13 +97,13 @@ function worstOf(found: readonly Finding[], name: string, run: CheckedRun): Foun
   return { ...worst, why: reasons.join(worst.why.endsWith(".") ? " " : "; ") };
 }
 
-/** Replicas can agree without clients; a level is a property of answers. */
+/** Evaluates a check in a run without clients. Convergence still applies, but consistency levels require responses. */
 function judgeWithoutClients(name: string, { cluster, untilUs }: CheckedRun): Found {
   return name === CONVERGENCE ? judgeConvergence(cluster, 0, untilUs) : nothingAnswered;
 }
 
 function findViolation(name: string, cluster: Cluster): Found {
-  // Another system of the same program may not promise it: that hides no violation.
+  // Report a violation even if another system that runs the same program does not guarantee the invariant.
   const violation = cluster.violations.find((one) => one.invariant === name);
   if (violation !== undefined) return { verdict: "invalid", why: violation.message, event: violation.event };
   const unmet = unmetCondition(name, cluster.spec.nodes);
@@ -110,10 +112,10 @@ function findViolation(name: string, cluster: Cluster): Found {
     : { verdict: "inapplicable", why: unmet };
 }
 
-/** A history without answers satisfies every model, which says nothing of the store. */
+/** A history without responses trivially satisfies every model, so it says nothing about the store. */
 const nothingAnswered: Found = { verdict: "inapplicable", why: "no operation was answered" };
 
-/** Answers without data are no results that could contradict each other. */
+/** Returns the result for a program that stores no data, whose responses cannot contradict each other. */
 function keepsNothing(program: string): Found {
   return { verdict: "inapplicable", why: `${program} keeps no data` };
 }
@@ -157,14 +159,16 @@ function toFound({ verdict, why, witness }: LevelResult, cluster: Cluster): Foun
   };
 }
 
-/** The operation that makes a witness one: the last to complete of those that some arrow ends at. */
+/** Returns the operation that completes a witness: the last to complete among the targets of its relations. */
 function lastOf({ operations, relations }: LevelWitness): Operation {
   const pointedAt = relations.map(({ to }) => operations[to]!);
   const candidates = pointedAt.length > 0 ? pointedAt : operations;
   return candidates.reduce((last, one) => (one.completeEntry > last.completeEntry ? one : last));
 }
 
-/** Names of callers: `c1`, or `process 4 of c1` where that client has several processes. */
+/**
+ * Returns a function that names an operation's caller: `c1`, or `process 4 of c1` if the client has several processes.
+ */
 function nameCallers(cluster: Cluster): (operation: Operation) => string {
   let crowded: ReadonlySet<number> | undefined;
   return ({ invokeEntry, process }) => {
@@ -174,7 +178,7 @@ function nameCallers(cluster: Cluster): (operation: Operation) => string {
   };
 }
 
-/** Clients that have several processes. */
+/** Returns the clients that have several processes. */
 function findCrowded(cluster: Cluster): Set<number> {
   const processes = new Map<number, number>();
   const crowded = new Set<number>();

@@ -7,36 +7,41 @@ import { missedReasons } from "../metrics/skipped-faults.ts";
 import { planOf } from "../compile/plan.ts";
 import type { Scenario } from "../scenario.ts";
 
-/** An entry of `faults` that had no effect at least once. */
+/** An entry of `faults` that had no effect on at least one occurrence. */
 export interface MissedFault {
-  /** Its line in the scenario. */
+  /** The entry's line in the scenario. */
   readonly line: number;
-  /** The first time that it had no effect, µs. */
+  /** The first time that the entry had no effect. */
   readonly timeUs: number;
-  /** `crash leader for 3s` */
+  /** A description of the fault, such as `crash leader for 3s`. */
   readonly text: string;
-  /** `nobody leads` */
+  /** The reason why the fault had no effect, for example because there was no leader. */
   readonly why: string;
-  /** Times that it had no effect; more than 1 only for an entry that repeats. */
+  /** The number of occurrences without effect. Exceeds 1 only for a repeating entry. */
   readonly count: number;
-  /** True if another repetition of the entry had an effect. */
+  /** Whether another occurrence of the entry had an effect. */
   readonly isPartial?: true;
 }
 
-/** The first entry of `faults` that had no effect at any time in a run. */
+/** The first entry of `faults` that never had an effect in a run. */
 export interface MissedEntry extends Pick<MissedFault, "text" | "why"> {
-  /** True if no other fault had an effect either. A repair, such as `resume`, is part of the fault that it ends. */
+  /**
+   * Whether no other fault had an effect either. A repair, such as `resume`, counts as part of the fault that it ends.
+   */
   readonly areAllMissed: boolean;
 }
 
-/** In the order of their first miss. Faults that a nemesis draws are left out: it cannot know what it will find. */
+/**
+ * Returns the entries that had no effect, ordered by when they were first skipped. Excludes nemesis faults, which are
+ * generated without knowing the cluster's state.
+ */
 export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster): MissedFault[] {
   const { faults } = scenario.document;
   if (faults.length === 0) return [];
   const reasons = missedReasons(cluster);
   if (reasons.size === 0 && cluster.spec.lateFaults === 0) return [];
   const { initial, entries } = planOf(scenario, seed);
-  // Equal faults at the same time start in the order of their entries.
+  // Identical faults at the same time start in the order of their entries.
   const pending = groupBy(
     entries.filter(({ disabled }) => !disabled).toReversed(),
     ({ atUs, fault }) => `${atUs} ${describeFault(fault)}`,
@@ -46,7 +51,7 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
     const first = missed.get(entry) ?? { line: lineOf(scenario, entry), timeUs, text, why, count: 0 };
     missed.set(entry, { ...first, count: first.count + 1 });
   };
-  // The first fault of a run with spares is the crash that keeps them down.
+  // In a run with spares, the first fault is the crash that keeps them down.
   for (const note of valuesOf(cluster.notes)
     .filter(({ fault }) => fault !== undefined)
     .slice(initial.length)) {
@@ -79,7 +84,10 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
   );
 }
 
-/** Reduces the `missedFaults` of a finished run to a constant size. Returns undefined if every entry had an effect at least once. */
+/**
+ * Reduces the `missedFaults` of a finished run to a constant-size summary. Returns undefined if every entry had an
+ * effect at least once.
+ */
 export function firstMissedEntry(cluster: Cluster, missed: readonly MissedFault[]): MissedEntry | undefined {
   const first = missed.find(({ isPartial }) => !isPartial);
   if (first === undefined) return undefined;

@@ -10,8 +10,8 @@ import { clientGroupsOf } from "../topology/systems.ts";
 const REAL_TIME_LEVELS = ["linearizable", "strict-serializable"];
 
 /**
- * Returns the scripted clients whose operations overlapped, if a session token or a passed check depends on their order.
- * A script reads like one session, but an operation that overlaps another runs as a separate process.
+ * Returns the scripted clients whose operations overlapped, if a session token or a passed check depends on their
+ * order. A script looks like a single session, but an operation that overlaps another runs as a separate process.
  */
 export function findSplitSessions(
   { document }: Scenario,

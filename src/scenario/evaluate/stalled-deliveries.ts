@@ -1,4 +1,4 @@
-/** Finds acknowledged work that a queue, stream, write-behind cache or publishing store has held for long at the end of a run. */
+/** Acknowledged work that is stalled in a queue, stream, write-behind cache or CDC source at the end of a run. */
 import { valuesOf } from "../../base/index.ts";
 import type { Cluster } from "../../runtime/index.ts";
 import { MAX_TRANSIT_US } from "./delivery.ts";
@@ -8,13 +8,13 @@ import { findMissingDeliveries } from "../metrics/stream-metrics.ts";
 export interface StalledDeliveries {
   /** The name of the system. */
   readonly name: string;
-  /** The messages or writes that its stalled replicas hold. */
+  /** The number of messages or writes that the system's stalled replicas hold. */
   readonly count: number;
-  /** A lower bound on how long the oldest of them has waited, µs. */
+  /** A lower bound on how long the oldest one has waited. */
   readonly waitUs: number;
 }
 
-/** A shorter wait than this fraction of the run is taken for ordinary latency. */
+/** A wait shorter than this fraction of the run is considered normal latency. */
 const MIN_WAIT_FRACTION = 0.1;
 
 /** Returns the systems of a finished run that have stalled deliveries, including those on the disks of crashed nodes. */
@@ -29,7 +29,7 @@ export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
     const missing = findMissingDeliveries(cluster.nodes[id]!, cluster);
     const { count, sinceUs } = program.undelivered!(nodes[id]!.state, untilUs, missing);
     if (count === 0) continue;
-    // A node that has stopped delivers nothing, whether or not it is due.
+    // A stopped node delivers nothing, so its wait starts no later than the time at which it stopped.
     const stoppedUs =
       status === "up"
         ? Infinity
@@ -43,7 +43,9 @@ export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
   return Array.from(byName.values()).filter((one) => !isAlmostDrained(one, cluster, untilUs - minWaitUs));
 }
 
-/** Counts as unconfirmed the at-most-once deliveries that no consumer has, although their sender is still waiting. */
+/**
+ * Adds to `unconfirmed` the at-most-once deliveries that no consumer holds, even though their sender is still waiting.
+ */
 export function withMissingDeliveries(discards: readonly Discards[], cluster: Cluster): Discards[] {
   const missing = new Map<string, number>();
   for (const node of cluster.nodes) {
@@ -53,7 +55,7 @@ export function withMissingDeliveries(discards: readonly Discards[], cluster: Cl
   return discards.map((one) => ({ ...one, unconfirmed: one.unconfirmed + (missing.get(one.name) ?? 0) }));
 }
 
-/** Whether a system's work has only fallen since `fromUs`, and by more than what is left. */
+/** Returns whether a system's outstanding work has never risen since `fromUs` and has fallen by more than half. */
 function isAlmostDrained({ name, count }: StalledDeliveries, cluster: Cluster, fromUs: number): boolean {
   const system = sampledSystems(cluster).find((one) => one.name === name);
   if (system === undefined) return false;

@@ -8,9 +8,9 @@ import { clientGroupsOf } from "../topology/systems.ts";
 
 type Nodes = Pick<Cluster, "nodes">;
 
-/** A system and what its clients asked of it: consistency is a property of one such system. */
+/** A system and the operations that its clients sent to it. Consistency is checked per store. */
 export interface Store {
-  /** Its name; undefined where a run has one system. */
+  /** The name of the system, or undefined if the run has only one. */
   readonly name: string | undefined;
   /** The names of the systems that its clients call. */
   readonly fronts: readonly (string | undefined)[];
@@ -18,16 +18,16 @@ export interface Store {
   readonly defaultChecks: readonly string[];
   /** The kind of its clients' workload. */
   readonly kind: string;
-  /** The nodes that keep the data which its clients see: its own, or those of the systems that it calls. */
+  /** The nodes that store the data visible to its clients: its own nodes, or those of the systems that it calls. */
   readonly replicas: ReadonlySet<NodeId>;
   readonly operations: readonly Operation[];
-  /** Why these operations can prove a violation, but not its absence. */
+  /** If set, the reason why these operations can prove a violation but not its absence. */
   readonly doubt?: string | undefined;
 }
 
 interface Shown<S> {
   readonly systems: readonly S[];
-  /** The nodes that keep what clients see. */
+  /** The nodes that store the data visible to clients. */
   readonly data: ReadonlySet<Node>;
 }
 
@@ -51,11 +51,13 @@ export function callerOf({ invokeEntry }: Operation, { history }: Pick<Cluster, 
   return valueAt(history, invokeEntry)!.node;
 }
 
-/** A key's name among all systems that clients call: the same key of two stores is two keys. */
+/**
+ * Returns a function that qualifies a key with its system, so that the same key in two stores has two distinct names.
+ */
 export function keyNames(cluster: Nodes): (key: string, node: NodeId) => string {
   const called = Array.from(calledSystems(cluster));
   if (called.length < 2) return (key) => key;
-  // A store has the name of a system through which clients reach it. Systems that show the same data share one name.
+  // A store is named after a system through which clients reach it. Systems that expose the same data share a name.
   const prefixes = new Map<string | undefined, string>();
   const shown = called.map((front) => ({ systems: [front], data: new Set(dataOf(front, cluster)) }));
   for (const { systems, data } of joinSharing(shown))
@@ -72,7 +74,7 @@ export function plainKeys(cluster: Nodes): (key: string) => string {
   return calledSystems(cluster).size < 2 ? (key) => key : (key) => key.slice(key.indexOf("/") + 1);
 }
 
-/** Returns the systems that clients have sent an update to, or all that they call if there is none. */
+/** Returns the systems that clients have sent an update to, or all called systems if there were no updates. */
 export function updatedFronts(cluster: Pick<Cluster, "nodes" | "history">): (string | undefined)[] {
   const fronts = frontsIn(cluster);
   if (fronts.length < 2) return fronts;
@@ -82,14 +84,14 @@ export function updatedFronts(cluster: Pick<Cluster, "nodes" | "history">): (str
   return updated.size === 0 ? fronts : fronts.filter((front) => updated.has(front));
 }
 
-/** Returns a function that gives the system that an operation was sent to. */
+/** Returns a function that maps an operation to the system that it was sent to. */
 export function frontsOf(
   cluster: Pick<Cluster, "nodes" | "history">,
 ): (operation: Operation) => string | undefined {
   return (operation) => cluster.nodes[callerOf(operation, cluster)]!.spec.calls;
 }
 
-/** Returns a function that gives the kind of workload of the client that issued an operation. */
+/** Returns a function that maps an operation to the workload kind of its client. */
 export function workloadKinds(
   { document }: Pick<Scenario, "document">,
   cluster: Cluster,
@@ -98,7 +100,10 @@ export function workloadKinds(
   return (operation) => kinds.get(cluster.nodes[callerOf(operation, cluster)]!.spec.group);
 }
 
-/** Clients whose answers can contradict each other: those of systems that keep data. All clients where no system does. */
+/**
+ * Returns the clients of systems that store data, since only their responses can contradict each other. Returns all
+ * clients if there is no such system.
+ */
 export function clientsOfStores(cluster: Nodes): ReadonlySet<NodeId> {
   const clients = cluster.nodes.filter(({ isReplica }) => !isReplica);
   const asking = clients.filter(
@@ -107,7 +112,7 @@ export function clientsOfStores(cluster: Nodes): ReadonlySet<NodeId> {
   return new Set((asking.length === 0 ? clients : asking).map(({ id }) => id));
 }
 
-/** Operations with the names that their keys have among all systems. */
+/** Returns the operations with their keys qualified by `keyNames`. */
 export function withKeyNames(
   operations: readonly Operation[],
   cluster: Pick<Cluster, "nodes" | "history">,

@@ -8,9 +8,9 @@ import { findLatestLeader } from "../metrics/stores/role-history.ts";
 export interface Receipt {
   /** The index in the store's log. */
   readonly position: number;
-  /** False for a read, and for a compare-and-set that found another value. */
+  /** Whether the entry changed the state. False for a read and for a compare-and-set whose comparison failed. */
   readonly hasEffect: boolean;
-  /** False if no replica knows that the entry is committed. */
+  /** Whether any replica knows that the entry is committed. */
   readonly isCommitted: boolean;
 }
 
@@ -46,7 +46,7 @@ export function receiptsFromLog(
   );
 }
 
-/** Returns the writes that a last-write-wins store has assigned a timestamp to. Such a store has no log. */
+/** Returns the writes to which a last-write-wins store has assigned a timestamp. Such a store has no log. */
 export function receiptsFromTimestamps(members: readonly Node[], notes: readonly Note[]): Receipts {
   const ids = new Set(members.map(({ id }) => id));
   return groupBy(
@@ -57,12 +57,18 @@ export function receiptsFromTimestamps(members: readonly Node[], notes: readonly
   );
 }
 
-/** Returns the log of a node that is not down; undefined if it keeps none. The log is empty until the node has started. */
+/**
+ * Returns the log of a node that is not down, or undefined if its program has none. The log is empty until the node has
+ * started.
+ */
 export function logOf({ program, state }: Node): Log | undefined {
   return state === undefined ? program.commands && [] : program.commands?.(state);
 }
 
-/** Replays a log, and returns its entries except the retries and stale requests that the store's session table skips. */
+/**
+ * Replays a log and returns its entries, except for the retries and stale requests that the store's session table
+ * skips.
+ */
 export function executedEntries(
   log: Log,
   { ignoresSessions }: Program,
@@ -79,8 +85,8 @@ export function executedEntries(
 }
 
 /**
- * Returns the log of the latest leader. If that node no longer leads, returns the log that has the longest prefix in common with its own,
- * and of several the longest. Paused nodes and the disks of crashed nodes count.
+ * Returns the log of the latest leader. If that node no longer leads, returns the log that shares the longest prefix
+ * with that node's log, with ties broken by length. Considers paused nodes and the disks of crashed nodes.
  *
  * `hasRival` is true if another replica may have committed entries that this log lacks, so that either log may prevail.
  */
@@ -119,14 +125,19 @@ function findFinalLog(
   return { log, hasRival };
 }
 
-/** Whether a crashed node may restart after the end of the run. Without fencing, it can then take over again. */
+/**
+ * Returns whether a crashed node may restart after the end of the run. Without fencing, it could then take over again.
+ */
 function mayRestart({ outages }: Node, cluster: Cluster): boolean {
   return scheduledFaults(cluster).some(
     ({ id, fault }) => fault?.do === "restart" || outages.some((outage) => outage.id === id),
   );
 }
 
-/** Explains that a store has two conflicting logs at the end of the run; undefined if none among `replicas` does. */
+/**
+ * Describes a store among `replicas` that has conflicting logs at the end of the run. Returns undefined if there is
+ * none.
+ */
 export function describeSplitBrain(replicas: readonly Node[], cluster: Cluster): string | undefined {
   const notes = valuesOf(cluster.notes);
   let restarted: Cluster | undefined;
@@ -151,7 +162,7 @@ function isCrash({ kind, text }: Note): boolean {
   return kind === "status" && text === "down";
 }
 
-/** Whether a replica of the store has crashed, or more than one has been its leader. */
+/** Returns whether a replica of the store has crashed or more than one replica has been its leader. */
 export function hadCrashOrFailover(
   store: string | undefined,
   { nodes }: Cluster,

@@ -1,4 +1,4 @@
-/** States the result of a run in words. The command line, the web app and the library all show these sentences. */
+/** Summarizes the result of a run in text. The command line, the web app and the library all show the same summary. */
 import {
   counted,
   formatInstant,
@@ -18,13 +18,16 @@ import type { Discards } from "../metrics/recovery/recovery-evidence.ts";
 import type { CheckVerdict } from "../scenario.ts";
 import type { StalledDeliveries } from "./stalled-deliveries.ts";
 
-/** One finding about a run. Plain data. */
+/** A finding about a run, as plain data. */
 export interface Conclusion {
-  /** How the simulated system did. Unlike the run's `verdict`, it is `failed` also when the scenario expects the failure. */
+  /**
+   * The health of the simulated system. Unlike the run's `verdict`, it is `failed` even if the scenario expects the
+   * failure.
+   */
   readonly status: "ok" | "degraded" | "failed" | "unknown";
-  /** A short phrase that is true without an icon, such as "Not linearizable (expected)". */
+  /** A short phrase that is meaningful without a status icon, such as "Not linearizable (expected)". */
   readonly title: string;
-  /** The reason or the underlying numbers; may be empty. */
+  /** The reason or the underlying numbers. May be empty. */
   readonly detail: string;
 }
 
@@ -33,14 +36,14 @@ export interface Summary extends Conclusion {
   readonly others: readonly Conclusion[];
 }
 
-/** A count of one system, and the words that name that system. */
+/** A count for one system, with a phrase that identifies the system. */
 type SystemCount = readonly [count: number, where: string];
 
 interface RunFacts {
   readonly checks: readonly CheckResult[];
   readonly claims: readonly ClaimResult[];
   readonly requests: Outcomes;
-  /** True if a finished run sent no request, although it has clients or nothing else to show. */
+  /** Whether a finished run sent no requests, even though it has clients or has no claims or invariants to test. */
   readonly isIdle?: boolean;
   /** The number of elections in each system that never had a leader. */
   readonly failedElections?: readonly (readonly [count: number, system: string | undefined])[];
@@ -49,48 +52,54 @@ interface RunFacts {
   /** Scripted clients whose operations overlapped, and therefore ran in several sessions. */
   readonly splitSessions?: readonly string[];
   readonly recovery?: Recovery | undefined;
-  /** The requests in flight at the end that are older than any completed one of their kind. Undefined if they were not counted. */
+  /**
+   * The number of requests in flight at the end that have waited longer than any completed request of their kind.
+   * Undefined if not counted.
+   */
   readonly overdue?: number | undefined;
-  /** Given if the run ends in a total outage: the time since which no request has succeeded, µs. */
+  /** If the run ends in a total outage, the time since which no request has succeeded. */
   readonly outageSinceUs?: number | undefined;
-  /** Operations that the history lists as `fail` although they got a response: compare-and-sets that found another value. */
+  /**
+   * The number of compare-and-sets whose comparison failed. The history lists them as `fail`, although they got a
+   * response.
+   */
   readonly mismatches?: number;
-  /** Describes a backlog that is still growing at the end of a run that has no recovery verdict. */
+  /** A description of a backlog that is still growing at the end of a run without a recovery verdict. */
   readonly growingBacklog?: string | undefined;
-  /** Describes a large backlog that remains at the end, unless `growingBacklog` is given. */
+  /** A description of a large backlog that remains at the end. Not set together with `growingBacklog`. */
   readonly largeBacklog?: string | undefined;
   readonly stalled?: readonly StalledDeliveries[];
   readonly discards?: readonly Discards[];
   /** For each store with a log, the number of updates that it applied more than once. */
   readonly duplicates?: readonly SystemCount[];
-  /** Acknowledged updates that the store no longer has. Undefined if they were not counted. */
+  /** The number of acknowledged updates that the store no longer has. Undefined if not counted. */
   readonly lostUpdates?: number | undefined;
   /**
    * What `lostUpdates` counts. `discarded` is the metric `discarded-writes`, which includes overwritten updates. The others are the metric `lost-updates`:
    * `updates`, or `amount` if it includes counter increments or insertions of a size other than 1.
    */
   readonly lossKind?: "discarded" | "updates" | "amount";
-  /** Why lost updates cannot be counted, although some updates were acknowledged. */
+  /** The reason why lost updates cannot be counted, although some updates were acknowledged. */
   readonly whyLossIsUnknown?: string | undefined;
-  /** Updates that a queue, a stream or a cache has yet to deliver, if some have waited for long. */
+  /** The number of updates that a queue, stream or cache has yet to deliver, if some of them are stuck. */
   readonly undelivered?: number;
   /** Consistency checks that were not run by default. */
   readonly skippedChecks?: readonly CheckResult[];
-  /** Why the run did not reach its end; undefined if it did. */
+  /** The reason why the run stopped early, or undefined if it finished. */
   readonly stoppedEarly: string | undefined;
-  /** True if the simulation reached its end, so that `stoppedEarly` is about its evaluation. */
+  /** Whether the simulation finished, in which case `stoppedEarly` refers to the evaluation. */
   readonly isSimulated?: boolean;
-  /** True if the scenario is about its checks, so that they lead when nothing is wrong. Otherwise recovery or availability leads. */
+  /** Whether checks lead the summary when nothing is wrong. Otherwise, recovery or availability leads. */
   readonly isAboutChecks: boolean;
 }
 
-/** Availability below these fractions is `degraded` and `failed`. */
+/** Availability below these thresholds is `degraded` and `failed`, respectively. */
 const MIN_OK_AVAILABILITY = 0.99;
 const MIN_DEGRADED_AVAILABILITY = 0.5;
 
 /**
- * Returns the main result of a run. Bad news comes first: a violated check, lost data, no recovery, an unfinished run, an outage. Claims
- * and expectations describe the scenario rather than the simulated system, so they follow the findings about the system.
+ * Summarizes a run. Problems rank first: a violated check, lost data, no recovery, an unfinished run, an outage. Claims
+ * and expectations describe the scenario rather than the simulated system, so they rank last.
  */
 export function summarizeRun(facts: RunFacts): Summary {
   const checks = concludeChecks(facts.checks);
@@ -135,7 +144,7 @@ export function summarizeRun(facts: RunFacts): Summary {
     isHealthy ? unconfirmed : undefined,
     concludeSessions(facts),
     checksLead ? checks : undefined,
-    // No recovery signal covers duplicates, and a lasting fault can keep causing them.
+    // No recovery signal covers duplicates, and a persistent fault can keep causing them.
     recovery?.status === "ok" && facts.recovery?.kind === "recovered" && facts.recovery.hasLastingFault
       ? duplicates
       : undefined,
@@ -154,7 +163,8 @@ export function summarizeRun(facts: RunFacts): Summary {
           title: facts.lostUpdates ? "More updates may be lost" : "Number of lost updates unknown",
           detail: facts.whyLossIsUnknown,
         },
-    // Without a count of lost updates, nothing else shows that the data is unverified. A check of another store may suggest the opposite.
+    // Without a count of lost updates, only a skipped check shows that the data is unverified. A passed check of
+    // another store could also suggest that it is verified.
     concludeChecks(
       (facts.skippedChecks ?? []).filter(
         ({ name }) => facts.lostUpdates === undefined || facts.checks.some((check) => check.name === name),
@@ -197,12 +207,12 @@ const STATUSES: Readonly<Record<CheckVerdict, Conclusion["status"]>> = {
   inapplicable: "unknown",
 };
 
-/** Returns what a passed delivery check shows. Its name would suggest that everything has been delivered. */
+/** Returns the label for a passed delivery check, whose name alone would suggest that everything was delivered. */
 export function labelOfCheck({ name, verdict }: Pick<CheckResult, "name" | "verdict">): string | undefined {
   return verdict === "valid" && Object.hasOwn(DELIVERY_CHECKS, name) ? PHRASES.get(name)![0] : undefined;
 }
 
-/** States a check's verdict as a phrase that is true without an icon, such as "Duplicate delivery". */
+/** Formats a check's verdict as a phrase that is meaningful without a status icon, such as "Duplicate delivery". */
 function formatCheck({ name, verdict, isSelfCheck }: CheckResult): string {
   const phrases = PHRASES.get(name);
   if (phrases === undefined && !name.includes("/")) return formatLevelVerdict(name, verdict);
@@ -217,7 +227,7 @@ function formatCheck({ name, verdict, isSelfCheck }: CheckResult): string {
   return { valid, invalid, unknown: `${noun} unknown`, inapplicable: `${noun} not checked` }[verdict];
 }
 
-/** Returns the checks that a report lists: a self-check of the simulator only if it fails or is expected to. */
+/** Returns the checks that a report lists. Includes a simulator self-check only if it fails or is expected to fail. */
 export function reportedChecks(checks: readonly CheckResult[]): CheckResult[] {
   return checks.filter(
     ({ isSelfCheck, verdict, expected }) =>
@@ -225,7 +235,10 @@ export function reportedChecks(checks: readonly CheckResult[]): CheckResult[] {
   );
 }
 
-/** The most important check: an unexpected violation, an expected one, an undecided check, one that passed. */
+/**
+ * Reports the most important check. The order is: unexpected violation, expected violation, undecided check, passed
+ * check.
+ */
 function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
   const checks = reportedChecks(all);
   const verdict = (["invalid", "unknown", "valid", "inapplicable"] as const).find((wanted) =>
@@ -235,7 +248,7 @@ function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
   const alike = checks.filter((check) => check.verdict === verdict);
   const unexpected = alike.filter(({ expected }) => expected !== verdict);
   const candidates = unexpected.length > 0 ? unexpected : alike;
-  // What clients observe says more than a protocol's internal invariant.
+  // Prefer client-visible behavior to a protocol's internal invariant.
   const check = candidates.find(({ name }) => !name.includes("/")) ?? candidates[0]!;
   if (verdict === "valid") {
     const name = strongestPassed(check.name, alike);
@@ -325,7 +338,10 @@ function formatIdleSpan(recovery: Recovery): string {
   return `no client request was in flight during the ${recovery.faults > 1 ? "faults" : "fault"} (${formatInstant(fromUs)} to ${formatInstant(toUs)})`;
 }
 
-/** A recovery time is about the time after the fault, and must not suggest that the fault was harmless. */
+/**
+ * Describes the impact of the fault. The recovery time covers only the period after the fault, and must not suggest
+ * that the fault was harmless.
+ */
 function formatImpact(recovery: Recovery): string {
   if (recovery.kind !== "recovered" || recovery.impact === undefined) return "";
   return recovery.recoveryTimeUs === 0
@@ -361,7 +377,10 @@ function concludeUnflushed({ discards = [] }: RunFacts): Conclusion | undefined 
   return conclusion && { ...conclusion, status: "failed" };
 }
 
-/** If a store is behind the sender, the count of lost updates settles what became of these deliveries. */
+/**
+ * Reports unconfirmed deliveries. Skips senders with a downstream store if lost updates were counted, since that count
+ * covers these deliveries.
+ */
 function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusion | undefined {
   const senders = discards.filter(
     ({ unconfirmed, hasStore }) => unconfirmed > 0 && !(hasStore && lostUpdates !== undefined),
@@ -386,7 +405,10 @@ function concludeUndelivered({ undelivered = 0 }: RunFacts): Conclusion | undefi
   return { status: "degraded", title: `${counted(undelivered, "update")} undelivered`, detail };
 }
 
-/** Reports a large backlog or, failing that, one of any size that has waited for long. Undelivered updates replace both. */
+/**
+ * Reports a large backlog, or else a stalled backlog of any size. Reports neither if there are undelivered updates,
+ * which take precedence.
+ */
 function concludeBacklog({ largeBacklog, undelivered = 0, stalled = [] }: RunFacts): Conclusion | undefined {
   if (undelivered > 0) return undefined;
   if (largeBacklog !== undefined)
@@ -402,7 +424,7 @@ function concludeDiscards({ discards = [], lostUpdates, lossKind }: RunFacts): C
   const losing = discards.filter(({ discarded }) => discarded > 0);
   const isFailureOnly = ({ discarded, fates, hasStore, consumerGroups }: Discards): boolean =>
     hasStore && consumerGroups === 1 && fates.lost === discarded;
-  // The calls of a consumer can take effect although it has timed out or crashed.
+  // A consumer's calls can take effect even if the consumer has timed out or crashed.
   if (lostUpdates === 0 && lossKind === "discarded" && losing.every(isFailureOnly)) {
     const failed = losing.map(({ name, discarded }): SystemCount => [discarded, `in "${name}"`]);
     const conclusion = concludeCounts(failed, "message", "given up without a successful response");
@@ -437,7 +459,10 @@ function concludeRefusals({ discards = [] }: RunFacts): Conclusion | undefined {
   return { status: "degraded", title: `${counted(total, "send")} refused`, detail };
 }
 
-/** States the largest count. The counts are not added, because the same message or update can count in several systems. */
+/**
+ * Reports the largest count. The counts are not summed, because the same message or update can count in several
+ * systems.
+ */
 function concludeCounts(
   all: readonly SystemCount[],
   noun: string,
@@ -448,7 +473,7 @@ function concludeCounts(
   if (counts.length === 0) return undefined;
   const most = counts.reduce((max, [count]) => Math.max(max, count), 0);
   const title = `${isLowerBound || counts.length > 1 ? "At least " : ""}${counted(most, noun)} ${fate}`;
-  // An abridged list must include the count that the title states.
+  // A truncated list must include the count in the title.
   if (counts.length > MAX_LISTED) counts.sort(([a], [b]) => b - a);
   const detail = formatList(
     counts.map(([count, where]) => (counts.length === 1 ? where : `${count} ${where}`)),
@@ -485,10 +510,10 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
   const completed = succeeded + failed;
   // A backlog lowers the status, but not the reported availability, which excludes requests in flight.
   const fraction = succeeded / (hasBacklog ? started : completed);
-  // Overdue requests may never complete, and blocked clients send no more that could fail.
+  // Overdue requests may never complete, and blocked clients send no further requests that could fail.
   const mayBeStuck = fraction >= MIN_OK_AVAILABILITY && overdue > 0;
   const isOk = fraction >= MIN_OK_AVAILABILITY && !mayBeStuck;
-  // A run that is short compared with the latency also ends with many requests in flight.
+  // A run that is short relative to the latency also ends with many requests in flight.
   const isCensored =
     hasBacklog &&
     succeeded / completed >= MIN_OK_AVAILABILITY &&
@@ -497,7 +522,7 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
     facts.recovery?.kind !== "not-recovered";
   const severity = fraction >= MIN_DEGRADED_AVAILABILITY ? "degraded" : "failed";
   const status = isOk ? "ok" : isCensored ? "unknown" : severity;
-  // Rounded down, so that 100% means every request.
+  // Round down, so that 100% means every request.
   const percent = toPercent(succeeded / completed, 1, Math.floor);
   const amount = completed < 100 || percent === 0 ? `${succeeded} of ${completed}` : `${percent}% of`;
   const qualifier = mayBeStuck || inFlight > started / 100 ? "completed " : "";
@@ -513,7 +538,7 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
   return { status, title: `${backlog}; ${title}`, detail };
 }
 
-/** Claims that do not hold and expected violations that did not occur. Either one keeps the run's verdict from being valid. */
+/** Reports claims that do not hold and expected violations that did not occur. Either prevents a valid verdict. */
 function concludeExpectations({ checks, claims, stoppedEarly }: RunFacts): Conclusion[] {
   if (stoppedEarly !== undefined) return [];
   const missing = checks
@@ -541,7 +566,7 @@ function concludeExpectations({ checks, claims, stoppedEarly }: RunFacts): Concl
   return [...mergeRepeated(missing), ...mergeRepeated(open)];
 }
 
-/** Replaces many findings that have the same title with one that counts them. */
+/** Merges findings with the same title into one with a count, if there are too many to list. */
 function mergeRepeated(findings: readonly Conclusion[]): Conclusion[] {
   return Array.from(groupBy(findings, ({ title }) => title)).flatMap(([title, alike]) => {
     if (alike.length <= MAX_LISTED) return alike;

@@ -6,7 +6,7 @@ import { rangeOf } from "./metric-names.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import { findMetric } from "./registry.ts";
 
-/** The number that a request asks for, in its metric's unit; null where the run gives none. */
+/** Computes a metric in its own unit. Returns null if the run produces no value. */
 export function computeMetric(request: MetricRequest, run: RunView): number | null {
   const metric = findMetric(request.name)!;
   const tally = metric.fromCounts && tallyOf(request, run);
@@ -15,22 +15,22 @@ export function computeMetric(request: MetricRequest, run: RunView): number | nu
   return metric.fromCounts!(tally, spanUs);
 }
 
-/** Returns the requests that a metric's value is computed from; undefined for a metric that leaves none out. */
+/** Returns the requests that a metric is computed from, or undefined if the metric never excludes any. */
 export function computeCoverage(request: MetricRequest, run: RunView): Coverage | undefined {
   return findMetric(request.name)!.coverage?.(viewOf(request, run), tallyOf(request, run));
 }
 
-/** Returns the `Metric.note` of a request; undefined for a metric that never has one. */
+/** Returns the `Metric.note` of a request, or undefined if the metric does not define one. */
 export function computeNote(request: MetricRequest, run: RunView): string | undefined {
   return findMetric(request.name)!.note?.(viewOf(request, run));
 }
 
-/** Returns a quantile, in ms, of the requests that a latency metric covers. */
+/** Returns a quantile of the latencies that a latency metric covers, in milliseconds. */
 export function computeQuantile(request: MetricRequest, fraction: number, run: RunView): number {
   return findMetric(request.name)!.quantile!(fraction, viewOf(request, run), tallyOf(request, run));
 }
 
-/** Returns why the run does not decide a metric; undefined if it does. */
+/** Returns the reason why the run does not determine a metric, or undefined if it does. */
 export function whyUnknown(request: MetricRequest, run: RunView): string | undefined {
   return findMetric(request.name)!.whyUnknown?.(viewOf(request, run), tallyOf(request, run));
 }
@@ -44,13 +44,13 @@ export function computeBounds(
   return findMetric(request.name)!.bounds?.(value, viewOf(request, run), tallyOf(request, run));
 }
 
-/** Whether a run without a history must count the request's operations separately. */
+/** Returns whether a run without a history needs a separate tally for the request. */
 export function usesTally({ name }: MetricRequest): boolean {
   const metric = findMetric(name)!;
   return metric.fromCounts !== undefined || metric.coverage !== undefined;
 }
 
-/** Returns the counts that answer a request in a run that keeps no history. */
+/** Returns the tally for a request in a run without a history. */
 function tallyOf(request: MetricRequest, { counted, cluster }: RunView): Tally | undefined {
   if (counted === undefined || !usesTally(request)) return undefined;
   const tally = counted.tallyOf(partOfRequest(request, cluster.nodes));
@@ -67,7 +67,7 @@ export function viewOf(request: MetricRequest, run: RunView): RunView {
   return partOf(view, { fromUs, toUs, number, ...limit });
 }
 
-/** The operations that a request is about. */
+/** Returns the time span and clients that a request selects. */
 export function partOfRequest({ of, fromUs = 0, toUs = Infinity }: MetricRequest, nodes: NamedNodes): Part {
   return of === undefined ? { fromUs, toUs } : { fromUs, toUs, clients: idsOf(of, nodes) };
 }
@@ -78,7 +78,10 @@ function idsOf(names: readonly string[], nodes: NamedNodes): ReadonlySet<NodeId>
   return new Set(Array.from(nodes.keys()).filter((id) => names.includes(nodes[id]!.name)));
 }
 
-/** Returns why a metric has no value, whether or not the run decides it; undefined if the metric gives no reason. */
+/**
+ * Returns the reason why a metric has no value, whether it is unknown or `none`. Returns undefined if the metric gives
+ * no reason.
+ */
 export function whyMissing(request: MetricRequest, run: RunView): string | undefined {
   return whyUnknown(request, run) ?? findMetric(request.name)!.whyNone?.(viewOf(request, run));
 }

@@ -18,7 +18,7 @@ const SAYS: Readonly<Record<keyof typeof TIME_PART, string>> = {
     "before the attempt that was answered was made: on others that failed, timed out, were redirected or were overtaken",
 };
 
-/** Why answers take as long as they do. */
+/** The metrics that break mean latency down into its components. */
 export const latencyParts: readonly Metric[] = (Object.keys(SAYS) as (keyof typeof SAYS)[]).map((part) => ({
   name: `${part}-time`,
   unit: "ms",

@@ -1,11 +1,11 @@
-// Maxima and first-crossing times of levels, such as queue lengths. They come from `LevelTracker`, so they are exact.
+// Maxima and first-crossing times of gauges, such as queue lengths. They come from `LevelTracker`, so they are exact.
 import { assert, isSame, lastOf, valuesOf } from "../../base/index.ts";
 import type { TrackedLevel } from "../../runtime/index.ts";
 import { MIN_OVERDUE_US } from "../../metrics/index.ts";
 import { TRACKED_MEASURES } from "./metric-names.ts";
 import { rightCensored, sampled, type Bounds, type Metric, type RunView } from "./metric.ts";
 
-/** The maximum of a level at any one node. A level in µs is given in ms. */
+/** Defines a metric for the maximum of a gauge at any one node. A gauge in microseconds is reported in milliseconds. */
 export function highest(name: string, unit: "" | "ms", says: string): Metric {
   const measure = TRACKED_MEASURES[name]!;
   return {
@@ -42,8 +42,9 @@ export function timeUntil(level: string, says: string): Metric {
 }
 
 /**
- * Returns the maximum of a measure in a view or, if the view has a `level`, the first time at that level in µs (Infinity if there
- * is none). Returns null if no node has the measure, or if the run has not reached the view's span.
+ * Returns the maximum of a measure in a view. If the view has a `level`, returns instead the first time in microseconds
+ * at which the measure is in that range, or Infinity if it never is. Returns null if no node has the measure or the run
+ * has not reached the view's span.
  */
 function resultOf(view: RunView, measure: string): number | null {
   const { cluster, fromUs, untilUs, replicas, level, part, whole = view } = view;
@@ -72,7 +73,10 @@ function resultOf(view: RunView, measure: string): number | null {
 /** An age is still rising if it ends near its maximum and well above its maximum in the first half of the run. */
 const RISING_AGE = { minOfMax: 0.9, minOfFirstHalf: 1.5 };
 
-/** The maximum age of messages has no upper bound if it is still rising when the run ends. An explicit end asks about that span only. */
+/**
+ * Returns bounds for the maximum message age, which is unbounded if it is still rising when the run ends. A metric with
+ * an explicit end covers only its span, so it is exact.
+ */
 function risingAgeBounds(valueMs: number | null, view: RunView, measure: string): Bounds | undefined {
   if (valueMs === null || view.part?.toUs !== undefined) return undefined;
   const openUs = lastOf(view.cluster.samples.levels!.intervals)?.endUs ?? 0;

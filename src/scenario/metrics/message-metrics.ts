@@ -10,7 +10,7 @@ const DROPS: readonly (readonly [name: string, kind: EventKind, says: string])[]
   ["fault", EventKind.dropFault, "by a fault that was meant for that one message"],
 ];
 
-/** Messages by their fate. Those still on their way are not counted. */
+/** The message counts by outcome. Messages in flight are not counted. */
 export const messageMetrics: readonly Metric[] = [
   counter(
     "messages",

@@ -1,18 +1,18 @@
 import { KNOWN_METRICS } from "./known-metrics.ts";
 import type { Level, Scope, Unit } from "./metric.ts";
 
-/** A metric as documents are read with it: without its computation. */
+/** The metadata that the parser needs about a metric, without its implementation. */
 interface KnownMetric {
   readonly unit: Unit;
   readonly hasWindow: boolean;
   readonly scope: Scope | undefined;
-  /** Only a run that is recorded in full has it. */
+  /** Whether the metric requires a fully recorded run. */
   readonly needsHistory: boolean;
-  /** Its span begins and ends when a sample is taken. */
+  /** Whether the metric's span must start and end at sample times. */
   readonly isSampled: boolean;
-  /** It follows from the recovery verdict. */
+  /** Whether the metric is derived from the recovery verdict. */
   readonly readsRecovery: boolean;
-  /** It is a time until some level is reached, which a request names. */
+  /** Whether the metric is the time until a gauge reaches a threshold given in the request. */
   readonly hasLevel: boolean;
 }
 
@@ -33,7 +33,7 @@ const byName = new Map<string, KnownMetric>(
 
 export const metricNames: readonly string[] = Array.from(byName.keys());
 
-/** Undefined for an unknown name. */
+/** Returns the metadata of a metric, or undefined for an unknown name. */
 export function knownMetric(name: string): KnownMetric | undefined {
   return byName.get(name);
 }
@@ -50,7 +50,7 @@ export const TRACKED_MEASURES: Readonly<Record<string, string>> = {
   "time-until consumer-lag": "consumer-lag",
 };
 
-/** Returns the range of levels that a request waits for; undefined unless its metric is a first-crossing time. */
+/** Returns the range of values that a first-crossing metric waits for, or undefined for any other metric. */
 export function rangeOf({
   name,
   atLeast,

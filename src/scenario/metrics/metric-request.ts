@@ -6,41 +6,41 @@ import { FRACTION_METRICS } from "./known-metrics.ts";
 import { knownMetric, metricNames } from "./metric-names.ts";
 import type { Scope, Unit } from "./metric.ts";
 
-/** A metric of some nodes, in a span of time; of all nodes and the whole run unless they are given. */
+/** A metric for a set of nodes over a time span. Defaults to all nodes and the whole run. */
 export interface MetricRequest {
   readonly name: string;
-  /** Names of clients or of replicas, by the metric's scope. */
+  /** The names of clients or replicas, depending on the metric's scope. */
   readonly of?: readonly string[];
   readonly fromUs?: number;
-  /** Exclusive. */
+  /** The end of the span, exclusive. */
   readonly toUs?: number;
-  /** Of the operations that count only this one, from 1 in order of invocation. */
+  /** The single operation to select among the matching ones, numbered from 1 in order of invocation. */
   readonly number?: number;
-  /** Of a metric that waits for a level: the levels that are meant. */
+  /** For a first-crossing metric, the lower end of the target range. `atMost` is the upper end. */
   readonly atLeast?: number;
   readonly atMost?: number;
 }
 
-/** True where only a run that keeps its operations can answer. */
+/** Returns whether the request requires a run that records its history. */
 export function requiresHistory({ name, number }: MetricRequest): boolean {
   return number !== undefined || knownMetric(name)!.needsHistory;
 }
 
-/** Nodes and times that a request may name. */
+/** The nodes and times that a request may refer to. */
 export interface MetricNames extends Readonly<Record<Scope, readonly string[]>> {
-  /** Nodes by the name of their system or group of clients. */
+  /** The nodes of each system or client group, by name. */
   readonly members?: ReadonlyMap<string, readonly string[]>;
-  /** Nodes by the name of their region. A metric counts those that are in its scope. */
+  /** The nodes of each region, by name. A metric counts only those in its scope. */
   readonly regions?: ReadonlyMap<string, readonly string[]>;
-  /** The end of the run, µs. */
+  /** The end of the run. */
   readonly untilUs: number;
 }
 
-/** The clauses of a metric, for the reference. */
+/** The description of metric clauses for the reference. */
 export const METRIC_CLAUSES =
   "a metric of some clients or replicas, in a span of time, or of one operation: latency p99 of c1 c2 from 2s to 6s, latency mean number 100; or the level that a time is counted to: time-until queue-length >= 100";
 
-/** Words that begin a clause, with the key of a request that each sets. */
+/** Maps each clause keyword to the request field that it sets. */
 const KEYS = {
   of: "of",
   from: "fromUs",
@@ -52,7 +52,7 @@ const KEYS = {
 const CLAUSES: readonly string[] = Object.keys(KEYS);
 const FOLLOWED_BY: Readonly<Record<string, string>> = { of: "a node", fromUs: "a time", toUs: "a time" };
 
-/** A request as its clauses are read. */
+/** A mutable request that is filled in as its clauses are parsed. */
 type Draft = { -readonly [key in keyof MetricRequest]: MetricRequest[key] };
 
 const LEVEL_METRICS = metricNames.filter((name) => knownMetric(name)!.hasLevel);
@@ -62,7 +62,10 @@ interface Word {
   readonly offset: number;
 }
 
-/** Reads `latency p99 of c1 from 2s to 6s`; clauses may come in any order, each once. Offsets count from the text's beginning. */
+/**
+ * Parses a request such as `latency p99 of c1 from 2s to 6s`. Clauses may appear in any order, each at most once. Error
+ * offsets are relative to the start of `text`.
+ */
 export function parseMetric(text: string, names: MetricNames): Result<MetricRequest, TextProblem> {
   const { name, clauses } = cut(text);
   const metric = knownMetric(name);
@@ -93,23 +96,29 @@ function unknownMetric(name: string): TextProblem {
   };
 }
 
-/** The unit to be written behind the number of a metric that a checked document asks for. */
+/** Returns the unit to print after a metric's value. `text` must be a valid request. */
 export function unitOfMetric(text: string): Exclude<Unit, "1 or 0"> {
   const { unit } = knownMetric(cut(text).name)!;
   return unit === "1 or 0" ? "" : unit;
 }
 
-/** True for a metric that is 1 for yes and 0 for no: its mean over runs is a share of them. False for an unknown one. */
+/**
+ * Returns whether a metric is boolean (1 or 0), so that its mean over runs is a proportion. Returns false for an
+ * unknown metric.
+ */
 export function isYesOrNo(text: string): boolean {
   return knownMetric(cut(text).name)?.unit === "1 or 0";
 }
 
-/** Returns the greatest possible value of a metric. The least is always 0. */
+/** Returns the maximum possible value of a metric. The minimum is always 0. */
 export function maxOfMetric(text: string): number {
   return isYesOrNo(text) || FRACTION_METRICS.includes(cut(text).name) ? 1 : Infinity;
 }
 
-/** The metric's name, and each clause with the word that begins it. A clause has at least one value if any word follows. */
+/**
+ * Splits a request into the metric's name and its clauses, each starting with its keyword. The word after a keyword is
+ * always a value, even if it is also a keyword.
+ */
 function cut(text: string): { readonly name: string; readonly clauses: readonly Word[][] } {
   const name: string[] = [];
   const clauses: Word[][] = [];
@@ -151,7 +160,7 @@ function readClause(
   return undefined;
 }
 
-/** The operation that a metric can be limited to. */
+/** Validates a `number` clause. */
 function checkNumber(name: string, { text, offset }: Word): TextProblem | undefined {
   const { scope, isSampled } = knownMetric(name)!;
   if (scope !== "clients" || isSampled)
@@ -161,20 +170,20 @@ function checkNumber(name: string, { text, offset }: Word): TextProblem | undefi
     : { problem: `"${text}" is not the number of an operation`, offset, accepted: ["1", "100"] };
 }
 
-/** The level that a time is counted to. */
+/** Validates a `>=` or `<=` clause. */
 function checkLevel(name: string, { text, offset }: Word): TextProblem | undefined {
   if (!knownMetric(name)!.hasLevel)
     return { problem: `${name} is not a time until something is reached`, offset, accepted: LEVEL_METRICS };
   return /^\d+(\.\d+)?$/.test(text) ? undefined : { problem: `"${text}" is not a number`, offset };
 }
 
-/** Metrics of clients, each with the closest metric of a service. */
+/** Client metrics, each with the closest service metric. */
 const COUNTERPARTS = [
   [/^(goodput|availability|operations-ok)$/, "requests-served"],
   [/^operations$/, "requests"],
 ] as const;
 
-/** The nodes that a metric can be limited to. */
+/** Validates the nodes of an `of` clause. */
 function checkNodes(name: string, nodes: readonly Word[], names: MetricNames): TextProblem | undefined {
   const { scope } = knownMetric(name)!;
   if (scope === undefined)
@@ -212,7 +221,7 @@ function nodesMeant(name: string, scope: Scope | undefined, names: MetricNames):
   return inRegion.length > 0 ? inRegion : (names.members?.get(name) ?? [name]);
 }
 
-/** Checks the level and the span of time, once the whole request is known. */
+/** Validates the threshold range and the time span after all clauses are parsed. */
 function checkRequest(
   { name, fromUs, toUs, atLeast = 0, atMost = Infinity }: MetricRequest,
   untilUs: number,
@@ -226,7 +235,7 @@ function checkRequest(
   return spanProblem(fromUs, toUs, untilUs);
 }
 
-/** Why no moment of the run is in a span of time; undefined when some are. */
+/** Returns an error message if a time span is empty or extends beyond the run, and undefined otherwise. */
 export function spanProblem(fromUs = 0, toUs: number | undefined, untilUs: number): string | undefined {
   if (toUs !== undefined && toUs <= fromUs)
     return `the span from ${formatDuration(fromUs)} to ${formatDuration(toUs)} is empty`;

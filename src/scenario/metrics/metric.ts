@@ -5,76 +5,94 @@ import type { Coverage, RunMetrics, Tally } from "../../metrics/index.ts";
 import type { ExtraRunOptions } from "./recovery/extra-run.ts";
 
 /**
- * The unit of a metric's number: milliseconds, operations (or whatever is named) per second, a plain count or share, or 1 for yes
- * and 0 for no. In claims the first two are written with a unit, `50ms` and `20/s`.
+ * The unit of a metric: milliseconds, a rate per second, a unitless count or fraction, or a boolean (1 or 0). In
+ * claims, the first two are written with a unit, as in `50ms` and `20/s`.
  */
 export type Unit = "ms" | "per s" | "" | "1 or 0";
 
-/** Nodes that a metric can be limited to: the clients whose operations it counts, or the replicas whose roles it counts. */
+/**
+ * The nodes that a metric can be restricted to: clients for metrics of operations, or replicas for metrics such as
+ * those of roles.
+ */
 export type Scope = "clients" | "replicas";
 
-/** A number that a run is reduced to; null where the run gives none (no leader was elected, nothing was read). */
+/**
+ * A number computed from a run. It is null if the run produces no value, for example if no leader was elected or
+ * nothing was read.
+ */
 export interface Metric {
   readonly name: string;
   readonly unit: Unit;
-  /** True if it cannot exceed 1. No metric is negative. */
+  /** Whether the value cannot exceed 1. No metric is negative. */
   readonly isFraction?: true;
-  /** Its definition, in a sentence or two. */
+  /** The definition, in one or two sentences. */
   readonly says: string;
-  /** True when it can be taken over a part of the run. */
+  /** Whether the metric can be restricted to a time span. */
   readonly hasWindow: boolean;
-  /** Undefined for a metric of all nodes together. */
+  /** Undefined if the metric always covers all nodes. */
   readonly scope?: Scope;
   compute(view: RunView): number | null;
   /**
-   * The same number of a run that keeps no history, from its counted operations. Without it, `compute` is asked at every
-   * level of recording: it looks at notes and counters only.
+   * Computes the metric from the tally of a run without a history. If this method is absent, `compute` is called at
+   * every recording level and must use only notes and counters.
    */
   fromCounts?(tally: Tally, spanUs: number): number | null;
   /** Counts the requests that the metric covers. Defined only if it can exclude some. `tally` is passed for runs without a history. */
   coverage?(view: RunView, tally?: Tally): Coverage;
-  /** Given for a latency: any quantile of the same requests, in ms. At least one of them must have succeeded. */
+  /**
+   * For a latency metric, returns any quantile of the same requests, in milliseconds. At least one of them must have
+   * succeeded.
+   */
   quantile?(fraction: number, view: RunView, tally?: Tally): number;
-  /** Qualifies the value in the result of a run and in the evidence of a claim or a search condition; empty if there is nothing to add. */
+  /**
+   * Returns a qualification of the value for the run's result and for the evidence of a claim or search condition.
+   * Empty if there is none.
+   */
   note?(view: RunView): string;
-  /** Why the run does not decide a metric, if it does not. A claim about the metric is then unknown. */
+  /** Returns the reason why the run does not determine the metric, if any. A claim about the metric is then unknown. */
   whyUnknown?(view: RunView, tally?: Tally): string | undefined;
-  /** Explains a missing value that is a result, so that claims can still be decided. It applies if there is no `whyUnknown`. */
+  /**
+   * Explains a missing value that is itself a definite result, so that claims can still be decided. Used only if
+   * `whyUnknown` gives no reason.
+   */
   whyNone?(view: RunView): string | undefined;
   /**
-   * Bounds the true value if the end of the observation censors it; undefined if `value` is exact, or null with nothing known.
-   * A comparison in a claim is unknown unless it has the same result for all values within the bounds.
+   * Bounds the true value if the end of the observation censors it. Returns undefined if `value` is exact, or if it is
+   * null and nothing is known. A comparison in a claim is unknown unless it has the same result for all values within
+   * the bounds.
    */
   bounds?(value: number | null, view: RunView, tally?: Tally): Bounds | undefined;
-  /** True for a metric of the recovery verdict, which needs samples of the backlogs. */
+  /** Whether the metric is derived from the recovery verdict, which requires backlog samples. */
   readonly readsRecovery?: true;
-  /** True when `fromCounts` may differ: from `compute` by 1/128 at most. */
+  /** Whether `fromCounts` is an estimate, which differs from `compute` by at most 1/128. */
   readonly isEstimated?: boolean;
-  /** True for what only a history can tell: a run must be recorded in full. */
+  /** Whether the metric requires a fully recorded history. */
   readonly needsHistory?: true;
-  /** True for what is counted at regular times (`Samples`): its span begins and ends at such a time. */
+  /** Whether the metric is computed from periodic `Samples`, so that its span must start and end at sample times. */
   readonly isSampled?: true;
-  /** True for a time until a level is reached, which `RunView.level` names. */
+  /** Whether the metric is the time until a gauge enters the range in `RunView.level`. */
   readonly hasLevel?: true;
 }
 
-/** Returns the common fields of a metric of replicas whose span begins and ends at a sample. */
+/** Returns the common fields of a sampled metric of replicas. */
 export function sampled(name: string, says: string) {
   return { name, unit: "", says, hasWindow: true, scope: "replicas", isSampled: true } as const;
 }
 
-/** The range of a censored value, both ends included, in the metric's unit. `high` may be Infinity. */
+/** The inclusive range of a censored value, in the metric's unit. `high` may be Infinity. */
 export interface Bounds {
   readonly low: number;
   readonly high: number;
-  /** Why the value is not exact, and what would make it so. Shown if a comparison is unknown. */
+  /** The reason why the value is not exact, and how to make it exact. Shown if a comparison is unknown. */
   readonly reason?: string | undefined;
 }
 
 /**
- * Returns the fields of a time until an event. If the event did not happen, the time is right-censored: at least the observed time.
+ * Returns the fields of a time-to-event metric. If the event did not occur, the time is right-censored: it is at least
+ * the observed time.
  *
- * @param observedUs - Returns how long the event was awaited, µs; undefined if the metric does not apply to the run.
+ * @param observedUs - Returns the length of the observation in microseconds, or undefined if the metric does not apply
+ *   to the run.
  */
 export function rightCensored(
   observedUs: (view: RunView) => number | undefined,
@@ -92,46 +110,48 @@ export function rightCensored(
   };
 }
 
-/** A run, or a part of it, as metrics see it. It does not depend on the trace level. Times are fromUs ≤ t < untilUs. */
+/**
+ * A run or part of a run, as input to metrics. It covers fromUs ≤ t < untilUs and does not depend on the trace level.
+ */
 export interface RunView {
   readonly cluster: Cluster;
   readonly fromUs: number;
   readonly untilUs: number;
-  /** The limits of the additional runs that check a verdict; none by default. */
+  /** The limits for the additional runs that check a verdict. Default: no limits. */
   readonly extraRuns?: ExtraRunOptions;
-  /** The counted operations of a run that keeps no history; `operations` is empty then. */
+  /** The operation counts of a run without a history. If set, `operations` is empty. */
   readonly counted?: RunMetrics;
-  /** Notes of that time, in order. */
+  /** The notes in the time span, in order. */
   readonly notes: readonly Note[];
-  /** Operations that were invoked in that time, by the clients that count, in order. */
+  /** The operations that the selected clients invoked in the time span, in order. */
   readonly operations: readonly Operation[];
   /** Returns the kind of workload that issued an operation. */
   readonly kindOf?: (operation: Operation) => string | undefined;
-  /** The replicas that count; all unless given. */
+  /** The selected replicas. Default: all. */
   readonly replicas?: ReadonlySet<NodeId>;
-  /** The same of clients; `operations` are theirs only. */
+  /** The selected clients. Default: all. `operations` contains only their operations. */
   readonly clients?: ReadonlySet<NodeId>;
-  /** The level that a time is counted to; given for a metric with `hasLevel`. */
+  /** The target range of a first-crossing time. Set for a metric with `hasLevel`. */
   readonly level?: Level | undefined;
-  /** The run that this is a part of; undefined for a whole run. */
+  /** The view of the whole run. Undefined if this view is the whole run. */
   readonly whole?: RunView;
-  /** The part that this is; undefined for a whole run. */
+  /** The selection that defines this view. Undefined for a whole run. */
   readonly part?: Part;
 }
 
-/** A span of numbers, both ends included. */
+/** An inclusive range of values. */
 export interface Level {
   readonly atLeast: number;
   readonly atMost: number;
 }
 
-/** A part of a run: a span of time, some of its nodes, one of their operations. */
+/** A selection from a run by time span, by nodes or by operation number. */
 export interface Part {
   readonly fromUs?: number | undefined;
   readonly toUs?: number | undefined;
   readonly clients?: ReadonlySet<NodeId>;
   readonly replicas?: ReadonlySet<NodeId>;
-  /** Of these operations only this one, from 1. */
+  /** The single operation to select among the matching ones, numbered from 1. */
   readonly number?: number | undefined;
 }
 

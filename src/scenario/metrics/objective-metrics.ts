@@ -72,7 +72,7 @@ export const objectiveMetrics: readonly Metric[] = [
       return `counted from the fault at ${formatInstant(found.triggerUs)}, not from an earlier fault or load change; ${rates}`;
     },
     ...rightCensored((view) => {
-      // Any of the faults may yet trigger the alert, so only the time since the last one is certain.
+      // Any of the faults may still trigger the alert, so only the time since the last one is certain.
       const last = faultsOf(view).at(-1);
       const sampledUs = valuesOf(view.cluster.samples.taken).at(-1)?.timeUs;
       const isAwaited = groupsOf(view.cluster).length > 0 && detectionOf(name, view) === undefined;
@@ -80,7 +80,7 @@ export const objectiveMetrics: readonly Metric[] = [
     }),
     whyUnknown(view) {
       const found = detectionOf(name, view);
-      // Requests that fail later cannot make an alert fire earlier, but they can make one fire.
+      // Requests that fail later cannot make an alert fire earlier, but they can trigger one that has not fired.
       if (found === undefined) return whyBudgetIsUnknown(view);
       if ("advice" in found) return `${found.reason}. ${found.advice}`;
       if (found.delayUs === -Infinity) return "the alert fires without a fault or load change";
@@ -96,18 +96,24 @@ export const objectiveMetrics: readonly Metric[] = [
 ];
 
 interface Detection {
-  /** The time until the alert fires, µs: negative if it was firing before the first fault, and -Infinity if it also fires without faults. */
+  /**
+   * The time until the alert fires. Negative if it was firing before the first fault, and -Infinity if it also fires
+   * without faults.
+   */
   readonly delayUs: number;
-  /** When the alert fires, µs. */
+  /** The time at which the alert fires. */
   readonly atUs: number;
-  /** The start of the triggering fault, µs. */
+  /** The start of the triggering fault. */
   readonly triggerUs: number;
 }
 
-/** The detections of each run by alert: the value, its bounds and each claim need the same control runs. */
+/** Detections cached by run and alert, because the value, its bounds and each claim need the same control runs. */
 const detections = new WeakMap<RunView, Map<string, Detection | Stop | undefined>>();
 
-/** Returns undefined if the alert does not fire, and a `Stop` if a control run does not finish. */
+/**
+ * Returns the detection for an alert, undefined if the alert does not fire, or a `Stop` if a control run does not
+ * finish.
+ */
 function detectionOf(alertName: string, view: RunView): Detection | Stop | undefined {
   const known = detections.get(view) ?? new Map<string, Detection | Stop | undefined>();
   detections.set(view, known);
@@ -129,14 +135,16 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
   const uncaused = { delayUs: -Infinity, atUs, triggerUs: Infinity };
   if (faults.length === 0) return uncaused;
   const startsUs = Array.from(new Set(faults.map(({ fromUs }) => fromUs))).filter((us) => us < atUs);
-  // Bisects for the shortest prefix of the faults with which the alert fires; -1 is the empty one. The run itself shows this for all of them.
+  // Bisect for the shortest prefix of the faults that fires the alert, where -1 is the empty prefix. The run itself
+  // shows that the full list does.
   let [low, high] = [-1, startsUs.length - 1];
   while (low < high) {
     const middle = (low + high) >> 1;
     const startUs = startsUs[Math.max(0, middle)]!;
-    // The margin keeps a later fault that only advances the alert a little from becoming its trigger.
+    // The margin prevents a later fault that only slightly advances the alert from counting as its trigger.
     const untilUs = startUs + 2 * (atUs - startUs);
-    // A fault that is redundant in the run, or that follows its end, could stand in for the later ones.
+    // Also remove faults that are redundant in the run or that start after its end, since they could substitute for the
+    // removed ones.
     const later = disturbancesOf(cluster, view.untilUs).filter(
       ({ fromUs }) => middle < 0 || fromUs > startUs,
     );
@@ -158,7 +166,7 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
   return { delayUs: atUs - triggerUs, atUs, triggerUs };
 }
 
-/** Returns the faults and load changes that had an effect, in the order of their start. */
+/** Returns the faults and load changes that had an effect, ordered by start time. */
 function faultsOf({ cluster, untilUs }: RunView): Disturbance[] {
   return disturbancesOf(cluster, untilUs).filter(({ hadEffect }) => hadEffect);
 }
@@ -182,7 +190,10 @@ function countRequests(groups: readonly Group[]): Coverage & { failed: number } 
   return { requests, covered, inFlight: requests - covered, failed };
 }
 
-/** The objective has no latency, so only a timeout turns a request without a response into a failure. */
+/**
+ * Explains why the error budget is unknown, if it is. The SLO has no latency target, so a request without a response
+ * fails only when it times out.
+ */
 function whyBudgetIsUnknown(view: RunView): string | undefined {
   const groups = groupsOf(view.cluster).map((group) => ({ ...group, ...countRequests([group]) }));
   const burnRate = Math.max(
@@ -202,7 +213,7 @@ function ofClients<U extends Metric["unit"]>(name: string, unit: U) {
   return { name, unit, hasWindow: false, isSampled: true } as const;
 }
 
-/** States the traffic that is assumed before the run, which scales every metric of an objective. */
+/** Describes the assumed traffic before the run, which scales every SLO metric. */
 function describePriorRates({ cluster }: RunView, atUs = Infinity): string {
   const rates = groupsOf(cluster).map((group) => {
     const rate = `${Number((priorRateAt(cluster, group, atUs) * 1e6).toPrecision(3))}/s`;
@@ -212,7 +223,10 @@ function describePriorRates({ cluster }: RunView, atUs = Infinity): string {
   return rates.length === 0 ? "" : `assumes ${rates.join(", ")} before the run`;
 }
 
-/** Returns the fraction of a month's error budget that a group uses up if its `requests` have this availability. The month ends with the run. */
+/**
+ * Returns the fraction of the monthly error budget that a group consumes if its `requests` have this availability. The
+ * month ends with the run.
+ */
 export function errorBudgetAt(
   availability: number,
   group: Group,
@@ -224,7 +238,7 @@ export function errorBudgetAt(
   return ((1 - availability) * requests) / (perMonth * (1 - group.slo));
 }
 
-/** Returns the request rate per µs of a group before the run, as known at `atUs`. */
+/** Returns a group's request rate before the run, per microsecond, as estimated at `atUs`. */
 function priorRateAt(cluster: Cluster, group: Group, atUs: number): number {
   const answers = answersOf(cluster, group);
   const rows = countLeading(answers.timesUs.length, (row) => answers.timesUs[row]! <= atUs);
@@ -239,7 +253,7 @@ function priorRateIn(cluster: Cluster, { nodes }: Group): PriorRate {
   );
 }
 
-/** Returns the completions of a client group over time; none if the run took no samples. */
+/** Returns the completions of a client group over time. Empty if the run took no samples. */
 function answersOf(cluster: Cluster, { nodes }: Group): Answers {
   const ids = new Set(nodes.map(({ id }) => id));
   const { columns, taken } = cluster.samples;

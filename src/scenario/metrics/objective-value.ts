@@ -34,31 +34,34 @@ const LATENCY_PARTS: ReadonlySet<string> = new Set(latencyParts.map(({ name }) =
 const AVAILABILITY = "availability";
 
 interface ObjectiveValue {
-  /** In the metric's unit. */
+  /** The value in the metric's unit. */
   readonly value: number | null;
-  /** The best value that requests with an unknown outcome allow; `value` assumes that they never complete, and that no two discarded messages belong to one request. */
+  /**
+   * The best value that the requests with an unknown outcome allow. In contrast, `value` assumes that they never
+   * complete and that each discarded message belongs to a different request.
+   */
   readonly bestCase?: number | null;
   /** The requests that the value is computed from, if it includes their outcomes after the end of the run. */
   readonly coverage?: Coverage;
-  /** Why the value is worse than the completed requests suggest. */
+  /** The reason why the value is worse than the completed requests suggest. */
   readonly note?: string;
   /** Text to show instead of `value` when that is a placeholder for a missed objective, not a measurement. */
   readonly text?: string;
-  /** Why the run does not decide the value, which is then null. */
+  /** The reason why the run does not determine the value, which is then null. */
   readonly unknown?: string;
 }
 
-/** The latencies of asynchronous work. They are maxima, so one discarded message misses any limit. */
+/** The latencies of asynchronous work. They are maxima, so a single discarded message exceeds any limit. */
 const BACKLOG_METRICS: ReadonlySet<string> = new Set(["queue-age max", "message-age max"]);
 const ERROR_BUDGET = "error-budget";
-/** The metrics other than latencies that have no limit while a backlog grows. */
+/** The metrics other than latencies that are unbounded while a backlog grows. */
 const UNBOUNDED_METRICS: ReadonlySet<string> = new Set([
   ...BACKLOG_METRICS,
   "queue-length max",
   "consumer-lag max",
   "in-flight mean",
 ]);
-/** The metrics that only describe the requests of clients. A backlog changes them only through those requests. */
+/** Matches the metrics that describe only client requests. A backlog affects them only through those requests. */
 const CLIENT_METRIC = /^(availability|error-budget|goodput|operations(-.+)?)$/;
 
 function isLatencyMetric(name: string): boolean {
@@ -70,14 +73,14 @@ function isClientMetric(name: string): boolean {
 }
 
 /**
- * Returns the value of a metric in the condition or cost of a search. A latency statistic or an availability normally leaves some requests
- * out, so a configuration could improve it by serving fewer. Here, the requests in flight at the end count with their eventual outcome
- * (see `followUp`). Those that fail or never complete are infinitely slow, as in a latency SLO. Trends have no effect
- * on the value (see `findTransient`).
+ * Returns the value of a metric in the condition or cost of a search. Latency and availability normally exclude some
+ * requests, so a configuration could improve them by serving fewer. Here, requests in flight at the end count with
+ * their eventual outcome (see `followUp`). Those that fail or never complete are infinitely slow, as in a latency SLO.
+ * Trends do not affect the value (see `findTransient`).
  *
- * @param bounded - Metrics with a lower bound that must hold together with this part of the condition. If the availability of the same
- *   requests is among them, it states how many may fail, and failed requests are left out of the latency. The availability
- *   of all clients does the same for discarded messages and the age of messages.
+ * @param bounded - Metrics with a lower bound that must hold together with this part of the condition. If they include
+ *   the availability of the same requests, that bound limits failures, so failed requests are excluded from the
+ *   latency. Likewise, a bound on the availability of all clients excludes discarded messages from message ages.
  */
 export function objectiveValue(
   request: MetricRequest,
@@ -106,7 +109,7 @@ export function objectiveValue(
   return { ...worst, bestCase: best.bestCase ?? best.value };
 }
 
-/** Returns the error budget of the client group that has used the most of its own. */
+/** Returns the error budget consumption of the client group that has used the largest fraction of its budget. */
 function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): ObjectiveValue {
   const all = objectiveValue({ name: AVAILABILITY }, bounded, run);
   const groups = groupsOf(run.cluster);
@@ -114,7 +117,7 @@ function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): Obje
   const { max: discards } = countDiscarded({ name: AVAILABILITY }, run);
   const budgets = groups.map((group) => {
     const request = { name: AVAILABILITY, of: group.nodes.map(({ name }) => name) };
-    // The discarded messages may all belong to this group, or none of them.
+    // In the worst case, all discarded messages belong to this group. In the best case, none do.
     const [worst, best] = [discards, 0].map((count) =>
       groups.length === 1 ? all : valueOfRequests(request, bounded, run, count),
     );
@@ -123,7 +126,7 @@ function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): Obje
       best: errorBudgetAt(best!.bestCase ?? best!.value ?? 1, group, run),
     };
   });
-  // Some group is no more available than all of them together.
+  // At least one group's availability is no higher than the overall availability.
   const overall = all.bestCase ?? all.value;
   const atLeast = Math.min(...groups.map((group) => errorBudgetAt(overall, group, run)));
   const value = Math.max(...budgets.map(({ worst }) => worst));
@@ -143,7 +146,8 @@ function valueOfRequests(
   const isLatency = isLatencyMetric(request.name);
   const { view, endUs } = followUp(run, request);
 
-  // A history continues past the end of the run, whereas the tallies of a follow-up leave later requests out by themselves.
+  // A history continues past the end of the run, so exclude later requests. The tallies of a follow-up already exclude
+  // them.
   const started = run.counted === undefined ? { toUs: run.untilUs + 1, ...request } : request;
   const tail = { ...started, name: `${family} p99` };
   const coverage = computeCoverage(tail, view)!;
@@ -151,7 +155,8 @@ function valueOfRequests(
   const failed = requests - covered - inFlight;
   const unsent = countUnsent(request, isLatency, run);
   if (requests + unsent === 0) return { value: null, unknown: "no request started in its time span" };
-  // These messages were acknowledged, and never served. A refused one is retried, or is among the failed requests.
+  // These messages were acknowledged but never processed. A rejected message is either retried or counted as a failed
+  // request.
   const discarded = Math.min(covered, discards);
   const notes = [
     ...(unsent === 0 ? [] : [`blocked clients did not send about ${unsent} requests`]),
@@ -197,7 +202,7 @@ function valueOfRequests(
     ),
   };
   if (exceedsUnserved(statistic, covered + censored, lost)) return unbounded;
-  // The censored requests take at least as long as the youngest of them has waited.
+  // Each censored request takes at least as long as the youngest one has already waited.
   const ageMs =
     (inFlight > 0 ? endUs - Math.min(run.untilUs, request.toUs ?? Infinity) : run.untilUs / 2) / 1000;
   const bestCase =
@@ -208,8 +213,9 @@ function valueOfRequests(
 }
 
 /**
- * Describes a transient at the end of a run that can still change a metric's objective value: a growing backlog, a draining reserve
- * or a filling cache. Undefined if there is none, or if the metric has an explicit end, is a recovery metric or is already infinite.
+ * Describes a transient at the end of a run that can still change a metric's objective value: a growing backlog, a
+ * draining reserve or a filling cache. Returns undefined if there is none, or if the metric has an explicit end, is a
+ * recovery metric or is already infinite.
  */
 export function findTransient(
   request: MetricRequest,
@@ -218,7 +224,8 @@ export function findTransient(
 ): string | undefined {
   if (!canChange(request) || value === Infinity) return undefined;
   const { measured, unmeasured } = findBacklog(request, run);
-  // A growing backlog explains slow deliveries of a queue, and the follow-up has shown that it does not affect the metric.
+  // A growing backlog explains a queue's slow deliveries, and the follow-up has shown that it does not affect the
+  // metric.
   const suspects = run.cluster.nodes.filter(
     ({ program }) => unmeasured === undefined || program.answersFirst !== true,
   );
@@ -226,12 +233,15 @@ export function findTransient(
     measured ??
     followUp(run, request).trend ??
     spentReserve(run.cluster, 0, new Set(suspects.map(({ spec }) => spec.group ?? ""))) ??
-    // The contents of a cache matter to clients only if they look up entries.
+    // The contents of a cache affect clients only if they look up entries.
     (isClientMetric(request.name) && !hasCacheMisses(run) ? undefined : fillingCache(run.cluster))
   );
 }
 
-/** Describes a backlog that keeps growing, as one that a metric may depend on or as one that has had no effect on it. */
+/**
+ * Describes a backlog that keeps growing: in `measured` if the metric may depend on it, and in `unmeasured` if it has
+ * had no effect on the metric.
+ */
 export function findBacklog(
   request: MetricRequest,
   run: RunView,
@@ -248,8 +258,9 @@ function canChange({ name, toUs }: MetricRequest): boolean {
 }
 
 /**
- * Returns the objective value of a metric that is the cost of a search; null if a transient can still change it. A latency or a queue
- * length that grows with a backlog is infinite, so that an overloaded setting ranks last.
+ * Returns the objective value of a metric that is the cost of a search. The value is null if a transient can still
+ * change it. A latency or queue length that grows with a backlog is infinite, so that an overloaded configuration ranks
+ * last.
  */
 export function costValue(
   request: MetricRequest,
@@ -268,7 +279,10 @@ export function costValue(
   return note === undefined ? { ...objective, value: null } : { ...objective, value: Infinity, note };
 }
 
-/** Whether a condition bounds the availability of all clients, which counts discarded messages, over the metric's time span. */
+/**
+ * Returns whether a condition bounds the availability of all clients, which accounts for discarded messages, over the
+ * metric's time span.
+ */
 function allowsDiscards(request: MetricRequest, bounded: readonly MetricRequest[]): boolean {
   return bounded.some(
     ({ name, of, fromUs, toUs }) =>
@@ -276,7 +290,10 @@ function allowsDiscards(request: MetricRequest, bounded: readonly MetricRequest[
   );
 }
 
-/** Explains why discarded messages miss a limit on the age of messages; undefined if there are none or the condition allows some. */
+/**
+ * Explains why discarded messages violate a limit on message age. Returns undefined if there are none or the condition
+ * allows some.
+ */
 function describeDiscards(
   request: MetricRequest,
   bounded: readonly MetricRequest[],
@@ -296,9 +313,10 @@ function describeDiscards(
 }
 
 /**
- * Returns bounds on the requests in the metric's time span whose message a queue or stream discarded. They are not attributed to
- * client groups. The bounds differ if a delivery is unconfirmed, if messages were queued or discarded near an end of the span, or if one request can
- * reach several of the systems or consumer groups that discarded messages.
+ * Returns bounds on the number of requests in the metric's time span whose message a queue or stream discarded.
+ * Discards are not attributed to client groups. The bounds differ if a delivery is unconfirmed, if messages were queued
+ * or discarded near either end of the span, or if one request can reach several of the systems or consumer groups that
+ * discarded messages.
  */
 function countDiscarded(
   { of, fromUs = 0, toUs = Infinity }: MetricRequest,
@@ -328,7 +346,9 @@ function countDiscarded(
   return total;
 }
 
-/** Returns why the discarded messages that count toward a metric's objective value are uncertain; undefined if they are not. */
+/**
+ * Returns the reason why the discard count behind a metric's objective value is uncertain, or undefined if it is exact.
+ */
 export function findUncertainDiscards(
   request: MetricRequest,
   view: RunView,
@@ -350,22 +370,33 @@ function brokerDiscards(view: RunView): Discards[] {
 }
 
 interface MessageCounts {
-  /** Discarded messages. With several consumer groups, `total` is their sum, and `distinct` that of the group that lost the most. */
+  /**
+   * The number of discarded messages. With several consumer groups, `total` is the sum over the groups, and `distinct`
+   * is the count of the group that lost the most.
+   */
   total: number;
   distinct: number;
   unconfirmed: number;
-  /** The messages and requests that it may still discard: in the system, in an upstream one, or in flight from a client. */
+  /**
+   * The messages and requests that the system may still discard: those it holds, those upstream and those in flight
+   * from a client.
+   */
   queued: number;
 }
 
-/** Returns the times of the nearest samples at or before and at or after `timeUs`, µs. The start and the end of the run count as samples. */
+/**
+ * Returns the nearest sample times at or before and at or after `timeUs`. The start and end of the run count as
+ * samples.
+ */
 function samplesAround(timeUs: number, { untilUs }: RunView): [number, number] {
   if (timeUs >= untilUs) return [Infinity, Infinity];
   const offsetUs = timeUs % stepAt(timeUs);
   return [timeUs - offsetUs, offsetUs === 0 ? timeUs : timeUs - offsetUs + stepAt(timeUs)];
 }
 
-/** Returns the counts of a queue or stream before the events at the time of a sample, or at the end of the run. */
+/**
+ * Returns the counts of a queue or stream at a sample time, before the events at that time, or at the end of the run.
+ */
 function countMessages(system: string, timeUs: number, { cluster, untilUs }: RunView): MessageCounts {
   const { columns, taken } = cluster.samples;
   const counts = { total: 0, distinct: 0, unconfirmed: 0, queued: 0 };
@@ -376,7 +407,7 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
   const feeding = new Set<string | undefined>(
     Array.from(isEnd ? [] : groups).filter((group) => canReach(group, system, cluster)),
   );
-  // The samples do not show the writes that wait for the next round of a write-behind cache or an outbox.
+  // Samples do not include writes that are waiting for the next flush of a write-behind cache or an outbox.
   const holdsWrites = ({ program, spec }: Node): boolean =>
     !program.answersFirst && (program.defersWrites?.(spec.options) ?? program.undelivered !== undefined);
   if (cluster.nodes.some((node) => feeding.has(node.spec.group) && holdsWrites(node)))
@@ -390,7 +421,7 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
     const { fate, role } = node.program.measures?.[name] ?? {};
     const valueOf = (): number =>
       isEnd ? measureAt(node, name, untilUs) : valueAt(taken, samples - 1)!.before[column]!;
-    // The backlog of a queue leaves out the messages whose `delay` is not over.
+    // A queue's backlog excludes messages whose `deliveryDelay` has not elapsed.
     const isWaiting = node.program.answersFirst ? name === "queue-length" : role === "backlog";
     if (feeding.has(node.spec.group) && (isWaiting || role === "in-flight")) counts.queued += valueOf();
     if ((node.spec.group ?? node.name) !== system || fate === "refused") return;

@@ -24,14 +24,14 @@ const NAMES = ["read", "write", "cas"] as const;
 const PLURALS = { read: "reads", write: "writes", cas: "cas" };
 const TYPES = ["ok", "fail", "info"] as const;
 
-/** Of counted operations those that ended in this way; what never ended is `info`. */
+/** Returns the number of operations with each outcome in a tally. Operations that never completed count as `info`. */
 const ENDED = {
   ok: ({ ok }: OperationCounts) => ok,
   fail: ({ fail }: OperationCounts) => fail,
   info: ({ begun, ok, fail }: OperationCounts) => begun - ok - fail,
 };
 
-/** Metrics of clients' operations. */
+/** The metrics of client operations. */
 export const operationMetrics: readonly Metric[] = [
   ...[undefined, ...NAMES].flatMap((f) => Object.keys(STATISTICS).map((statistic) => latency(f, statistic))),
   {
@@ -130,7 +130,7 @@ export const operationMetrics: readonly Metric[] = [
   ]),
 ];
 
-/** Requests by outcome. The remaining ones are in flight. */
+/** Request counts by outcome. Requests that have neither succeeded nor failed are in flight. */
 export interface Outcomes {
   readonly started: number;
   readonly succeeded: number;
@@ -142,7 +142,7 @@ export function outcomesOfRun(view: RunView): Outcomes {
   return view.counted === undefined ? outcomesOf(view) : outcomesOfTally(view.counted.tallies[0]!);
 }
 
-/** Counts all requests, or with `f` the operations of that name, including those inside updates. */
+/** Counts all requests or, if `f` is set, the operations of that type, including those within updates. */
 function outcomesOf(view: RunView, f?: string): Outcomes {
   const isCompleted =
     f === undefined
@@ -211,7 +211,7 @@ function latency(f: string | undefined, statistic: string): Metric {
   };
 }
 
-/** Returns the coverage of a latency of all requests, or with `f` of the operations of that name. */
+/** Returns the coverage of a latency over all requests or, if `f` is set, over the operations of that type. */
 export function latencyCoverage(view: RunView, tally?: Tally, f?: string): Coverage {
   const { started, succeeded, failed } =
     tally === undefined ? outcomesOf(view, f) : outcomesOfTally(tally, f);
@@ -227,7 +227,7 @@ function withOverdue(coverage: Coverage, view: RunView, f?: string): Coverage {
   return overdue === 0 ? coverage : { ...coverage, overdue };
 }
 
-/** Bounds the mean of one part of the latency. A request in flight may have spent all its time in that part. */
+/** Bounds the mean of one latency component. A request in flight may have spent all of its time in that component. */
 export function latencyPartBounds(value: number | null, view: RunView, tally?: Tally): Bounds | undefined {
   const coverage = latencyCoverage(view, tally);
   const { covered, inFlight } = coverage;
@@ -237,7 +237,7 @@ export function latencyPartBounds(value: number | null, view: RunView, tally?: T
     tally === undefined
       ? (summarize(latenciesMs(view, undefined), "max") ?? 0)
       : tally.requests.latency.most / 1000;
-  // Requests within the range of the completed ones are assumed to resemble them.
+  // Assume that in-flight requests no older than the slowest completed request resemble the completed ones.
   const excessMs = inFlightAgesMs(inFlight, view, tally).reduce(
     (sum, ageMs) => sum + (ageMs > maxMs ? ageMs : 0),
     0,
@@ -282,7 +282,10 @@ function latencyMs(operation: Operation): number {
   return (operation.completeUs! - operation.invokeUs!) / 1000;
 }
 
-/** `numberOf` gives the same number of counted operations, of those with the name `f` if it is given. */
+/**
+ * Defines a metric that counts operations. `numberOf` computes the same count from a tally, restricted to operation
+ * type `f` if set.
+ */
 function count(
   name: string,
   says: string,

@@ -1,4 +1,7 @@
-/** Finds requests in flight at the end of a run that may never complete, and that a metric of completed requests leaves out. */
+/**
+ * Finds requests that are in flight at the end of a run and may never complete. Metrics of completed requests exclude
+ * them.
+ */
 import { counted } from "../../base/index.ts";
 import {
   countInFlight,
@@ -12,12 +15,12 @@ import type { RunView } from "./metric.ts";
 import { clientGroups } from "./recovery/recovery-evidence.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
-/** Fraction of requests that a mean or another statistic that is not a percentile may leave out. */
+/** The fraction of requests that a statistic other than a percentile, such as a mean, may exclude. */
 const MAX_UNSERVED = 0.01;
 
 /**
- * Counts the requests of the view that have been in flight for longer than any request of their kind took to succeed or to fail.
- * With `f`, only the requests of that operation count.
+ * Counts the requests in the view that have been in flight longer than any request of their kind took to succeed or
+ * fail. If `f` is set, counts only requests of that operation type.
  */
 export function countOverdue(view: RunView, f?: string): number {
   const { fromUs, untilUs, whole = view } = view;
@@ -27,11 +30,14 @@ export function countOverdue(view: RunView, f?: string): number {
   }, 0);
 }
 
-/** An outage at the end of a run is reported if it has at least this duration, µs, and this many failed requests. */
+/** The minimum duration and number of failed requests for an outage at the end of a run to be reported. */
 const MIN_OUTAGE_US = 5_000_000;
 const MIN_OUTAGE_FAILURES = 20;
 
-/** Returns the time since which no request has succeeded, to the width of a bin, µs; undefined unless the run ends in such an outage. */
+/**
+ * Returns the time since which no request has succeeded, at bin resolution. Returns undefined unless the run ends in an
+ * outage.
+ */
 export function findFinalOutage(view: RunView): number | undefined {
   const bins = seriesOf(view, undefined).map(({ byEnd }) => byEnd);
   const lastUs = bins.reduce(
@@ -43,7 +49,10 @@ export function findFinalOutage(view: RunView): number | undefined {
   return view.untilUs - sinceUs >= MIN_OUTAGE_US && failed >= MIN_OUTAGE_FAILURES ? sinceUs : undefined;
 }
 
-/** Returns the ages of the requests in flight at the view's client groups, oldest first, µs. Each is up to one bin too low. */
+/**
+ * Returns the ages of the in-flight requests of the view's client groups, oldest first. Each is an underestimate by up
+ * to one bin.
+ */
 export function minInFlightAgesUs(view: RunView, f?: string): number[] {
   const { fromUs, untilUs, whole = view } = view;
   return seriesOf(view, f)
@@ -52,7 +61,7 @@ export function minInFlightAgesUs(view: RunView, f?: string): number[] {
     .sort((a, b) => b - a);
 }
 
-/** Returns the start time, to the width of a bin, of each request in flight that started in a time span. */
+/** Returns the start time, at bin resolution, of each in-flight request that started in a time span. */
 export function inFlightStarts(byStart: RequestSeries["byStart"], fromUs: number, toUs: number): number[] {
   const { timesUs, requests, succeeded, failed } = byStart;
   return timesUs.flatMap((timeUs, row) =>
@@ -62,7 +71,7 @@ export function inFlightStarts(byStart: RequestSeries["byStart"], fromUs: number
   );
 }
 
-/** Whether a latency statistic has no bound if `unserved` requests are infinitely slow and `served` ones are not. */
+/** Returns whether a latency statistic is unbounded, given `served` finite latencies and `unserved` infinite ones. */
 export function exceedsUnserved(statistic: string, served: number, unserved: number): boolean {
   const fraction = STATISTICS[statistic]?.fraction ?? 1 - MAX_UNSERVED;
   // The margin absorbs rounding when exactly the allowed fraction is unserved.
@@ -76,7 +85,10 @@ function seriesOf({ cluster, clients }: RunView, f: string | undefined): Request
   );
 }
 
-/** Explains that requests in flight leave a metric open; undefined unless they could more than double the failures. */
+/**
+ * Explains that requests in flight leave a metric undetermined. Returns undefined unless they could more than double
+ * the failures.
+ */
 export function describeUndecided(undecided: number, failed: number): string | undefined {
   return undecided > failed
     ? `${counted(undecided, "request")} in flight at the end may still succeed or fail. ${DEADLINE_ADVICE}`

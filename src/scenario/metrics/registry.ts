@@ -16,8 +16,8 @@ import { stalenessMetrics } from "./stores/staleness-metrics.ts";
 import { streamMetrics } from "./stream-metrics.ts";
 
 /**
- * Every metric. A new one is a line in the file of its kind; a new kind is a file and a line here. `known-metrics.ts`, by which
- * documents are read, is made from this.
+ * All metrics. To add a metric, define it in the file for its category. A new category needs a new file and an entry
+ * here. `known-metrics.ts`, which the parser uses, is generated from this list.
  */
 export const metrics: readonly Metric[] = [
   ...electionMetrics,
@@ -40,7 +40,7 @@ export const metrics: readonly Metric[] = [
 
 const byName = new Map(metrics.map((metric) => [metric.name, metric]));
 
-/** Undefined for an unknown name. */
+/** Returns the metric with the given name, or undefined if there is none. */
 export function findMetric(name: string): Metric | undefined {
   return byName.get(name);
 }

@@ -1,12 +1,18 @@
-/** Provides the request log of a run, whether the run keeps its history or only counts. */
+/** Provides the request log of a run, whether it records a history or only counts. */
 import { valuesOf } from "../../base/index.ts";
 import type { Cluster } from "../../runtime/index.ts";
 import { RunMetrics, type RequestLog } from "../../metrics/index.ts";
 
-/** The logs of runs that keep their history, with the number of events at the time. Each subgraph reads the log several times. */
+/**
+ * Cached logs of runs with a history, because each subgraph reads the log several times. The event count detects stale
+ * entries.
+ */
 const logs = new WeakMap<Cluster, { events: number; log: RequestLog }>();
 
-/** A run that keeps its history gets the same log as one that only counts, by counting the history afterward. */
+/**
+ * Returns the request log of a run. For a run with a history, replays the history to build the same log that a
+ * metrics-only run records.
+ */
 export function requestLog(cluster: Cluster): RequestLog {
   const { observer, history, spec, events } = cluster;
   if (observer instanceof RunMetrics) return observer.log;
@@ -18,7 +24,7 @@ export function requestLog(cluster: Cluster): RequestLog {
   return metrics.log;
 }
 
-/** Returns the client group of each node, as `RunMetrics` takes them. */
+/** Returns the client group of each node, in the form that `RunMetrics` expects. */
 export function groupNames(nodes: Cluster["spec"]["nodes"]): string[] {
   return nodes.map(({ group }) => group ?? "");
 }

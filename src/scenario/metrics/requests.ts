@@ -3,7 +3,9 @@ import type { Cluster, NodeId } from "../../runtime/index.ts";
 import { isSuccess, REQUEST_BIN_US, RunMetrics } from "../../metrics/index.ts";
 import type { RunView } from "./metric.ts";
 
-/** What a client sets out to do: one operation of the history, or an update with all its reads and compare-and-sets. */
+/**
+ * A logical client request: a single operation in the history, or an update with all of its reads and compare-and-sets.
+ */
 interface Request {
   readonly client: NodeId;
   readonly startUs: number;
@@ -16,7 +18,10 @@ interface Request {
 
 const requestsOfRun = new WeakMap<RunView, readonly Request[]>();
 
-/** Returns the requests of the view's clients that started in its time span, or that ended in it, in order of their start. */
+/**
+ * Returns the requests of the view's clients that started (or, with `endUs`, ended) in its time span, ordered by start
+ * time.
+ */
 export function requestsOf(view: RunView, time: "startUs" | "endUs" = "startUs"): readonly Request[] {
   const { whole = view, part } = view;
   const all = requestsOfRun.get(whole) ?? joinEntries(whole);
@@ -57,7 +62,7 @@ export interface SuccessesOverTime {
   readonly ok: readonly number[];
 }
 
-/** Returns the successes of all clients of a run that keeps no history; undefined for a run that keeps one. */
+/** Returns the successes of all clients in a run without a history. Returns undefined for a run with a history. */
 export function successesOverTime({ observer, spec }: Cluster): SuccessesOverTime | undefined {
   if (!(observer instanceof RunMetrics)) return undefined;
   const ok = Array.from({ length: Math.floor(spec.untilUs / REQUEST_BIN_US) + 1 }, () => 0);

@@ -3,7 +3,7 @@ import { measureNode, type Node, type NodeId } from "../../runtime/index.ts";
 import { highest, timeUntil } from "./level-metrics.ts";
 import { sampled, type Metric, type RunView } from "./metric.ts";
 
-/** Numbers of services, from their samples: exact wherever one was taken, and at the run's end. */
+/** The metrics of services. They are computed from samples, and are exact at sample times and at the end of the run. */
 export const serviceMetrics: readonly Metric[] = [
   count(
     "requests",
@@ -163,7 +163,10 @@ function hasEventCost({ cluster, replicas }: RunView): boolean {
   );
 }
 
-/** Names the services whose cores were busier than their slots, so that `utilization` understates their load. */
+/**
+ * Names the services whose cores were busier than their concurrency slots, so that `utilization` understates their
+ * load.
+ */
 function describeBusierCores(view: RunView): string {
   const notes = callingTiers(view).flatMap((tier) => {
     const ids = new Set(Array.from(tier).filter((id) => view.replicas?.has(id) !== false));
@@ -192,7 +195,10 @@ function ofAllNodes(name: string, measure: string, says: string): Metric {
   return { name, unit: "", says, hasWindow: true, isSampled: true, compute: (view) => growth(view, measure) };
 }
 
-/** Groups the nodes by system, with all clients as one. A fraction over all tiers would be diluted by the hops that do not time out. */
+/**
+ * Groups the nodes by system, with all clients in one group. A fraction over all tiers would be diluted by hops that do
+ * not time out.
+ */
 function callingTiers({ cluster }: RunView): ReadonlySet<NodeId>[] {
   const tiers = new Map<unknown, Set<NodeId>>();
   for (const { id, isReplica, spec } of cluster.nodes) {
@@ -202,7 +208,10 @@ function callingTiers({ cluster }: RunView): ReadonlySet<NodeId>[] {
   return Array.from(tiers.values());
 }
 
-/** The growth of a total over the view's half-open span, over all nodes that count; null where no node has it. */
+/**
+ * Returns the increase of a counter over the view's half-open span, summed over the selected nodes. Returns null if no
+ * node has the counter.
+ */
 function growth(view: RunView, measure: string, counted = view.replicas): number | null {
   const { cluster, fromUs, untilUs } = view;
   const { columns, taken } = cluster.samples;
@@ -221,7 +230,7 @@ function growth(view: RunView, measure: string, counted = view.replicas): number
   return sum;
 }
 
-/** Whether any read of a whole run has missed a cache. It needs no samples. */
+/** Returns whether any read in a whole run missed a cache. Does not require samples. */
 export function hasCacheMisses({ cluster, untilUs }: RunView): boolean {
   return cluster.nodes.some(
     (node) => node.program.measures?.["misses"] !== undefined && measureAt(node, "misses", untilUs) > 0,

@@ -3,7 +3,9 @@ import { whyMissed, type Cluster, type Note } from "../../runtime/index.ts";
 import { loadOf } from "./recovery/load-plan.ts";
 import type { Metric } from "./metric.ts";
 
-/** Returns why each fault of a run has had no effect so far, by the id of the fault, which is the `value` of its note. */
+/**
+ * Returns the reason why each fault has had no effect so far, by fault ID. The ID is the `value` of the fault's note.
+ */
 export function missedReasons(cluster: Cluster): Map<number, string> {
   const notes = valuesOf(cluster.notes);
   const loads = notes.flatMap(({ fault: note, value: id }) => {
@@ -16,7 +18,7 @@ export function missedReasons(cluster: Cluster): Map<number, string> {
     );
     return { id, clients, isSame };
   });
-  // A load can also end or override another one.
+  // A `load` fault can also end or override another one.
   const changed = new Set(loads.flatMap(({ clients, isSame }) => (isSame ? [] : clients)));
   const same = new Set(
     loads.filter(({ clients }) => !clients.some((one) => changed.has(one))).map(({ id }) => id),

@@ -13,7 +13,10 @@ import { highest, timeUntil } from "./level-metrics.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { count, measureAt } from "./service-metrics.ts";
 
-/** Numbers of queues and streams, from their samples. Where a stream has several groups of consumers, each message counts once for each. */
+/**
+ * The sampled metrics of queues and streams. In a stream with several consumer groups, each message counts once per
+ * group.
+ */
 export const streamMetrics: readonly Metric[] = [
   count(
     "messages-processed",
@@ -82,7 +85,10 @@ function countUnconfirmed(view: RunView): number {
     );
 }
 
-/** Returns the ids of the at-most-once deliveries that a node still waits for, although they are neither in flight nor held by their consumer. */
+/**
+ * Returns the IDs of the at-most-once deliveries that a node is still waiting for, although they are neither in flight
+ * nor held by their consumer.
+ */
 export function findMissingDeliveries(
   { id: sender, program, state }: Node,
   cluster: Cluster,

@@ -8,13 +8,13 @@ import {
   type Histogram,
 } from "../../base/index.ts";
 
-/** A way to make one number of many: of all values, or of their histogram. */
+/** A summary statistic, which can be computed from sorted values or from their histogram. */
 export interface Statistic {
   of(sorted: readonly number[]): number;
   ofHistogram(histogram: Histogram): number;
-  /** True when both give the same number to the last bit. */
+  /** Whether both methods give bit-identical results. */
   readonly isExact?: true;
-  /** For a percentile, the minimum and the maximum: the fraction of the values that are at most this one. */
+  /** For a percentile, the minimum or the maximum: the fraction of values at or below it. */
   readonly fraction?: number;
 }
 
@@ -52,13 +52,13 @@ export function quantile(share: number): Statistic {
   };
 }
 
-/** Null for no values at all. */
+/** Computes a statistic of the values. Returns null if there are none. */
 export function summarize(values: readonly number[], statistic: string): number | null {
   if (values.length === 0) return null;
   return STATISTICS[statistic]!.of(values.toSorted((a, b) => a - b));
 }
 
-/** As `summarize` of the values that were counted, within 1/128. */
+/** Computes a statistic from a histogram. The result is within 1/128 of `summarize` over the recorded values. */
 export function summarizeHistogram(histogram: Histogram, statistic: string): number | null {
   return histogram.count === 0 ? null : STATISTICS[statistic]!.ofHistogram(histogram);
 }

@@ -1,7 +1,7 @@
 import { formatDuration } from "../../base/index.ts";
 import type { RunView } from "./metric.ts";
 
-/** The times that a metric or a function of the claim language names. `toUs` is exclusive. */
+/** The times that a metric or claim function refers to. `toUs` is exclusive. */
 interface NamedTimes {
   readonly atUs?: number | undefined;
   readonly fromUs?: number | undefined;
@@ -14,7 +14,7 @@ interface NamedTimes {
  */
 export function whyUnreached({ atUs, fromUs, toUs }: NamedTimes, run: RunView): string | undefined {
   const lastUs = toUs === undefined ? atUs : toUs - 1;
-  // An unfinished run can have events left at its current time.
+  // An unfinished run can still have pending events at its current time.
   const isPending =
     lastUs !== undefined && (lastUs > run.untilUs || lastUs >= run.cluster.kernel.queue.earliestUs());
   return isPending || (fromUs !== undefined && fromUs >= run.untilUs)

@@ -3,27 +3,30 @@ import { formatPath, placeOfPath, type Path } from "./source-location.ts";
 import type { Setting } from "../settings/settings.ts";
 import type { YamlText } from "./yaml-text.ts";
 
-/** Something wrong at a path of a document; {@link toInputErrors} finds its place in the text. */
+/** An error at a path in a scenario. {@link toInputErrors} resolves its source location. */
 export interface Problem {
   readonly path: Path;
-  /** Point at the key rather than at its value. */
+  /** Whether to point at the key rather than its value. */
   readonly atKey?: boolean;
-  /** Characters from the beginning of the text at the path to the place to point at. */
+  /** The character offset of the error within the string at `path`. */
   readonly offset?: number;
   readonly problem: string;
   readonly found?: string;
   readonly accepted?: readonly string[];
-  /** Known names, of which the nearest to the one that was found is suggested. */
+  /** Known names. The one closest to `found` is suggested. */
   readonly names?: readonly string[];
-  /** The one that is meant, where that is certain. */
+  /** The name to suggest, if it is known for certain. */
   readonly nearest?: string | undefined;
-  /** The key that the map at the path lacks. */
+  /** The key that is missing from the map at `path`. */
   readonly missing?: string;
-  /** The place where the name belongs, when none of `names` is near. Asked for reported problems only: it takes time. */
+  /**
+   * Returns a hint about where the name belongs, if none of `names` is close. It is expensive, so it is called only for
+   * reported diagnostics.
+   */
   readonly elsewhere?: () => string | undefined;
 }
 
-/** Something wrong with a text, and where: characters from its beginning. */
+/** An error in a string, with its character offset. */
 export interface TextProblem {
   readonly problem: string;
   readonly offset: number;
@@ -33,7 +36,7 @@ export interface TextProblem {
   readonly nearest?: string | undefined;
 }
 
-/** The same as a problem of the document that has the text at `path`. */
+/** Converts an error in the string at `path` to a scenario diagnostic. */
 export function problemInText(path: Path, problem: TextProblem): Problem {
   const { found, accepted } = problem;
   return found === undefined || accepted === undefined
@@ -41,13 +44,13 @@ export function problemInText(path: Path, problem: TextProblem): Problem {
     : { path, ...problem, names: accepted };
 }
 
-/** An unknown name. */
+/** Returns a diagnostic for an unknown name. */
 export function unknownAt(path: Path, what: string, found: string, accepted: Iterable<string>): Problem {
   const names = [...accepted];
   return { path, problem: `unknown ${what} "${found}"`, found, accepted: names, names };
 }
 
-/** Unknown keys of the map at `path`. */
+/** Returns a diagnostic for each unknown key of the map at `path`. */
 export function unknownKeys(
   found: readonly string[],
   path: Path,
@@ -59,7 +62,7 @@ export function unknownKeys(
     .map((name) => ({ ...unknownAt([...path, name], what, name, accepted), atKey: true }));
 }
 
-/** Unknown items of the list at `path`. */
+/** Returns a diagnostic for each unknown item of the list at `path`. */
 export function unknownItems(
   found: readonly string[],
   path: Path,
@@ -71,7 +74,7 @@ export function unknownItems(
   );
 }
 
-/** The value at `path`, if it is unknown. */
+/** Returns a diagnostic if the value at `path` is unknown. */
 export function unknownValue(
   found: string,
   path: Path,
@@ -81,15 +84,15 @@ export function unknownValue(
   return accepted.includes(found) ? [] : [unknownAt(path, what, found, accepted)];
 }
 
-/** Accepted names beyond this are not listed; the nearest one is still suggested. */
+/** The maximum number of accepted names to list. The closest name is suggested even if it is not listed. */
 const MOST_ACCEPTED = 40;
 
-/** Problems that are located in the text, which takes time; further ones are left out. */
+/** The maximum number of diagnostics to locate in the text, which is expensive. The rest are dropped. */
 const MOST_PROBLEMS = 1000;
 
 /**
- * Problems as input errors in the order of the text; those that a setting brought in point at the setting. A key that is there
- * misspelt is not missing as well.
+ * Converts diagnostics to input errors in source order. An error caused by a `--set` value points at that setting. A
+ * misspelled key is not also reported as missing.
  */
 export function toInputErrors(
   problems: readonly Problem[],
@@ -139,5 +142,5 @@ function shorten(accepted: readonly string[]): readonly string[] {
   return [...accepted.slice(0, MOST_ACCEPTED), `… ${accepted.length - MOST_ACCEPTED} more`];
 }
 
-/** Maximum number of errors reported for one scenario. */
+/** The maximum number of errors reported for one scenario. */
 export const MOST_ERRORS = 20;

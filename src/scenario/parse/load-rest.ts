@@ -10,8 +10,9 @@ import { loadRecording } from "../compile/recording.ts";
 import { loadYamlParser } from "./yaml-parser.ts";
 
 /**
- * Has all programs, kinds of workload and words for errors loaded; false when none was missing. Only the page's engine begins
- * without some (files called `….on-demand.ts`); what cannot be parsed there is to be parsed again after this.
+ * Loads all lazily loaded modules, such as programs, workloads and error messages. Resolves to false if all were
+ * already loaded. Only the web app's engine starts without them (see the `*.on-demand.ts` files), so it should retry a
+ * failed parse after this call.
  */
 export async function loadRest(): Promise<boolean> {
   const loaded = await Promise.all([

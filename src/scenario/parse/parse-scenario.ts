@@ -15,19 +15,25 @@ import { explainOldNames, migrateScenario } from "./yaml-parser.ts";
 import { readYaml, type DocumentData, type YamlText } from "./yaml-text.ts";
 
 export interface ParseOptions {
-  /** Applied to the document before it is checked, in order. */
+  /** Settings that are applied to the scenario in order, before validation. */
   readonly set?: readonly SettingText[];
-  /** Reads the lesson beside the document by its path as written; undefined when there is none. Not asked unless given. */
+  /**
+   * Reads the scenario's lesson, given its path as written, and returns undefined if it does not exist. If omitted, the
+   * lesson is not loaded.
+   */
   readonly readLesson?: (path: string) => string | undefined;
-  /** The plain data of the text, where somebody has read it before: without settings and mistakes nothing else is needed. */
+  /**
+   * The plain data of the text, if it has already been parsed. Without settings or errors, the text is then not parsed
+   * again.
+   */
   readonly data?: unknown;
-  /** `Scenario.original` of the scenario that this text is an edit of. */
+  /** The `Scenario.original` of the scenario that this text was edited from. */
   readonly original?: unknown;
 }
 
 /**
- * A scenario document, checked. All that is wrong with it comes back at once, in the order of the text, up to 20
- * errors. Never throws, whatever the text.
+ * Parses and validates a scenario. Returns all errors together in source order, up to 20. Never throws, regardless of
+ * the input.
  */
 export function parseScenario(
   source: string | Uint8Array,
@@ -78,7 +84,7 @@ function parseCurrentVersion(yaml: YamlText, options: ParseOptions): Result<Scen
   return ok(scenario);
 }
 
-/** The scenario, unless there are problems. */
+/** Validates a scenario's data. The result includes the scenario only if there are no diagnostics. */
 function readDocument(
   yaml: DocumentData,
   options: ParseOptions,
@@ -109,7 +115,7 @@ function checkRoot({ data, file }: YamlText): InputError | undefined {
   };
 }
 
-/** Reads every section by itself, so that a mistake in one does not hide those in the others. */
+/** Parses each section separately, so that an error in one does not hide errors in the others. */
 function readSections(data: Record<string, unknown>): {
   readonly values: Sections;
   readonly problems: readonly Problem[];
@@ -129,7 +135,10 @@ function readSections(data: Record<string, unknown>): {
   return { values, problems };
 }
 
-/** The plan as far as it can be read, so that a mistake in one fault does not hide those in the others. */
+/**
+ * Parses each fault separately, so that an error in one does not hide errors in the others. Invalid entries become
+ * undefined.
+ */
 function readableFaults(data: unknown): Sections["faults"] {
   if (!Array.isArray(data)) return undefined;
   const { faultEntry } = documentFormat();

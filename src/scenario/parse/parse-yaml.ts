@@ -31,14 +31,14 @@ export function parseYaml(text: string, file: string): Result<YamlText, readonly
   return unfold(parsed, file, text, lines);
 }
 
-/** Undefined when the text is nested so deeply that the parser gives up. */
+/** Parses YAML text. Returns undefined if it is nested too deeply for the parser. */
 function parse(text: string, lines: LineCounter): Document | undefined {
   if (isTooDeep(text)) return undefined;
   try {
     return parseDocument(text, {
       lineCounter: lines,
       prettyErrors: false,
-      uniqueKeys: false, // its way of looking takes the square of their number: see `toRecord`
+      uniqueKeys: false, // The library's check is quadratic. See `toRecord`.
       logLevel: "error",
     });
   } catch (error) {
@@ -47,7 +47,10 @@ function parse(text: string, lines: LineCounter): Document | undefined {
   }
 }
 
-/** A cheap upper bound, before any parser recurses: brackets still open, or columns of leading `- `, `? `. */
+/**
+ * Returns whether the text is nested too deeply, using a cheap upper bound before the parser recurses. Counts open
+ * brackets and the depth of leading `- ` and `? ` markers.
+ */
 function isTooDeep(text: string): boolean {
   let open = 0;
   for (let index = 0; index < text.length; index++) {
@@ -102,7 +105,7 @@ function wordAt(text: string, offset: number): string {
   return line.length > 40 ? `${line.slice(0, 39)}…` : line;
 }
 
-/** Aliases and nodes that unfolding has used, and the aliases that it is inside of. */
+/** The state of alias expansion: the number of nodes visited, the anchors seen and the collections being expanded. */
 interface Unfolding {
   nodes: number;
   readonly within: Set<unknown>;
@@ -112,7 +115,10 @@ interface Unfolding {
   readonly targets: Map<unknown, unknown>;
 }
 
-/** Thrown when expanding the document exceeds a limit. `node` is where that happened. */
+/**
+ * Thrown when the YAML document cannot be expanded, for example because it exceeds a limit. `node` is the location of
+ * the error.
+ */
 class Unfoldable extends Error {
   readonly node: Node;
   constructor(node: Node, problem: string) {
@@ -162,8 +168,8 @@ function toPlain(node: unknown, unfolding: Unfolding, depth: number): unknown {
 }
 
 /**
- * The node that an alias refers to, which had the anchor last before it. It is looked up when the alias is first met, in
- * the order of the text; what is met again while an alias unfolds has been looked up before.
+ * Returns the node that an alias refers to, which is the last preceding node with that anchor. The target is resolved
+ * and cached when the alias is first visited in source order, so later visits during expansion reuse it.
  */
 function targetOf(alias: Alias, { anchors, targets, within }: Unfolding): unknown {
   const target = targets.get(alias) ?? anchors.get(alias.source);
@@ -174,7 +180,7 @@ function targetOf(alias: Alias, { anchors, targets, within }: Unfolding): unknow
   return target;
 }
 
-/** Infinite numbers and those that are none have no place in a scenario; as text they are refused as such. */
+/** Converts infinities and NaN to strings. They are invalid in a scenario, and validation rejects them in this form. */
 function plainScalar(value: unknown): unknown {
   if (typeof value !== "number" || Number.isFinite(value)) return value;
   return Number.isNaN(value) ? ".nan" : value > 0 ? ".inf" : "-.inf";

@@ -4,14 +4,14 @@ import { clientGroupsOf, systemsOf, type ClientGroup, type System } from "../top
 import type { DocumentData } from "./yaml-text.ts";
 
 /**
- * The sections that could be read; `workload` is missing also where a document has none. Faults that could not be read are
- * undefined, so that the others keep their places.
+ * The sections that parsed successfully. `workload` is also absent if the scenario has none. Invalid faults are
+ * undefined, so that the others retain their indexes.
  */
 export type Sections = Partial<Omit<ScenarioDocument, "faults">> & {
   readonly faults?: readonly (FaultEntry | undefined)[];
 };
 
-/** Names of nodes, systems and groups of clients. A node's id is its place in `replicas` and `clients` together. */
+/** The names of nodes, systems and client groups. A node's ID is its index in `replicas` followed by `clients`. */
 export interface Nodes {
   readonly systems: readonly System[];
   readonly groups: readonly ClientGroup[];
@@ -19,13 +19,13 @@ export interface Nodes {
   readonly clients: readonly string[];
   /** The names of the regions. */
   readonly regions: readonly string[];
-  /** False when some system could not be read, and so its replicas are not known. */
+  /** Whether all systems parsed successfully, so that their replicas are known. */
   readonly areReplicasKnown: boolean;
-  /** False when some workload could not be read, and so its clients are not known. */
+  /** Whether all workloads parsed successfully, so that their clients are known. */
   readonly areClientsKnown: boolean;
 }
 
-/** As far as the sections could be read. */
+/** Returns the nodes of the sections that parsed successfully. */
 export function nodesOf(sections: Sections, yaml: DocumentData): Nodes {
   const systems = systemsOf(sections);
   const groups = clientGroupsOf(sections);
@@ -43,7 +43,7 @@ export function nodesOf(sections: Sections, yaml: DocumentData): Nodes {
   };
 }
 
-/** The systems that a selector's word can mean: the node's own, the one that it names, or all. */
+/** Returns the systems that a selector can refer to: that of the named node, the named system, or else all systems. */
 export function systemsMeantBy(word: string, { systems }: Pick<Nodes, "systems">): readonly System[] {
   const [group] = word.split(".");
   const own = systems.filter(({ name, replicas }) => name === group || replicas.includes(word));

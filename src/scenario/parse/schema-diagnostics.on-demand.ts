@@ -3,10 +3,10 @@ import type { Problem } from "./diagnostic.ts";
 
 let words: typeof whole | undefined;
 
-/** That something is wrong is all that is known before `loadDocumentProblems`. */
+/** Returns a placeholder diagnostic, which is used until `loadDocumentProblems` has loaded the real messages. */
 const unsaid = (path: Problem["path"]): Problem => ({ path, problem: "something is wrong here" });
 
-/** As in `document-problems.ts`, which the page's engine has behind this as soon as a document cannot be read. */
+/** See `schema-diagnostics.ts`, which the web app's engine loads only when a scenario fails to parse. */
 export const toProblems: typeof whole.toProblems = (issues, prefix, data) =>
   words?.toProblems(issues, prefix, data) ?? [unsaid(prefix)];
 

@@ -15,13 +15,13 @@ const RESIZE =
 const WARM =
   'a cache starts empty; to fill it first, start "rate" with a ramp, as in [[0s, 10/s], [30s, 500/s]], and put the faults after it';
 
-/** Alternatives to features of other tools that are neither a setting nor a fault here. */
+/** Alternatives to features of other tools that Lightcone offers neither as a setting nor as a fault. */
 const FEATURE_HINTS: ReadonlyMap<string, string> = new Map([
   ["autoscale", `there is no autoscaler, so ${RESIZE}`],
   ["errorRate", 'there is no such setting, but a "packet-loss" fault drops a fraction of the messages'],
 ]);
 
-/** Where the settings of Kafka belong that are not keys of a stream itself. */
+/** Hints for Kafka settings that are not top-level keys of a stream. */
 const STREAM_HINTS: ReadonlyMap<string, string> = new Map([
   ["sessionTimeout", 'use "sessionTimeout" in one of the "consumerGroups"'],
   [
@@ -30,7 +30,7 @@ const STREAM_HINTS: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
-/** Common guesses for the key `to`, each with the fault that it is tried in. */
+/** Keys that users often write instead of `to`, mapped to the fault kind in which they do so. */
 const GUESSES_FOR_TO: ReadonlyMap<string, string> = new Map([
   ["rate", "load"],
   ["set", "reconfigure"],
@@ -38,7 +38,7 @@ const GUESSES_FOR_TO: ReadonlyMap<string, string> = new Map([
 
 type Issue = z.core.$ZodIssue;
 
-/** A schema's issues with the data at `prefix`, in this project's words. */
+/** Converts Zod issues for the data at `prefix` into diagnostics. */
 export function toProblems(issues: readonly Issue[], prefix: Path, data: unknown): Problem[] {
   return issues.flatMap((issue) => toProblem(issue, [...prefix, ...(issue.path as Path)], data));
 }
@@ -139,7 +139,10 @@ export function unknownKey(path: Path, data: unknown): Problem {
     : { ...unknown, nearest: meant };
 }
 
-/** If `map` is the `to` of a `change` fault that names only entries of `section` or their nodes, returns these entries. */
+/**
+ * Returns the targeted entries of `section` if `map` is the `to` of a `reconfigure` fault that names only those entries
+ * or their nodes.
+ */
 function changedIn(section: "services" | "clients", map: Path, data: unknown): string[] | undefined {
   if (map.length !== 3 || map[0] !== "faults" || map[2] !== "to") return undefined;
   const known = Object.keys(valueAtPath(data, [section]) ?? {});
@@ -160,14 +163,14 @@ function programsWith(option: string): string[] {
   );
 }
 
-/** `retries` is the key `attempts` of `retry`. */
+/** Suggests a nested key, such as `maxAttempts` in `retry` for `retries`. */
 function deeper(map: Path, names: readonly string[], data: unknown): string {
   const description = schemasAt([...map, ...names], data)[0]?.description;
   const meaning = description === undefined ? "" : ` (${description})`;
   return `use "${names.at(-1)}" in "${names.slice(0, -1).join(".")}"${meaning}`;
 }
 
-/** `nodez` beside `cluster` is its key `nodes` in the wrong place. */
+/** Suggests a similar key one level down, such as `cluster.nodes` for a top-level `nodez`. */
 function below(path: Path, data: unknown): string | undefined {
   const map = path.slice(0, -1);
   const places = new Map<string, string>();
@@ -177,10 +180,10 @@ function below(path: Path, data: unknown): string | undefined {
   return nearest === undefined ? undefined : `"${nearest}" belongs in "${places.get(nearest)}"`;
 }
 
-/** `publishes` beside a service: an option that only another program has. */
+/** Names the programs that have this option, such as `single-node` for `cdc` on a service. */
 function ofProgram(path: Path): string | undefined {
   const key = String(path.at(-1));
-  // A key inside an option, such as `checks`, is not an option of any program.
+  // A key nested inside an option, such as `healthCheck`, is not itself a program option.
   const map = path.slice(0, path.at(-2) === "options" ? -2 : -1);
   if (map.length !== (path[0] === "services" ? 2 : path[0] === "cluster" ? 1 : -1)) return undefined;
   const owners = programsWith(key);
@@ -262,19 +265,25 @@ function valueHint(path: Path, value: string): string | undefined {
   return undefined;
 }
 
-/** `program`; an entry of `kinds` is a kind. */
+/**
+ * Returns the noun for the value at `path`: its key, such as `program`, or the singular for a list item (`kind` for
+ * `kinds`).
+ */
 function thingAt(path: Path): string {
   if (path[0] === "checks") return "verdict";
   const key = path.findLast((part) => typeof part === "string") ?? "value";
   return typeof path.at(-1) === "number" ? key.replace(/s$/, "") : key;
 }
 
-/** Of the forms that a union allows, the problems of the one that was most likely meant: those found deepest inside. */
+/**
+ * Returns the diagnostics of the union member that was most likely intended: the one with the most deeply nested
+ * issues.
+ */
 function wrongUnion(issue: Extract<Issue, { code: "invalid_union" }>, path: Path, data: unknown): Problem[] {
   const { discriminator, options } = issue as { discriminator?: string; options?: readonly unknown[] };
   if (discriminator !== undefined) {
     const at = path.at(-1) === discriminator ? path : [...path, discriminator];
-    // A form whose discriminator may be left out offers "undefined" beside its name.
+    // Zod lists `undefined` as an option for a member whose discriminator is optional.
     const known = (options ?? constants(at, data)).filter((option) => option !== undefined);
     return [wrongValue(at, known.map(String), data)];
   }
@@ -297,10 +306,10 @@ function wrongUnion(issue: Extract<Issue, { code: "invalid_union" }>, path: Path
   return [{ ...problems[0]!, accepted }];
 }
 
-/** Faults of a node that correspond to faults of a link. */
+/** The node fault to suggest for each link fault. */
 const NODE_FAULTS: Readonly<Record<string, string>> = { "slow-link": "slow-node", cut: "isolate" };
 
-/** Explains a fault that takes a link and was given something other than two ends. */
+/** Reports a link fault whose value is not a pair of endpoints. */
 function wrongLink(path: Path, data: unknown): Problem | undefined {
   if (path.length !== 3 || path[0] !== "faults" || keysAt(path, data).join() !== "from,to") return undefined;
   const ends = [valueAtPath(data, path)].flat();
@@ -319,7 +328,7 @@ function wrongLink(path: Path, data: unknown): Problem | undefined {
   };
 }
 
-/** Returns the length of the longest path of some issues, including those of nested unions. */
+/** Returns the length of the longest path among the issues, including those of nested unions. */
 function depthOf(issues: readonly Issue[]): number {
   return issues.reduce((most, issue) => {
     const nested = issue.code === "invalid_union" ? depthOf(issue.errors.flat()) : 0;
@@ -338,7 +347,7 @@ const POPULARITY =
 
 const PURGE = 'to empty a cache, use "admin" with "command: purge"';
 
-/** How to write the actions that are not kinds of faults. */
+/** Hints for actions that users expect to be fault kinds but are not. */
 const FAULT_HINTS: ReadonlyMap<string, string> = new Map([
   ["flush", PURGE],
   ["purge", PURGE],
@@ -385,19 +394,19 @@ function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unk
   };
 }
 
-/** Explains a value, given as JSON, that belongs in another key than this numeric one. */
+/** Returns a hint if the JSON value `found` belongs under a different key than this numeric one. */
 function numberHint(key: Path[number] | undefined, found: string): string | undefined {
   if (key === "keys" && /^(\{|"(zipf|uniform))/i.test(found)) return POPULARITY;
   const mode = key === "acks" ? /^"(async|sync|semi-sync|all)"$/.exec(found)?.[1] : undefined;
   return mode && `use "mode: ${mode === "all" ? "sync" : mode}" instead of "acks"`;
 }
 
-/** `{ latency: uniform(1ms, 9ms) }`: inside of braces YAML takes the comma for its own. */
+/** Returns whether YAML cut the value at a comma, as it does in the flow mapping `{ latency: uniform(1ms, 9ms) }`. */
 function isCutOff(found: string | undefined): boolean {
   return found !== undefined && /^"[^)]*\([^)]*"$/.test(found);
 }
 
-/** The rest, which YAML reads as a key: `9ms)`. */
+/** Returns whether a key is the remainder of a value that YAML cut at a comma, such as `9ms)`. */
 function isTail(key: string): boolean {
   return /^[^(]*\)$/.test(key);
 }
@@ -421,5 +430,8 @@ function foundAt(data: unknown, path: Path): { found: string } | Record<string, 
   return { found: text.length > 60 ? `${text.slice(0, 59)}…` : text };
 }
 
-/** Has the words for all this loaded; false when they were there, as here. */
+/**
+ * Resolves to false because this module is already loaded. The web app loads it lazily through
+ * `schema-diagnostics.on-demand.ts`.
+ */
 export const loadDocumentProblems = (): Promise<boolean> => Promise.resolve(false);

@@ -5,11 +5,14 @@ export type Path = readonly (string | number)[];
 
 export interface PlaceOptions {
   readonly part?: "key" | "value";
-  /** Characters into a text in one line; quotes are not counted. */
+  /** Character offset within a single-line scalar, not counting the opening quote. */
   readonly offset?: number;
 }
 
-/** The place of a path in the text: of its value, or with `key` of its key. Undefined for parts that an edit added. */
+/**
+ * Returns the source location of the value at `path`, or of its key with `part: "key"`. Returns undefined for nodes
+ * that an edit added.
+ */
 export function placeOfPath(
   yaml: YamlText,
   path: Path,
@@ -33,7 +36,7 @@ export function placeOfPath(
   return line < 1 ? { line: 1, column: 1 } : { line, column: col };
 }
 
-/** The value of plain data at a path; undefined where there is none. */
+/** Returns the value at `path`, or undefined if there is none. */
 export function valueAtPath(data: unknown, path: Path): unknown {
   let value = data;
   for (const part of path) {
@@ -43,7 +46,7 @@ export function valueAtPath(data: unknown, path: Path): unknown {
   return value;
 }
 
-/** True when plain data have something at a path, be it null. */
+/** Returns whether `data` has a value at `path`, including null. */
 export function hasPath(data: unknown, path: Path): boolean {
   const last = path.at(-1);
   if (last === undefined) return true;
@@ -52,7 +55,7 @@ export function hasPath(data: unknown, path: Path): boolean {
   return typeof within === "object" && within !== null && Object.hasOwn(within, last);
 }
 
-/** Plain data with another value at a path; what is missing on the way becomes a map. */
+/** Returns a copy of `data` with `value` at `path`. Missing ancestors are created as maps. */
 export function withValueAt(data: unknown, path: Path, value: unknown): unknown {
   const [part, ...rest] = path;
   if (part === undefined) return value;
@@ -64,7 +67,10 @@ export function withValueAt(data: unknown, path: Path, value: unknown): unknown 
   return { ...map, [part]: withValueAt(map[part], rest, value) };
 }
 
-/** Parses a path such as `cluster.options.heartbeat`, `faults[0].at` or `faults.0.at`; undefined if the text is not a path. */
+/**
+ * Parses a path such as `cluster.options.heartbeatInterval`, `faults[0].at` or `faults.0.at`. Returns undefined if the
+ * text is not a path.
+ */
 export function parsePath(text: string): Path | undefined {
   const path: (string | number)[] = [];
   for (const [index, part] of text.split(".").entries()) {
@@ -76,7 +82,7 @@ export function parsePath(text: string): Path | undefined {
   return path;
 }
 
-/** The inverse of {@link parsePath}. */
+/** Formats a path. This is the inverse of {@link parsePath}. */
 export function formatPath(path: Path): string {
   return path.reduce<string>(
     (text, part) => (typeof part === "number" ? `${text}[${part}]` : text === "" ? part : `${text}.${part}`),

@@ -3,7 +3,7 @@ import type * as whole from "./yaml-parser.ts";
 
 let parser: typeof whole | undefined;
 
-/** As in `yaml-parser.ts`, which the page's engine has behind this as soon as a document comes as text alone. */
+/** Lazy proxy for `yaml-parser.ts`. The web app loads the parser when it first receives a scenario as unparsed text. */
 export const parseDocument = ((...args: Parameters<typeof whole.parseDocument>) =>
   parser!.parseDocument(...args)) as typeof whole.parseDocument;
 

@@ -2,17 +2,17 @@ import type { Document, LineCounter } from "yaml";
 import { decodeUtf8, err, ok, type InputError, type Result } from "../../base/index.ts";
 import { hasYamlParser, parseYaml } from "./yaml-parser.ts";
 
-/** The text of a document, and the plain data in it. */
+/** The source text of a scenario and its parsed data. */
 export interface DocumentData {
   readonly file: string;
   readonly text: string;
-  /** Maps are objects, aliases are copies. */
+  /** The parsed data. Maps become objects, and aliases are expanded into copies. */
   readonly data: unknown;
-  /** The data before settings and edits; default: `data`. */
+  /** The data before settings and edits. Default: `data`. */
   readonly original?: unknown;
 }
 
-/** A YAML text that could be read, with the places of everything in it. */
+/** A parsed YAML text with source locations. */
 export interface YamlText extends DocumentData {
   readonly document: Document;
   readonly lines: LineCounter;
@@ -23,8 +23,8 @@ export interface YamlText extends DocumentData {
 export const MOST_BYTES = 1_000_000;
 
 /**
- * Reads one YAML document that a stranger may have written: nothing in it is executed, and its size, its depth and
- * what its aliases unfold to are bounded before anything is built from it. JSON is YAML.
+ * Parses one untrusted YAML or JSON document. Nothing in it is executed, and its size, depth and alias expansion are
+ * checked against limits before any data is built.
  */
 export function readYaml(source: string | Uint8Array, file: string): Result<YamlText, readonly InputError[]> {
   // Callers in JavaScript can pass anything.
@@ -40,7 +40,7 @@ export function readYaml(source: string | Uint8Array, file: string): Result<Yaml
   return parseYaml(decoded.value, file);
 }
 
-/** The text of a document's bytes, unless it is too large or not UTF-8. */
+/** Decodes a scenario file. Returns an error if it is too large or not valid UTF-8. */
 export function decodeDocument(bytes: Uint8Array, file: string): Result<string, readonly InputError[]> {
   const small = withinLimit("", bytes.length, file);
   if (!small.ok) return small;

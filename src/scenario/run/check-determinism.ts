@@ -7,36 +7,36 @@ import { toRunBug } from "./internal-error.ts";
 import type { Scenario } from "../scenario.ts";
 
 export interface VerifyOptions {
-  /** The document's unless given. */
+  /** Default: the scenario's seed. */
   readonly seed?: string;
-  /** Ends both executions earlier than the document does. */
+  /** Virtual time at which to end both runs, if earlier than `run.until`. */
   readonly untilUs?: number;
-  /** Told now and then how far both are. */
+  /** Called periodically to report progress. */
   readonly onProgress?: (cluster: Cluster) => void;
-  /** Asked now and then; true ends the comparison for want of wall time. */
+  /** Polled periodically. Returns true to stop the comparison because the wall-clock limit is reached. */
   readonly shouldStop?: () => boolean;
 }
 
 export interface Verification {
-  /** Null when it is not known: a budget ran out before the end, and there was no difference until then. */
+  /** Whether the runs are identical. Null if a limit was reached before any difference was found. */
   readonly same: boolean | null;
   readonly seed: string;
-  /** Events that both executions had; with a difference, the number of the event that differs. */
+  /** Number of events compared. If the runs differ, the count ends at the differing event. */
   readonly events: number;
-  /** Of the first execution. */
+  /** Fingerprint of the first run. */
   readonly fingerprint: string;
-  /** The difference between the two, in one sentence. */
+  /** A one-sentence description of the difference. */
   readonly difference?: string;
-  /** The budget that ran out in each of the two executions: `20000000 events`. */
+  /** The limit that stopped both runs, such as `20000000 events`. */
   readonly budget?: string;
 }
 
-/** Events between two comparisons of all states. */
+/** Number of events between full state comparisons. */
 const STATES_EVERY = 1_000;
 
 /**
- * Executes a scenario twice, side by side, and compares event by event; stops at the first difference. The two
- * take turns in one thread, so whatever they share by mistake shows.
+ * Runs a scenario twice in lockstep and stops at the first event that differs. The runs alternate on one thread, which
+ * exposes any state that they accidentally share.
  */
 export function verify(scenario: Scenario, options: VerifyOptions = {}): Verification {
   const { seed = scenario.seed, untilUs, onProgress, shouldStop } = options;

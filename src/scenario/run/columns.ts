@@ -4,13 +4,15 @@ import type { Scenario } from "../scenario.ts";
 /** One column of a table of runs. */
 export interface Column {
   readonly kind: "metric" | "check" | "claim";
-  /** The metric as the document has it, the check's name, or the claim's words; no two columns have the same. */
+  /** The metric as written, the check's name, or the claim's description. Unique within a table. */
   readonly name: string;
-  /** A number, null where the run gives none, or a verdict. */
+  /** Returns a verdict, a number, or null if the run has no value. */
   valueOf(result: RunResult): number | string | null;
 }
 
-/** Each metric, check and claim of a scenario, in the order of its document. All runs of the scenario have these columns. */
+/**
+ * Returns a column for each metric, check and claim, in scenario order. All runs of the scenario have the same columns.
+ */
 export function columnsOf({ metrics, checks, claims }: Scenario): Column[] {
   const columns: Column[] = [
     ...metrics.map(({ text }): Column => ({
@@ -32,7 +34,7 @@ export function columnsOf({ metrics, checks, claims }: Scenario): Column[] {
   return withOwnNames(columns);
 }
 
-/** A second column of one name is called `name (2)`. */
+/** Makes column names unique by appending a counter, as in `name (2)`. */
 function withOwnNames(columns: readonly Column[]): Column[] {
   const taken = new Set<string>();
   return columns.map((column) => {

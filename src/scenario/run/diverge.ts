@@ -11,11 +11,11 @@ export interface SeededScenario {
 }
 
 /**
- * The earliest virtual time from which two runs may differ, µs: the time of the first fault that is not planned in both;
- * 0 when they have not the same seed, or differ in anything else that a run follows from; Infinity when in nothing.
+ * Returns the earliest virtual time at which two runs may differ, in microseconds. This is the time of the first fault
+ * that is not in both plans. Returns 0 if the seeds or any other inputs differ, and Infinity if nothing differs.
  *
- * Before a plan's first difference the runs are equal event for event, since a fault has a rank of its own among the events
- * of its time (docs/decisions.md, 8).
+ * Until the plans differ, the runs have identical events, because a fault has its own rank among simultaneous events
+ * (docs/decisions.md, 8).
  */
 export function divergeUs(before: SeededScenario, after: SeededScenario): number {
   if (before.seed !== after.seed || surroundingsOf(before) !== surroundingsOf(after)) return 0;
@@ -30,7 +30,10 @@ export function divergeUs(before: SeededScenario, after: SeededScenario): number
   return Infinity;
 }
 
-/** Everything besides seed and plan that decides a run. Checks and measurements belong to it, since checkpoints hold their records. */
+/**
+ * Hashes every input of a run except the seed and the fault plan. Checks and measurements are included because
+ * checkpoints contain their records.
+ */
 function surroundingsOf({ scenario }: SeededScenario): string {
   const { document, checks } = scenario;
   const measured = JSON.stringify([samplingOf(scenario), trackedLevelsOf(scenario)]);
@@ -38,7 +41,7 @@ function surroundingsOf({ scenario }: SeededScenario): string {
   return hashValue([lightcone, cluster, services, network, workload, clients, run, checks, measured]);
 }
 
-/** All effective faults, in order. */
+/** Returns all effective faults, sorted by time. */
 function inOrder({ scenario, seed }: SeededScenario): PlannedFault[] {
   const plan = planOf(scenario, seed);
   return [...strikingFaults(plan), ...plan.drawn].sort((a, b) => a.atUs - b.atUs);

@@ -3,14 +3,14 @@ import type { Cluster } from "../../runtime/index.ts";
 import type { Scenario } from "../scenario.ts";
 import { withoutOverridden } from "../settings/setting-conflicts.ts";
 
-/** A bug of ours, or of a program, that ended a run: where it happened and how to see it again. */
+/** A bug in the simulator or in a program that aborted a run, with the information needed to reproduce it. */
 export class RunBug extends Error {
   override readonly name = "RunBug";
   readonly seed: string;
-  /** Number of the event in whose handler it was thrown. */
+  /** Index of the event whose handler threw. */
   readonly event: number;
   readonly timeUs: number;
-  /** One line for a shell. */
+  /** Shell command that reproduces the error. */
   readonly replay: string;
 
   constructor(cause: unknown, seed: string, event: number, timeUs: number, replay: string) {
@@ -23,13 +23,13 @@ export class RunBug extends Error {
   }
 }
 
-/** An error that a run threw, with its place in the run. */
+/** Wraps an error thrown during a run with the current event, time and seed. */
 export function toRunBug(error: unknown, scenario: Scenario, seed: string, cluster: Cluster): RunBug {
   if (error instanceof RunBug) return error;
   return new RunBug(error, seed, cluster.events - 1, cluster.nowUs, replayCommand(scenario, seed));
 }
 
-/** The command that runs this scenario with this seed. */
+/** Returns the command that runs the scenario with the given seed. */
 export function replayCommand(scenario: Pick<Scenario, "file" | "set" | "params">, seed: string): string {
   const settings = withoutOverridden(scenario.set, scenario.params, ["seed"])
     .map(([path, value]) => ` --set ${shellWord(`${path}=${value}`)}`)

@@ -3,29 +3,32 @@ import type { Scenario } from "../scenario.ts";
 
 export type Budget = Scenario["limits"];
 
-/** The number of events between two budget checks or progress reports. The event budget is enforced exactly. */
+/** Number of events between limit checks and progress reports. The event limit is enforced exactly. */
 export const LOOK_EVERY = 2_000;
 
-/** Events under way at once that no run has to account for: many nodes, or long latencies, need some. */
+/** Number of pending events that any run may have. Large clusters and long latencies need this allowance. */
 const ALWAYS_ALLOWED = 100_000;
 
-/** Events at one instant, beyond which virtual time will not move again: something that follows from itself has no delay. */
+/**
+ * Maximum number of events at one instant. More indicates a livelock: a zero-delay cycle keeps virtual time from
+ * advancing.
+ */
 const MOST_AT_ONCE = 2_000_000;
 
-/** The `budget` of a run whose virtual time stands still. */
+/** The `budget` reported for a run whose virtual time no longer advances. */
 export const STANDSTILL = `${MOST_AT_ONCE} events at one instant`;
 
-/** The number of events at which the budgets are to be looked at next, wherever the run was stopped before. */
+/** Returns the event count of the next limit check. The counts are fixed, regardless of where the run was paused. */
 export function nextLook(events: number): number {
   return events + LOOK_EVERY - (events % LOOK_EVERY);
 }
 
 /**
- * The budget of its scenario that a run has used up, in words.
+ * Describes the limit that a run has exceeded, if any.
  *
- * Where each request makes several others, what is under way doubles again and again, and each event costs more memory: the
- * budget of events would take minutes. So what is under way is held against the operations that were begun. A long queue passes,
- * because each who waits in it was an operation.
+ * If each request triggers several others, pending events grow exponentially and consume memory, while the event limit
+ * would take minutes to reach. Pending events are therefore also limited relative to the number of operations started.
+ * A long queue stays within that limit, because each queued request is an operation.
  */
 export function findExceeded({ limits }: { readonly limits: Budget }, cluster: Cluster): string | undefined {
   const { events } = cluster;
@@ -40,7 +43,7 @@ export function findExceeded({ limits }: { readonly limits: Budget }, cluster: C
   return undefined;
 }
 
-/** About what a run holds: its past (trace, history, notes), what is under way, and what its nodes keep. */
+/** Estimates a run's memory use: trace, history, notes, pending events and node state. */
 function estimateBytes(cluster: Cluster): number {
   const { kernel, history, notes } = cluster;
   const past = kernel.trace.sizeBytes() + history.length * 200 + notes.length * 150;

@@ -10,8 +10,8 @@ const ARRIVALS: readonly number[] = [
 ];
 
 /**
- * Kinds of message that arrived, or were lost, while a kind of fault was in force: `crash × AppendEntries`, each once. Of a run that
- * has a trace.
+ * Returns the distinct pairs of a fault kind and a message type that was delivered or dropped while the fault was
+ * active, such as `crash × AppendEntries`. Requires a run with a trace.
  */
 export function meetingsOf({ notes, kernel: { trace }, tagNames }: Cluster): readonly string[] {
   const met = new Set<string>();

@@ -21,41 +21,52 @@ import type { Discards } from "../metrics/recovery/recovery-evidence.ts";
 import type { Summary } from "../evaluate/summary.ts";
 
 export interface RunOptions {
-  /** The document's unless given. */
+  /** Default: the scenario's seed. */
   readonly seed?: string;
-  /** `off` unless given, `summary` at least where a claim counts notes; changes neither the run nor its result. */
+  /** Default: `off`. Raised to `summary` if a claim counts notes. Affects neither the run nor its result. */
   readonly trace?: TraceLevel;
   /**
-   * `run.record` of the document unless given. `full` keeps everything; `least` is for a caller who looks at nothing but the
-   * result: a history is kept only if the result depends on it.
+   * `full` records everything. `least` is for callers that need only the result, and records a history only if the
+   * result depends on it. Default: the scenario's `run.record`.
    */
   readonly record?: "full" | "least";
-  /** With `record: "least"`, samples the backlogs for `RunResult.recovery` even if the scenario has no recovery metric. */
+  /**
+   * With `record: "least"`, whether to sample backlogs for `RunResult.recovery` even if the scenario has no recovery
+   * metric.
+   */
   readonly analyzesRecovery?: boolean;
-  /** Ends the run earlier than the document does. Claims and metrics that name a later time are unknown. */
+  /**
+   * Virtual time at which to end the run, if earlier than `run.until`. Claims and metrics that refer to a later time
+   * are unknown.
+   */
   readonly untilUs?: number;
-  /** A run that is over and that nobody looks at any more: its memory is used again, which makes short runs cheaper. */
+  /** A finished run that is no longer needed. Its memory is reused, which makes short runs cheaper. */
   readonly used?: Run;
   /**
-   * Goes on from there instead of from the start. It was taken in a run with the same seed and options of a scenario that differs
-   * in later faults only: then this is the run that the start would lead to.
+   * Checkpoint to resume from. It must come from a run with the same seed and options, whose scenario differs only in
+   * later faults. The result is then identical to a run from the start.
    */
   readonly from?: Checkpoint;
 }
 
 export interface AdvanceLimits {
-  /** Total number of events after which it returns. */
+  /** Total event count at which `advance` returns. */
   readonly maxEvents?: number;
-  /** Virtual time at which it returns. */
+  /** Virtual time at which `advance` returns. */
   readonly untilUs?: number;
-  /** Called every few thousand events and at each limit. Returns true to stop the run because its wall time is used up. */
+  /**
+   * Called every few thousand events and at each limit. Returns true to stop the run because its wall-clock limit is
+   * reached.
+   */
   readonly shouldStop?: () => boolean;
 }
 
-/** `running`: a limit of this call was reached. `budget`: a budget is used up; the run is over. */
+/**
+ * `running`: a limit of this call was reached. `budget`: a limit of the run was exceeded, and the run cannot continue.
+ */
 export type Advance = "running" | "done" | "budget";
 
-/** Everything that a run comes to. Plain data. */
+/** The result of a run, as plain data. */
 export interface RunResult {
   /** The main result in words, such as "No recovery within 22 s". */
   readonly summary: Summary;
@@ -68,39 +79,42 @@ export interface RunResult {
   readonly operations: Judgement["operations"];
   readonly checks: readonly CheckResult[];
   readonly claims: readonly ClaimResult[];
-  /** In each metric's own unit; null where the run gives none. */
+  /** Metric values, each in its own unit. Null if the run has no value. */
   readonly metrics: Readonly<Record<string, number | null>>;
   /** For each latency and availability among `metrics`, the requests that it is computed from. */
   readonly coverage: Readonly<Record<string, Coverage>>;
   /**
-   * Whether the system recovers after its last fault. Given for a finished run with a fault and with clients that have a rate or a
-   * think time; with `record: "least"` only if the scenario or `RunOptions.analyzesRecovery` asks for it.
+   * Whether the system recovers after its last fault. Present for a finished run with a fault and with clients that
+   * have a rate or a think time. With `record: "least"`, present only if the scenario or `RunOptions.analyzesRecovery`
+   * requests it.
    */
   readonly recovery?: Recovery;
   /** Entries of `faults` that had no effect. */
   readonly missedFaults: readonly MissedFault[];
-  /** Default checks that were not run, with the reason; given where there are some. They do not affect the verdict. */
+  /** Default checks that were skipped, if any, with the reason. They do not affect the verdict. */
   readonly skippedChecks?: readonly CheckResult[];
-  /** By metric, why its value is null, if known. An unfinished run and a search only report times that were not reached. */
+  /**
+   * The reason for each null metric, if known. An unfinished run and a search report only times that were not reached.
+   */
   readonly whyUnknown?: Readonly<Record<string, string>>;
-  /** By metric, what qualifies its value, such as an assumption. */
+  /** Caveats by metric, such as an assumption behind the value. */
   readonly metricNotes?: Readonly<Record<string, string>>;
-  /** In a search: by metric, why its value is infinite. */
+  /** The reason for each infinite metric. Present only in a search. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /**
-   * By metric, the range of a value that the run only bounds. `high` may be Infinity. The metric itself is null if its event did
-   * not happen. Only a search has a range for a metric with a coverage.
+   * Bounds for each metric whose exact value the run does not determine. `high` may be Infinity. The metric itself is
+   * null if its event did not occur. Metrics that have a `coverage` get bounds only in a search.
    */
   readonly metricBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
-  /** In a search: the outcomes of the requests of all clients. */
+  /** Request outcomes across all clients. Present only in a search. */
   readonly requests?: Outcomes;
-  /** In a search: the queues, streams and caches that discarded messages or lost writes. */
+  /** The queues, streams and caches that discarded messages or lost writes. Present only in a search. */
   readonly discards?: readonly Discards[];
-  /** Acknowledged updates that the store threw away, where there are some: see `JudgeOptions.countsDiscarded`. */
+  /** Number of acknowledged updates that the store discarded, if any. See `JudgeOptions.countsDiscarded`. */
   readonly discarded?: number;
-  /** The worst of checks and claims; `unknown` at best for a run over budget. */
+  /** The worst verdict among checks and claims. At best `unknown` for a run that exceeded a limit. */
   readonly verdict: Verdict;
-  /** The budget that ran out: `20000000 events`. */
+  /** The limit that stopped the run, such as `20000000 events`. */
   readonly budget?: string;
 }
 
@@ -109,14 +123,14 @@ export interface Run {
   readonly scenario: Scenario;
   readonly seed: string;
   readonly cluster: Cluster;
-  /** The budget that ran out, such as `20000000 events`. */
+  /** The limit that stopped the run, such as `20000000 events`. */
   readonly budget: string | undefined;
   advance(limits?: AdvanceLimits): Advance;
-  /** Over what was computed so far. `countsDiscarded` is true by default, except with `record: "least"`. */
+  /** Evaluates the run so far. `countsDiscarded` defaults to true, except with `record: "least"`. */
   result(options?: JudgeOptions): RunResult;
 }
 
-/** The `budget` of a run that `shouldStop` ended. */
+/** The `budget` reported for a run that `shouldStop` ended. */
 export const WALL_TIME = "wall time";
 
 export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
@@ -143,12 +157,15 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
   return new ScenarioRun(scenario, seed, cluster, options.record !== "least");
 }
 
-/** Returns what a single run must record for a complete result. Time series are omitted, because only the web app shows them. */
+/**
+ * Returns what a single run must record for a complete result. Time series are omitted, because only the web app shows them. */
 export function singleRunRecording({ document }: Scenario): Pick<RunOptions, "record" | "analyzesRecovery"> {
   return document.run.record === "metrics" ? { record: "least", analyzesRecovery: true } : {};
 }
 
-/** Returns a copy of a finished run that recorded its history, which can advance until `untilUs` within the scenario's budget. */
+/** Returns a copy of a finished run that can advance to `untilUs`, within the scenario's limits. The run must have
+ * recorded its history.
+ */
 export function extendRun({ scenario, seed, cluster }: Run, untilUs: number): Run {
   return new ScenarioRun(scenario, seed, copyOf({ cluster, untilUs: cluster.spec.untilUs }, untilUs), false);
 }
@@ -167,11 +184,13 @@ export function createRunWithFaults(
 function keepsHistory(scenario: Scenario, record: RunOptions["record"]): boolean {
   if (record === "full") return true;
   if (scenario.document.run.record === "metrics") return false;
-  // Without clients there is no history to spare.
+  // Without clients the history is empty, so omitting it saves nothing.
   return record === undefined || scenario.clients.length === 0 || needsHistory(scenario);
 }
 
-/** Programs spare themselves some notes where nobody looks (see `Context.traced`), but a claim that counts them does. */
+/**
+ * Enables tracing if a claim counts notes, because programs skip some notes in untraced runs (see `Context.traced`).
+ */
 function traceLevel({ claims }: Scenario, asked: TraceLevel = "off"): TraceLevel {
   const countsNotes = claims.some(({ expression }) =>
     callsIn(expression).some(({ name }) => name === "count"),
@@ -179,13 +198,13 @@ function traceLevel({ claims }: Scenario, asked: TraceLevel = "off"): TraceLevel
   return asked === "off" && countsNotes ? "summary" : asked;
 }
 
-/** The cluster of another run of the scenario, with the plan that this seed draws. */
+/** Reuses the spec of another run of the scenario, with the fault plan for this seed. */
 function replanned(spec: ClusterSpec, scenario: Scenario, seed: string): ClusterSpec {
   const isSame = isPlanEmpty(scenario) && spec.untilUs === scenario.untilUs;
   return isSame ? spec : withPlan(spec, scenario, seed);
 }
 
-/** The cluster that a scenario describes, to be run no longer than `untilUs`. */
+/** Compiles a scenario into a cluster spec that ends no later than `untilUs`. */
 export function compileUntil(scenario: Scenario, seed: string, untilUs = Infinity): ClusterSpec {
   return endingAt(compile(scenario, seed), untilUs);
 }
@@ -220,7 +239,7 @@ class ScenarioRun implements Run {
       const lookAt = Math.min(nextLook(cluster.events), this.scenario.limits.events);
       const isAtTime = this.#execute(untilUs, Math.min(maxEvents, lookAt));
       if (isAtTime && untilUs >= cluster.spec.untilUs) return "done";
-      // The scenario's budgets are checked at fixed event counts, so that the limits of a call do not affect the result.
+      // Check the scenario's limits at fixed event counts, so that the arguments of `advance` do not affect the result.
       if (!isAtTime && cluster.events >= lookAt) this.#budget = findExceeded(this.scenario, cluster);
       if (shouldStop?.() === true) this.#budget ??= WALL_TIME;
       if (this.#budget !== undefined) return "budget";
@@ -260,7 +279,7 @@ class ScenarioRun implements Run {
     };
   }
 
-  /** True when there is nothing left to do before `untilUs`. */
+  /** Returns true if no events remain before `untilUs`. */
   #execute(untilUs: number, maxEvents: number): boolean {
     try {
       return this.cluster.run(untilUs, maxEvents);

@@ -1,9 +1,10 @@
 /**
- * Words that other tools and textbooks have for a key, value or metric of this format, without case, hyphens and underscores. Of several the
- * first counts that is accepted where the word stands; `retry.attempts` is a key of the map `retry` there.
+ * Maps terms from other tools and textbooks to keys, values and metrics of the scenario format. Terms are lowercase,
+ * without hyphens or underscores. The first candidate that is valid at the term's location wins. A dotted candidate
+ * such as `retry.maxAttempts` is a nested key.
  */
 export const OTHER_WORDS: Readonly<Record<string, readonly string[]>> = {
-  // Policies of calls
+  // Call policies
   retries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts", "requests-retried"],
   maxretries: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts"],
   attempts: ["maxAttempts", "retry.maxAttempts", "policy.retry.maxAttempts"],
@@ -134,7 +135,9 @@ export const OTHER_WORDS: Readonly<Record<string, readonly string[]>> = {
   mttr: ["recovery-time"],
 };
 
-/** The name in this format of a word from elsewhere; undefined where none is known that is accepted there. */
+/**
+ * Returns the scenario format's name for a term from another tool, or undefined if `isAccepted` rejects all candidates.
+ */
 export function findMeant(word: string, isAccepted: (name: string) => boolean): string | undefined {
   const plain = word.toLowerCase().replaceAll(/[-_ ]/g, "");
   return Object.hasOwn(OTHER_WORDS, plain) ? OTHER_WORDS[plain]!.find(isAccepted) : undefined;

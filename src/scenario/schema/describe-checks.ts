@@ -4,7 +4,7 @@ import { CONVERGENCE_SAYS } from "../evaluate/convergence-description.ts";
 import { DELIVERY_CHECKS } from "../evaluate/delivery-checks.ts";
 import { programs } from "../programs.ts";
 
-/** The property of each check, for the reference: checks of histories, and each program's invariants. */
+/** Returns the name and description of every history check and program invariant, for the reference. */
 export function describeChecks(): readonly (readonly [name: string, says: string])[] {
   const objects = OBJECT_LEVELS.map(({ name, definition }) => [name, definition] as const);
   const transactions = TRANSACTION_LEVELS.map(

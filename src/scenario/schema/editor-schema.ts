@@ -7,8 +7,8 @@ import { programs } from "../programs.ts";
 import type { JsonSchema } from "./schema-walk.ts";
 
 /**
- * The JSON Schema of a scenario document for editors: with the names that only the registries know, each with what it
- * means, so that an editor can offer and explain them.
+ * Returns the scenario JSON Schema for editors. It adds names and descriptions from the registries, for completion and
+ * hover text.
  */
 export function scenarioJsonSchema(): JsonSchema {
   known ??= withNames(documentJsonSchema());
@@ -16,8 +16,8 @@ export function scenarioJsonSchema(): JsonSchema {
 }
 
 /**
- * The same as a file. A policy is large, and every kind of client may have one: it stands there once, and whoever reads the file puts it
- * in place of the references to it.
+ * Serializes the editor schema. The call policy is large and every client kind has one, so it is written once under
+ * `$defs`. Readers must resolve the references.
  */
 export function scenarioSchemaText(): string {
   const schema = scenarioJsonSchema();
@@ -52,7 +52,7 @@ function withNames(schema: JsonSchema): JsonSchema {
 
 type Named = readonly (readonly [name: string, says: string])[];
 
-/** A check's name, or a map of one name to the verdict that is expected. */
+/** Returns the schema of a `checks` entry: a check name, or a map from one name to its expected verdict. */
 function checkEntry(names: Named): JsonSchema {
   const expectation = { type: "object", additionalProperties: { enum: ["valid", "invalid"] } };
   return { anyOf: [oneOfNames(names), { ...expectation, minProperties: 1, maxProperties: 1 }] };
@@ -62,13 +62,13 @@ function oneOfNames(names: Named): JsonSchema {
   return { type: "string", anyOf: names.map(([name, says]) => ({ const: name, description: says })) };
 }
 
-/** A metric may be limited to nodes and a span of time: `latency p99 of c1 from 2s to 6s`. */
+/** Also accepts metrics with node and time clauses, such as `latency p99 of c1 from 2s to 6s`. */
 function withClauses({ anyOf = [], ...names }: JsonSchema): JsonSchema {
   const limited = { pattern: "\\s(of|from|to|number|>=|<=)\\s", description: METRIC_CLAUSES };
   return { ...names, anyOf: [...anyOf, limited] };
 }
 
-/** A claim's expression is not one of these, but begins like one. */
+/** Adds the claim functions as examples for `expect`. They are starting points, not complete expressions. */
 function withExpressions(claims: JsonSchema): JsonSchema {
   const items = claims.items as JsonSchema;
   const forms = Object.values(questions).map(({ form }) => form);

@@ -12,7 +12,7 @@ import {
 import { callPolicy, rateLimit } from "../../rpc/index.ts";
 import { name, type workloads } from "../../workloads/index.ts";
 
-/** `n1`, `leader`, `store`, `store.leader` */
+/** A single selector, such as `n1`, `leader`, `store` or `store.leader`. */
 const nodeWord = z
   .string()
   .regex(
@@ -21,15 +21,15 @@ const nodeWord = z
   )
   .meta({ title: "a name", forms: ["n1", "leader", "store.leader"] });
 
-/** One node's name or word (`leader`, `random`, `all`, …), or a list of them. */
+/** A node name or selector keyword (`leader`, `random`, `all`, …), or a list of them. */
 const selector = z
   .union([nodeWord, z.array(nodeWord).min(1)])
   .transform((nodes) => (typeof nodes === "string" ? [nodes] : nodes))
   .describe(
-    "a node, a region, a list of these, or leader, follower, followers, random, all; of several systems also a system, and its role such as store.leader",
+    "A node, a region, `leader`, `follower`, `followers`, `random`, `all`, or a list of these. With `services`, also a system or one of its roles, such as `store.leader`.",
   );
 
-/** `200ppm`, `-0.1%` → parts per million; a clock may not stand still or run backwards. */
+/** Parses a clock drift such as `200ppm` or `-0.1%` into parts per million. A clock must not stop or run backward. */
 export const drift = z
   .unknown()
   .transform((value, context): number => {
@@ -41,25 +41,25 @@ export const drift = z
     return z.NEVER;
   })
   .meta({ type: "string", title: "a drift", forms: ["200ppm", "-200ppm", "0.1%"] })
-  .describe("drift against true time");
+  .describe("Clock drift relative to true time.");
 
 const when = {
-  at: distribution.describe("time of the fault, from the start; a distribution is drawn once from the seed"),
-  every: positiveDuration.optional().describe("interval at which the fault repeats"),
+  at: distribution.describe("Time of the fault, from the start of the run. A distribution is sampled once, using the seed."),
+  every: positiveDuration.optional().describe("Interval at which the fault repeats."),
   until: duration
     .optional()
-    .describe("with `every`: repetitions start before this time, not at it. Default: the end of the run"),
-  disabled: z.boolean().default(false).describe("true: the fault stays in the plan and has no effect"),
+    .describe("With `every`, the time at which repetitions stop (exclusive). Default: the end of the run."),
+  disabled: z.boolean().default(false).describe("Whether the fault stays in the plan without taking effect."),
 };
-const span = duration.optional().describe("ends automatically after this duration");
+const span = duration.optional().describe("Duration after which the fault ends automatically.");
 
 const pair = z
   .union([z.tuple([selector, selector]), z.strictObject({ from: selector, to: selector })])
   .transform((ends) => (Array.isArray(ends) ? { from: ends[0], to: ends[1] } : ends));
-const directed = pair.describe("the directed link, as [from, to]");
+const directed = pair.describe("Directed link, as `[from, to]`.");
 const links = z
   .union([z.literal("all").transform(() => ({ from: ["all"], to: ["all"] })), pair])
-  .describe("the directed link, as [from, to]; or all, between replicas");
+  .describe("Directed link, as `[from, to]`, or `all` for all links between replicas.");
 
 const factor = z.number().positive().max(1_000_000);
 
@@ -69,16 +69,19 @@ const nodes = z
     Array.isArray(ends) ? { from: [ends[0]], to: [ends[1]] } : { from: [ends.from], to: [ends.to] },
   );
 
-/** A message on its way, identified by its link and the time at which it was sent. */
+/** Identifies an in-flight message on a link by its send time. */
 const message = {
-  sent: duration.describe("time at which the message was sent, exact to the microsecond; before the fault"),
-  type: z.string().min(1).optional().describe("only a message of this kind"),
+  sent: duration.describe("Time at which the message was sent, exact to the microsecond. Must be before the fault."),
+  type: z.string().min(1).optional().describe("Message type to match."),
   nth: wholeNumber(1)
     .optional()
-    .describe("number among the messages that were sent at that time, from 1; all unless given"),
+    .describe("Position among the messages sent at that time, starting at 1. Default: all of them."),
 };
 
-/** Operations of the workloads' clients. One that several workloads have is written as in any of them. */
+/**
+ * Returns the schema of a client operation. An operation that several workloads define accepts the syntax of any of
+ * them.
+ */
 export function operationOf(known: typeof workloads) {
   const inputs = new Map<string, Set<z.core.SomeType>>();
   for (const [f, { shape }] of known.flatMap(({ operations }) => Object.entries(operations)))
@@ -90,37 +93,37 @@ export function operationOf(known: typeof workloads) {
   return keyedUnion("an operation", Object.fromEntries(forms) as Readonly<Record<string, z.ZodObject>>);
 }
 
-/** Every fault a document can name, by its action. Kept in step with `Fault` in the cluster. */
+/** The schema of each fault kind, by its action key. Keep in sync with the runtime's `Fault`. */
 const faultForms = (known: typeof workloads) => ({
   crash: z.strictObject({
     ...when,
-    crash: selector.describe("nodes that lose their volatile state and unsynced writes"),
+    crash: selector.describe("Nodes to crash. They lose their volatile state and unsynced writes."),
     for: span,
   }),
-  restart: z.strictObject({ ...when, restart: selector.describe("nodes that start from their disks") }),
+  restart: z.strictObject({ ...when, restart: selector.describe("Nodes to restart from their disks.") }),
   pause: z.strictObject({
     ...when,
     pause: selector.describe(
-      "nodes that stop and keep their state, as in a garbage collection; their work makes no progress, and an open-loop client skips the arrivals of the pause",
+      "Nodes to pause, as in a garbage collection. They keep their state, but their work makes no progress. An open-loop client skips the arrivals during the pause.",
     ),
     for: span,
   }),
   resume: z.strictObject({
     ...when,
     resume: selector.describe(
-      "paused nodes that go on; their work continues where it stopped, and waiting events follow in order",
+      "Paused nodes to resume. Their work continues where it stopped, and pending events run in order.",
     ),
   }),
   isolate: z.strictObject({
     ...when,
-    isolate: selector.describe("nodes that are each cut off from all other replicas"),
+    isolate: selector.describe("Nodes to isolate. Each is disconnected from all other replicas."),
     for: span,
   }),
   partition: z.strictObject({
     ...when,
     partition: z
       .union([z.enum(["bridge", "majority-ring"]), z.array(selector).min(2)])
-      .describe("groups that cannot reach each other (rest: all other replicas), bridge, or majority-ring"),
+      .describe("Groups that cannot reach each other, or `bridge` or `majority-ring`. In a group, `rest` stands for all other replicas."),
     for: span,
   }),
   cut: z.strictObject({ ...when, cut: directed, for: span }),
@@ -129,164 +132,164 @@ const faultForms = (known: typeof workloads) => ({
     heal: z
       .enum(["all", "partitions", "links"])
       .describe(
-        "`partitions` ends partition, isolate and cut; `links` ends slow, lossy, duplicate and reorder; `all` ends both, and slow-node, clock-drift, disk-slow and disk-lose",
+        "Faults to end. `partitions` ends `partition`, `isolate` and `cut`. `links` ends `slow-link`, `packet-loss`, `duplicate` and `reorder`. `all` ends both sets, as well as `slow-node`, `clock-drift`, `disk-slow` and `disk-lose-writes`.",
       ),
   }),
   "slow-link": z.strictObject({
     ...when,
     "slow-link": links,
-    factor: factor.default(1).describe("factor of the delay"),
-    add: duration.prefault("0").describe("time added"),
+    factor: factor.default(1).describe("Multiplier for the link latency."),
+    add: duration.prefault("0").describe("Delay added to the link latency."),
     for: span,
   }),
   "packet-loss": z.strictObject({
     ...when,
     "packet-loss": links,
-    probability: probability.describe("probability for each message"),
+    probability: probability.describe("Probability that a message is dropped."),
     for: span,
   }),
   duplicate: z.strictObject({
     ...when,
     duplicate: links,
-    probability: probability.describe("probability for each message"),
+    probability: probability.describe("Probability that a message is duplicated."),
     for: span,
   }),
   reorder: z.strictObject({
     ...when,
     reorder: links,
-    probability: probability.describe("probability for each message"),
+    probability: probability.describe("Probability that a message is reordered."),
     for: span,
   }),
   "clock-step": z.strictObject({
     ...when,
-    "clock-step": selector.describe("nodes whose wall clock jumps; services and clients do not read it"),
-    by: signedDuration.describe("size of the jump"),
+    "clock-step": selector.describe("Nodes whose wall clock jumps. Services and clients do not read the wall clock."),
+    by: signedDuration.describe("Size of the jump. A negative value sets the clock back."),
   }),
   "clock-drift": z.strictObject({
     ...when,
     "clock-drift": selector.describe(
-      "nodes whose wall clock drifts, as do timers that are set during the fault; services and clients are not affected",
+      "Nodes whose wall clock drifts. Timers set during the fault drift too. Services and clients are not affected.",
     ),
     by: drift,
     for: span,
   }),
   "disk-stall": z.strictObject({
     ...when,
-    "disk-stall": selector.describe("nodes whose syncs do not complete"),
-    for: duration.describe("duration of the stall"),
+    "disk-stall": selector.describe("Nodes whose fsyncs do not complete during the stall."),
+    for: duration.describe("Duration of the stall."),
   }),
   "disk-slow": z.strictObject({
     ...when,
-    "disk-slow": selector.describe("nodes whose syncs take longer, from the next one on"),
-    factor: factor.default(1).describe("factor of the latency of a sync"),
-    add: duration.prefault("0").describe("time added"),
+    "disk-slow": selector.describe("Nodes whose fsyncs take longer, starting with the next one."),
+    factor: factor.default(1).describe("Multiplier for the fsync latency."),
+    add: duration.prefault("0").describe("Delay added to each fsync."),
     for: span,
   }),
   "disk-lose-writes": z.strictObject({
     ...when,
     "disk-lose-writes": selector.describe(
-      "nodes whose disk acknowledges syncs, but loses these writes if the node crashes before the fault ends",
+      "Nodes whose disks acknowledge fsyncs but lose those writes if the node crashes before the fault ends.",
     ),
     for: span,
   }),
   "slow-node": z.strictObject({
     ...when,
-    "slow-node": selector.describe("nodes whose processor is slow"),
+    "slow-node": selector.describe("Nodes whose CPU is slowed down."),
     factor: factor
       .default(1)
       .describe(
-        "multiplies service time and the CPU time of each event, including work that is queued or in progress, and both `every` and `for` of a service's `pauses`",
+        "Multiplier for the service time and the CPU time of each event, including work that is queued or in progress. Also scales `interval` and `duration` of a service's `pauses`.",
       ),
-    add: duration.prefault("0").describe("CPU time added to each event"),
+    add: duration.prefault("0").describe("CPU time added to each event."),
     for: span,
   }),
   admin: z.strictObject({
     ...when,
-    admin: selector.describe("the node that an operator asks"),
-    command: z.string().min(1).describe("the request, a word of the program"),
+    admin: selector.describe("The node that receives an operator command."),
+    command: z.string().min(1).describe("Name of the command, as defined by the program."),
     target: selector
       .optional()
       .describe(
-        "the nodes that it applies to: any number for drain, ready and replay, one for transfer-leadership",
+        "Nodes that the command applies to: any number for `drain`, `ready` and `replay`, and one for `transfer-leadership`.",
       ),
   }),
   reconfigure: z.strictObject({
     ...when,
-    reconfigure: selector.describe("clients or services that get other settings while they run"),
+    reconfigure: selector.describe("Clients or services whose settings change at run time."),
     to: z
       .strictObject({
         policy: callPolicy.describe(
-          "of clients that have a policy; replaces the whole policy, so omitted settings return to their defaults, and resets its state",
+          "New call policy, for clients that already have one. It replaces the whole policy and resets its state. Omitted settings return to their defaults.",
         ),
-        concurrency: wholeNumber(1, 100_000).describe("of a service; requests in service finish first"),
+        concurrency: wholeNumber(1, 100_000).describe("New concurrency of a service. Requests in service finish first."),
         serviceTime: distribution.describe(
-          "of a service, cache or balancer; applies to requests that start later",
+          "New service time of a service, cache or load balancer. Applies to requests that start later.",
         ),
         queueDiscipline: z
           .enum(["fifo", "lifo", "priority", "fair"])
-          .describe("of a service; also reorders queued requests. `shed.newestFirst` applies only with fifo"),
-        maxInFlight: wholeNumber(1).describe("of a service"),
-        queueTimeout: distribution.describe("of a service; also applies to queued requests"),
-        rateLimit: rateLimit.describe("rate limit of a service or balancer"),
+          .describe("New queue discipline of a service. Also reorders queued requests. `loadShedding.adaptiveLifo` applies only with `fifo`."),
+        maxInFlight: wholeNumber(1).describe("New limit on the running plus queued requests of a service."),
+        queueTimeout: distribution.describe("New queue timeout of a service. Also applies to requests that are already queued."),
+        rateLimit: rateLimit.describe("New rate limit of a service or load balancer."),
       })
       .partial()
-      .describe("the new settings: `{ policy: { timeout: 1s } }`, `{ room: 40 }`"),
+      .describe("New settings, such as `{ policy: { timeout: 1s } }` or `{ maxInFlight: 40 }`."),
   }),
   load: z.strictObject({
     ...when,
-    load: selector.describe("clients whose load changes"),
-    to: rate.describe("operations that they begin together in a time"),
+    load: selector.describe("Clients whose request rate changes."),
+    to: rate.describe("New total request rate of these clients."),
     ramp: duration
       .prefault("0")
-      .describe("time in which the load changes, in a straight line; at once unless given"),
+      .describe("Duration over which the rate changes linearly. Default: 0 (immediately)."),
     for: span,
   }),
   operation: z.strictObject({
     ...when,
-    operation: name.describe("the client that issues it, at once, beside its other operations"),
+    operation: name.describe("The client that issues the operation immediately, in addition to its other operations."),
     do: operationOf(known).describe(
-      "the operation: { read: x }, { write: [x, 7] }, { cas: [x, 7, 9] } or { delete: x }; best with a value that no other operation writes",
+      "The operation: `{ read: x }`, `{ write: [x, 7] }`, `{ cas: [x, 7, 9] }` or `{ delete: x }`. Prefer a value that no other operation writes.",
     ),
   }),
   reseed: z.strictObject({
     ...when,
     reseed: z
       .union([z.string().min(1).max(64), z.number().transform(String)])
-      .describe("seed from which all is drawn from here on, apart from the plan of faults itself"),
+      .describe("Seed for all later random draws. The fault plan is not affected."),
   }),
   "drop-message": z.strictObject({
     ...when,
     "drop-message": nodes.describe(
-      "link of a message on its way, as [from, to], which is dropped where it would have arrived",
+      "Link of the in-flight message to drop, as `[from, to]`. The message is dropped when it would have arrived.",
     ),
     ...message,
   }),
   "delay-message": z.strictObject({
     ...when,
-    "delay-message": nodes.describe("link of a message on its way, as [from, to], which arrives later"),
-    by: positiveDuration.describe("the further delay"),
+    "delay-message": nodes.describe("Link of the in-flight message to delay, as `[from, to]`."),
+    by: positiveDuration.describe("Additional delay."),
     ...message,
   }),
   deliver: z.strictObject({
     ...when,
-    deliver: nodes.describe("link of a message under way, as [from, to], which arrives at once"),
+    deliver: nodes.describe("Link of the in-flight message to deliver immediately, as `[from, to]`."),
     type: message.type,
-    nth: wholeNumber(1).optional().describe("its place among those, from the oldest; 1 unless given"),
-    copy: z.boolean().default(false).describe("true: the message stays under way and may arrive again"),
+    nth: wholeNumber(1).optional().describe("Position among the matching in-flight messages, oldest first. Default: 1."),
+    copy: z.boolean().default(false).describe("Whether to deliver a copy, so that the message stays in flight and can be delivered again."),
   }),
   "fire-timer": z.strictObject({
     ...when,
-    "fire-timer": selector.describe("nodes whose timer fires immediately"),
-    timer: z.string().min(1).describe("the timer, by the program's name for it"),
-    key: wholeNumber(0).default(0).describe("number of the timer, where a program runs several of one name"),
+    "fire-timer": selector.describe("Nodes whose timer fires immediately."),
+    timer: z.string().min(1).describe("Name of the timer, as defined by the program."),
+    key: wholeNumber(0).default(0).describe("Key of the timer, if the program runs several timers with the same name."),
   }),
   sync: z.strictObject({
     ...when,
-    sync: selector.describe("nodes whose oldest sync under way completes at once"),
+    sync: selector.describe("Nodes whose oldest pending fsync completes immediately."),
   }),
 });
 
-/** One entry of `faults`, given the workloads whose operations it can name. */
+/** Returns the schema of a `faults` entry that can use the operations of the given workloads. */
 export const faultEntryFor = (known: typeof workloads) => keyedUnion("a fault", faultForms(known));
 export type FaultEntry = z.output<ReturnType<typeof faultEntryFor>>;
 
@@ -313,27 +316,27 @@ export const NEMESIS_KINDS = [
 
 export type NemesisKind = (typeof NEMESIS_KINDS)[number];
 
-/** Draws faults from the seed. */
+/** The `nemesis` section, which generates random faults from the seed. */
 export const nemesisSchema = z
   .strictObject({
     kinds: z
       .array(z.enum(NEMESIS_KINDS))
       .min(1)
       .default(["crash", "pause", "partition", "cut", "slow-link", "packet-loss"])
-      .describe("kinds of fault, each equally likely; see faults.md for their targets and sizes"),
+      .describe("Fault kinds, chosen with equal probability. See faults.md for their targets and magnitudes."),
     every: distribution
       .prefault("exponential(2s)")
-      .describe("time from one fault to the next; on average at most 10,000 faults a run"),
-    for: distribution.prefault("exponential(1s)").describe("duration of a fault"),
-    from: duration.prefault("0").describe("start time; the first fault follows after one `every`"),
+      .describe("Interval between faults. The expected number of faults per run must not exceed 10,000."),
+    for: distribution.prefault("exponential(1s)").describe("Duration of each fault."),
+    from: duration.prefault("0").describe("Start time. The first fault occurs one `every` interval later."),
     until: duration
       .optional()
       .describe(
-        "end time; applies `heal: all`, `resume: all` and `restart: all`, which also affect `faults` and nodes that are `down`. Clock steps remain",
+        "End time. The nemesis then applies `heal: all`, `resume: all` and `restart: all`, which also affect `faults` and nodes that are `initiallyDown`. Clock steps are not undone.",
       ),
     quietPeriod: duration
       .optional()
-      .describe("instead of `until`: time without faults before the end of the run; 5s unless given"),
+      .describe("Fault-free period before the end of the run, as an alternative to `until`. Default: 5s."),
   })
   .refine((nemesis) => nemesis.until === undefined || nemesis.quietPeriod === undefined, {
     message: "until and quiet both set the end; give one of them",

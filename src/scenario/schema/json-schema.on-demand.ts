@@ -2,7 +2,10 @@ import type * as whole from "./json-schema.ts";
 
 let schema: typeof whole | undefined;
 
-/** As in `json-schema.ts`, which the page's engine has behind this as soon as a document names a path that it does not have itself. */
+/**
+ * Lazy proxy for `json-schema.ts`. The web app loads that module when a scenario refers to a path that it does not
+ * contain.
+ */
 export const schemasAt: typeof whole.schemasAt = (path, data) => schema?.schemasAt(path, data) ?? [];
 export const keysAt: typeof whole.keysAt = (path, data) => schema?.keysAt(path, data) ?? [];
 export const knownPaths: typeof whole.knownPaths = (data) => schema?.knownPaths(data) ?? [];

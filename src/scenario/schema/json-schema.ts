@@ -6,13 +6,13 @@ import type { JsonSchema } from "./schema-walk.ts";
 
 type Writable = Record<string, unknown>;
 
-/** Entries of this project's fields in a schema's meta. */
+/** Custom fields in a Zod schema's metadata. */
 interface FieldMeta {
   readonly variants?: Readonly<Record<string, z.ZodType>>;
   readonly forms?: readonly string[];
 }
 
-/** The JSON Schema of a scenario document: made from the same schema that checks it. */
+/** Returns the JSON Schema of a scenario, generated from the Zod schema that validates it. */
 export function documentJsonSchema(): JsonSchema {
   const { schema } = documentFormat();
   if (made?.of !== schema) made = { of: schema, jsonSchema: convert(schema) };
@@ -40,11 +40,14 @@ function withoutHead(schema: z.ZodType): JsonSchema {
   return rest;
 }
 
-/** As in the walk, over this schema. */
+/** The functions of `schema-walk.ts`, bound to the scenario schema. */
 export const schemasAt = (path: Path, data: unknown): readonly JsonSchema[] =>
   walk.schemasAt(documentJsonSchema(), path, data);
 export const keysAt = (path: Path, data: unknown): string[] => walk.keysAt(documentJsonSchema(), path, data);
 export const knownPaths = (data: unknown): string[] => walk.knownPaths(documentJsonSchema(), data);
 
-/** Has these loaded; false when they were, as here. The page's engine begins with `json-schema.on-demand.ts`. */
+/**
+ * Resolves to false because this module is already loaded. The web app loads it lazily through
+ * `json-schema.on-demand.ts`.
+ */
 export const loadJsonSchema = (): Promise<boolean> => Promise.resolve(false);

@@ -3,14 +3,14 @@ import { wholeNumber } from "../../runtime/index.ts";
 import type { workloads } from "../../workloads/index.ts";
 import { operationOf } from "./fault-schema.ts";
 
-/** The number of nodes that are up and in one of these roles, against a number. */
+/** A comparison between a constant and the number of live nodes that have one of `roles`. */
 export interface RoleCount {
   readonly roles: readonly string[];
   readonly sign: "==" | "!=" | "<=" | ">=" | "<" | ">";
   readonly count: number;
 }
 
-/** A condition on one state of the cluster: all of these counts hold. */
+/** A predicate on a cluster state: the conjunction of `counts`. */
 export interface StateCondition {
   readonly text: string;
   readonly counts: readonly RoleCount[];
@@ -47,7 +47,7 @@ const condition = z
 
 const conditions = z.array(condition).default([]);
 
-/** Seven bits count each of these in a state. */
+/** A model checker state stores each of these counters in seven bits. */
 const few = wholeNumber(0, 100);
 
 /** Bounds and properties of `lightcone model-check`. */
@@ -57,31 +57,31 @@ export const exploreFor = (known: typeof workloads) =>
       .enum(["late", "once", "lossy", "set"])
       .default("late")
       .describe(
-        "once: each message arrives once, at any time; late: the same, without steps in which a node ignores what arrives, which is faster and misses no violation (with `eventually` it is as once); lossy: as once, and a loss is a step of its own; set: a message stays under way and may arrive any number of times, as in most TLA+ specifications",
+        "Network model. `once`: each message is delivered once, at any time. `late`: like `once`, but skips steps in which a node ignores the message, which is faster and misses no violation; with `eventually`, it is the same as `once`. `lossy`: like `once`, and dropping a message is a separate step. `set`: a message stays in flight and can be delivered any number of times, as in most TLA+ specifications.",
       ),
     operations: z
       .array(operationOf(known))
       .max(8)
       .default([])
-      .describe("operations of clients, each of which arrives at most once, at any time and any replica"),
-    maxCrashes: few.default(0).describe("most crashes; a node that is down may restart at any time"),
-    maxDuplicates: few.default(0).describe("most messages that arrive twice"),
+      .describe("Client operations. Each arrives at most once, at any time and at any replica."),
+    maxCrashes: few.default(0).describe("Maximum number of crashes. A crashed node can restart at any time."),
+    maxDuplicates: few.default(0).describe("Maximum number of duplicated messages."),
     maxTimeouts: few
       .optional()
-      .describe("most timers that fire, of all nodes together; any number unless given"),
-    maxTerms: wholeNumber(0).optional().describe("highest term, ballot or epoch; any unless given"),
+      .describe("Maximum number of timers that fire, across all nodes. Default: unlimited."),
+    maxTerms: wholeNumber(0).optional().describe("Highest term, ballot or epoch. Default: unlimited."),
     maxEntries: wholeNumber(0)
       .optional()
-      .describe("most entries in the log of a node; any number unless given"),
+      .describe("Maximum number of entries in the log of a node. Default: unlimited."),
     symmetry: z
       .boolean()
       .default(false)
       .describe(
-        "true: states that differ only by which of several interchangeable nodes is which count as one",
+        "Whether to use symmetry reduction, which merges states that differ only by a permutation of interchangeable nodes.",
       ),
-    always: conditions.describe("conditions that hold in every state, such as `leader <= 1`"),
-    sometimes: conditions.describe("conditions that hold in some state"),
+    always: conditions.describe("Invariants: conditions that must hold in every state, such as `leader <= 1`."),
+    sometimes: conditions.describe("Conditions that must hold in at least one reachable state."),
     eventually: conditions.describe(
-      "conditions that come to hold, whatever happens first, once no further crash, loss or restart interferes and nothing that can happen again and again is passed over for ever",
+      "Liveness conditions. Each must eventually hold from any state, once crashes, message losses and restarts stop. Assumes fairness: a step that is enabled repeatedly is eventually taken.",
     ),
   });

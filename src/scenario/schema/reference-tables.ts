@@ -2,7 +2,7 @@ import type { JsonSchema } from "./schema-walk.ts";
 
 const HEAD = ["key", "meaning", "written as", "unless given"];
 
-/** Markdown for one key of the document, made from its JSON Schema, so that it cannot lag behind. */
+/** Renders one top-level key as Markdown. The text is generated from the JSON Schema, so it cannot become outdated. */
 export function describeSection(name: string, schema: JsonSchema, required: boolean): string[] {
   const intro = `${capitalize(schema.description ?? "")}.${required ? " Required." : ""}`;
   const forms = formsOf(schema);
@@ -10,7 +10,7 @@ export function describeSection(name: string, schema: JsonSchema, required: bool
   return [`## ${code(name)}`, "", intro, "", ...written, ...describeForms(name, forms)];
 }
 
-/** The maps that a schema stands for: itself, a list's entries, a record's values, or one of several forms, each once. */
+/** Returns the distinct object schemas of a schema: itself, its list items, its record values, or its union members. */
 function formsOf(schema: JsonSchema): readonly JsonSchema[] {
   const several = schema.oneOf ?? schema.anyOf;
   if (several !== undefined)
@@ -31,7 +31,7 @@ function describeForms(path: string, forms: readonly JsonSchema[]): string[] {
   return [...inEvery, ...forms.flatMap((form) => describeToldForm(path, form, shared))];
 }
 
-/** Keys that mean the same in every form. */
+/** Returns the keys that have the same schema in every union member. */
 function sharedKeys(forms: readonly JsonSchema[]): string[] {
   const texts = forms.map(
     (form) =>
@@ -52,7 +52,10 @@ function describeKeys(path: string, form: JsonSchema, keys: readonly string[]): 
   return [...table(HEAD, rows), ...nested];
 }
 
-/** A form that a constant tells apart, `program: raft`: its keys in one table, then each that is a map itself. */
+/**
+ * Renders a member of a discriminated union, such as `program: raft`: one table of its keys, then a section for each
+ * nested map.
+ */
 function describeToldForm(path: string, form: JsonSchema, shared: readonly string[]): string[] {
   const own = Object.entries(form.properties ?? {}).filter(([key]) => !shared.includes(key));
   const [key, constant] = own.find(([, value]) => value.const !== undefined)!;
@@ -72,7 +75,7 @@ function describeToldForm(path: string, form: JsonSchema, shared: readonly strin
   ];
 }
 
-/** Forms that are told apart by a key of their own, as faults are: a line each. */
+/** Renders union members that are identified by a distinct key, such as faults, with one row each. */
 function describeKeyedForms(forms: readonly JsonSchema[], shared: readonly string[]): string[] {
   const rows = forms.map((form) => {
     const own = Object.entries(form.properties ?? {}).filter(([key]) => !shared.includes(key));
@@ -100,7 +103,7 @@ function defaultText({ default: value }: JsonSchema): string {
   return value === undefined ? "" : ` Unless given: ${code(JSON.stringify(value))}.`;
 }
 
-/** `a duration: 150ms, 2s`, `a list of names`. */
+/** Describes the syntax of a value, such as `a duration: 150ms, 2s` or `a list of names`. */
 function formOf(schema: JsonSchema): string {
   const several = schema.oneOf ?? schema.anyOf;
   if (several !== undefined) return Array.from(new Set(several.map(formOf))).join("; or ");
@@ -125,7 +128,7 @@ const NOUNS: Readonly<Record<string, string>> = {
   object: "a map",
 };
 
-/** Distributions have a table of their own; of other forms a few will do. */
+/** Appends up to three examples. That is enough for distributions too, because they have their own table. */
 function withExamples(title: string, examples: readonly unknown[]): string {
   if (title === "a name" || examples.length === 0) return title;
   return `${title}: ${examples

@@ -71,7 +71,7 @@ const TOKENS = {
   ignored: "refused, for answers may be old",
 };
 
-/** The reference of the document format as Markdown: `docs/scenario-format.md`. */
+/** Renders the scenario format reference, `docs/scenario-format.md`. */
 export function scenarioReference(): string {
   return [
     ...head(),
@@ -127,7 +127,7 @@ const WRITTEN_LIKE: Readonly<Record<string, string>> = {
     "system that they call, `discovery`, a system that names the node to ask, and `count`, the number of clients, people1 to peopleN, or their names; 1 unless given.",
 };
 
-/** The workloads that each program answers, in the registry's order. */
+/** Renders the workloads that each program supports, in registry order. */
 function clientsPart(): string[] {
   const rows = Object.entries(programs)
     .filter(([, { program }]) => Object.hasOwn(program.messages, "Response"))

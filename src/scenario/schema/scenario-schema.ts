@@ -16,14 +16,14 @@ import { exploreFor } from "./model-check-schema.ts";
 import { drift, faultEntryFor, nemesisSchema } from "./fault-schema.ts";
 import { programs } from "../programs.ts";
 
-/** Links are kept by pair: more nodes than this would fill the memory. */
+/** Links are stored per pair of nodes, so more nodes would exhaust memory. */
 const MOST_NODES = 2_000;
 
 const names = z.array(name).min(1).max(MOST_NODES);
-/** The same limit for all systems of a document together, and for all its clients. */
+/** Applies the node limit to the total of all systems, or of all client groups. */
 function checkSum(groups: Readonly<Record<string, unknown>>, ctx: z.RefinementCtx): void {
   const sum = Object.values(groups).reduce<number>((all, group) => {
-    // A group with another mistake has not been read to the end.
+    // A group that has another error may be only partially parsed.
     const { count, nodes = count ?? 0 } = group as Partial<
       Record<"count" | "nodes", number | readonly string[]>
     >;
@@ -43,40 +43,40 @@ const oneOrMore = z.union([name, names]).transform((value) => (typeof value === 
 const messageKind = z.string().regex(NAME, "a kind of message is a name");
 
 const link = {
-  latency: distribution.describe("delay of a message"),
+  latency: distribution.describe("One-way message latency."),
   latencyByMessage: z
     .record(messageKind, distribution)
-    .describe("delay by kind of message, such as AppendEntries; takes precedence over any `latency`"),
-  loss: probability.describe("probability that a message is lost"),
-  duplicate: probability.describe("probability that a message arrives twice"),
+    .describe("Latency by message type, such as `AppendEntries`. Takes precedence over any `latency`."),
+  loss: probability.describe("Probability that a message is lost."),
+  duplicate: probability.describe("Probability that a message is delivered twice."),
   reorder: probability.describe(
-    "probability that a message is delayed further, so that others overtake it; with `fifo` or `connections` they wait for it instead",
+    "Probability that a message is delayed by `reorderDelay`, so that later messages overtake it. With `fifo` or `connections`, they wait for it instead.",
   ),
-  reorderDelay: distribution.describe("the further delay"),
-  fifo: z.boolean().describe("messages arrive in order, as over one TCP connection"),
+  reorderDelay: distribution.describe("Additional delay of a reordered message."),
+  fifo: z.boolean().describe("Whether messages arrive in order, as on a single TCP connection."),
   bandwidth: bandwidth.describe(
-    "bandwidth from one node to one other node, not shared with other pairs. Default: unlimited. Messages of clients and services have 100 bytes",
+    "Bandwidth from one node to another, not shared with other pairs. Client and service messages are 100 bytes. Default: unlimited.",
   ),
   buffer: bytes.describe(
-    "bytes that may wait to be sent, including the message in transmission; a message that does not fit is dropped",
+    "Size of the send buffer, including the message being transmitted. A message that does not fit is dropped.",
   ),
 };
 const someOfLink = z.strictObject(link).partial().shape;
 
-/** A connection goes both ways, so a link in one direction has no settings of its own for it. */
+/** Connections are bidirectional, so a directed link cannot configure them. */
 const connections = {
   connections: z
     .strictObject({
       timeout: positiveDuration
         .prefault("15s")
-        .describe("a process closes a connection when nothing that it sent was answered for so long"),
+        .describe("Duration after which a process closes a connection if nothing that it sent has been acknowledged."),
       retransmitTimeout: positiveDuration
         .prefault("200ms")
-        .describe("wait before a lost message is sent again; twice as long each further time"),
+        .describe("Delay before a lost message is retransmitted. Doubles with each retransmission."),
     })
     .optional()
     .describe(
-      "messages travel over connections: in order, and late rather than lost. A killed process refuses, a stopped one is silent. Without it each message travels by itself",
+      "TCP-like connections: messages arrive in order, and lost messages are retransmitted. A crashed process refuses connections, and a paused one does not respond. Without this key, each message is sent independently.",
     ),
 };
 
@@ -88,12 +88,12 @@ const linkForms = {
     ...someOfLink,
   }),
   between: z.strictObject({
-    between: z.tuple([oneOrMore, oneOrMore]).describe(`both ways: ${linkEnds}`),
+    between: z.tuple([oneOrMore, oneOrMore]).describe(`The two ends of the links, in both directions: ${linkEnds}.`),
     ...someOfLink,
     ...connections,
   }),
   within: z.strictObject({
-    within: oneOrMore.describe(`among these: ${linkEnds}`),
+    within: oneOrMore.describe(`The set whose internal links are configured: ${linkEnds}.`),
     ...someOfLink,
     ...connections,
   }),
@@ -114,63 +114,63 @@ const network = z.strictObject({
   clients: z
     .strictObject({ ...someOfLink, ...connections })
     .optional()
-    .describe("settings of the links between clients and replicas that differ"),
+    .describe("Overrides for the links between clients and replicas."),
   regions: z
     .record(name, names)
     .default({})
     .describe(
-      "named groups of nodes, usable wherever several nodes can be named: links, faults, metrics, `down`, `clocks`, `cpu`, `nodeOptions`, `weights` and `overrides`. In a region, a system or a group of clients stands for all its nodes",
+      "Named groups of nodes. A region can be used wherever several nodes can be named: in links, faults, metrics, `initiallyDown`, `clocks`, `cpuPerEvent`, `nodeOptions`, `tenantWeights` and `overrides`. In a region, a system or client group stands for all of its nodes.",
     ),
   links: z
     .array(keyedUnion("a link", linkForms))
     .default([])
-    .describe("settings of some links that differ; later entries win"),
+    .describe("Overrides for specific links. Later entries take precedence."),
 });
 
 const countOrNames = z.union([wholeNumber(1, MOST_NODES), names]);
 
 const commonCluster = {
-  nodes: countOrNames.prefault(3).describe("number of replicas, n1 to nN; or their names"),
+  nodes: countOrNames.prefault(3).describe("Number of replicas, named n1 to nN, or a list of their names."),
   nodeOptions: z
     .record(name, z.record(z.string(), z.unknown()))
     .default({})
-    .describe("options that differ for one node"),
+    .describe("Program options overridden per node."),
   initiallyDown: z
     .union([wholeNumber(0), z.array(name).max(MOST_NODES)])
     .prefault(0)
     .describe(
-      "spares: replicas that are down until a `restart` starts them. The number, counted from the last; or their names",
+      "Spare replicas that are down until a `restart` fault starts them: either a count, which selects the last replicas, or a list of names.",
     ),
   disk: z
     .strictObject({
-      fsyncLatency: distribution.prefault("0").describe("latency of a sync"),
+      fsyncLatency: distribution.prefault("0").describe("Latency of an fsync."),
       flushInterval: positiveDuration
         .optional()
         .describe(
-          "lazy fsync: syncs are acknowledged, but written out at this interval only, by one node after the other; a crash loses the rest. A sync with a latency of its own, such as voteSync, is written at once",
+          "Enables lazy fsync: fsyncs are acknowledged, but data reaches the disk only at this interval, one node after another. A crash loses unflushed writes. An fsync with its own latency setting, such as `voteSync`, is flushed immediately.",
         ),
     })
     .prefault({})
-    .describe("the nodes' disks"),
+    .describe("Disk settings for the nodes."),
   clocks: z
     .record(
       name,
       z.strictObject({
-        offset: signedDuration.prefault("0").describe("lead over true time"),
+        offset: signedDuration.prefault("0").describe("Amount by which the clock is ahead of true time."),
         drift: drift.prefault("0ppm"),
       }),
     )
     .default({})
-    .describe("clocks with an offset or a drift, by node"),
+    .describe("Clock offset and drift, by node."),
   cpuPerEvent: z
     .union([duration, z.record(name, duration)])
     .prefault("0")
-    .describe("processor time of one event; or by node"),
+    .describe("CPU time to process one event, either for all nodes or by node."),
 };
 
 type ClusterForms = [ReturnType<typeof clusterForm>];
 
-/** Names that a document can use; in the page's engine those that are loaded. */
+/** The registries that a scenario can refer to. In the web app, they contain only the loaded entries. */
 interface Known {
   readonly programs: typeof programs;
   readonly workloads: typeof workloads;
@@ -181,11 +181,11 @@ function clusterForm([program, { options }]: [string, Known["programs"][string]]
   return z.strictObject({
     program: z.literal(program),
     ...commonCluster,
-    options: (options as z.ZodType<unknown, object>).prefault({}).describe("the program's options"),
+    options: (options as z.ZodType<unknown, object>).prefault({}).describe("Program options."),
   });
 }
 
-/** A service as an entry of `services`: its options stand beside its nodes. */
+/** Returns the schema of a `services` entry whose options are written next to `replicas`. */
 function serviceForm([program, { options }]: [string, Known["programs"][string]]) {
   const { nodes: _, ...common } = commonCluster;
   const literal = z.literal(program);
@@ -194,7 +194,7 @@ function serviceForm([program, { options }]: [string, Known["programs"][string]]
       program: program === "service" ? literal.optional() : literal,
       replicas: countOrNames
         .prefault(1)
-        .describe("number of nodes, named after their key: orders1 to ordersN; or their names"),
+        .describe("Number of nodes, or a list of their names. Counted nodes are named after the system, such as orders1 to ordersN."),
       ...(options as z.ZodObject).shape,
       ...common,
     })
@@ -222,7 +222,7 @@ function serviceForm([program, { options }]: [string, Known["programs"][string]]
     });
 }
 
-/** Services by their options, stores as under `cluster`. */
+/** Returns the schema of a `services` entry. Services have flat options, and stores use the same form as `cluster`. */
 function systemOf({ programs: known }: Known) {
   const forms = Object.entries(known).map((entry) =>
     entry[1].isFlat === true ? serviceForm(entry) : clusterForm(entry),
@@ -242,20 +242,22 @@ type ClientsForm = z.ZodObject<{
   count: z.ZodPrefault<z.ZodUnion<[z.ZodNumber, z.ZodArray<typeof name>]>>;
 }>;
 
-/** A workload as an entry of `clients`: its key names the clients, and it says whom they call. */
+/**
+ * Returns the schema of a workload as a `clients` entry, which is named by its key and specifies the system to call.
+ */
 function clientsForm(schema: z.ZodType): ClientsForm {
   const { clients: _, ...shape } = (schema as z.ZodObject).shape;
   return z.strictObject({
-    calls: name.describe("the system that they call, by its key under `services`"),
+    calls: name.describe("The system that the clients call, by its key under `services`."),
     discovery: name
       .optional()
       .describe(
-        "a system that names the node to ask, such as the Sentinels of a Redis store; its clients ask no other node until it names one",
+        "The system that directs the clients to a node, such as the Sentinels of a Redis store. The clients contact no other node until it names one.",
       ),
     count: z
       .union([wholeNumber(1, MOST_NODES), names])
       .prefault(1)
-      .describe("number of clients, named after their key: people1 to peopleN; or their names"),
+      .describe("Number of clients, or a list of their names. Counted clients are named after the group, such as people1 to peopleN."),
     ...shape,
   }) as unknown as ClientsForm;
 }
@@ -263,19 +265,19 @@ function clientsForm(schema: z.ZodType): ClientsForm {
 const DEFAULT_EVENTS = 20_000_000;
 
 const run = z.strictObject({
-  until: positiveDuration.describe("virtual time at which the run ends"),
+  until: positiveDuration.describe("Virtual time at which the run ends."),
   limits: z
     .strictObject({
-      events: wholeNumber(1).prefault(DEFAULT_EVENTS).describe("limit of events"),
-      memory: bytes.prefault("1GB").describe("approximate limit of memory"),
+      events: wholeNumber(1).prefault(DEFAULT_EVENTS).describe("Maximum number of events."),
+      memory: bytes.prefault("1GB").describe("Approximate memory limit."),
       pendingEventsPerOperation: wholeNumber(0)
         .prefault(50)
         .describe(
-          "limit of events under way at once for each operation begun, beyond the first 100000: it ends a run whose requests multiply",
+          "Maximum number of pending events per operation started, in addition to a base allowance of 100,000. Stops a run whose requests multiply without bound.",
         ),
     })
     .prefault({})
-    .describe("a run that exceeds it ends with the verdict unknown"),
+    .describe("Resource limits. A run that exceeds one stops with the verdict `unknown`."),
   scheduling: z
     .enum(["timed", "manual"])
     .default("timed")
@@ -286,20 +288,20 @@ const run = z.strictObject({
     .enum(["full", "metrics"])
     .default("full")
     .describe(
-      "metrics: the run counts its operations instead of keeping them, so that millions take no more memory than a few; checks of the history do not apply then",
+      "Recording level. With `metrics`, the run counts operations instead of storing them, so memory use does not grow with their number. History checks are then not applicable.",
     ),
 });
 
 const value = z.union([z.string(), z.number(), z.boolean()]);
 const param = z
   .strictObject({
-    path: z.string().min(1).describe("the path that it sets, such as network.loss or faults[0].at"),
+    path: z.string().min(1).describe("Path of the setting, such as `network.loss` or `faults[0].at`."),
     range: z
       .tuple([z.union([z.string(), z.number()]), z.union([z.string(), z.number()])])
       .optional()
-      .describe("least and greatest value"),
-    choices: z.array(value).min(1).optional().describe("the values to choose from"),
-    label: z.string().optional().describe("its name on the page"),
+      .describe("Minimum and maximum value."),
+    choices: z.array(value).min(1).optional().describe("Values to choose from."),
+    label: z.string().optional().describe("Name shown in the web app."),
   })
   .refine((one) => one.range === undefined || one.choices === undefined, {
     message: "a parameter has a range or choices, not both",
@@ -317,29 +319,29 @@ const check = z.union([
 ]);
 
 const claim = z.strictObject({
-  description: z.string().min(1).describe("the assertion in words"),
+  description: z.string().min(1).describe("The claim as a sentence."),
   with: z
     .record(z.string().min(1), z.unknown())
     .optional()
     .describe(
-      "settings with which it holds, by parameter or path, such as `{ attempts: 1 }`: the run with these settings is judged by it, no other is",
+      "Settings under which the claim holds, by parameter name or path, such as `{ attempts: 1 }`. The claim is checked only in the run with these settings.",
     ),
   expect: z
     .string()
     .min(1)
-    .describe("the assertion as an expression over the result, such as check(linearizable) == valid"),
+    .describe("The claim as an expression over the result, such as `check(linearizable) == valid`."),
 });
 
 const predict = z
   .strictObject({
-    question: z.string().min(1).describe("the question"),
-    choices: z.array(z.string().min(1)).min(2).describe("the answers to choose from"),
-    answer: wholeNumber(1).describe("number of the right choice, from 1"),
-    at: duration.optional().describe("the moment at which the run stops to ask"),
+    question: z.string().min(1).describe("Text of the question."),
+    choices: z.array(z.string().min(1)).min(2).describe("Answers to choose from."),
+    answer: wholeNumber(1).describe("Number of the correct choice, starting at 1."),
+    at: duration.optional().describe("Time at which playback pauses to show the question."),
     revealAt: duration
       .optional()
-      .describe("the moment at which the run has shown the answer: the explanation waits for it"),
-    explanation: z.string().optional().describe("the explanation, shown with the answer"),
+      .describe("Time by which the run has revealed the answer. The explanation is hidden until then."),
+    explanation: z.string().optional().describe("Explanation shown with the answer."),
   })
   .refine((one) => one.answer <= one.choices.length, {
     error: ({ input }) => {
@@ -357,59 +359,59 @@ const seedText = z
   })
   .meta({ minLength: 1, maxLength: LONGEST_SEED });
 
-/** A scenario of the gallery, called as by `lightcone run`. */
+/** The name of a gallery scenario, as passed to `lightcone run`. */
 const galleryName = z
   .string()
   .regex(/^[a-z0-9-]+(\/[a-z0-9-]+)*$/, "a scenario's name is its path under scenarios/, without .yaml");
 
-/** A share of the stage's width or height. */
+/** A fraction of the topology view's width or height. */
 const share = z.number().min(0).max(1);
 
 const view = z
   .strictObject({
-    from: duration.describe("the moment at which the page opens the run; its start when left out"),
-    to: duration.describe("with `from`: the end of the stretch of time that the diagram shows"),
-    selected: name.describe("the node that the page selects"),
+    from: duration.describe("Time at which the web app opens the run. Default: the start of the run."),
+    to: duration.describe("With `from`, the end of the time range that the diagram shows."),
+    selected: name.describe("The node that the web app selects initially."),
     speed: z
       .number()
       .positive()
       .max(1000)
-      .describe("virtual seconds per second; slower around turning points when left out"),
+      .describe("Playback speed, in virtual seconds per second. Default: automatic, slowing down around key events."),
     opening: z
       .string()
       .min(1)
       .max(120)
-      .describe("one line over the stage, which is shown alone until the question is answered"),
+      .describe("One-line introduction above the topology view. Only that view is shown until the `predict` question is answered."),
     positions: z
       .record(name, z.tuple([share, share]))
-      .describe("positions of nodes on the stage: shares of its width and height, from the upper left"),
+      .describe("Positions of nodes in the topology view, as fractions of its width and height from the top left."),
   })
   .partial();
 
-/** The keys of a scenario document, each with a schema of its own, in the order in which a document is best written. */
+/** Returns the schema of each top-level key, in the recommended order. */
 const sectionsFor = (known: Known) => ({
-  lightcone: z.literal(2).describe("the version of this format"),
-  title: z.string().min(1).max(200).describe("the headline"),
-  concept: z.string().default("").describe("the concept it belongs to, such as consensus"),
-  summary: z.string().default("").describe("one sentence for the gallery"),
+  lightcone: z.literal(2).describe("Version of the scenario format."),
+  title: z.string().min(1).max(200).describe("Title of the scenario."),
+  concept: z.string().default("").describe("Topic of the scenario, such as `consensus`."),
+  summary: z.string().default("").describe("One-sentence summary for the gallery."),
   keywords: z
     .array(z.string().min(1).max(60))
     .default([])
-    .describe("other names of the subject, the plainest first, by which the gallery's search finds it"),
-  cluster: clusterOf(known).optional().describe("the nodes and their program, where there is one system"),
+    .describe("Alternative names for the subject, used by the gallery search. List the most common one first."),
+  cluster: clusterOf(known).optional().describe("The nodes and their program, for a scenario with a single system."),
   services: z
     .record(name, systemOf(known))
     .refine((systems) => Object.keys(systems).length > 0, "there is no system")
     .superRefine(checkSum)
     .optional()
     .describe(
-      "Several systems, each with a name, nodes and a program of its own; instead of `cluster`. Its nodes are named after it, store1 to storeN; faults and links name them all by `store`, and its leader by `store.leader`",
+      "Named systems, each with its own nodes and program, as an alternative to `cluster`. Nodes are named after their system, such as store1 to storeN. In faults and links, `store` selects all of them and `store.leader` selects the leader.",
     ),
-  network: network.prefault({}).describe("the links between nodes, without faults"),
+  network: network.prefault({}).describe("Behavior of the links between nodes in the absence of faults."),
   workload: z
     .discriminatedUnion("kind", known.workloads.map(({ schema }) => schema) as unknown as [WorkloadForm])
     .optional()
-    .describe("the operations of clients"),
+    .describe("Clients and the operations that they issue."),
   clients: z
     .record(
       name,
@@ -418,38 +420,38 @@ const sectionsFor = (known: Known) => ({
     .superRefine(checkSum)
     .optional()
     .describe(
-      "Clients of several systems: groups, each with a workload and the system that it calls; instead of `workload`",
+      "Named client groups, each with a workload and the system that it calls. Used with `services`, instead of `workload`.",
     ),
-  faults: z.array(known.faultEntry).default([]).describe("faults, each with its time"),
-  nemesis: nemesisSchema.optional().describe("further faults, drawn from the seed"),
+  faults: z.array(known.faultEntry).default([]).describe("Scheduled faults."),
+  nemesis: nemesisSchema.optional().describe("Additional random faults, generated from the seed."),
   modelCheck: exploreFor(known.workloads)
     .optional()
     .describe("bounds and properties of `lightcone model-check`; no run depends on them"),
-  run: run.describe("length and limits of the run"),
+  run: run.describe("Duration and limits of the run."),
   seed: z
     .union([seedText, z.number()])
     .transform(String)
     .prefault("1")
-    .describe("seed of all random choices"),
-  params: z.record(name, param).default({}).describe("parameters that a reader can change"),
+    .describe("Seed for all random choices."),
+  params: z.record(name, param).default({}).describe("Named parameters that the user can change."),
   checks: z
     .array(check)
     .optional()
     .describe(
-      "properties to check. Default: all invariants and the default consistency check of the workload, which is listed but not run if clients reach the store through a service or queue. `linearizable: invalid` expects a violation: the run is valid when it occurs, and invalid when it ends without it",
+      "Properties to check. `linearizable: invalid` expects a violation: the run is valid if the violation occurs, and invalid if it ends without one. Default: all invariants and the workload's default consistency check. That check is listed but skipped if clients reach the store through a service or queue.",
     ),
   claims: z
     .array(claim)
     .default([])
-    .describe("assertions of the lesson, each checked in the run that it speaks of"),
+    .describe("Assertions that the lesson makes. Each is checked in the run that it applies to."),
   metrics: z
     .array(z.string())
     .default([])
-    .describe("numbers to report, such as latency p99, or latency p99 of c1 from 2s to 6s"),
-  predict: predict.optional().describe("a question to answer before the run is shown"),
-  lesson: z.string().min(1).optional().describe("the lesson's text, a Markdown file beside this one"),
-  next: galleryName.optional().describe("the lesson to read after this one, such as consensus/split-vote"),
-  view: view.optional().describe("hints for the page; no run depends on them"),
+    .describe("Metrics to report, such as `latency p99` or `latency p99 of c1 from 2s to 6s`."),
+  predict: predict.optional().describe("A question for the reader to answer before the run is shown."),
+  lesson: z.string().min(1).optional().describe("Markdown file with the lesson text, relative to the scenario file."),
+  next: galleryName.optional().describe("The next lesson to read, such as `consensus/split-vote`."),
+  view: view.optional().describe("Display hints for the web app. They do not affect the run."),
 });
 
 function formatFor(known: Known) {
@@ -463,13 +465,16 @@ function formatFor(known: Known) {
 
 let made: ReturnType<typeof formatFor> | undefined;
 
-/** The format, given the programs and workloads that are there now: the same object as long as none is added. */
+/**
+ * Returns the scenario format for the currently loaded programs and workloads. The result is cached until more are
+ * loaded.
+ */
 export function documentFormat(): ReturnType<typeof formatFor> {
   if (made?.programs !== programs || made.workloads !== workloads)
     made = formatFor({ programs, workloads, faultEntry: faultEntryFor(workloads) });
   return made;
 }
 
-/** A document whose every value was read; names in it are checked elsewhere. */
+/** A scenario that passed schema validation. The names that it refers to are validated separately. */
 export type ScenarioDocument = z.output<ReturnType<typeof formatFor>["schema"]>;
 export type SectionName = keyof ReturnType<typeof sectionsFor>;

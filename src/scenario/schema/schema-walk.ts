@@ -1,11 +1,11 @@
 import type { Path } from "../parse/source-location.ts";
 
 /**
- * Finding one's way in the format's JSON Schema, without zod and without the parser: an editor does it on the page with
- * the schema as a file, the engine with the one that it makes.
+ * Navigates the scenario JSON Schema without depending on Zod or the YAML parser. The web app's editor passes the
+ * schema from a file, and the engine passes the one that it generates.
  */
 
-/** A JSON Schema, as far as anybody here looks into it. */
+/** The subset of JSON Schema that Lightcone uses. */
 export interface JsonSchema {
   readonly type?: string | readonly string[];
   readonly title?: string;
@@ -28,7 +28,10 @@ export interface JsonSchema {
   readonly oneOf?: readonly JsonSchema[];
 }
 
-/** The schemas that may apply to what stands at `path` in `data`; none when the format knows no such path. */
+/**
+ * Returns the schemas that may apply to the value at `path` in `data`. The result is empty if the format has no such
+ * path.
+ */
 export function schemasAt(root: JsonSchema, path: Path, data: unknown): readonly JsonSchema[] {
   let schemas = alternatives(root, data);
   let value = data;
@@ -44,14 +47,14 @@ export function schemasAt(root: JsonSchema, path: Path, data: unknown): readonly
   return schemas;
 }
 
-/** The keys that a map at `path` may have. */
+/** Returns the keys allowed in the map at `path`. */
 export function keysAt(root: JsonSchema, path: Path, data: unknown): string[] {
   return Array.from(
     new Set(schemasAt(root, path, data).flatMap(({ properties }) => Object.keys(properties ?? {}))),
   );
 }
 
-/** Every path of plain keys that the format knows, given what the document has. */
+/** Returns the dotted paths, up to four keys deep, that the format allows for `data`. Paths into lists are omitted. */
 export function knownPaths(root: JsonSchema, data: unknown): string[] {
   const paths: string[] = [];
   const visit = (path: readonly string[], depth: number): void => {
@@ -74,7 +77,7 @@ function childrenOf(schema: JsonSchema, part: string | number): JsonSchema[] {
   return typeof schema.additionalProperties === "object" ? [schema.additionalProperties] : [];
 }
 
-/** The forms that a schema allows; where the data has the key that tells forms apart, only the form it has. */
+/** Returns the members of a union schema, narrowed by the discriminator if the data has one. */
 function alternatives(schema: JsonSchema, data: unknown): readonly JsonSchema[] {
   const forms = schema.anyOf ?? schema.oneOf;
   if (forms === undefined) return [schema];
@@ -85,7 +88,10 @@ function alternatives(schema: JsonSchema, data: unknown): readonly JsonSchema[] 
   return [complete, selected].find((some) => some.length > 0) ?? flat;
 }
 
-/** Whether the data has the form's discriminator, such as its `program`. Other required keys may still be missing. */
+/**
+ * Returns whether the data matches the member's discriminator, such as `program`. Other required keys may still be
+ * missing.
+ */
 function isSelected({ properties = {}, required = [] }: JsonSchema, data: Record<string, unknown>): boolean {
   return Object.entries(properties).every(
     ([key, { const: expected }]) =>

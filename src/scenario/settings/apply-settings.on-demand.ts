@@ -2,7 +2,7 @@ import type * as whole from "./apply-settings.ts";
 
 let loaded: typeof whole | undefined;
 
-/** As in `apply-settings.ts`. Settings edit parsed YAML, so the web app's engine loads that module with the parser. */
+/** Lazy proxy for `apply-settings.ts`. Settings edit parsed YAML, so the web app loads that module with the parser. */
 export const applySettings: typeof whole.applySettings = (yaml, texts) => loaded!.applySettings(yaml, texts);
 
 export const loadApplySettings: typeof whole.loadApplySettings = async () => {

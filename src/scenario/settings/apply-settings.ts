@@ -18,9 +18,12 @@ import { withLineEndsOf } from "../edit/yaml-edit.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
 /**
- * Applies settings to a scenario in order, before it is validated, so that their values are validated like the rest. A path must
- * be a parameter, exist in the scenario, or be defined by the format. Errors in the scenario can be the reason why a path is not found,
- * so they take precedence: the refused settings are then skipped, and validation reports those errors.
+ * Applies settings to a scenario in order. This happens before validation, so their values are validated like any
+ * other.
+ *
+ * A path must name a parameter, exist in the scenario, or be defined by the format. An error in the scenario can be the
+ * reason that a path is not found, so such errors take precedence: rejected settings are then skipped, and validation
+ * reports the errors.
  */
 export function applySettings(
   yaml: YamlText,
@@ -45,7 +48,7 @@ export function applySettings(
   return edited.ok ? ok({ edited: edited.value, settings }) : edited;
 }
 
-/** Whether validation is certain to reject a section that no setting has changed, or the path of a parameter. */
+/** Returns whether validation is certain to reject a parameter's path or a section that no setting has changed. */
 function hasOwnErrors(data: unknown, settings: readonly Setting[]): boolean {
   const { sections } = documentFormat();
   const isMalformed = ([name, value]: [string, unknown]): boolean =>
@@ -57,10 +60,13 @@ function hasOwnErrors(data: unknown, settings: readonly Setting[]): boolean {
   );
 }
 
-/** Loads this module in the web app's engine, which starts with `apply-settings.on-demand.ts`. */
+/**
+ * Does nothing, because this module is already loaded. The web app loads it lazily through
+ * `apply-settings.on-demand.ts`.
+ */
 export const loadApplySettings = (): Promise<void> => Promise.resolve();
 
-/** The document after settings, unfolded anew: what they brought in may alias and nest as well. */
+/** Parses the edited scenario again, because setting values can add aliases and nesting. */
 function readEdited(yaml: YamlText, settings: readonly Setting[]): Result<YamlText, readonly InputError[]> {
   const spliced = withValues(yaml.text, settings);
   if (spliced !== undefined) return ok({ ...spliced, file: yaml.file });
@@ -86,7 +92,10 @@ function change(document: Document, path: Path, text: string): Refusal | undefin
   return undefined;
 }
 
-/** An anchor on a node or within it that an alias outside of it names: without the node it would name nothing. */
+/**
+ * Returns an anchor on or inside `node` that an outside alias refers to. Replacing the node would leave that alias
+ * dangling.
+ */
 function usedAnchor(document: Document, node: unknown): string | undefined {
   if (!isNode(node)) return undefined;
   const anchors = new Set<string>();

@@ -4,7 +4,7 @@ import { readValue } from "./setting-value.ts";
 import { paramPaths, type SettingText } from "./settings.ts";
 import { readYaml } from "../parse/yaml-text.ts";
 
-/** What a command applies after the user's `--set` values. */
+/** The settings that a command applies after the user's `--set` values. */
 export interface LaterSettings {
   /** Parameter names or paths of `--vary`, in order. */
   readonly varied?: readonly string[];
@@ -84,7 +84,7 @@ export function withoutOverridden(
   );
 }
 
-/** Returns undefined for invalid YAML. */
+/** Returns the scenario's parameters, or undefined for invalid YAML. */
 function paramsOf(text: string, file: string): NamedPath[] | undefined {
   const yaml = readYaml(text, file);
   return yaml.ok ? Array.from(paramPaths(yaml.value.data), ([name, path]) => ({ name, path })) : undefined;
@@ -94,12 +94,12 @@ function resolve(name: string, params: readonly NamedPath[]): Path {
   return parsePath(params.find((param) => param.name === name)?.path ?? name) ?? [name];
 }
 
-/** True if one path is a prefix of the other. */
+/** Returns whether one path is a prefix of the other. */
 function overlaps(a: Path, b: Path): boolean {
   return a.every((part, index) => index >= b.length || String(part) === String(b[index]));
 }
 
-/** True if setting `later` leaves nothing of the YAML `text` that was set at `earlier`. */
+/** Returns whether setting `later` completely overwrites the YAML `text` that was set at `earlier`. */
 function replaces(later: Path, earlier: Path, text: string): boolean {
   if (!overlaps(later, earlier)) return false;
   let value = readValue(text);
@@ -112,7 +112,7 @@ function replaces(later: Path, earlier: Path, text: string): boolean {
   return true;
 }
 
-/** True if the YAML `text` that is set at `path` has a value at `inner`. */
+/** Returns whether the YAML `text` that is set at `path` has a value at `inner`. */
 function contains(path: Path, text: string, inner: Path): boolean {
   if (!overlaps(path, inner)) return false;
   let value = readValue(text);

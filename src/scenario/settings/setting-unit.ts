@@ -8,10 +8,12 @@ import { readYaml } from "../parse/yaml-text.ts";
 /** The unit in which a setting's values are tabulated. `number` is a count, a factor or a fraction (`1%` is 0.01). */
 export type SettingUnit = "ms" | "per s" | "bytes" | "bytes per s" | "number";
 
-/** What kind of quantity a setting is. It follows from the scenario format, never from the values of one sweep. */
+/**
+ * The kind of quantity that a setting holds. It is derived from the scenario format, never from the values in a sweep.
+ */
 export interface SettingQuantity {
   readonly unit: SettingUnit;
-  /** True if every valid value is a plain number or a percentage. */
+  /** Whether every valid value is a plain number or a percentage. */
   readonly isPlainNumber: boolean;
 }
 
@@ -27,7 +29,9 @@ const PARSERS: Readonly<Record<SettingUnit, (text: string) => number | undefined
   },
 };
 
-/** Returns the quantity of each parameter name or path; undefined for a setting that is none, such as a name or a flag. */
+/**
+ * Returns the quantity of each parameter name or path, or undefined for a non-numeric setting such as a name or a flag.
+ */
 export function settingQuantities(
   { text, file, params }: Scenario,
   names: readonly string[],
@@ -42,12 +46,12 @@ export function settingQuantities(
   });
 }
 
-/** Returns a value as a number in `unit`; undefined if it is not a single such quantity, like a distribution or a map. */
+/** Parses a value as a number in `unit`. Returns undefined for anything else, such as a distribution or a map. */
 export function parseQuantity(text: string, unit: SettingUnit): number | undefined {
   return PARSERS[unit](text.trim().replace(/^(["'])(.*)\1$/, "$2"));
 }
 
-/** The unit of each form in which the schema's values may be written. */
+/** Returns the unit of each syntax that the schema accepts. */
 function unitsOf({ type, examples = [] }: JsonSchema): (SettingUnit | undefined)[] {
   if (type === "integer" || type === "number") return ["number"];
   if (examples.length === 0) return [undefined];

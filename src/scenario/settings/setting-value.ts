@@ -1,7 +1,10 @@
 import { isPlain } from "../edit/flow-text.ts";
 import { parseDocument } from "../parse/yaml-parser.ts";
 
-/** The text as a YAML value, or as it is where it cannot be read as one: `1ms..5ms`, `a: b`. */
+/**
+ * Parses text as a YAML value. Returns the text unchanged if it is a plain string, such as `1ms..5ms`, or cannot be
+ * parsed.
+ */
 export function readValue(text: string): unknown {
   if (text.length > 100_000 || isPlain(text.replaceAll(",", ""))) return text;
   const parsed = parseDocument(text, { prettyErrors: false, logLevel: "silent" });

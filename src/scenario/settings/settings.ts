@@ -4,16 +4,16 @@ import { findMeant } from "../parse/schema-diagnostics.ts";
 import { formatPath, hasPath, parsePath, valueAtPath, type Path } from "../parse/source-location.ts";
 import type { DocumentData } from "../parse/yaml-text.ts";
 
-/** `path=value` as given: a parameter's name or a document path, and YAML for the value. */
+/** A `path=value` argument: a parameter name or scenario path, and the value as YAML. */
 export type SettingText = readonly [path: string, value: string];
 
-/** A setting whose place in the document is known. */
+/** A setting with a resolved path. */
 export interface Setting {
   readonly path: Path;
   readonly value: string;
 }
 
-/** What is wrong with a name that stands in the document itself, in place of `--set`. */
+/** Resolves a parameter name or path, or returns the reason that it is invalid. */
 export function findSetting(yaml: DocumentData, name: string): Path | Refusal {
   return findPath(yaml, name) ?? unknownPath(yaml, name);
 }
@@ -27,7 +27,7 @@ function findPath(yaml: DocumentData, name: string): Path | undefined {
   return isKnownPath(yaml, path) ? path : undefined;
 }
 
-/** True for what the document has and for what the format would let it have there. */
+/** Returns whether the path exists in the scenario or is allowed by the format. */
 export function isKnownPath(yaml: Pick<DocumentData, "data">, path: Path): boolean {
   if (path.length === 0) return false;
   if (hasPath(yaml.data, path)) return true;
@@ -38,7 +38,10 @@ export function isKnownPath(yaml: Pick<DocumentData, "data">, path: Path): boole
   return withinLists && schemasAt(path, yaml.data).length > 0;
 }
 
-/** A system or group of clients that is not there can be set as a whole only: a part of one is a misspelt name. */
+/**
+ * Returns whether the path leads into an undefined system or client group. These can only be added whole, so such a
+ * path indicates a misspelled name.
+ */
 function isPartOfUnknownSystem(yaml: Pick<DocumentData, "data">, path: Path): boolean {
   const [section] = path;
   return (
@@ -48,7 +51,7 @@ function isPartOfUnknownSystem(yaml: Pick<DocumentData, "data">, path: Path): bo
   );
 }
 
-/** Parameters by name, also of a document with errors. */
+/** Returns the path of each parameter by name. Tolerates an invalid scenario. */
 export function paramPaths(data: unknown): Map<string, string> {
   const found = new Map<string, string>();
   const params = isRecord(data) ? data["params"] : undefined;
@@ -107,12 +110,12 @@ function nearestKeys(key: string, path: Path, data: unknown): Path | undefined {
   return parent === undefined ? undefined : [parent, key];
 }
 
-/** Paths to suggest: keys that the format knows, and those of the faults that are there. */
+/** Returns paths to suggest: the keys of the format, and those of the scenario's systems, client groups and faults. */
 export function settablePaths(data: unknown): readonly string[] {
   return [...knownPaths(data), ...systemPaths(data), ...entryPaths(data)];
 }
 
-/** Paths into the systems and the groups of clients that are there. */
+/** Returns paths into the scenario's systems and client groups. */
 function systemPaths(data: unknown): string[] {
   if (!isRecord(data)) return [];
   const below = (path: readonly string[]): string[][] => keysAt(path, data).map((key) => [...path, key]);
@@ -125,7 +128,7 @@ function systemPaths(data: unknown): string[] {
     .map((path) => path.join("."));
 }
 
-/** Paths into the lists that people set most. */
+/** Returns paths into the entries of `faults`, the list that users set most often. */
 function entryPaths(data: unknown): string[] {
   const faults = isRecord(data) ? data["faults"] : undefined;
   if (!Array.isArray(faults)) return [];

@@ -12,8 +12,8 @@ interface Call {
 }
 
 /**
- * Returns the systems that requests can reach, including directories. If no client sends requests, the scenario is about its
- * protocols, so all systems count.
+ * Returns the systems that requests can reach, including discovery systems. If no client sends requests, the scenario
+ * is about its protocols, so all systems count.
  */
 export function systemsInUse(document: ScenarioDocument): readonly System[] {
   const entries = clientGroupsOf(document)
@@ -33,7 +33,7 @@ function maySend({ workload }: ClientGroup, { faults }: ScenarioDocument): boole
   return rate !== 0 || script.length > 0 || faults.some((fault) => "load" in fault || "operation" in fault);
 }
 
-/** Returns a function that gives some names and all those that calls in either direction link them to. */
+/** Returns a function that finds the connected components of the given names, ignoring the direction of calls. */
 export function connectedVia(calls: readonly Call[]): (names: readonly Name[]) => ReadonlySet<Name> {
   return reachableVia([...calls, ...calls.map(({ from, to }) => ({ from: to, to: from }))]);
 }

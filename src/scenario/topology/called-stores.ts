@@ -8,7 +8,7 @@ import { callerOf, joinSharing, type Store } from "../evaluate/store-histories.t
 import { dataOf } from "./stores.ts";
 import { callersOf, clientGroupsOf, systemsOf } from "./systems.ts";
 
-/** The systems that clients call; those that show the same data are one. */
+/** Returns the stores that clients call. Systems that expose the same data are merged into one store. */
 export function storesOf(
   { document }: Pick<Scenario, "document">,
   cluster: Cluster,

@@ -14,9 +14,11 @@ interface Cycle {
 }
 
 interface DeclaredCycle extends Cycle {
-  /** The setting that declares it. */
+  /** The setting that declares the cycle. */
   readonly path: Path;
-  /** It may take effect before one period has passed, as with random intervals or an early refresh. */
+  /**
+   * Whether the cycle can take effect before a full period has passed, as with random intervals or an early refresh.
+   */
   readonly mayActEarly: boolean;
 }
 
@@ -34,7 +36,7 @@ interface ArrivalOptions {
   readonly until?: number;
 }
 
-/** Events at a constant rate, and the systems that they reach first. */
+/** A source of events at a constant rate, and the systems that they reach first. */
 interface Source {
   readonly name: string;
   readonly systems: readonly (string | undefined)[];
@@ -45,14 +47,17 @@ interface Source {
 
 /** Number of periods of a cycle that an observation must span to average over it. */
 const MIN_CYCLES = 10;
-/** A joint pattern with more events of the slower source than this samples the phases of the faster one about evenly. */
+/**
+ * Maximum number of events of the slower source in a joint pattern. A longer pattern samples the phases of the faster
+ * source almost evenly.
+ */
 const MAX_PATTERN_EVENTS = 10;
 /** Two rates are nearly commensurate if their joint pattern repeats at least this often in one beat. */
 const MIN_PATTERNS_PER_BEAT = 100;
 /** A smaller relative difference between two rates is floating-point error. */
 const RATE_EPSILON = 1e-14;
 
-/** Returns the cycles that some systems declare, the slowest first. */
+/** Returns the cycles that the systems declare, slowest first. */
 export function cyclesOf(systems: readonly System[]): DeclaredCycle[] {
   const cycles: DeclaredCycle[] = [];
   for (const { name = "cluster", program, settings, optionsAt } of systems) {
@@ -79,7 +84,10 @@ export function findSlowCycle(scenario: Scenario, windowUs: number): Cycle | und
     .find(({ periodUs }) => periodUs * MIN_CYCLES > windowUs);
 }
 
-/** Explains why a run of `untilUs` is too short for the cycles of a scenario, and how long it must be; undefined if it is long enough. */
+/**
+ * Explains why a run of `untilUs` is too short for the scenario's cycles, and how long it must be. Returns undefined if
+ * it is long enough.
+ */
 export function describeShortRun(scenario: Scenario, untilUs: number): string | undefined {
   const cycle = findSlowCycle(scenario, untilUs);
   return (
@@ -88,7 +96,10 @@ export function describeShortRun(scenario: Scenario, untilUs: number): string | 
   );
 }
 
-/** Returns the beats between constant arrivals and pauses at constant intervals. Their relative phase, and so the queueing, drifts with that period. */
+/**
+ * Returns the beats between constant-rate arrivals and periodic pauses. Their relative phase, and therefore the
+ * queueing, varies with the beat period.
+ */
 function beatsOf({ document }: Scenario): Cycle[] {
   const sources = periodicSources(document);
   return sources.flatMap((a, index) =>
@@ -102,9 +113,11 @@ function beatsOf({ document }: Scenario): Cycle[] {
 }
 
 /**
- * Describes closed-loop clients whose phase relative to another periodic source changes too slowly for a run of `untilUs`.
+ * Describes closed-loop clients whose phase relative to another periodic source changes too slowly for a run of
+ * `untilUs`.
  *
- * @param cyclesUs - By closed-loop group with a regular cycle, the measured time between the requests of one client.
+ * @param cyclesUs - The measured time between the requests of one client, for each closed-loop group with a regular
+ *   cycle.
  */
 export function findClosedLoopBeat(
   { document }: Scenario,
@@ -134,7 +147,7 @@ function periodicSources(document: Scenario["document"]): Source[] {
     const load = document.faults
       .flatMap((fault) => ("load" in fault && !fault.disabled && fault.for === undefined ? [fault] : []))
       .findLast((fault) => meanUs(fault.at) === 0 && fault.load.length === 1 && fault.load[0] === name);
-    // A curve stays at its last rate.
+    // A rate curve stays at its last value.
     const perUs = load?.to ?? (typeof rate === "number" ? rate : rate.at(-1)![1]);
     return arrivals === "constant" && perUs > 0
       ? [{ name: `the arrivals of "${name}"`, systems: [calls, discovery ?? calls], perUs, from, until }]

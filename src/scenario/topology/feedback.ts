@@ -16,11 +16,11 @@ interface FeedbackOptions {
 }
 
 /**
- * Describes the mechanisms through which a burst of load can reduce capacity or add load. With any of them, a system that looks
- * stable may be only metastable (Bronson et al., "Metastable failures in distributed systems", HotOS 2021).
+ * Describes the mechanisms through which a burst of load can reduce capacity or add load. With any of them, a system
+ * that looks stable may be only metastable (Bronson et al., "Metastable failures in distributed systems", HotOS 2021).
  *
  * @param active - The client groups that send requests.
- * @returns For each of them, the mechanisms of the systems and groups that calls connect it to.
+ * @returns For each active group, the mechanisms in its connected component of the call graph.
  */
 export function findFeedback(scenario: Scenario, active: readonly ClientGroup[]): (readonly string[])[] {
   const topology = new Topology(scenario);
@@ -56,7 +56,7 @@ function describeFeedback(systems: readonly System[], edges: readonly Edge[]): s
     ];
   });
   const ofCalls = edges.flatMap(({ from, policy }) => {
-    // Without a policy, a call is repeated after a default timeout.
+    // Without a policy, a call is retried after a default timeout.
     const retriesByDefault = isSystem(from)
       ? ["service", "cache"].includes(from.program.name)
       : settingsOf(from).retry;

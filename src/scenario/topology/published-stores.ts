@@ -7,7 +7,7 @@ import { allDataBehind } from "./stores.ts";
 type Nodes = Pick<Cluster, "nodes">;
 type ReplicaSet = Pick<Store, "name" | "replicas" | "operations">;
 
-/** Returns the stores that `stores` publish their changes to, directly or through other systems. Each by its nodes. */
+/** Returns the nodes of each store that `stores` publish their changes to, directly or through other systems. */
 export function publishedTo(stores: readonly Node[], cluster: Nodes): (readonly Node[])[] {
   const groups = new Set(stores.map(({ spec }) => spec.group));
   const behind = Array.from(groups).flatMap((group) => allDataBehind(group, cluster).slice(1));

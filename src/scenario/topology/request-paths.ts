@@ -13,7 +13,10 @@ export function writtenStores(group: string | undefined, { nodes }: Nodes): (str
   return [membersOf(group, nodes), ...behind].filter(keepsData).map(([first]) => first!.spec.group);
 }
 
-/** Returns true if `share` or `only` lets a write of some of the clients bypass every store, so that a missing write is not a lost one. */
+/**
+ * Returns whether `probability` or `only` lets a client's write bypass every store. A missing write is then not
+ * necessarily lost.
+ */
 export function hasUnstoredWrites({ nodes }: Nodes, clients?: ReadonlySet<NodeId>): boolean {
   const fronts = calledSystems({ nodes: nodes.filter(({ id }) => clients?.has(id) !== false) });
   return Array.from(fronts).some(
@@ -28,12 +31,12 @@ export function frontsReaching(system: string, cluster: Nodes): string[] {
   return Array.from(calledSystems(cluster)).filter((front) => canReach(front, system, cluster));
 }
 
-/** Whether requests to the system `from` can reach `to`. A system reaches itself. */
+/** Returns whether requests to the system `from` can reach `to`. A system reaches itself. */
 export function canReach(from: string, to: string, { nodes }: Nodes): boolean {
   return from === to || systemsBehind(from, nodes, () => false).some(([first]) => first?.spec.group === to);
 }
 
-/** Returns the replicas of the systems that every write to a system is passed on to, including its own. */
+/** Returns the replicas of a system and of all systems that receive every write to it. */
 export function reachedByEveryWrite(group: string | undefined, { nodes }: Nodes): ReadonlySet<Node> {
   const isMandatory = ({ only, share = 1 }: SystemCall): boolean => only !== "reads" && share === 1;
   return new Set([membersOf(group, nodes), ...systemsBehind(group, nodes, () => false, isMandatory)].flat());

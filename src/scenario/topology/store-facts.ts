@@ -1,11 +1,11 @@
 import type { Scenario } from "../scenario.ts";
 import { systemsOf } from "./systems.ts";
 
-/** What clients and faults can rely on in a document with a single system. */
+/** The features available to clients and faults in a single-system scenario. */
 export interface StoreFacts {
-  /** Its replicas look at a session's token: they promise more to clients that show it. */
+  /** Whether the replicas honor session tokens, giving stronger guarantees to clients that send them. */
   readonly takesTokens: boolean;
-  /** Its replicas have roles: a fault can be aimed at `leader`. */
+  /** Whether the replicas have roles, so that a fault can target `leader`. */
   readonly hasRoles: boolean;
 }
 

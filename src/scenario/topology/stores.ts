@@ -4,12 +4,12 @@ import { programs } from "../programs.ts";
 
 export type Nodes = Pick<Cluster, "nodes">;
 
-/** The systems that clients of a run call, by name; none where it has one system. */
+/** Returns the names of the systems that clients call. The set is empty in a single-system run. */
 export function calledSystems({ nodes }: Nodes): ReadonlySet<string> {
   return new Set(nodes.flatMap(({ spec }) => spec.calls ?? []));
 }
 
-/** The replicas that keep the data which clients see. */
+/** Returns the replicas that store the data visible to clients. */
 export function calledReplicas(cluster: Nodes): readonly Node[] {
   const called = calledSystems(cluster);
   if (called.size === 0) return dataOf(undefined, cluster);
@@ -17,7 +17,10 @@ export function calledReplicas(cluster: Nodes): readonly Node[] {
   return cluster.nodes.filter((node) => found.has(node));
 }
 
-/** The replicas of a system where it keeps data; otherwise those of the nearest systems behind it that do, if there are any. */
+/**
+ * Returns a system's replicas if it stores data, or else those of the nearest downstream stores. Falls back to its own
+ * replicas if there are none.
+ */
 export function dataOf(group: string | undefined, { nodes }: Nodes): readonly Node[] {
   const own = membersOf(group, nodes);
   if (keepsData(own)) return own;
@@ -25,7 +28,7 @@ export function dataOf(group: string | undefined, { nodes }: Nodes): readonly No
   return behind.length === 0 ? own : behind;
 }
 
-/** The systems that keep data, of those that a system calls itself or through others, and itself. Each by its nodes. */
+/** Returns the replicas of each store that a system reaches directly or indirectly, including the system itself. */
 export function allDataBehind(group: string | undefined, { nodes }: Nodes): readonly (readonly Node[])[] {
   return [membersOf(group, nodes), ...systemsBehind(group, nodes, () => false)].filter(keepsData);
 }
@@ -35,7 +38,7 @@ export function frontsIn({ nodes }: Nodes): (string | undefined)[] {
   return Array.from(new Set(nodes.flatMap(({ isReplica, spec }) => (isReplica ? [] : [spec.calls]))));
 }
 
-/** Returns true if clients reach only services, balancers, caches, queues and streams, and no store. */
+/** Returns whether clients reach only services, load balancers, caches, queues and streams, and no store. */
 export function hasNoStore(cluster: Nodes): boolean {
   const called = calledReplicas(cluster);
   return called.length > 0 && called.every(({ program }) => programs[program.name]?.isFlat === true);

@@ -7,10 +7,10 @@ import { workloadOf } from "../compile/workload.ts";
 
 /** Replicas that run one program: an entry of `services`, or `cluster`, the short form for a single system. */
 export interface System {
-  /** Its key under `services`; undefined for `cluster`. */
+  /** The key under `services`, or undefined for `cluster`. */
   readonly name: string | undefined;
   readonly path: Path;
-  /** The places of its number of nodes and of its program's options. */
+  /** Path of the node count. `optionsAt` is the path of the program options. */
   readonly nodesAt: Path;
   readonly optionsAt: Path;
   readonly settings: ClusterSettings;
@@ -22,24 +22,24 @@ export type ClusterSettings = NonNullable<ScenarioDocument["cluster"]>;
 
 /** Clients of one system: an entry of `clients`, or `workload`, the short form for the clients of a single system. */
 export interface ClientGroup {
-  /** Its key under `clients`; undefined for `workload`. */
+  /** The key under `clients`, or undefined for `workload`. */
   readonly name: string | undefined;
   readonly path: Path;
-  /** Options of its kind of workload, which name the clients. */
+  /** The workload options, including the client names. */
   readonly workload: object;
   /** The kind of workload. */
   readonly kind: string;
   readonly clients: readonly string[];
-  /** The key of the system that it calls; undefined for `workload`. */
+  /** The key of the system that the clients call, or undefined for `workload`. */
   readonly calls: string | undefined;
-  /** The key of the system that names the node to ask. */
+  /** The key of the system that directs the clients to a node. */
   readonly discovery: string | undefined;
 }
 
-/** Sections that describe systems; each is missing where it could not be read. */
+/** The sections that define systems and clients. A section is absent if it failed to parse. */
 type Described = Partial<Pick<ScenarioDocument, "cluster" | "workload" | "services" | "clients">>;
 
-/** Of documents asked about before: each run of a sweep asks again. */
+/** Cached per scenario, because every run of a sweep repeats the query. */
 const known = new WeakMap<Described, readonly System[]>();
 
 export function systemsOf(document: Described): readonly System[] {
@@ -73,13 +73,13 @@ export function clientGroupsOf({ workload, clients = {} }: Described): readonly 
   return [...short, ...groups];
 }
 
-/** Each list of client groups by the system that they call. Callers query one list for every system. */
+/** Index of each list of client groups by the system that they call. Callers query the same list once per system. */
 const groupsByTarget = new WeakMap<
   readonly ClientGroup[],
   ReadonlyMap<string | undefined, readonly ClientGroup[]>
 >();
 
-/** The clients that ask a system. */
+/** Returns the client groups that call a system. */
 export function callersOf(system: System, groups: readonly ClientGroup[]): readonly ClientGroup[] {
   if (!groupsByTarget.has(groups))
     groupsByTarget.set(
@@ -89,7 +89,7 @@ export function callersOf(system: System, groups: readonly ClientGroup[]): reado
   return groupsByTarget.get(groups)!.get(system.name) ?? [];
 }
 
-/** Calls between named systems and groups of clients, by their names, each once. */
+/** Returns the distinct call graph edges between named systems and client groups. */
 export function callsBetween(document: Described): readonly { readonly from: string; readonly to: string }[] {
   const clients = clientGroupsOf(document).map(({ name, calls }) => ({ from: name, to: calls }));
   const systems = systemsOf(document).flatMap(({ name, settings: { program, options } }) =>

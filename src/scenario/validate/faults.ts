@@ -15,7 +15,7 @@ import type { Path } from "../parse/source-location.ts";
 import { unknownAt, type Problem } from "../parse/diagnostic.ts";
 import type { System } from "../topology/systems.ts";
 
-/** Faults that name unknown things, never take effect, or would change nothing. */
+/** Reports faults that use unknown names, never take effect, or change nothing. */
 export function checkFaults(sections: Sections, nodes: Nodes): Problem[] {
   const { faults = [], nemesis, run } = sections;
   return [
@@ -101,7 +101,7 @@ function checkClient({ name, at }: NamedNode, nodes: Nodes, path: Path): Problem
 
 function checkAnyNode({ name, at, onlyReplicas, onlyNames }: NamedNode, nodes: Nodes, path: Path): Problem[] {
   const { systems, groups, replicas, clients, areClientsKnown } = nodes;
-  // The usual case needs no list of all accepted names, which is slow to build for each of many faults.
+  // Fast path: building the list of accepted names for each of many faults is slow.
   if (replicas.includes(name)) return [];
   const place = [...path, ...at];
   const isInGroup = at[0] === "partition";
@@ -128,14 +128,17 @@ function checkAnyNode({ name, at, onlyReplicas, onlyNames }: NamedNode, nodes: N
   return areClientsKnown || onlyReplicas ? [unknownAt(place, "node", name, accepted)] : [];
 }
 
-/** `store`, `store.leader`: what stands for replicas of a named system. */
+/** Returns the selectors for a named system, such as `store` and `store.leader`. */
 function wordsOf({ name, program }: System): string[] {
   if (name === undefined) return [];
   const roles = program.roleOf === undefined ? [] : ["leader", "follower", "followers"];
   return [name, ...[...roles, "random"].map((word) => `${name}.${word}`)];
 }
 
-/** Nodes that two groups certainly share; `leader` and `random` are resolved only when the fault takes effect. */
+/**
+ * Reports nodes that are certain to be in two groups of a partition. `leader` and `random` are resolved only when the
+ * fault takes effect.
+ */
 function checkGroups(fault: FaultEntry, path: Path): Problem[] {
   if (!("partition" in fault) || typeof fault.partition === "string") return [];
   const taken = new Set<string>();
@@ -150,7 +153,7 @@ function checkGroups(fault: FaultEntry, path: Path): Problem[] {
   });
 }
 
-/** Words that may mean another node, or others, at each end of a link. */
+/** Selectors that can resolve to different nodes at the two ends of a link. */
 const SEVERAL = ["random", "followers", "all", "rest"];
 
 function checkEnds(fault: FaultEntry, path: Path): Problem[] {

@@ -1,7 +1,7 @@
 import { unknownAt, type Problem } from "../parse/diagnostic.ts";
 import type { Nodes, Sections } from "../parse/readable-sections.ts";
 
-/** Conditions that name a role which no program has, and operations that no program answers. */
+/** Reports unknown roles in conditions, and symmetry or operations that no program supports. */
 export function checkExplore({ modelCheck }: Sections, { systems }: Nodes): Problem[] {
   if (modelCheck === undefined || systems.length === 0) return [];
   const known = new Set(systems.flatMap(({ program }) => program.roles ?? []));

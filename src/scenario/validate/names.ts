@@ -38,7 +38,7 @@ export interface CheckedNames {
   readonly lesson?: string;
 }
 
-/** Everything that no schema checks: unknown names of nodes, checks and metrics, times outside of the run, claims. */
+/** Performs the validation that the schema cannot: node, check and metric names, times outside the run, and claims. */
 export function checkNames(
   sections: Sections,
   yaml: DocumentData,
@@ -95,10 +95,10 @@ export function checkNames(
   };
 }
 
-/** Notes of every run, whatever its program. */
+/** Note kinds that every run can emit, regardless of its programs. */
 const CLUSTER_NOTES = ["fault", "fault-end", "status"];
 
-/** Words that only the programs know. */
+/** Returns the note kinds and roles that the programs define. */
 function wordsOf(running: readonly Program[]): Pick<KnownNames, "notes" | "roles"> {
   return {
     notes: [...running.flatMap(({ notes = [] }) => notes), ...CLUSTER_NOTES],
@@ -106,7 +106,7 @@ function wordsOf(running: readonly Program[]): Pick<KnownNames, "notes" | "roles
   };
 }
 
-/** The nodes of each named system and group of clients. */
+/** Returns the nodes of each named system and client group. */
 function membersOf({ systems, groups }: Nodes): NonNullable<MetricNames["members"]> {
   return new Map([
     ...systems.flatMap(({ name, replicas }) => (name === undefined ? [] : [[name, replicas] as const])),
@@ -151,7 +151,7 @@ function checkTimes({ run, nemesis, predict, view }: Sections): Problem[] {
   return problems;
 }
 
-/** An opening ends with the answer to a question. */
+/** Requires `predict` with `view.opening`, because the opening ends when the question is answered. */
 function checkOpening({ view }: Sections, yaml: DocumentData): Problem[] {
   if (view?.opening === undefined || hasPath(yaml.data, ["predict"])) return [];
   return [{ path: ["view", "opening"], problem: "an opening leads to a question: add `predict`" }];

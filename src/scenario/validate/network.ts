@@ -4,10 +4,10 @@ import type { Path } from "../parse/source-location.ts";
 import { unknownItems, unknownKeys, type Problem } from "../parse/diagnostic.ts";
 import type { Nodes, Sections } from "../parse/readable-sections.ts";
 
-/** Words that stand for several nodes in `links`. */
+/** Keywords that select several nodes in `links`. */
 export const LINK_WORDS = ["replicas", "clients", "all"];
 
-/** Regions, the ends of links and the kinds of message that have a latency of their own. */
+/** Validates regions, link endpoints and the message types in `latencyByMessage`. */
 export function checkNetwork({ network }: Sections, known: Nodes): Problem[] {
   const { systems, groups, replicas, clients, areReplicasKnown } = known;
   if (network === undefined || !areReplicasKnown) return [];

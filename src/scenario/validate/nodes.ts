@@ -10,7 +10,7 @@ import type { Nodes, Sections } from "../parse/readable-sections.ts";
 import { callersOf, type System } from "../topology/systems.ts";
 import type { DocumentData } from "../parse/yaml-text.ts";
 
-/** No two nodes, systems and groups of clients have one name, and none has a word's that stands for several. */
+/** Checks that the names of nodes, systems and client groups are unique and are not selector keywords. */
 export function checkNodeNames({ systems, groups }: Nodes): Problem[] {
   const problems: Problem[] = [];
   const seen = new Set<string>();
@@ -35,7 +35,7 @@ export function checkNodeNames({ systems, groups }: Nodes): Problem[] {
   return problems;
 }
 
-/** Reads each replica's options: the program's, with what `nodeOptions` says about that replica. */
+/** Parses each replica's options: the system's options, overridden by the replica's `nodeOptions`. */
 export function checkOptions(
   systems: readonly System[],
   yaml: DocumentData,
@@ -102,7 +102,7 @@ function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown
     }));
 }
 
-/** A program's options as they are written; those of a service stand among other keys. */
+/** Returns a program's options as written. A service's options are extracted from among its other keys. */
 export function optionsIn(written: unknown, { isFlat, options }: ProgramEntry): Record<string, unknown> {
   const all = (written ?? {}) as Record<string, unknown>;
   if (isFlat !== true) return all;
@@ -118,7 +118,7 @@ export function optionProblem({ option, key, problem, found, accepted }: OptionP
   return { ...place, problem, found, accepted, names: accepted };
 }
 
-/** Names of nodes in what is said of the systems and of the page. */
+/** Validates the node names in system settings and in `view`. */
 export function checkNodeLists({ view }: Sections, nodes: Nodes): Problem[] {
   const { systems, groups, replicas, clients, areReplicasKnown } = nodes;
   const problems = systems.flatMap((system) =>

@@ -4,7 +4,7 @@ import type { Nodes } from "../parse/readable-sections.ts";
 import type { ClientGroup } from "../topology/systems.ts";
 import type { DocumentData } from "../parse/yaml-text.ts";
 
-/** Settings of clients that a policy replaces, and the key in it that does so. */
+/** Client settings that a policy supersedes, mapped to the equivalent policy key. */
 const REPLACED = {
   timeout: "policy.timeout",
   deadline: "policy.deadline",
@@ -12,7 +12,7 @@ const REPLACED = {
   retry: "policy.retry",
 };
 
-/** Settings beside a policy that would have no effect, those of one client included. */
+/** Reports settings that have no effect next to a policy, including per-client overrides. */
 export function checkPolicies({ groups }: Nodes, { data }: DocumentData): Problem[] {
   return groups
     .filter(({ path }) => hasPath(data, [...path, "policy"]))

@@ -6,7 +6,7 @@ import { programs } from "../programs.ts";
 import { systemsMeantBy, type Nodes, type Sections } from "../parse/readable-sections.ts";
 import { callersOf, type System } from "../topology/systems.ts";
 
-/** Demands on a program that it does not meet: too few nodes, clients that it does not answer, a leader or a request that it does not have. */
+/** Reports unmet program requirements: too few nodes, no support for clients, no roles, or an unknown command. */
 export function checkProgram({ faults = [], nemesis }: Sections, nodes: Nodes): Problem[] {
   const { systems, groups, areReplicasKnown } = nodes;
   return [
@@ -35,7 +35,7 @@ function checkReplicas({ program: { name, fewestReplicas = 1 }, replicas, nodesA
   return [{ path: nodesAt, problem, found: String(replicas.length), accepted }];
 }
 
-/** `callers` is the place of the clients. */
+/** Checks that the program serves clients. `callers` is the path of the client group. */
 function checkAnswers({ program }: System, callers: Problem["path"]): Problem[] {
   if (answersClients(program)) return [];
   const accepted = Object.keys(programs).filter((name) => answersClients(programs[name]!.program));
@@ -68,7 +68,7 @@ function checkRoleWords(fault: FaultEntry, index: number, nodes: Nodes): Problem
     .flatMap(({ name, at }) => checkRole(name, name, ["faults", index, ...at], nodes));
 }
 
-/** A role needs a program that has roles; with several such systems it must say whose. */
+/** Checks that exactly one system has roles. With several, the selector must name the system. */
 function checkRole(word: string, found: string, path: Problem["path"], { systems }: Nodes): Problem[] {
   const leading = systems.filter(({ program }) => program.roleOf !== undefined);
   if (leading.length === 1) return [];

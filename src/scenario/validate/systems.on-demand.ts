@@ -4,7 +4,7 @@ import { hasPath } from "../parse/source-location.ts";
 
 let checks: typeof whole | undefined;
 
-/** As in `check-systems.ts`, which the page's engine has behind this as soon as a document names several systems. */
+/** Lazy proxy for `systems.ts`. The web app loads that module when a scenario has several systems. */
 export const checkSystems: typeof whole.checkSystems = (sections, nodes, yaml) => {
   if (checks !== undefined) return checks.checkSystems(sections, nodes, yaml);
   const has = (key: string): boolean => hasPath(yaml.data, [key]);

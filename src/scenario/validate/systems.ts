@@ -11,19 +11,25 @@ import type { Nodes, Sections } from "../parse/readable-sections.ts";
 import { callersOf, type ClientGroup, type System } from "../topology/systems.ts";
 import type { DocumentData } from "../parse/yaml-text.ts";
 
-/** A document has one system and its workload, or named systems and their clients; each group of clients calls a system that is there. */
+/**
+ * Checks that a scenario uses either `cluster` and `workload`, or `services` and `clients`, and that all calls are
+ * valid.
+ */
 export function checkSystems({ services }: Sections, nodes: Nodes, yaml: DocumentData): Problem[] {
   const has = (key: string): boolean => hasPath(yaml.data, [key]);
   if (!has("cluster") && !has("services")) return [missing(["cluster"])];
   if (has("cluster") && has("services")) return [apart("services", "cluster")];
-  // Who calls whom is not known as long as the clients stand in the wrong section.
+  // Calls cannot be validated while the clients are in the wrong section.
   if (has("services") && has("workload")) return [apart("workload", "services", "clients")];
   if (has("cluster") && has("clients")) return [apart("clients", "cluster", "workload")];
   const calls = services === undefined ? checkAlone(nodes) : checkCalls(nodes);
   return [...calls, ...checkPolicies(nodes, yaml)];
 }
 
-/** Resolves to false because these checks are already loaded. The web app loads them lazily through `check-systems.on-demand.ts`. */
+/**
+ * Resolves to false because these checks are already loaded. The web app loads them lazily through
+ * `systems.on-demand.ts`.
+ */
 export const loadSystemChecks = (): Promise<boolean> => Promise.resolve(false);
 
 function apart(found: string, beside: string, instead?: string): Problem {
@@ -40,7 +46,7 @@ function apart(found: string, beside: string, instead?: string): Problem {
   };
 }
 
-/** A program that calls another system cannot be the only one. */
+/** Rejects a `cluster` whose program calls another system. */
 function checkAlone({ systems }: Nodes): Problem[] {
   return systems
     .filter((system) => callsOf(system).length > 0)
@@ -51,7 +57,7 @@ function checkAlone({ systems }: Nodes): Problem[] {
     }));
 }
 
-/** Each call goes to a system that is there and can answer it, and every system has somebody to work for. */
+/** Checks that each call targets an existing system that can serve it, and that no system is unused. */
 function checkCalls({ systems, groups, areClientsKnown }: Nodes): Problem[] {
   const names = systems.flatMap(({ name }) => name ?? []);
   const calls = systems.flatMap((system) => callsOf(system));
@@ -79,7 +85,7 @@ function checkCalls({ systems, groups, areClientsKnown }: Nodes): Problem[] {
   ];
 }
 
-/** A request that comes back to where it began would never be answered. */
+/** Reports a call cycle, in which no request would ever get a response. */
 function findCycle(calls: readonly CallBetween[]): Problem[] {
   const isOver = new Set<string>();
   const follow = (call: CallBetween, chain: readonly CallBetween[]): readonly CallBetween[] | undefined => {
@@ -110,7 +116,7 @@ function findCycle(calls: readonly CallBetween[]): Problem[] {
   return [];
 }
 
-/** A program's own calls go to a system whose program understands them. */
+/** Checks that a program calls a system whose program supports its requests. */
 function checkProgramsCall(
   { to, path, caller, programs: able, problems, optionsAt }: CallBetween,
   systems: readonly System[],
@@ -173,12 +179,12 @@ function groupsReaching(
   calls: readonly CallBetween[],
 ): ClientGroup[] {
   const reaching = new Set([store.name]);
-  // Iteration over a set includes the elements that are added meanwhile.
+  // Iterating over a set also visits the elements that are added during the loop.
   for (const name of reaching) for (const { by, to } of calls) if (to === name) reaching.add(by);
   return groups.filter((group) => reaching.has(group.calls));
 }
 
-/** The history of a system is judged as a whole, so all its clients speak of the same kind of object. */
+/** Checks that all clients of a system use the same data model, because its history is checked as a whole. */
 function checkKinds({ name }: System, callers: readonly ClientGroup[]): Problem[] {
   const [first, ...others] = callers;
   const odd = others.filter(({ kind }) => {
@@ -193,22 +199,22 @@ function checkKinds({ name }: System, callers: readonly ClientGroup[]): Problem[
   }));
 }
 
-/** Kinds of workload whose operations are reads and writes. */
+/** Workload kinds whose operations are reads and writes. */
 const KEY_VALUE = ["key-value", "write-then-read"];
 
 interface CallBetween {
   readonly by: string | undefined;
-  /** Its program. */
+  /** The name of the calling program. */
   readonly caller: string;
   readonly to: string;
-  /** Programs that understand the caller; all that answer clients unless given. */
+  /** Programs that support the caller's requests. Default: all that serve clients. */
   readonly programs: readonly string[] | undefined;
   readonly problems: SystemCall["problems"];
   readonly path: Path;
   readonly optionsAt: Path;
 }
 
-/** The systems that a system's own program calls, by its options. */
+/** Returns the calls that a system's program makes, according to its options. */
 function callsOf({ name, optionsAt, settings }: System): CallBetween[] {
   const { program, options } = settings;
   const calls = programs[program]!.calls(options);

@@ -8,7 +8,7 @@ import type { Path } from "../parse/source-location.ts";
 import { unknownAt, type Problem } from "../parse/diagnostic.ts";
 import { takesOperation, workloadOf } from "../compile/workload.ts";
 
-/** Faults that are aimed at one client or one message, and can hit nothing: no such client, operation or kind of message. */
+/** Reports faults that target an unknown or unsupported client, operation, setting, timer or message. */
 export function checkAimed(fault: FaultEntry, nodes: Nodes, path: Path): Problem[] {
   if ("operation" in fault) return checkOperation(fault, nodes, path);
   if ("reconfigure" in fault) return checkChange(fault, nodes, path);
@@ -36,7 +36,7 @@ function checkOperation(
   ];
 }
 
-/** An operation that these clients do not have, or that those of another workload write differently. */
+/** Reports an operation that these clients do not support, or that uses the syntax of another workload. */
 function wrongOperation(what: object, kinds: readonly WorkloadKind[], path: Path): Problem {
   const [name, input] = Object.entries(what)[0] as [string, unknown];
   const place = [...path, "do", name];
@@ -50,7 +50,7 @@ function wrongOperation(what: object, kinds: readonly WorkloadKind[], path: Path
   return { ...unknownAt(place, "operation", name, known), atKey: true };
 }
 
-/** Settings that a program cannot be given while it runs, and a policy for clients that have none. */
+/** Reports settings that cannot be changed at run time, and a new policy for clients that have none. */
 function checkChange(
   { reconfigure, to }: Extract<FaultEntry, { reconfigure: readonly string[] }>,
   nodes: Nodes,
@@ -100,7 +100,7 @@ function checkChange(
   });
 }
 
-/** Rejects an `about` that names more nodes than the command can use. */
+/** Rejects a `target` that names more nodes than the command accepts. */
 function checkCommandTargets(
   { admin, command, target }: Extract<FaultEntry, { admin: readonly string[] }>,
   nodes: Nodes,
@@ -133,7 +133,10 @@ function checkTimer(
 
 type MessageEntry = Extract<FaultEntry, { sent: number }>;
 
-/** A fault comes first among the events of its time, so what is sent at that very time is not on its way yet. */
+/**
+ * Checks that the message is sent strictly before the fault. A fault runs before all other events of its time, so a
+ * message sent at that time is not yet in flight.
+ */
 function checkSent({ at, sent }: MessageEntry, path: Path): Problem[] {
   const atUs = earliestUs(at);
   if (at.kind !== "constant" || sent < atUs) return [];

@@ -4,7 +4,7 @@ import { programs } from "../programs.ts";
 import type { Nodes } from "../parse/readable-sections.ts";
 import { callersOf, type ClientGroup, type System } from "../topology/systems.ts";
 
-/** Clients that show tokens to a store that does not look at them, though its answers may be old. */
+/** Reports clients that send session tokens to a store that ignores them and can return stale data. */
 export function checkTokens(
   { systems, groups, replicas }: Nodes,
   replicaOptions: readonly unknown[],
@@ -30,7 +30,7 @@ function keepsTokens(name: string): boolean {
   return unsaid.success && program.tokens?.(unsaid.data) === "kept";
 }
 
-/** Settings of a workload's clients, for all and for one. */
+/** The session settings of a workload, with per-client overrides. */
 interface TokenFields {
   readonly session?: string;
   readonly overrides?: Readonly<Record<string, { readonly session?: string }>>;

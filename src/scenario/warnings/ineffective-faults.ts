@@ -22,7 +22,7 @@ export function ineffectiveFaults(topology: Topology): string[] {
 function whyNeutral(fault: FaultEntry): string | false {
   if ("probability" in fault && fault.probability === 0) return "its `probability` is 0";
   if ("clock-step" in fault && fault.by === 0) return "it steps the clock by 0";
-  // A load still shifts the random draws of arrivals.
+  // A `load` fault still shifts the random draws of arrivals.
   const reason = `${"load" in fault ? NEVER_APPLIES : ""}its duration is 0`;
   return "for" in fault && fault.for === 0 && !("crash" in fault) && reason;
 }
@@ -39,7 +39,8 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
   if ("disk-lose-writes" in fault) return all(fault["disk-lose-writes"], noDisk);
   if ("disk-slow" in fault) return all(fault["disk-slow"], noDisk);
   if ("clock-step" in fault) {
-    // The run reports an unread step as a missed fault, which a scenario may demonstrate on purpose.
+    // The run reports a clock step that no program reads as a skipped fault, which a scenario may demonstrate on
+    // purpose.
     const isClaimed = topology.scenario.claims.some(({ expect }) => expect.includes("skipped-faults"));
     return all(fault["clock-step"], (owner) => (isClaimed ? whyNoClock(owner) : whyNoStep(owner, topology)));
   }
@@ -110,7 +111,7 @@ function whyNoLoad(
   const { at, every, for: forUs = Infinity } = fault;
   const firstUs = at.kind === "constant" ? earliestUs(at) : at.kind === "uniform" ? at.highUs : Infinity;
   const lastUs = every === undefined ? firstUs : (fault.until ?? Infinity);
-  // Another load may ramp from this one's rate.
+  // Another `load` fault may ramp from this one's rate.
   const startsRamp = topology.faults.some((other) => other !== fault && "load" in other && other.ramp > 0);
   return (
     lastUs + forUs <= from &&
@@ -119,7 +120,10 @@ function whyNoLoad(
   );
 }
 
-/** A load still shifts the random draws of arrivals, so it may change a run even if it keeps the rate. */
+/**
+ * Detects a `load` fault that keeps the current rate. It still shifts the random draws of arrivals, so it may change
+ * the run.
+ */
 function whySameLoad(fault: Extract<FaultEntry, { load: unknown }>, topology: Topology): string | false {
   const [group, ...others] = topology.ownersOf(fault.load).filter((owner) => !isSystem(owner));
   if (group === undefined || isSystem(group) || others.length > 0) return false;

@@ -28,16 +28,17 @@ import {
   type WorkloadSettings,
 } from "./topology.ts";
 
-/** A position in the scenario, and the settings below it that would have no effect. */
+/** A path in the scenario, and the settings below it that would have no effect. */
 type Findings = readonly [Path, Ineffective];
 
-/** The new settings of a `change` fault. */
+/** The new settings of a `reconfigure` fault. */
 type Change = Extract<FaultEntry, { reconfigure: unknown }>["to"];
 
 /**
- * Warns about settings that cannot affect any run, because they need another setting, caller or fault that the scenario lacks.
+ * Warns about settings that cannot affect any run, because they need another setting, caller or fault that the scenario
+ * lacks.
  *
- * @param addsFaults - The caller injects further faults, so any node may restart.
+ * @param addsFaults - Whether the caller injects additional faults, so that any node may restart.
  */
 export function ineffectiveSettings(topology: Topology, addsFaults: boolean): string[] {
   const flows = traceFlows(topology);
@@ -84,9 +85,9 @@ export function describeReason(reason: string): string {
   return `${reason.startsWith(NEVER_APPLIES) ? "" : "has no effect: "}${reason}.`;
 }
 
-/** True for a value that is absent or switches its feature off, so that no effect is expected. */
+/** Returns whether a value is absent or disables its feature, so that no effect is expected. */
 export function isNeutral(option: string, value: unknown): boolean {
-  // These are true by default.
+  // These options default to true.
   if (value === false)
     return !/^(blocking|dependencies|fencing|commitWait|durable|retry|(.*\.)?onFailure)$/.test(option);
   if (value === "all") return option.endsWith("retryMethods");
@@ -103,12 +104,13 @@ function ofSystem(
   const { program, path, optionsAt, settings } = system;
   const variants = topology.optionsOf(system);
   const usage = usageOf(system, flows, topology, addsFaults);
-  // An option is ineffective only if it is so on every replica, and no `change` can make it effective.
+  // An option is ineffective only if it is ineffective on every replica and no `reconfigure` fault can make it
+  // effective.
   const isFixed = !topology.isChanged(system, "concurrency", "maxInFlight", "queueDiscipline", "rateLimit");
-  // The timers of a node without peers have nothing to do, but each of them still takes CPU time.
+  // On a node without peers, timers do nothing but still consume CPU time.
   const chargesTimers =
     !isService(system) && system.replicas.length === 1 && mayDelayTimers(system, topology);
-  // Unused capacity changes no run, but it lowers the utilization.
+  // Unused capacity does not change the run, but it lowers the reported utilization.
   const isMeasured = (option: string): boolean =>
     isService(system) &&
     metricsAskedFor(topology.scenario).some(({ name }) =>
@@ -128,7 +130,7 @@ function ofSystem(
       common.map(([option, reason]) => [option, reason && (chargesTimers ? NEVER_APPLIES + reason : reason)]),
     );
   };
-  // The disk of a node that stays down still decides which updates count as lost.
+  // Even if a node stays down, its disk determines which updates count as lost.
   const crashes =
     usage.restarts ||
     topology.faults.some((fault) => "crash" in fault && topology.ownersOf(fault.crash).includes(system));
@@ -156,7 +158,7 @@ function ofSystem(
   ];
 }
 
-/** The settings of nodes that are down from the start, in a system in which no node restarts. */
+/** Reports the settings of nodes that are initially down, in a system in which no node restarts. */
 function ofStoppedNodes(system: System): Ineffective {
   return Object.fromEntries(
     sparesOf(system).flatMap((name) =>
@@ -170,7 +172,7 @@ function ofStoppedNodes(system: System): Ineffective {
 
 function overriddenOnAllNodes({ replicas, settings: { nodeOptions } }: System): Ineffective {
   const [first = [], ...others] = replicas.map((name) => Object.keys(nodeOptions[name] ?? {}));
-  // The system's own `calls` and `groups` determine which systems its nodes may call.
+  // The system's own `calls` and `consumerGroups` determine which systems its nodes may call.
   const keys = first.filter(
     (key) =>
       !["calls", "consumer", "consumerGroups"].includes(key) && others.every((other) => other.includes(key)),
@@ -181,8 +183,9 @@ function overriddenOnAllNodes({ replicas, settings: { nodeOptions } }: System): 
 }
 
 /**
- * Replacing a value that has an effect is itself an effect, so a node's option is reported only if the system's value would also
- * be ineffective on that node. The nodes of a protocol depend on each other, so there it must be ineffective on all of them.
+ * Reports ineffective `nodeOptions`. Overriding an effective value is itself an effect, so a node's option is reported
+ * only if the system's value would also be ineffective on that node. The nodes of a protocol depend on each other, so
+ * their options must be ineffective on all of them.
  *
  * @param commonTo - Returns the options that are ineffective in each of the given sets of options.
  */
@@ -208,7 +211,10 @@ function ofNodeOptions(
   });
 }
 
-/** Applies the checks of static settings to those of `change` faults. A setting is reported only if it is ineffective for every target. */
+/**
+ * Applies the checks for static settings to `reconfigure` faults. A setting is reported only if it is ineffective for
+ * every target.
+ */
 function ofChanges(
   topology: Topology,
   flows: ReadonlyMap<System, readonly Flow[]>,
@@ -249,7 +255,7 @@ function ofChanges(
   });
 }
 
-/** Returns a function that finds the ineffective options of one of `all`, the changes of this system. */
+/** Returns a function that finds the ineffective options in one of `all`, the reconfigurations of this system. */
 function createChangeCheck(
   { program }: System,
   initial: Change,
@@ -257,7 +263,7 @@ function createChangeCheck(
   usage: Usage,
 ): (to: Change) => Ineffective {
   const states = [initial, ...all];
-  // Assume the combination of changes under which the most requests wait.
+  // Assume the combination of changes that queues the most requests.
   const slots = states.reduce((min, state) => Math.min(min, state.concurrency ?? Infinity), Infinity);
   const isRoomFixed = all.every(({ maxInFlight }) => maxInFlight === undefined);
   const check = (change: Change): Ineffective =>
@@ -274,7 +280,7 @@ function createChangeCheck(
     const values = states
       .map((state) => state[key])
       .filter((value, index) => index === 0 || value !== undefined);
-    // Replacing a value that has an effect is itself an effect. Only a FIFO queue can switch to newest first.
+    // Replacing an effective value is itself an effect. Only a FIFO queue can switch to adaptive LIFO.
     const replacesEffect = values.some((value) =>
       value === "fifo"
         ? "loadShedding" in initial && initial.loadShedding !== undefined
@@ -303,7 +309,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
   const { faults, edges, scenario } = topology;
   const isTarget = (selector: readonly string[]): boolean => topology.ownersOf(selector).includes(system);
   const callees = new Set(edges.filter(({ from }) => from === system).map(({ to }) => to));
-  // An exploration issues its own operations.
+  // The model checker issues its own operations.
   const isExplored = valueAtPath(scenario.written, ["modelCheck"]) !== undefined;
   return {
     replicas: system.replicas.length,
@@ -346,7 +352,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
   };
 }
 
-/** Warns if a system distinguishes tenants, but some clients have lost their identity on the way to it. */
+/** Warns if a system distinguishes tenants, but some requests lose their tenant before they reach it. */
 function partlyMerged(system: System, flows: readonly Flow[]): string[] {
   const merged = mergedTenants(flows);
   const { program, settings } = system;
@@ -370,7 +376,7 @@ function partlyDeduplicated(system: System, flows: readonly Flow[], topology: To
     : [];
 }
 
-/** Warns about each `change` to a queue discipline under which `shed.newestFirst` stops working. */
+/** Warns about each `reconfigure` fault whose queue discipline disables `loadShedding.adaptiveLifo`. */
 function disabledNewestFirst(system: System, topology: Topology): string[] {
   const options = topology.optionsOf(system) as readonly { loadShedding?: { adaptiveLifo: boolean } }[];
   if (!options.some(({ loadShedding }) => loadShedding?.adaptiveLifo === true)) return [];
@@ -388,9 +394,9 @@ function disabledNewestFirst(system: System, topology: Topology): string[] {
 }
 
 /**
- * Warns about each `slots` that exceeds what an option of the system's only caller lets it use.
+ * Warns about each `concurrency` that exceeds the limit set by an option of the system's only caller.
  *
- * @param warnings - Settings that these already name are left out.
+ * @param warnings - Existing warnings. Settings that they already name are skipped.
  */
 function unusableSlots(system: System, topology: Topology, warnings: readonly string[]): string[] {
   const [edge, ...others] = topology.edges.filter(({ to }) => to === system);
@@ -414,7 +420,10 @@ function unusableSlots(system: System, topology: Topology, warnings: readonly st
   });
 }
 
-/** A setting of a group is ineffective if it is so for every client that does not override it. */
+/**
+ * Reports ineffective client settings. A group's setting must be ineffective for every client that does not override
+ * it.
+ */
 function ofClients(group: ClientGroup, topology: Topology, addsFaults: boolean): Findings[] {
   const settings = settingsOf(group);
   const { overrides } = settings;
@@ -447,7 +456,7 @@ function ofClientSettings(
     from >= Math.min(until, topology.scenario.untilUs) &&
     "`from` is not before `until` and the end of the run";
   const isAlone = callee.replicas.length === 1 && "the system has only one node";
-  // The timeout starts again with each of up to two redirects.
+  // The timeout restarts on each of up to two redirects.
   const longestUs = 3 * timeout;
   return {
     ...Object.fromEntries(["from", "until", "maxOperations", "mix"].map((key) => [key, isScripted])),
@@ -472,7 +481,7 @@ function ofClientSettings(
   };
 }
 
-/** Names the service at which session tokens end; false if they reach a store. */
+/** Names the service that drops session tokens. Returns false if they reach a store. */
 function whyNoTokens(first: System, topology: Topology): string | false {
   const receiver = tokenReceiver(first, topology);
   const { program, name, replicas } = receiver;
@@ -481,7 +490,7 @@ function whyNoTokens(first: System, topology: Topology): string | false {
   );
 }
 
-/** Returns the last system that gets the session tokens of a call to `first`. A proxy passes them on. */
+/** Returns the last system that receives the session tokens of a call to `first`. Proxies forward them. */
 export function tokenReceiver(first: System, topology: Topology): System {
   const reached = new Set([first]);
   for (const system of reached) {
@@ -491,7 +500,7 @@ export function tokenReceiver(first: System, topology: Topology): System {
   return first;
 }
 
-/** A policy that several calls share is ineffective only where it is so for all of them. */
+/** Reports ineffective policy settings. A setting that several calls share must be ineffective for all of them. */
 function ofPolicies(topology: Topology, flows: ReadonlyMap<System, readonly Flow[]>): Findings[] {
   const byPath = new Map<string, Findings>();
   for (const edge of topology.edges) {
@@ -510,7 +519,10 @@ function ofPolicies(topology: Topology, flows: ReadonlyMap<System, readonly Flow
   return Array.from(byPath.values());
 }
 
-/** A run counts a retry as soon as it is scheduled, so it cannot report one that the deadline always prevents. */
+/**
+ * Reports a first retry that the deadline always prevents. A run cannot detect this, because it counts a retry as soon
+ * as it is scheduled.
+ */
 function ofFirstRetry(policy: CallPolicy): Ineffective {
   const { timeoutUs, timeoutMultipliers, deadlineUs, retry } = policy;
   if (retry === undefined || !hasRetries(policy)) return {};
@@ -521,7 +533,10 @@ function ofFirstRetry(policy: CallPolicy): Ineffective {
   return { retry: earliestUs > deadlineUs && `${NEVER_APPLIES}\`deadline\` expires before the first retry` };
 }
 
-/** Marks the `retry` settings as effective for updates, which retry after a conflict regardless of `retry.on` and `deadline`. */
+/**
+ * Marks the `retry` settings as effective for updates, which retry after a conflict regardless of `retry.retryOn` and
+ * `deadline`.
+ */
 function ofConflicts(from: Owner, { retry }: CallPolicy, topology: Topology): Ineffective {
   if (
     retry === undefined ||
@@ -545,7 +560,9 @@ function ofConflicts(from: Owner, { retry }: CallPolicy, topology: Topology): In
   return Object.fromEntries(["retry", ...schedule.map((key) => `retry.${key}`)].map((key) => [key, false]));
 }
 
-/** True if a pause or a busy CPU may delay a timer of the owner, so that a timeout is handled only after the deadline. */
+/**
+ * Returns whether a pause or a busy CPU can delay the owner's timers, so that a timeout is handled after the deadline.
+ */
 function mayDelayTimers(owner: Owner, topology: Topology): boolean {
   const usesCpu = isSystem(owner)
     ? owner.settings.cpuPerEvent !== 0
@@ -648,7 +665,11 @@ function ofLayers(policy: CallPolicy): Ineffective {
   };
 }
 
-/** @param incoming - The requests on whose behalf the calls are made; none for clients. */
+/**
+ * Reports policy settings that are ineffective given the caller and the callee.
+ *
+ * @param incoming - The requests on whose behalf the calls are made. Empty for clients.
+ */
 function ofContext(
   edge: Edge,
   policy: CallPolicy,

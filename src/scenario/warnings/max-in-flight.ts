@@ -8,8 +8,9 @@ const SAFE_TIMEOUT_FACTOR = 40;
 const LIGHT_TAILS = new Set<Distribution["kind"]>(["constant", "uniform", "exponential"]);
 
 /**
- * Returns the most requests that the callers of a system have in flight at one of its nodes, or Infinity if no bound is known. A caller
- * that gives up on a request may send another, so there is a bound only without faults and if timeouts are out of reach.
+ * Returns the maximum number of requests that a system's callers have in flight at one of its nodes, or Infinity if no
+ * bound is known. A caller that times out may send another request, so a bound exists only if there are no faults and
+ * no timeout can expire.
  */
 export function maxInFlight(system: System, topology: Topology): number {
   const { network, nemesis } = topology.scenario.document;
@@ -34,7 +35,7 @@ export function maxInFlight(system: System, topology: Topology): number {
   return incoming.every(isSafe) ? limit : Infinity;
 }
 
-/** True for closed-loop clients, each of which has at most one attempt in flight. */
+/** Returns whether the callers are closed-loop clients with at most one attempt in flight each. */
 export function isSequential(edge: Edge, { faults }: Topology): boolean {
   const addsLoad = faults.some((fault) => "load" in fault || "operation" in fault);
   return !isSystem(edge.from) && !addsLoad && concurrencyOf(edge).limit < Infinity;

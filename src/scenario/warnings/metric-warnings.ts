@@ -2,14 +2,17 @@ import type { Scenario } from "../scenario.ts";
 import type { System } from "../topology/systems.ts";
 import { Topology } from "./topology.ts";
 
-/** Returns the warnings about metrics that can mislead. In an experiment, they apply if any variant has them. */
+/** Returns warnings about potentially misleading metrics. In an experiment, they apply if any variant has them. */
 export function metricWarningsOf(scenario: Scenario): string[] {
   if (!scenario.metrics.some(({ name }) => name === "utilization")) return [];
   const topology = new Topology(scenario);
   return topology.systems.flatMap((system) => ignoredCores(system, topology));
 }
 
-/** Warns if `utilization` is reported for a service whose cores can saturate while slots are free. Claims have `Metric.note`. */
+/**
+ * Warns if `utilization` is reported for a service whose cores can saturate before its `concurrency` is reached. Claims
+ * use `Metric.note` instead.
+ */
 function ignoredCores(system: System, topology: Topology): string[] {
   const isReported = topology.scenario.metrics.some(
     ({ name, of }) => name === "utilization" && (of?.some((node) => system.replicas.includes(node)) ?? true),

@@ -2,7 +2,7 @@ import { leastUs, type Distribution } from "../../kernel/index.ts";
 import type { System } from "../topology/systems.ts";
 import type { RequestKind, Topology } from "./topology.ts";
 
-/** Options of services and balancers that take time. */
+/** The service and load balancer options that contribute to latency. */
 interface Working {
   readonly serviceTime?: Distribution;
   readonly calls?: string | readonly (readonly Call[])[];
@@ -43,7 +43,8 @@ export function minLatencies(topology: Topology): (system: System, kind: Request
   };
   return (root, kind) => {
     const bounds = known[kind];
-    // A chain of calls can be deeper than the call stack. A system is evaluated again once its callees are known.
+    // Use an explicit stack, because a call chain can be deeper than the call stack. A system is reevaluated once its
+    // callees are known.
     const pending = [root];
     while (!bounds.has(root)) {
       const [system, depth] = [pending.at(-1)!, pending.length];

@@ -5,7 +5,7 @@ import { isSystem, type Owner, type Topology } from "./topology.ts";
 
 type Link = LinkOverride["link"];
 
-/** The directed links from each of some nodes to each of others. */
+/** The directed links from every node in `from` to every node in `to`. */
 type Pairs = Pick<LinkOverride, "from" | "to">;
 
 const NOT_SETTINGS = ["within", "between", "from", "to", "clients", "regions", "links"];
@@ -33,7 +33,7 @@ export function findOverridden(topology: Topology): (link: Link) => Ineffective 
     const later = overrides.slice(overrides.indexOf(own.at(-1)!) + 1);
     const pairs = own.flatMap((override) => used.flatMap((one) => intersect(one, override)));
     if (pairs.length === 0) return {};
-    // An override of `latencyOf` replaces only the kinds of message that it names.
+    // An override of `latencyByMessage` replaces only the message types that it names.
     const paths = Object.keys(link).flatMap((key) => {
       if (NOT_SETTINGS.includes(key)) return [];
       return key === "latencyByMessage"
@@ -61,10 +61,10 @@ function intersect(one: Pairs, other: Pairs): Pairs[] {
   return from.length > 0 && to.length > 0 ? [{ from, to }] : [];
 }
 
-/** True if every pair is also in one of `others`. A node sends to itself only if it has no other receiver. */
+/** Returns whether every pair is also in one of `others`. A node sends to itself only if it has no other receiver. */
 function isCovered({ from, to }: Pairs, others: readonly Pairs[]): boolean {
   const senders = others.map((other) => new Set(other.from));
-  // Senders that are in the same overrides share one list of the receivers that are left.
+  // Senders that match the same overrides share one list of uncovered receivers.
   const uncovered = new Map<string, NodeId[]>();
   return from.every((sender) => {
     const membership = senders.map((set) => Number(set.has(sender))).join("");

@@ -1,10 +1,10 @@
 import { programs } from "../programs.ts";
 import type { System } from "../topology/systems.ts";
 
-/** Options of the programs that pass a request on before they answer it. */
+/** The options of programs that forward a request before they respond. */
 interface PassingOn {
   readonly calls: string | readonly (readonly CallTo[])[];
-  /** Of a cache. */
+  /** The write policy of a cache. */
   readonly writePolicy?: string;
 }
 
@@ -20,7 +20,7 @@ interface CallTo {
  */
 export function reachedSystems(asked: System, f: string, systems: readonly System[]): ReadonlySet<System> {
   const reached = new Set([asked]);
-  // A set gives what is added while it is gone through as well.
+  // Iterating over a set also visits the elements that are added during the loop.
   for (const system of reached)
     for (const to of passesTo(system, f === "read")) reached.add(systems.find(({ name }) => name === to)!);
   return reached;
@@ -37,7 +37,10 @@ function passesTo({ program, settings }: System, isRead: boolean): readonly stri
     .map(({ to }) => to);
 }
 
-/** Returns the systems that the operation `f` can reach, even after its acknowledgment. It stops at a system that refuses it. */
+/**
+ * Returns the systems that operation `f` can reach, even after it is acknowledged. The search stops at a system that
+ * does not support it.
+ */
 export function eventuallyReached(asked: System, f: string, systems: readonly System[]): System[] {
   const kind = f === "read" ? "reads" : "writes";
   const reached = new Set([asked]);
@@ -50,7 +53,7 @@ export function eventuallyReached(asked: System, f: string, systems: readonly Sy
   return Array.from(reached);
 }
 
-/** The operations that a system always refuses, and the setting that causes this, if any. */
+/** Returns the operations that a system always rejects, and the setting responsible, if any. */
 export function refusedBy({ program, settings }: System): {
   operations: readonly string[];
   setting?: string;

@@ -8,7 +8,7 @@ import { isSystem, settingsOf, type Edge, type RequestKind, type Topology } from
 export interface Flow {
   readonly group: ClientGroup;
   readonly kind: RequestKind;
-  /** The last system that they passed through; undefined if they come directly from the clients. */
+  /** The last system that the requests passed through, or undefined if they come directly from clients. */
   readonly via: System | undefined;
   readonly carries: ReadonlySet<ContextField>;
 }
@@ -36,14 +36,14 @@ export function traceFlows(topology: Topology): ReadonlyMap<System, readonly Flo
   return new Map(Array.from(flows, ([system, own]) => [system, Array.from(own.values())]));
 }
 
-/** The context of the requests on an edge, given what the caller passes on. */
+/** Returns the context fields of the requests on an edge, given those that the caller forwards. */
 function contextOn(
   { from, policy }: Edge,
   inherited: readonly ContextField[],
   topology: Topology,
 ): readonly ContextField[] {
   if (topology.isChanged(from, "policy")) return [...inherited, "deadline", "cancellation"];
-  // A proxy passes on the context unchanged. Other callers send a deadline only if their policy says so.
+  // A proxy forwards the context unchanged. Other callers send a deadline only if their policy propagates it.
   if (isSystem(from) && from.program.forwards?.includes("cancellation") === true) return inherited;
   const hasDeadline =
     policy !== undefined &&
@@ -57,14 +57,15 @@ function contextOn(
   ];
 }
 
-/** Explains why no system acts on a field of the requests that are sent to `first`; false if one does. */
+/** Explains why no system acts on a context field of the requests sent to `first`. Returns false if one does. */
 export function whyIgnored(first: System, field: ContextField, topology: Topology): string | false {
   const reached = new Set([first]);
   let barrier: System | undefined;
   for (const system of reached) {
     const { program } = system;
     if (topology.optionsOf(system).some((options) => program.honors?.(options).includes(field))) return false;
-    // Labels on clients are in use if a fault or a parameter can select a queue or limit that reads them.
+    // Tenant and priority count as used if a fault or parameter can select a queue discipline or rate limit that reads
+    // them.
     const isSelectable =
       topology.isChanged(system, "queueDiscipline", "rateLimit") ||
       topology.hasParameter(system, "queueDiscipline", "rateLimit");
@@ -86,13 +87,16 @@ const NEEDS: Readonly<Record<ContextField, string>> = {
   cancellation: "is a service with `cancellable: true`",
 };
 
-/** Explains that the requests of a system have only one tenant; false if they have several. See also {@link mergedTenants}. */
+/**
+ * Returns a reason if all requests to a system belong to one tenant, or false otherwise. See also
+ * {@link mergedTenants}.
+ */
 export function tenantProblem(flows: readonly Flow[]): string | false {
   const senders = flows.flatMap((flow) => tenantOf(flow) ?? flow.via?.replicas ?? flow.group.clients);
   return new Set(senders).size <= 1 && mergedTenants(flows) === false && "all requests belong to one tenant";
 }
 
-/** Describes clients that lose their identity on the way to a system, if that merges several of them; otherwise false. */
+/** Describes clients that are merged into one tenant before they reach a system. Returns false if there are none. */
 export function mergedTenants(flows: readonly Flow[]): string | false {
   const merged = flows.filter((flow) => flow.via !== undefined && tenantOf(flow) === undefined);
   if (new Set(merged.flatMap(({ group }) => group.clients)).size <= 1) return false;

@@ -10,7 +10,7 @@ import { clientGroupsOf, systemsOf, type ClientGroup, type System } from "../top
 export type RequestKind = "reads" | "writes";
 export type Owner = System | ClientGroup;
 
-/** The calls of a client group or a system to a system. */
+/** The calls from a client group or system to a system. */
 export interface Edge {
   readonly from: Owner;
   readonly to: System;
@@ -20,7 +20,7 @@ export interface Edge {
   readonly concurrency?: SystemCall["concurrency"];
 }
 
-/** The settings that most kinds of workload have; durations in µs. */
+/** The settings common to most workload kinds. Durations are in microseconds. */
 export interface WorkloadSettings {
   readonly rate?: unknown;
   readonly thinkTime?: unknown;
@@ -47,24 +47,27 @@ export function settingsOf({ workload }: ClientGroup): WorkloadSettings {
   return workload as WorkloadSettings;
 }
 
-/** True for services, balancers, caches, queues and streams, whose replicas do not communicate with each other. */
+/**
+ * Returns whether the system is a service, load balancer, cache, queue or stream. Their replicas do not communicate
+ * with each other.
+ */
 export function isService({ settings }: System): boolean {
   return programs[settings.program]!.isFlat === true;
 }
 
-/** The call graph of a valid scenario, and what its names refer to. */
+/** The call graph of a valid scenario, with lookup by name. */
 export class Topology {
   readonly scenario: Scenario;
   readonly systems: readonly System[];
   readonly groups: readonly ClientGroup[];
   readonly edges: readonly Edge[];
-  /** The pairs whose nodes can exchange messages, in both directions. */
+  /** The pairs of owners whose nodes can exchange messages in both directions. */
   readonly channels: readonly (readonly [Owner, Owner])[];
-  /** The entries of `faults` that are not muted. */
+  /** The entries of `faults` that are not disabled. */
   readonly faults: readonly FaultEntry[];
   readonly #owners = new Map<string, Owner>();
   readonly #options = new Map<System, readonly unknown[]>();
-  /** The settings that `change` faults give new values. */
+  /** The settings that `reconfigure` faults change, by owner. */
   readonly #changed = new Map<Owner, Set<string>>();
   readonly #operations = new Map<ClientGroup, ReadonlySet<string>>();
 
@@ -109,7 +112,7 @@ export class Topology {
       ),
     ];
     this.channels = [
-      // The only node of a protocol without clients may send to itself.
+      // The only node of a protocol without clients may send messages to itself.
       ...this.systems
         .filter(
           (system) => !isService(system) && (system.replicas.length > 1 || !answersClients(system.program)),
@@ -126,12 +129,12 @@ export class Topology {
     return name === undefined ? this.systems[0]! : (this.#owners.get(name) as System);
   }
 
-  /** The distinct options of a system's replicas. */
+  /** Returns the distinct options of a system's replicas. */
   optionsOf(system: System): readonly unknown[] {
     return this.#options.get(system)!;
   }
 
-  /** Explains that no replica of a system syncs a disk; false if one does. */
+  /** Explains why no replica of a system uses a disk. Returns false if one does. */
   whyNoDisk(system: System): string | false {
     const { program } = system;
     if (program.onDisk === undefined) return `the program "${program.name}" does not use a disk`;
@@ -139,7 +142,7 @@ export class Topology {
     return isOff && `with these options, the program "${program.name}" does not use a disk`;
   }
 
-  /** The systems and client groups that the names of a fault or a link can refer to. */
+  /** Returns the systems and client groups that a fault or link selector can refer to. */
   ownersOf(selector: readonly string[]): readonly Owner[] {
     return Array.from(
       new Set(
@@ -154,18 +157,18 @@ export class Topology {
     );
   }
 
-  /** True if a node of `one` can send a message to a node of `other`. */
+  /** Returns whether a node of `one` can send a message to a node of `other`. */
   communicate(one: readonly Owner[], other: readonly Owner[]): boolean {
     const [left, right] = [new Set(one), new Set(other)];
     return this.channels.some(([a, b]) => (left.has(a) && right.has(b)) || (left.has(b) && right.has(a)));
   }
 
-  /** True if a `change` fault gives the owner a new value for one of the settings. */
+  /** Returns whether a `reconfigure` fault changes one of the owner's settings. */
   isChanged(owner: Owner, ...settings: readonly string[]): boolean {
     return settings.some((key) => this.#changed.get(owner)?.has(key));
   }
 
-  /** True if a parameter of the scenario sets one of the owner's options. */
+  /** Returns whether a scenario parameter sets one of the owner's options. */
   hasParameter(owner: Owner, ...options: readonly string[]): boolean {
     const paths = options.map(
       (option) => `${formatPath([...(isSystem(owner) ? owner.optionsAt : owner.path), option])}.`,
@@ -173,7 +176,7 @@ export class Topology {
     return this.scenario.params.some(({ path }) => paths.some((prefix) => `${path}.`.startsWith(prefix)));
   }
 
-  /** The names of the operations that a client group issues. */
+  /** Returns the names of the operations that a client group issues. */
   operationsOf(group: ClientGroup): ReadonlySet<string> {
     return this.#operations.get(group)!;
   }

@@ -1,4 +1,4 @@
-/** A preset (`like`) is untriggered if all the settings that it supplies are. */
+/** A map of settings. A preset is untriggered if all the settings that it supplies are untriggered. */
 import { findPreset, override, policyPresets } from "../../rpc/index.ts";
 import type { Ineffective } from "../../runtime/index.ts";
 import { valueAtPath } from "../parse/source-location.ts";
@@ -7,10 +7,10 @@ import { optionPath } from "./ineffective-settings.ts";
 type Settings = Readonly<Record<string, unknown>>;
 
 /**
- * Adds the findings for the `like` of a node's options and of each of its policies.
+ * Adds findings for the `preset` of a node's options and of each of its policies.
  *
- * @param written - The options as the scenario has them.
- * @param parsed - The validated options of the node, where `like` is the settings that it stands for.
+ * @param written - The options as written in the scenario.
+ * @param parsed - The node's validated options, in which `preset` is expanded into its settings.
  */
 export function withPresets(findings: Ineffective, written: unknown, parsed: unknown): Ineffective {
   // Every policy has a finding for `retry`.
@@ -23,11 +23,11 @@ export function withPresets(findings: Ineffective, written: unknown, parsed: unk
     if (!isGroup(preset)) return [];
     return [[option, untriggeredPreset(preset, own, (setting) => findings[prefix + setting])] as const];
   });
-  // A program may judge its preset itself.
+  // A program's own finding for its preset takes precedence.
   return { ...Object.fromEntries(presets), ...findings };
 }
 
-/** Returns the settings that the `like` of a valid policy stands for. */
+/** Returns the settings that the `preset` of a valid policy expands to. */
 function presetOfPolicy({ preset: names }: Settings): Settings {
   return [names as string | readonly string[]]
     .flat()
@@ -36,10 +36,10 @@ function presetOfPolicy({ preset: names }: Settings): Settings {
 }
 
 /**
- * Returns the evidence that a preset never acted, or false if it may have.
+ * Returns evidence that a preset was never triggered, or false if it may have been.
  *
- * @param own - The settings that are written next to `like`, which override the preset.
- * @param findingOf - Returns the finding for a setting, by its dotted path from there.
+ * @param own - The settings written next to `preset`, which override it.
+ * @param findingOf - Returns the finding for a setting, by its dotted path relative to `own`.
  */
 function untriggeredPreset(
   preset: Settings,

@@ -1,4 +1,7 @@
-/** Finds the conditional mechanisms that a scenario sets and that never acted in a run. Another seed or load may trigger them. */
+/**
+ * Finds the conditional mechanisms that a scenario configures but that a run never triggered. Another seed or load may
+ * trigger them.
+ */
 import {
   untriggeredOptions,
   type Cluster,
@@ -13,21 +16,25 @@ import { isNeutral, linksOf, optionPath, tokenReceiver } from "./ineffective-set
 import { isService, isSystem, settingsOf, Topology, type Owner } from "./topology.ts";
 import { withPresets } from "./untriggered-presets.ts";
 
-/** A concurrency limit is saturated if it held back at least this many requests, and this fraction of them. */
+/**
+ * A concurrency limit is saturated if it delayed or rejected at least this many requests, and at least
+ * `MIN_HELD_BACK_FRACTION` of all requests.
+ */
 const MIN_HELD_BACK = 10;
 const MIN_HELD_BACK_FRACTION = 0.1;
 
 export interface UntriggeredSetting {
-  /** Its path in the scenario, such as `services.api.room`. */
+  /** The setting's path in the scenario, such as `services.api.maxInFlight`. */
   readonly setting: string;
-  /** What was measured, such as "no request rejected". */
+  /** The observation, such as "no request rejected". */
   readonly evidence: string;
 }
 
 /**
- * Returns the settings that were triggered at none of their nodes. A setting stands for all those below it.
+ * Returns the settings that were not triggered on any of their nodes. A reported setting covers all settings nested in
+ * it.
  *
- * @param warnings - The warnings of the scenario. Settings that they name are left out.
+ * @param warnings - The scenario's static warnings. Settings that they name are skipped.
  */
 export function untriggeredSettings(
   scenario: Scenario,
@@ -101,7 +108,8 @@ function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [cal
     nodes.map(({ name, program, state }) => [name, state === undefined ? [] : program.saturation?.(state)]),
   );
   return [...topology.groups, ...topology.systems].flatMap((from) => {
-    // Otherwise the limit may come from another setting than the one that would be named.
+    // If the options differ between nodes or over time, the limit may come from a different setting than the one
+    // reported.
     const isUniform = isSystem(from)
       ? topology.optionsOf(from).length === 1
       : !topology.isChanged(from, "policy");
@@ -120,7 +128,10 @@ function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [cal
   });
 }
 
-/** The network does not record on which link a timer expired, so one that did counts for all links. */
+/**
+ * Reports untriggered connection timers. The network does not record on which link a timer expired, so one expiration
+ * counts for all links.
+ */
 function ofConnections(topology: Topology, { network }: Cluster): UntriggeredSetting[] {
   const findings = Object.entries({
     timeout: !network.hasClosedSilent && "never expired",
@@ -157,7 +168,7 @@ function callersOfExpiredDeadlines(
   return Array.from(callers);
 }
 
-/** Withdraws the findings about `propagates` and about the time limits that a policy has sent. */
+/** Removes the findings for `propagateDeadline` and for the time limits that a policy has propagated. */
 function withoutPropagated(findings: Ineffective): Ineffective {
   const mayHaveActed = (option: string): boolean =>
     /policy\.(propagateDeadline|timeout|deadline)$/.test(option) &&
@@ -174,7 +185,7 @@ function whyNeedlessTokens(callee: System, topology: Topology): string | false {
   return !isService(store) && isNeedless && `${program.name} does not use tokens`;
 }
 
-/** Returns undefined for a node that never ran. */
+/** Returns the untriggered options of a node, or undefined if it never ran. */
 function findingsOf(node: Node, { nowUs }: Cluster): Ineffective | undefined {
   const findings = untriggeredOptions(node, nowUs);
   // The messages on the disk of a stopped node can still expire.

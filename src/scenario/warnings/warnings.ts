@@ -16,9 +16,15 @@ import { isService, isSystem, settingsOf, Topology } from "./topology.ts";
 type MinLatency = ReturnType<typeof minLatencies>;
 
 export interface WarningOptions {
-  /** The caller injects further faults, as fuzzing does, so settings that need a fault are not reported. Default: false. */
+  /**
+   * Whether the caller injects additional faults, as fuzzing does. If so, settings that need a fault are not reported.
+   * Default: false.
+   */
   readonly addsFaults?: boolean;
-  /** The caller continues past `run.until`, so settings that need a longer run are not reported. Default: false. */
+  /**
+   * Whether the caller continues past `run.until`. If so, settings that need a longer run are not reported. Default:
+   * false.
+   */
   readonly isEndless?: boolean;
 }
 
@@ -81,7 +87,7 @@ function missedCycles(scenario: Scenario): string[] {
     );
 }
 
-/** Remarks of a program on the systems that it calls. */
+/** Returns a program's own warnings about the systems that it calls. */
 function remarksOnCalls(
   { settings: { program, options } }: System,
   topology: Topology,
@@ -175,7 +181,7 @@ function poisonousCas(group: ClientGroup, topology: Topology): string[] {
   });
 }
 
-/** A cache whose entries are over before the next one could be fetched. */
+/** Warns about a cache whose TTL is shorter than the minimum time to fetch an entry. */
 function shortLives(
   { name, program, path, settings: { options } }: System,
   topology: Topology,
@@ -213,7 +219,7 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
   const count = group.clients.length;
   if (think?.kind !== "constant" || count < 2) return [];
   const callee = topology.systemNamed(group.calls);
-  // Clients that spend most of their time waiting for responses are concurrent however they start.
+  // Clients that spend most of their time waiting for responses are concurrent regardless of how they start.
   if (topology.kindsOf(group).every((kind) => think.us <= minLatency(callee, kind))) return [];
   const reached = new Set([callee]);
   for (const system of reached)
@@ -229,7 +235,7 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
   ];
 }
 
-/** Returns the settings of a system that reject simultaneous requests, with the number that all its replicas admit together. */
+/** Returns the settings of a system that reject simultaneous requests, each with the total that its replicas admit. */
 function burstLimits(system: System, topology: Topology): { path: Path; requests: number }[] {
   const { maxInFlight, rateLimit } = system.settings.options as { readonly maxInFlight?: unknown } & Pick<
     CallPolicy,
@@ -255,7 +261,7 @@ function burstLimits(system: System, topology: Topology): { path: Path; requests
   );
 }
 
-/** Warns about clients that give up before a response can arrive. */
+/** Warns about clients that time out before a response can arrive. */
 function shortTimeouts(group: ClientGroup, topology: Topology, minLatency: MinLatency): string[] {
   const { policy, timeout, deadline, retry, overrides } = settingsOf(group);
   const hasOwnLimits = Object.values(overrides).some(
@@ -263,7 +269,7 @@ function shortTimeouts(group: ClientGroup, topology: Topology, minLatency: MinLa
   );
   if (hasOwnLimits || topology.isChanged(group, "policy")) return [];
   const callee = topology.systemNamed(group.calls);
-  // The response to an earlier attempt completes a retried request, unless a policy can tell which attempt it belongs to.
+  // A late response to an earlier attempt completes a retried request, unless a policy can match responses to attempts.
   const acceptsLate =
     policy === undefined ? retry : !isService(callee) && (policy.retry ?? policy.hedging) !== undefined;
   const attemptUs =

@@ -26,7 +26,7 @@ import { ineffectiveBalancerOptions, type WrittenBalancer } from "./schema.ts";
 import type { Server } from "./servers.ts";
 import { createBalancer, EVIDENCE, type BalancerState } from "./state.ts";
 
-/** Spreads the requests of its callers over the nodes of one system, and gives their answers back. */
+/** A load balancer. It distributes requests across the nodes of one system and relays their responses. */
 export const balancer: Program<BalancerState, ClientRequest | ClientReply | Cancel, WrittenBalancer> = {
   name: "load-balancer",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
@@ -132,7 +132,8 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     shuffleShardSize !== undefined || rateLimit?.per === "tenant" ? ["tenant"] : [],
   forwards: ["tenant", "priority", "deadline", "cancellation"],
   untriggeredOptions: ({ options, throttled, hadFailure, triggered }) => ({
-    // Apart from `drawsSame`, presets differ from the defaults only in how they handle failures and waits for a connection.
+    // Apart from `withReplacement`, presets differ from the defaults only in how they handle failures and connection
+    // waits.
     preset:
       !hadFailure &&
       !triggered.connections &&

@@ -4,7 +4,7 @@ import type { Pending } from "./pending.ts";
 import { shardOf, type Shard } from "./shards.ts";
 import type { BalancerState } from "./state.ts";
 
-/** The node that a request goes to, by the rule. */
+/** Selects the backend for a request with the configured algorithm. */
 export function chooseFor(state: BalancerState, pending: Pending, ctx: Context): Choice {
   const { servers, options } = state;
   const { key } = pending.request;
@@ -12,7 +12,7 @@ export function chooseFor(state: BalancerState, pending: Pending, ctx: Context):
   if (shard === undefined && pending.failedAt.length === 0) return choose(servers, options, key, ctx);
   const turns = shard ?? servers;
   const some = { ...servers, alive: candidatesFor(state, pending, ctx), turn: turns.turn };
-  // As in HAProxy's redispatch, a retry goes back to the node at which it just failed only if no other can take it.
+  // As in HAProxy's redispatch, a retry returns to the backend where it just failed only if no other is available.
   const avoided = options.algorithm === "hash" ? undefined : pending.failedAt.at(-1);
   if (avoided !== undefined && some.alive.some((server) => server !== avoided && !isFull(state, server)))
     some.alive = some.alive.filter((server) => server !== avoided);
@@ -21,7 +21,10 @@ export function chooseFor(state: BalancerState, pending: Pending, ctx: Context):
   return chosen;
 }
 
-/** Nodes that may get a request: those of its tenant, and where each is asked once, those at which it has not failed. */
+/**
+ * Returns the backends eligible for a request: those in its tenant's shard, excluding, with `retries.to: another`, any
+ * where it has failed.
+ */
 export function candidatesFor(state: BalancerState, pending: Pending, ctx: Context): number[] {
   const own = shardFor(state, pending, ctx)?.places;
   const except = state.options.retries.to === "another" ? pending.failedAt : [];
@@ -38,6 +41,6 @@ function shardFor(
   ctx: Context,
 ): Shard | undefined {
   if (options.shuffleShardSize === undefined) return undefined;
-  // The name is hashed, because node ids change when systems are added.
+  // Hash the name, because node ids change when systems are added.
   return shardOf(shards, request.tenant ?? ctx.nameOf(client!), options.shuffleShardSize, servers.all);
 }

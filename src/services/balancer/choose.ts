@@ -3,17 +3,23 @@ import type { Context } from "../../runtime/index.ts";
 import type { BalancerOptions } from "./options.ts";
 import type { Server, Servers } from "./servers.ts";
 
-/** The place of a node; `none` is alive, or all of them are `full`. */
+/** A backend index, `none` if no backend is in rotation, or `full` if all are at their connection limit. */
 export type Choice = number | "none" | "full";
 
-/** What the weight of a node that has just come back depends on. No closure: every request would pay for it. */
+/**
+ * The inputs to a backend's slow-start weight. Passed as data, because allocating a closure on every request is
+ * expensive.
+ */
 interface Warmth {
-  /** Time until it has its full weight, µs; 0 for at once. */
+  /** The time until a backend reaches its full weight, in microseconds. 0 disables slow start. */
   readonly slowStart: number;
   readonly nowUs: number;
 }
 
-/** The node that gets a request with this key. A rule that goes by the key may give a full one. */
+/**
+ * Selects the backend for a request with the given key. Hash algorithms may return a backend that is at its connection
+ * limit.
+ */
 export function choose(
   servers: Servers,
   { algorithm, slowStart, connections, choiceCount = 2, withReplacement }: BalancerOptions,
@@ -29,7 +35,7 @@ export function choose(
     alive = withConnections(servers, connections.max);
     if (alive.length === 0) return "full";
   }
-  // Weights matter only where they differ, now or because a node has just come back.
+  // Weights matter only if they differ, either as configured or because of slow start.
   const nowUs = slowStart === 0 ? 0 : ctx.monotonicTime();
   const areEqual =
     servers.areEqual && (slowStart === 0 || alive.every((place) => isWarm(all[place]!, slowStart, nowUs)));
@@ -40,7 +46,7 @@ export function choose(
     return areEqual ? inTurn(servers, alive) : inWeightedTurn(all, alive, warmth);
   let chosen = areEqual ? draw(alive, NONE, ctx) : drawWeighted(all, alive, NONE, warmth, ctx);
   if (algorithm === "random" || alive.length === 1) return chosen;
-  // The first draw wins a tie, so idle nodes get requests in proportion to their weights.
+  // The first draw wins a tie, so idle backends get requests in proportion to their weights.
   const drawn = withReplacement ? [] : [chosen];
   for (
     let left = (withReplacement ? choiceCount : Math.min(choiceCount, alive.length)) - 1;
@@ -60,12 +66,14 @@ function withConnections({ all, alive }: Servers, most: number): number[] {
   return alive.filter((place) => all[place]!.inFlight < most);
 }
 
-/** Returns the requests in flight per unit of weight. All idle nodes tie at 0. */
+/** Returns the requests in flight per unit of weight. All idle backends tie at 0. */
 function loadOf(server: Server, warmth: Warmth): number {
   return server.inFlight / weightNow(server, warmth);
 }
 
-/** Returns the nodes that tie for the lowest load. As in nginx's `least_conn`, weighted round robin decides among them. */
+/**
+ * Returns the backends that tie for the lowest load. As in nginx's `least_conn`, weighted round robin breaks the tie.
+ */
 function leastLoaded(all: Servers["all"], alive: readonly number[], warmth: Warmth): number[] {
   const least = alive.reduce((min, place) => Math.min(min, loadOf(all[place]!, warmth)), Infinity);
   return alive.filter((place) => loadOf(all[place]!, warmth) === least);
@@ -77,16 +85,20 @@ function inTurn(servers: Servers, alive: readonly number[]): number {
   return chosen;
 }
 
-/** Returns the index of the first of the sorted `places` that is at least `first`, or their number if there is none. */
+/**
+ * Returns the position of the first element of a sorted array that is at least `first`, or the array's length if there
+ * is none.
+ */
 function indexFrom(places: readonly number[], first: number): number {
-  // This holds while no earlier node is excluded, and saves the search.
+  // Fast path: this holds as long as no earlier backend is excluded.
   if (places[first] === first) return first;
   return countLeading(places.length, (index) => places[index]! < first);
 }
 
 /**
- * Smooth weighted turns: each round everybody is credited its weight, the richest is chosen and pays the sum of all weights. So a
- * node of weight 5 beside two of weight 1 is not chosen five times in a row.
+ * Selects a backend by smooth weighted round robin. In each round, every backend gains its weight in credit, and the
+ * one with the most credit is chosen and pays the total weight. With weights 5, 1 and 1, the first backend is therefore
+ * not chosen five times in a row.
  */
 function inWeightedTurn(all: Servers["all"], alive: readonly number[], warmth: Warmth): number {
   let sum = 0;
@@ -101,7 +113,7 @@ function inWeightedTurn(all: Servers["all"], alive: readonly number[], warmth: W
   return chosen;
 }
 
-/** Returns the node with the fewest requests in flight. Ties go to the next in turn. */
+/** Returns the backend with the fewest requests in flight, breaking ties by round robin. */
 function fewest(servers: Servers, alive: readonly number[]): number {
   const { all } = servers;
   let at = indexFrom(alive, servers.turn) % alive.length;
@@ -119,7 +131,7 @@ function fewest(servers: Servers, alive: readonly number[]): number {
   return alive[chosen]!;
 }
 
-/** Draws uniformly from the nodes that are not in `except`, a sorted subset of `alive`. */
+/** Draws uniformly from the backends that are not in `except`, a sorted subset of `alive`. */
 function draw(alive: readonly number[], except: readonly number[], ctx: Context): number {
   let at = Math.floor(ctx.random() * (alive.length - except.length));
   for (const place of except) if (alive[at]! >= place) at++;
@@ -139,7 +151,7 @@ function drawWeighted(
   return places.find((_, at) => (left -= weights[at]!) < 0) ?? places.at(-1)!;
 }
 
-/** The first living node at or after a point. */
+/** Returns the first backend in rotation at or after `point` on the hash ring. */
 function onRing({ ring, alive }: Servers, point: number): number {
   const first = countLeading(ring.length, (index) => ring[index]![0] < point);
   for (let step = 0; ; step++) {
@@ -152,7 +164,9 @@ function isWarm({ sinceUs }: Server, slowStartUs: number, nowUs: number): boolea
   return nowUs - sinceUs >= slowStartUs;
 }
 
-/** Grows in proportion to the time since the node came back; a hundredth at least, or it would never be warm. */
+/**
+ * Returns a backend's effective weight, which grows linearly during slow start. The 1% floor keeps the weight positive.
+ */
 function weightNow({ weight, sinceUs }: Server, { slowStart, nowUs }: Warmth): number {
   if (slowStart === 0) return weight;
   return weight * Math.min(1, Math.max(0.01, (nowUs - sinceUs) / slowStart));

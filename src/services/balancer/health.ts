@@ -3,7 +3,7 @@ import type { Failure } from "./options.ts";
 import { refresh } from "./servers.ts";
 import type { BalancerState } from "./state.ts";
 
-/** The time has come to check every node. */
+/** Sends a health check to every backend and schedules the next round. */
 export function check(
   state: BalancerState,
   ctx: Context,
@@ -13,7 +13,10 @@ export function check(
   ctx.setTimer("check", state.options.healthCheck!.interval);
 }
 
-/** A check has ended: so many of a kind in a row take the node out, or bring it back. */
+/**
+ * Records a health check result. Enough consecutive failures mark the backend down, and enough consecutive passes mark
+ * it up.
+ */
 export function onChecked(state: BalancerState, place: number, isPassed: boolean, ctx: Context): void {
   const { servers, options, triggered } = state;
   const server = servers.all[place]!;
@@ -30,7 +33,10 @@ export function onChecked(state: BalancerState, place: number, isPassed: boolean
   ctx.note("health", `${ctx.nameOf(server.node)} ${server.isDown ? "is out" : "is back"}`);
 }
 
-/** A client's request failed at a node. The only node is never ejected: nothing would be gained. */
+/**
+ * Records a failed client request for passive health checking. A sole backend is never ejected, because there is no
+ * alternative.
+ */
 export function onFailure(state: BalancerState, place: number, failure: Failure, ctx: Context): void {
   const { servers, options, triggered } = state;
   const { passiveHealthCheck } = options;
@@ -55,7 +61,7 @@ export function onFailure(state: BalancerState, place: number, failure: Failure,
   ctx.note("health", `${ctx.nameOf(server.node)} is ejected`);
 }
 
-/** An ejected node gets requests again. */
+/** Returns an ejected backend to rotation. */
 export function onReturn({ servers, triggered }: BalancerState, place: number, ctx: Context): void {
   const server = servers.all[place]!;
   triggered.slowStart = true;
@@ -86,7 +92,7 @@ export function drain(
   return undefined;
 }
 
-/** Returns the progress of each backend toward an ejection, a change of its health status and its full weight. */
+/** Returns each backend's progress toward ejection, a change of health status and its full weight. */
 export function healthCountdowns({ servers, options }: BalancerState, nowUs: number): Countdown[] {
   const { passiveHealthCheck, healthCheck, slowStart } = options;
   return servers.all.flatMap(({ failures, streak, isDown, sinceUs }) => [

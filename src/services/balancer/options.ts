@@ -13,21 +13,21 @@ export const RULES = [
 export type Rule = (typeof RULES)[number];
 
 /**
- * The ways in which a request fails at a node. `refused`, `throttled` and `error` are answers; `unreachable`: no process was there to take
- * it; `disconnected`: the connection ended before an answer came.
+ * The ways in which a request can fail at a backend. `rejected`, `throttled` and `error` are responses. `unreachable`
+ * means that no process accepted the connection, and `disconnected` that it closed before a response.
  */
 export const FAILURES = ["rejected", "throttled", "error", "unreachable", "disconnected", "timeout"] as const;
 export type Failure = (typeof FAILURES)[number];
 
-/** How a balancer spreads requests over the nodes of a system, and how it notices those that are broken. Complete. Times in µs. */
+/** Load balancer options with presets and defaults resolved. Times are in microseconds. */
 export interface BalancerOptions {
   readonly calls: string;
   readonly algorithm: Rule;
-  /** Nodes drawn by the rule of two choices; 2 unless given. */
+  /** The number of backends that `power-of-two-choices` samples. Default: 2. */
   readonly choiceCount?: number;
-  /** Several of them may be the same node. */
+  /** Whether the same backend can be sampled more than once. */
   readonly withReplacement: boolean;
-  /** By name of a node; 1 unless given. */
+  /** Weights by node name. Default: 1. */
   readonly weights: Readonly<Record<string, number>>;
   readonly timeout: number;
   readonly retries: Retries;
@@ -35,23 +35,23 @@ export interface BalancerOptions {
   readonly passiveHealthCheck: Ejection | undefined;
   readonly slowStart: number;
   readonly connections: Connections | undefined;
-  /** Nodes of each tenant; all unless given. */
+  /** The number of backends per tenant. Default: all. */
   readonly shuffleShardSize: number | undefined;
   readonly rateLimit: RateLimit | undefined;
-  /** Time that a request spends in the balancer. */
+  /** The time that a request spends in the load balancer. */
   readonly serviceTime: Distribution | undefined;
 }
 
 export interface Retries {
   readonly most: number;
   readonly to: "algorithm" | "another" | "same" | "same-then-algorithm";
-  /** Before the same node is asked again. */
+  /** The delay before a retry on the same backend. */
   readonly wait: number;
   readonly on: readonly Failure[];
   readonly onlyIdempotent: boolean;
 }
 
-/** Requests of its own, by which it finds out whether a node answers. */
+/** Active health checking: the load balancer probes each backend periodically. */
 export interface HealthChecks {
   readonly interval: number;
   readonly timeout: number;
@@ -59,7 +59,7 @@ export interface HealthChecks {
   readonly healthyThreshold: number;
 }
 
-/** Watching clients' requests: so many failures within `of` take a node out for a while. */
+/** Passive health checking: `maxFailures` failed requests within `window` eject a backend for `ejectionDuration`. */
 export interface Ejection {
   readonly maxFailures: number;
   readonly window: number;
@@ -67,7 +67,9 @@ export interface Ejection {
   readonly on: readonly Failure[];
 }
 
-/** Requests under way at one node. Others wait in the balancer, for `wait` at most. */
+/**
+ * The limit on concurrent requests per backend. Excess requests queue in the load balancer for up to `queueTimeout`.
+ */
 export interface Connections {
   readonly max: number;
   readonly queueTimeout: number;
@@ -77,89 +79,89 @@ const failures = z.array(z.enum(FAILURES));
 
 const retries = z
   .strictObject({
-    most: wholeNumber(0, 100).describe("further attempts; 0 unless given"),
+    most: wholeNumber(0, 100).describe("Maximum number of retries after the first attempt. Default: 0."),
     to: z
       .enum(["algorithm", "another", "same", "same-then-algorithm"])
       .describe(
-        "rule: by the rule, which avoids the node that just failed if another is available (`hash` does not). another: by the rule, but to no node twice. same: to the same node. same-then-algorithm: to the same node, and the last one by the rule. Default: rule",
+        "Target node of a retry. `algorithm` uses the balancing algorithm and, except with `hash`, avoids the node that just failed if another is available. `another` uses the algorithm but never tries a node twice. `same` uses the same node. `same-then-algorithm` uses the same node, and the algorithm for the last retry. Default: algorithm.",
       ),
     wait: duration.describe(
-      "delay before a retry at the same node, during which the request counts as in flight there; default: none",
+      "Delay before a retry on the same node, during which the request counts as in flight there. Default: 0.",
     ),
     on: failures.describe(
-      "failures that are tried again. Answers: refused, throttled, error. None: unreachable, where no process took the request, disconnected and timeout. refused, unreachable, disconnected and timeout unless given",
+      "Failures to retry. Responses: `rejected`, `throttled`, `error`. No response: `unreachable` (no process accepted the request), `disconnected`, `timeout`. Default: rejected, unreachable, disconnected, timeout.",
     ),
     onlyIdempotent: z
       .boolean()
       .describe(
-        "what a node may have carried out is tried again only if it is a read or a write of a value; false unless given",
+        "Whether a request that a node may have executed is retried only if it is idempotent (a read or a plain write). Default: false.",
       ),
   })
   .partial();
 
 const connections = z
   .strictObject({
-    max: wholeNumber(1).describe("requests under way at one node"),
-    queueTimeout: positiveDuration.describe("maximum time to wait for a free connection. Default: `timeout`"),
+    max: wholeNumber(1).describe("Maximum number of concurrent requests per node."),
+    queueTimeout: positiveDuration.describe("Maximum time to wait for a free connection. Default: `timeout`."),
   })
   .partial();
 
-/** Keys of a balancer that a preset may have. */
+/** The load balancer options that a preset can set. */
 export const balancerKnobs = {
   algorithm: z
     .enum(RULES)
     .optional()
     .describe(
-      "the node that gets a request: in turn; any; of two drawn ones that with fewer requests under way; the one with the fewest of all; by the key, modulo the number of nodes or on a ring. round-robin unless given",
+      "Algorithm that selects the node for a request. `round-robin` rotates through the nodes. `random` picks any node. `power-of-two-choices` samples two nodes and picks the one with fewer requests in flight. `least-connections` picks the node with the fewest. `hash` takes the key's hash modulo the number of nodes, and `consistent-hash` looks it up on a hash ring. Default: round-robin.",
     ),
   choiceCount: wholeNumber(2, 100)
     .optional()
-    .describe("power-of-two-choices: number of nodes drawn; 2 unless given"),
+    .describe("Number of nodes that `power-of-two-choices` samples. Default: 2."),
   withReplacement: z
     .boolean()
     .optional()
-    .describe("power-of-two-choices: the draws may give the same node; false unless given"),
+    .describe("Whether `power-of-two-choices` can sample the same node more than once. Default: false."),
   timeout: positiveDuration
     .optional()
-    .describe("wait for a node's answer; then the request has failed. 60s unless given"),
+    .describe("Time to wait for a node's response before the attempt fails. Default: 60s."),
   retries: z
     .union([wholeNumber(0, 100).transform((most): z.output<typeof retries> => ({ most })), retries])
     .optional()
-    .describe("further attempts when a request fails at a node: 2"),
+    .describe("Retries of a request that fails at a node. A number, such as `2`, is shorthand for `most`."),
   healthCheck: z
     .strictObject({
-      interval: positiveDuration.prefault("2s").describe("interval of the checks of one node"),
+      interval: positiveDuration.prefault("2s").describe("Interval between health checks of each node."),
       timeout: positiveDuration
         .prefault("2s")
-        .describe("a check that is not answered within this has failed"),
-      unhealthyThreshold: wholeNumber(1).prefault(3).describe("failed checks in a row that take a node out"),
-      healthyThreshold: wholeNumber(1).prefault(2).describe("passed checks in a row that bring it back"),
+        .describe("Time to wait for a response before the check fails."),
+      unhealthyThreshold: wholeNumber(1).prefault(3).describe("Number of consecutive failed checks that take a node out of rotation."),
+      healthyThreshold: wholeNumber(1).prefault(2).describe("Number of consecutive passed checks that return a node to rotation."),
     })
     .optional()
     .describe(
-      "active health checks. A check fails if it is refused or unanswered; any other response passes, including `throttled`. A service handles it as a request without downstream calls, and a cache answers it after its `work`. Checks count in the `utilization` of a service, but not in request counts, queue lengths or backlogs",
+      "Active health checks. A check fails if it is rejected or gets no response; any other response passes, including `throttled`. A service handles a check as a request without downstream calls, and a cache responds after its `serviceTime`. Checks count toward the `utilization` of a service, but not toward request counts, queue lengths or backlogs.",
     ),
   passiveHealthCheck: z
     .strictObject({
-      maxFailures: wholeNumber(1).describe("failed requests that take a node out; 1 unless given"),
-      window: positiveDuration.describe("window in which failures are counted. Default: 10s"),
-      ejectionDuration: positiveDuration.describe("time for which the node gets no requests. Default: 10s"),
-      on: failures.describe("failures that count, as in `retries`; all but throttled unless given"),
+      maxFailures: wholeNumber(1).describe("Number of failed requests within `window` that eject a node. Default: 1."),
+      window: positiveDuration.describe("Window in which failures are counted. Default: 10s."),
+      ejectionDuration: positiveDuration.describe("Time for which an ejected node gets no requests. Default: 10s."),
+      on: failures.describe("Failures that count toward ejection, named as in `retries.on`. Default: all except `throttled`."),
     })
     .partial()
     .optional()
     .describe(
-      "passive health checks: a node at which clients' requests fail is ejected, unless it is the only one",
+      "Passive health checks (outlier detection). A node at which client requests fail is ejected, unless it is the only one.",
     ),
   slowStart: duration
     .optional()
     .describe(
-      "time over which the weight of a node that returns to rotation rises linearly from 1% to its full value",
+      "Time over which the weight of a node that returns to rotation rises linearly from 1% to its full value. Default: 0.",
     ),
   connections: z
     .union([wholeNumber(1).transform((max): z.output<typeof connections> => ({ max })), connections])
     .optional()
-    .describe("requests under way at one node; others wait in the balancer: 10"),
+    .describe("Limit on concurrent requests per node. Excess requests queue in the load balancer. A number, such as `10`, is shorthand for `max`."),
 };
 
 export type BalancerKnobs = z.input<z.ZodObject<typeof balancerKnobs>>;

@@ -3,25 +3,25 @@ import { isLoad, type ClientRequest, type Context, type NodeId } from "../../run
 import { attemptNumber } from "../attempt-number.ts";
 import type { BalancerState } from "./state.ts";
 
-/** A request that was taken, or a check of the balancer's own. Named by its place in `BalancerState.pending`. */
+/** An accepted request or a health check in flight. Its handle is its index in `BalancerState.pending`. */
 export interface Pending {
-  /** Undefined for a check. */
+  /** Undefined for a health check. */
   readonly client: NodeId | undefined;
   readonly request: ClientRequest;
   readonly arrivedUs: number;
-  /** The number under which the node knows it, or under which it waits; another each time. */
+  /** The id of the current attempt or wait. Each new one gets a new id. */
   id: number;
-  /** The index of the node that it was sent to, or at which it waits to be retried; -1 while it has none. */
+  /** The index of the backend that the request was sent to or will be retried at, or -1 if there is none. */
   server: number;
   retries: number;
   redirects: number;
-  /** Places of the nodes at which it has failed. */
+  /** The indices of the backends at which the request has failed. */
   failedAt: readonly number[];
-  /** One of them may have carried it out. */
+  /** Whether one of those backends may have executed the request. */
   isUncertain: boolean;
-  /** It waits for a connection, or to be sent again. */
+  /** The reason for which the request is waiting, if any. */
   waits: "connection" | "retry" | undefined;
-  /** Where its time went until `toldUs`. */
+  /** The latency breakdown up to `toldUs`. */
   readonly time: TimeParts;
   toldUs: number;
 }
@@ -54,7 +54,7 @@ export function addPending(
   return place;
 }
 
-/** The time since this was called last went into one part, of `TIME_PART`. */
+/** Attributes the time since the previous call to one `TIME_PART` component. */
 export function tellTime(pending: Pending, part: number, ctx: Context): void {
   const nowUs = ctx.monotonicTime();
   pending.time[part]! += nowUs - pending.toldUs;

@@ -2,13 +2,16 @@ import * as z from "zod";
 import { findPreset, type Versioned } from "../../rpc/index.ts";
 import { balancerKnobs, type BalancerKnobs } from "./options.ts";
 
-/** The behaviour of a load balancer with its own defaults, in the words of a document. */
+/** The default behavior of a real load balancer, expressed as scenario options. */
 export interface BalancerPreset extends Versioned {
   readonly server: string;
   readonly options: BalancerKnobs;
 }
 
-/** Presets by name. What a server leaves to its user is left out here, too: health checks, `redispatch`, a limit of connections. */
+/**
+ * Presets by name. Settings that the real server leaves to its user are omitted: active health checks, `redispatch` and
+ * connection limits.
+ */
 export const BALANCER_PRESETS: Readonly<Record<string, BalancerPreset>> = {
   haproxy: {
     server: "HAProxy with Debian's time-outs",
@@ -33,7 +36,7 @@ export const BALANCER_PRESETS: Readonly<Record<string, BalancerPreset>> = {
         on: ["unreachable", "disconnected", "timeout"],
         onlyIdempotent: true,
       },
-      // It counts whole seconds, of which more than ten must have passed.
+      // nginx counts whole seconds and requires more than 10 to elapse.
       passiveHealthCheck: {
         maxFailures: 1,
         window: "10s",
@@ -46,7 +49,7 @@ export const BALANCER_PRESETS: Readonly<Record<string, BalancerPreset>> = {
 
 const knobs = z.strictObject(balancerKnobs);
 
-/** `haproxy`, `haproxy@2.6` → the settings that it stands for. */
+/** Resolves a preset name such as `haproxy` or `haproxy@2.6` to its settings. */
 export const like = z.string().transform((wanted, context) => {
   const preset = findPreset(BALANCER_PRESETS, wanted);
   if ("options" in preset) return knobs.parse(preset.options);

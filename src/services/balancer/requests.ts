@@ -47,7 +47,7 @@ export function onRequest(state: BalancerState, client: NodeId, request: ClientR
   else ctx.setTimer("work", ctx.drawUs(serviceTime), place);
 }
 
-/** A caller no longer waits: neither does the balancer, and it says so to the node. */
+/** Drops a request that its caller has canceled, and propagates the cancellation to the backend. */
 export function onCancel(state: BalancerState, message: Cancel, ctx: Context): void {
   const place = state.places?.get(attemptNumber(message));
   if (place === undefined || state.pending[place]!.request.id !== message.id) return;
@@ -63,13 +63,13 @@ export function onCancel(state: BalancerState, message: Cancel, ctx: Context): v
   });
 }
 
-/** The balancer's own work on a request is done. */
+/** Forwards a request after the load balancer's own service time. */
 export function onWorkDone(state: BalancerState, place: number, ctx: Context): void {
   tellTime(state.pending[place]!, TIME_PART.service, ctx);
   forward(state, place, ctx);
 }
 
-/** To the node that the rule gives, or into the queue for it. */
+/** Sends a request to the selected backend, or queues it for a connection. */
 function forward(state: BalancerState, place: number, ctx: Context): void {
   const pending = state.pending[place]!;
   if (avoidsFullBackend(state)) state.triggered.connections = true;
@@ -78,7 +78,7 @@ function forward(state: BalancerState, place: number, ctx: Context): void {
   if (server === "none") {
     giveUp(state, place, "refused", ctx);
   } else if (server === "full" || isFull(state, server)) {
-    // A retry that excludes a node must not block the requests that can use it.
+    // A retry that excludes a backend must not block the requests that can use it.
     const excluded = state.options.retries.to === "another" ? pending.failedAt.at(-1) : undefined;
     waitFor(state, place, server === "full" ? (excluded ?? state.servers.all.length) : server, ctx);
   } else {
@@ -86,7 +86,10 @@ function forward(state: BalancerState, place: number, ctx: Context): void {
   }
 }
 
-/** Whether the connection limit removes a backend from the rule's choice. Hash rules wait for their backend instead. */
+/**
+ * Whether the connection limit removes a backend from the algorithm's choice. Hash algorithms wait for their backend
+ * instead.
+ */
 function avoidsFullBackend(state: BalancerState): boolean {
   const {
     options: { connections, algorithm },
@@ -114,7 +117,7 @@ function waitFor(state: BalancerState, place: number, queue: number, ctx: Contex
   ctx.setTimer("timeout", state.options.connections!.queueTimeout, place);
 }
 
-/** Sends those that wait for a connection, as far as there is one. To be called after whatever may have freed one. */
+/** Dispatches queued requests while connections are free. Must be called after any event that may free a connection. */
 export function admit(state: BalancerState, ctx: Context): void {
   for (const queue of state.queues) {
     if (state.waiting === 0) return;
@@ -134,7 +137,7 @@ export function admit(state: BalancerState, ctx: Context): void {
   }
 }
 
-/** A check of one node: a request that nobody waits for but the balancer. */
+/** Sends a health check to one backend. */
 export function sendCheck(state: BalancerState, server: number, ctx: Context): void {
   const request: ClientRequest = { kind: "Request", session: 0, id: 0, f: "check", key: "", value: null };
   sendTo(state, addPending(state, undefined, request, ctx), server, ctx);
@@ -188,17 +191,18 @@ export function onResponse(state: BalancerState, reply: ClientReply, ctx: Contex
   }
   removePending(state, place, ctx);
   if (isLoad(pending.request)) state.answered++;
-  // This node has not done it, but one that was asked before may have.
+  // This backend did not execute the request, but an earlier one may have.
   const isUnknown = pending.isUncertain && reply.outcome === "fail";
   addAnswer(pending.time, ctx.monotonicTime() - pending.toldUs, reply);
   answer(client, pending.request, isUnknown ? { ...reply, outcome: "info" } : reply, ctx, pending.time);
 }
 
 /**
- * Sends a redirected request to the leader that the response names, because the caller can reach that node only through the balancer.
- * The request keeps its id, so that the store executes it at most once.
+ * Sends a redirected request to the leader named in the response, because the caller can reach that node only through
+ * the load balancer. The request keeps its id, so the store executes it at most once.
  *
- * @returns False if there is no such leader, it has no free connection, or the request has been redirected once per node.
+ * @returns False if the leader is not another backend, it has no free connection, or the request has already been
+ *   redirected once per backend.
  */
 function followRedirect(state: BalancerState, place: number, { leader }: ClientReply, ctx: Context): boolean {
   const pending = state.pending[place]!;
@@ -215,13 +219,13 @@ function followRedirect(state: BalancerState, place: number, { leader }: ClientR
   return true;
 }
 
-/** An answer that speaks of the node rather than of the request. */
+/** Classifies a response as a backend failure. Returns undefined if the result reflects only the request itself. */
 function failureOf({ outcome, error }: ClientReply): Failure | undefined {
   if (outcome === "ok" || error === undefined || error === "too-late") return undefined;
   return error === "refused" ? "rejected" : error === "throttled" ? error : "error";
 }
 
-/** The connection to a node has ended. */
+/** Fails the attempts in flight to a backend whose connection was lost. */
 export function onDisconnect(
   state: BalancerState,
   peer: NodeId,
@@ -235,10 +239,10 @@ export function onDisconnect(
   });
 }
 
-/** The time of a request is over: for its answer, for a connection, or until it is sent again. */
+/** Handles a request's timer: a response timeout, a connection queue timeout or the end of a retry delay. */
 export function onTimeout(state: BalancerState, place: number, ctx: Context): void {
   const pending = state.pending[place]!;
-  // `timeout` is also the default of `connections.wait`.
+  // `timeout` is also the default of `connections.queueTimeout`.
   if (pending.waits !== "retry")
     state.triggered[pending.client === undefined ? "healthCheck.timeout" : "timeout"] = true;
   if (pending.waits === undefined) {
@@ -255,7 +259,7 @@ export function onTimeout(state: BalancerState, place: number, ctx: Context): vo
   }
 }
 
-/** An attempt came to nothing: another one, or the caller hears of it. */
+/** Handles an attempt that got no response by retrying it or returning an error to the caller. */
 function onUnanswered(state: BalancerState, place: number, failure: Failure, ctx: Context): void {
   const pending = state.pending[place]!;
   const { client, server } = pending;
@@ -269,17 +273,17 @@ function onUnanswered(state: BalancerState, place: number, failure: Failure, ctx
   if (!retry(state, place, failure, ctx)) giveUp(state, place, ERRORS[failure] ?? failure, ctx);
 }
 
-/** What a caller hears in place of an answer. */
+/** The error returned to the caller, for failures whose name differs from it. */
 const ERRORS: Readonly<Partial<Record<Failure, string>>> = { unreachable: "refused", timeout: "timed-out" };
 
-/** Sends a request again that failed at its node; false when it is not to be. */
+/** Retries a request that failed at its backend. Returns false if no retry is allowed. */
 function retry(state: BalancerState, place: number, failure: Failure, ctx: Context): boolean {
   state.hadFailure = true;
   const pending = state.pending[place]!;
   const { most, to, wait, on, onlyIdempotent } = state.options.retries;
   const { f } = pending.request;
   if (!on.includes(failure)) return false;
-  // With `same-then-algorithm`, `most` also decides where the first retry goes.
+  // With `same-then-algorithm`, `most` also determines where the first retry goes.
   if (pending.retries > 0 || most === 1 || to === "same-then-algorithm")
     state.triggered["retries.most"] = true;
   if (pending.retries >= most) return false;
@@ -295,7 +299,8 @@ function retry(state: BalancerState, place: number, failure: Failure, ctx: Conte
   tellTime(pending, TIME_PART.retry, ctx);
   ctx.cancelTimer("timeout", place);
   if (to === "same" || (to === "same-then-algorithm" && pending.retries < most)) {
-    // As in HAProxy, the request keeps counting against its node. Otherwise, a dead node would always be the least loaded.
+    // As in HAProxy, the request still counts against its backend. Otherwise, a dead backend would always be the least
+    // loaded.
     pending.id = ++state.sent;
     pending.waits = "retry";
     state.triggered["retries.wait"] = true;

@@ -13,35 +13,37 @@ import {
 import { balancerKnobs, FAILURES, type BalancerOptions, type Ejection, type Failure } from "./options.ts";
 import { like } from "./presets.ts";
 
-/** A balancer as documents describe it. What they leave out is what the preset says, and otherwise what the description says. */
+/**
+ * Load balancer options as written in a scenario. Omitted keys fall back to the preset, then to the documented default.
+ */
 export const balancerOptions = z.strictObject({
   calls: z
     .string()
     .min(1)
-    .describe("the system whose nodes it spreads requests over, by its key under `services`"),
+    .describe("System whose nodes are the backends, by its key under `services`."),
   preset: like
     .optional()
-    .describe("a load balancer whose behaviour is meant: haproxy, nginx@1.22. All other keys override it"),
+    .describe("Real load balancer whose default behavior to use, optionally with a version, such as `haproxy` or `nginx@1.22`. All other keys override the preset."),
   ...balancerKnobs,
   weights: z
     .record(z.string(), z.number().min(0).max(1_000))
     .default({})
     .describe(
-      "weights of nodes, by name; default: 1. With `round-robin` and `random`, requests are proportional to weight. `least-connections` and `power-of-two-choices` compare requests in flight per unit of weight, and break ties in proportion to weight. Weight 0 excludes a node; hash rules ignore other weights",
+      "Weights of nodes, by name. With `round-robin` and `random`, requests are proportional to weight. `least-connections` and `power-of-two-choices` compare requests in flight per unit of weight, and break ties in proportion to weight. Weight 0 excludes a node; hash algorithms ignore other weights. Default: 1.",
     ),
   shuffleShardSize: wholeNumber(1)
     .optional()
     .describe(
-      "shuffle sharding: each tenant's requests go to so many nodes, which follow from its name; to all unless given",
+      "Number of nodes that serve each tenant under shuffle sharding, selected by hashing the tenant's name. Default: all nodes.",
     ),
   rateLimit: rateLimit
     .optional()
     .describe(
-      "rate limit: 100/s. What is over it is answered `throttled`, with the time after which to ask again",
+      "Rate limit, such as `100/s`. Excess requests get a `throttled` response with Retry-After.",
     ),
   serviceTime: distribution
     .optional()
-    .describe("time that a request spends in the balancer; none unless given"),
+    .describe("Time that a request spends in the load balancer. Default: none."),
 });
 
 export type WrittenBalancer = z.output<typeof balancerOptions>;
@@ -103,12 +105,15 @@ export function balancerCalls(written: WrittenBalancer): readonly SystemCall[] {
     ...problemsOfWeights(weights, nodes),
     ...problemsOfShards(shuffleShardSize, calls, nodes),
   ];
-  // There is no bound, because health checks and canceled requests hold no connection.
+  // There is no hard bound, because health checks and canceled requests hold no connection.
   const concurrency = connections && { option: "connections" };
   return [{ at: ["calls"], system: calls, weights, membership, concurrency, problems }];
 }
 
-/** A queue for connections is common to all tenants, so one of them would keep the others waiting. */
+/**
+ * Rejects shuffle sharding combined with a connection limit. Tenants share the connection queue, so one could block the
+ * others.
+ */
 export function balancerProblems({
   shuffleShardSize,
   connections,
@@ -162,7 +167,7 @@ export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usag
     usage.calleeReplicas === 0
       ? Infinity
       : usage.calleeReplicas - shares.filter((share) => share === 0).length;
-  // The number of nodes that one request can go to.
+  // The number of backends eligible for one request.
   const choices = Math.min(eligible, shuffleShardSize ?? Infinity);
   const hasNoChoice =
     isAlone ||
@@ -183,12 +188,12 @@ export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usag
     !usage.hasConnections &&
     on.length > 0 &&
     on.every((failure) => failure === "unreachable" || failure === "disconnected") &&
-    // The setting may replace one of the preset that has an effect.
+    // The setting may override a preset value that does have an effect.
     `${written.preset === undefined ? "" : NEVER_APPLIES}\`unreachable\` and \`disconnected\` require \`network.connections\``;
   const ignoredWeights = Object.keys(weights).filter((name) => shares.includes(0) && weights[name] !== 1);
   return {
     ...Object.fromEntries(ignoredWeights.map((name) => [`weights.${name}`, hasNoChoice || isHashed])),
-    // Some rules consume a random draw even without a choice.
+    // Some algorithms consume a random number even when there is no choice.
     algorithm: hasNoChoice && NEVER_APPLIES + hasNoChoice,
     choiceCount: drawsNone,
     withReplacement: drawsNone,

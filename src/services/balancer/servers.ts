@@ -2,40 +2,43 @@ import { hashText } from "../../base/index.ts";
 import type { NodeId } from "../../runtime/index.ts";
 import type { BalancerOptions } from "./options.ts";
 
-/** The nodes that a balancer knows, and the turn among them. Plain data; a node is named by its place here. */
+/** A load balancer's backends and selection state. Plain data. A backend is identified by its index in `all`. */
 export interface Servers {
   readonly all: Server[];
-  /** Places of those that get requests, in order. */
+  /** The indices of the backends in rotation, in ascending order. */
   alive: number[];
-  /** The index in `all` after the node that was chosen last. It stays valid when the set of candidates changes. */
+  /**
+   * The round-robin position: the index in `all` after the last backend chosen. It stays valid when the set of
+   * candidates changes.
+   */
   turn: number;
-  /** All have one weight: choosing needs no look at every node. */
+  /** Whether all backends in rotation have the same weight, which allows selection without a scan. */
   areEqual: boolean;
-  /** For hashing on a ring: points in order, and the place that each belongs to. */
+  /** The consistent hash ring: points in ascending order, each with its backend index. */
   readonly ring: readonly (readonly [point: number, place: number])[];
 }
 
 export interface Server {
   readonly node: NodeId;
   readonly weight: number;
-  /** Requests in flight, including those that wait to be retried at this node. */
+  /** Requests in flight, including those waiting to be retried at this backend. */
   inFlight: number;
-  /** Health checks that said the same in a row: above 0 passed, below 0 failed. */
+  /** The number of consecutive identical health check results: positive for passes, negative for failures. */
   streak: number;
   isDown: boolean;
-  /** An operator has asked for it: requests under way go on, and no others come. */
+  /** Whether an operator is draining the backend. Requests in flight continue, but it gets no new ones. */
   isDraining: boolean;
-  /** Ejected until then, µs. */
+  /** The end of the current ejection, in microseconds, or 0 if the backend is not ejected. */
   outUntilUs: number;
-  /** Times of the last failures of requests, µs, oldest first. */
+  /** The times of recent request failures, in microseconds, oldest first. */
   failures: number[];
-  /** Since when it gets requests, µs; −Infinity from the start. */
+  /** The time at which the backend entered rotation, in microseconds. Initially -Infinity. */
   sinceUs: number;
-  /** The credit of a weighted turn. */
+  /** The credit for smooth weighted round robin. */
   credit: number;
 }
 
-/** Points of each node on the ring. */
+/** The number of points per backend on the hash ring. */
 const POINTS = 160;
 
 export function createServers(
@@ -76,7 +79,7 @@ export function createServers(
   return servers;
 }
 
-/** To be called whenever a node goes or comes back. */
+/** Recomputes the backends in rotation. Must be called whenever one leaves or returns. */
 export function refresh(servers: Servers): void {
   const { all } = servers;
   servers.alive = Array.from(all.keys()).filter((place) => getsRequests(all[place]!));

@@ -1,15 +1,15 @@
 import { hashText } from "../../base/index.ts";
 
 /**
- * Shuffle sharding: each tenant has a few nodes of its own, which follow from its name. What one tenant does to its nodes hardly anybody
- * else feels, since two tenants rarely have all of them in common.
+ * A tenant's shuffle shard: a small subset of backends derived from its name. Two tenants rarely share all of their
+ * backends, so a tenant that overloads its own has little effect on others.
  *
  * Source: MacCárthaigh 2014, "Shuffle sharding: massive and magical fault isolation", AWS Architecture Blog.
  */
 export interface Shard {
-  /** Places of its nodes. */
+  /** The indices of the shard's backends. */
   readonly places: readonly number[];
-  /** As in `Servers`. */
+  /** The shard's round-robin position. */
   turn: number;
 }
 
@@ -17,7 +17,7 @@ interface Weighted {
   readonly weight: number;
 }
 
-/** By tenant. */
+/** Shards by tenant. */
 export type Shards = Map<string, Shard>;
 
 export function shardOf(shards: Shards, tenant: string, size: number, nodes: readonly Weighted[]): Shard {
@@ -26,7 +26,10 @@ export function shardOf(shards: Shards, tenant: string, size: number, nodes: rea
   return shard;
 }
 
-/** Returns the nodes with the smallest hashes for the tenant, so every subset is equally likely. Nodes of weight 0 are excluded. */
+/**
+ * Returns the backends with the smallest hashes for the tenant, so that every subset is equally likely. Excludes
+ * backends with weight 0.
+ */
 function placesFor(tenant: string, size: number, nodes: readonly Weighted[]): readonly number[] {
   const hashes = nodes.map((_, place) => hashText(`${place} ${tenant}`));
   return Array.from(hashes.keys())

@@ -8,7 +8,7 @@ import { completeOptions, type WrittenBalancer } from "./schema.ts";
 import type { Shards } from "./shards.ts";
 import { createServers, type Servers } from "./servers.ts";
 
-/** By the path of a setting: what was measured if it is missing from `BalancerState.triggered`. */
+/** The observation to report for each setting, by path, if the setting is missing from `BalancerState.triggered`. */
 export const EVIDENCE = {
   retries: "no retry",
   timeout: "never expired",
@@ -28,32 +28,33 @@ export const EVIDENCE = {
 export interface BalancerState {
   options: BalancerOptions;
   readonly servers: Servers;
-  /** By place; undefined where the place is free. */
+  /** Requests by handle. Undefined for a free handle. */
   readonly pending: (Pending | undefined)[];
   readonly free: number[];
-  /** Places by the attempt that a caller would cancel; undefined where the nodes finish whatever they began. */
+  /** Handles by the caller's attempt key, for cancellation. Undefined if the backends do not support cancellation. */
   readonly places: Map<number, number> | undefined;
   /**
-   * Requests that wait for a connection; some have left since. Each node has a queue for the requests that are bound to it by their key or
-   * by a retry, or that must avoid it. The last queue holds those that any node can take.
+   * Requests waiting for a connection. Entries are removed lazily, so some may be stale. Each backend has a queue for
+   * requests that are bound to it by their key or a retry, or that must avoid it. The last queue holds requests that
+   * can go to any backend.
    */
   readonly queues: readonly Fifo<Waiter>[];
   waiting: number;
   /** The number of waiting requests, excluding callers' probes. */
   waitingLoad: number;
-  /** Of `connections`. */
+  /** The saturation of the `connections` limit. */
   readonly saturation: Saturation;
   readonly limiter: RateLimiter;
   readonly shards: Shards;
-  /** Numbers given to requests so far. */
+  /** The last request id assigned. */
   sent: number;
   arrived: number;
   repeated: number;
   throttled: number;
   retried: number;
-  /** The settings that may have acted, where no counter shows it. */
+  /** The settings that may have affected the run, for those that no counter covers. */
   readonly triggered: Partial<Record<keyof typeof EVIDENCE, true>>;
-  /** True once an attempt of a request has failed at a backend. */
+  /** Whether any attempt has failed at a backend. */
   hadFailure: boolean;
   failed: number;
   answered: number;
@@ -61,7 +62,7 @@ export interface BalancerState {
   timely: number;
   /** Successful responses to attempts that had been abandoned. */
   late: number;
-  /** Times that a backend was taken out of rotation by an active or a passive health check. */
+  /** The number of times that an active or passive health check took a backend out of rotation. */
   ejections: number;
 }
 
@@ -74,7 +75,7 @@ export function createBalancer(written: WrittenBalancer, ctx: Context): Balancer
   const options = completeOptions(written);
   const nodes = ctx.resolve(options.calls);
   if (options.healthCheck !== undefined) ctx.setTimer("check", options.healthCheck.interval);
-  // Without health checks, nothing would add a spare once it has started.
+  // Without health checks, nothing would add a spare to the rotation after it starts.
   const startsDown = (node: NodeId): boolean => options.healthCheck !== undefined && ctx.isStoppedSpare(node);
   return {
     options,

@@ -33,9 +33,10 @@ import { callerOf, createCache, type Asker, type CacheState, type CrashLosses, t
 import { onWrite, onWriteBehind, onWritten, onWrittenBehind } from "./writes.ts";
 
 /**
- * A cache before a store, a service or another cache: reads are answered from memory where that is possible. With `writes: delete` and
- * `leases: false` a read that was under way during a write can put the old value back (the stale set), as between an application, its cache
- * and its database.
+ * A cache in front of a store, a service or another cache.
+ *
+ * With `writePolicy: invalidate` and `leases: false`, a fetch that overlaps a write can restore the old value. This is
+ * the stale set race of the cache-aside pattern.
  */
 export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOptions> = {
   name: "cache",

@@ -2,7 +2,7 @@ import type { Context } from "../../runtime/index.ts";
 import type { CacheState, Entry } from "./state.ts";
 import { forgetKey, requestKey } from "./replacement.ts";
 
-/** Keeps the value of a key, in the place of another where there is no room. */
+/** Stores a value, evicting another entry if the cache is full. */
 export function keep(state: CacheState, key: string, value: Entry["value"], ctx: Context): void {
   const ttlUs = ttlOf(state, value, ctx);
   if (ttlUs === 0) {
@@ -19,7 +19,7 @@ export function keep(state: CacheState, key: string, value: Entry["value"], ctx:
   begin(state, key, { value, storedUs: nowUs }, ttlUs, nowUs);
 }
 
-/** The time to live of an entry begins, or begins anew. */
+/** Sets an entry and starts or restarts its TTL. */
 export function begin(
   { entries, options: { refreshAhead, slidingTtl } }: CacheState,
   key: string,
@@ -33,7 +33,7 @@ export function begin(
   entries.set(key, slidingTtl === true ? { ...entry, ttlUs } : entry);
 }
 
-/** A draw for each entry where there is jitter, whatever its value. */
+/** Returns the TTL of a new entry. With jitter, it consumes one random number regardless of the value. */
 function ttlOf({ options }: CacheState, value: Entry["value"], ctx: Context): number {
   const { ttlJitter } = options;
   const factor = ttlJitter === 0 ? 1 : 1 - ttlJitter * ctx.random();
@@ -49,7 +49,7 @@ export function lifetimeOption(
   return negativeTtl !== undefined && (value ?? null) === null ? "negativeTtl" : "ttl";
 }
 
-/** The entry of a key that is asked for; undefined when there is none. */
+/** Looks up a key and reports a hit to the eviction policy. Returns undefined if there is no entry. */
 export function use(state: CacheState, key: string, ctx: Context): Entry | undefined {
   const entry = state.entries.get(key);
   if (entry !== undefined) requestKey(state.keys, key, ctx);
@@ -60,7 +60,7 @@ export function forget(state: CacheState, key: string): void {
   if (forgetKey(state.keys, key)) state.entries.delete(key);
 }
 
-/** Everything at once: an operator's order. Writes that the store does not have yet stay. */
+/** Removes all entries, on an operator's command. Unflushed writes remain. */
 export function purge(state: CacheState): void {
   for (const key of Array.from(state.entries.keys())) forget(state, key);
 }

@@ -5,13 +5,13 @@ const SPACE = 32;
 const QUOTE = 34;
 const STAR = 42;
 
-/** A piece of a file, from `start` to before `end`. */
+/** A byte range [start, end) of a file. */
 export interface Span {
   start: number;
   end: number;
 }
 
-/** What stands between the columns of a table. */
+/** The supported column separators. */
 export const SEPARATORS = [
   { code: 44, name: "commas" },
   { code: 59, name: "semicolons" },
@@ -20,17 +20,19 @@ export const SEPARATORS = [
 ];
 
 /**
- * Reads a table field by field, where it stands. Each line is a record; a field that holds a separator or a line's end stands in quotes, and
- * a quote in it is written twice (RFC 4180). Between tabs quotes mean nothing, and several spaces separate as one does. Without a separator
- * each line is one field as it is.
+ * Reads delimited text field by field, without copying it.
+ *
+ * Each line is a record. As in RFC 4180, a field that contains a separator or a line break is quoted, and a quote
+ * inside it is doubled. Quotes have no special meaning in tab-separated text, and consecutive spaces count as one
+ * separator. Without a separator, each line is a single field.
  */
 export class FieldReader implements Span {
-  /** The field that was read last, without the quotes and blanks around it. */
+  /** The last field read, excluding surrounding quotes and whitespace. */
   start = 0;
   end = 0;
-  /** The line in which it begins, from 1. */
+  /** The line on which that field starts, counting from 1. */
   line = 1;
-  /** The reason why the text is no table; nothing can be read after it. */
+  /** The parse error, if any. Reading stops after an error. */
   problem: string | undefined;
   readonly #bytes: Uint8Array;
   readonly #separator: number | undefined;
@@ -49,7 +51,7 @@ export class FieldReader implements Span {
     return this.#at >= this.#bytes.length || this.problem !== undefined;
   }
 
-  /** Reads one field. False when its record has no other one. */
+  /** Reads one field. Returns whether its record has more fields. */
   next(): boolean {
     this.line = this.#nextLine;
     const first = this.#afterBlanks(this.#at);
@@ -62,7 +64,10 @@ export class FieldReader implements Span {
     return hasMore;
   }
 
-  /** Reads a record, and sets `wanted` to its field in that column: to nothing where there is none. Gives the number of fields, and 0 for a line that is empty or only `*`. */
+  /**
+   * Reads a record and sets `wanted` to the field in `column`, or to an empty span if there is none. Returns the number
+   * of fields, or 0 for a line that is empty or only `*`.
+   */
   nextRecord(column: number, wanted: Span): number {
     let count = 0;
     let hasMore = true;

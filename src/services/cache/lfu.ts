@@ -10,25 +10,25 @@ import {
 import { findSlot, keyAt, NONE, takeSlot, type CacheKey, type Slots } from "./slots.ts";
 
 /**
- * Keys in the order of their requests, and those with equally many in the order of their last one. They form a group, which knows where
- * it ends: a key that is asked for moves on in constant time. A slot's note is its group.
+ * Keys ordered by access count, then by recency. Keys with the same count form a group that tracks its newest slot, so
+ * an access moves a key in constant time. A slot's entry in `notes` is its group.
  */
 interface Groups {
   readonly queue: SlotQueue;
-  /** By group: requests of each of its keys, and its newest slot. */
+  /** The access count and the newest slot of each group. */
   readonly requests: number[];
   readonly newest: number[];
   readonly empty: number[];
-  /** Requests for keys that left, where they count when a key comes back. */
+  /** The access counts of removed keys, restored if they return. Null except for perfect LFU. */
   readonly past: Map<CacheKey, number> | null;
 }
 
-/** What was asked for the least while it was stored goes; of several, what was not asked for the longest time. */
+/** Evicts the key with the fewest accesses since it was stored, breaking ties by LRU. */
 export const lfu = createLfu(false);
 
 /**
- * The same with counts that are kept for ever (Breslau et al., INFOCOM 1999): near the best there is for independent requests, at the
- * price of a number for each key that was ever asked for.
+ * LFU with access counts that survive eviction (Breslau et al., INFOCOM 1999). It is nearly optimal for independent
+ * requests, but needs a counter for every key ever accessed.
  */
 export const perfectLfu = createLfu(true);
 
@@ -64,7 +64,10 @@ function createLfu(keepsPast: boolean): Policy<Groups> {
   return policy;
 }
 
-/** The newest slot with fewer requests, or NONE. A key that comes back had few when it left: there are not many groups to pass. */
+/**
+ * Returns the newest slot with a lower access count, or `NONE`. A returning key had a low count when it was evicted, so
+ * the scan is short.
+ */
 function lastBelow(own: Groups, slots: Slots<CacheKey>, requests: number): number {
   let older = NONE;
   let next = own.queue.oldest;
@@ -85,7 +88,9 @@ function count(own: Groups, slots: Slots<CacheKey>, slot: number): void {
   join(own, slots, slot, requests, older);
 }
 
-/** Puts a slot into the group with so many requests, which begins behind the slot `older` if there is one. */
+/**
+ * Adds a slot to the group with the given access count. That group starts, or is created, right after the slot `older`.
+ */
 function join(own: Groups, slots: Slots<CacheKey>, slot: number, requests: number, older: number): void {
   const next = older === NONE ? own.queue.oldest : newerSlot(slots, older);
   const found = next === NONE ? NONE : slots.notes[next]!;

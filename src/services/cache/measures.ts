@@ -6,7 +6,7 @@ type Measured = Omit<Measure, "of"> & { of(state: CacheState, nowUs: number): nu
 const counter = (says: string, of: Measured["of"]): Measured => ({ kind: "counter", says, of });
 const gauge = (says: string, of: Measured["of"]): Measured => ({ kind: "gauge", says, of });
 
-/** The numbers of a cache over time. */
+/** The counters and gauges of a cache. */
 export const cacheMeasures = {
   hits: counter("reads served from memory with a fresh value", ({ hits }) => hits),
   misses: counter("reads that needed the system behind", ({ misses }) => misses),

@@ -5,7 +5,8 @@ import { findSlot, NONE, takeSlot, type CacheKey } from "./slots.ts";
 type Segments = readonly [hot: SlotQueue, warm: SlotQueue, cold: SlotQueue];
 type Cache = Replacement<CacheKey, Segments>;
 
-// A slot's note: its segment, whether it was asked for, whether it was again, and the second of its age.
+// A slot's entry in `notes` packs its segment, a flag for one hit, a flag for a repeated hit, and a timestamp in
+// seconds.
 const HOT = 0;
 const WARM = 1;
 const COLD = 2;
@@ -15,20 +16,22 @@ const ACTIVE = 8;
 const AGE_SHIFT = 4;
 
 const SECOND_US = 1_000_000;
-/** Without segments a key moves no more often than that. */
+/** Without segments, a key is bumped at most once in this interval. */
 const UPDATE_SECONDS = 60;
 const HOT_SHARE = 0.2;
 const WARM_SHARE = 0.4;
-/** The age of the oldest cold key, times these, is the most that a key reaches in the other segments. */
+/** The maximum age of a key in the hot and warm segments, as multiples of the age of the oldest cold key. */
 const HOT_AGE = 0.2;
 const WARM_AGE = 2;
-/** Slots at the end of a segment that are looked at in one go. */
+/** The maximum number of slots examined at the tail of a segment in one pass. */
 const MOST_TRIES = 5;
 
 /**
- * Memcached 1.6 (items.c): new keys are hot, and evicted ones cold. Keys that were asked for twice go on to the warm segment, from the end of
- * the hot one or from anywhere in the cold one; the others, and what leaves the warm segment, turn cold. A thread of its own moves
- * them; here it is as fast as the requests.
+ * The segmented LRU of Memcached 1.6 (items.c). New keys enter the hot segment, and evictions come from the cold one. A
+ * key with two hits moves to the warm segment, from the tail of the hot segment or from anywhere in the cold one. Other
+ * keys, and those that leave the warm segment, become cold.
+ *
+ * Memcached moves keys in a background thread. This model assumes that the thread keeps up with requests.
  */
 export const memcached: Policy<Segments> = {
   create: () => [createQueue(), createQueue(), createQueue()],
@@ -57,7 +60,7 @@ export const memcached: Policy<Segments> = {
   },
 };
 
-/** As `-o no_modern` has it: one queue, in which a key moves to the front at most once a minute. */
+/** Memcached with `-o no_modern`: a single LRU queue in which a key moves to the front at most once per minute. */
 export const memcachedFlat: Policy<SlotQueue> = {
   create: createQueue,
   request(cache, key, around) {
@@ -100,7 +103,7 @@ function balance(cache: Cache, now: number): void {
   while (pullHot(cache, now, mostHot, hotAge) || pullWarm(cache, now, mostWarm, age * WARM_AGE));
 }
 
-/** True when the key at the end of the hot segment moved on. */
+/** Returns whether it moved the key at the tail of the hot segment. */
 function pullHot(cache: Cache, now: number, most: number, mostAge: number): boolean {
   const hot = cache.own[HOT];
   const slot = hot.oldest;
@@ -112,7 +115,7 @@ function pullHot(cache: Cache, now: number, most: number, mostAge: number): bool
   return true;
 }
 
-/** True when a key at the end of the warm segment turned cold, or began anew there for having been asked for. */
+/** Returns whether it demoted a key at the tail of the warm segment or bumped an active one to the head. */
 function pullWarm(cache: Cache, now: number, most: number, mostAge: number): boolean {
   const { own, slots } = cache;
   const warm = own[WARM];

@@ -16,7 +16,7 @@ import { POLICY_NAMES, type PolicyName } from "./policies.ts";
 
 export const WRITES = ["invalidate", "write-through", "write-behind", "write-around"] as const;
 
-/** A cache before another system. Times in µs. */
+/** The options of a cache. Times are in microseconds. */
 export interface CacheOptions {
   readonly calls: string;
   readonly capacity: number;
@@ -40,70 +40,70 @@ export const cacheOptions = z.strictObject({
     .string()
     .min(1)
     .describe(
-      "the system whose answers it keeps, by its key under `services`: a store, a service, or another cache",
+      "Backing system, by its key under `services`: a store, a service or another cache.",
     ),
-  capacity: wholeNumber(1, 100_000_000).prefault(10_000).describe("keys that it has room for"),
-  eviction: z.enum(POLICY_NAMES).default("lru").describe("the key that has to go when there is no room"),
+  capacity: wholeNumber(1, 100_000_000).prefault(10_000).describe("Maximum number of entries."),
+  eviction: z.enum(POLICY_NAMES).default("lru").describe("Eviction policy."),
   ttl: positiveDuration
     .optional()
     .describe(
-      "time to live: what is older is asked for again. Entries stay until they are evicted or deleted unless given",
+      "Time to live of an entry, after which it is fetched again. Default: none, so entries remain until they are evicted or invalidated.",
     ),
   slidingTtl: z
     .boolean()
     .optional()
     .describe(
-      "a hit begins the entry's `ttl` anew, which is then its longest time without a request: time to idle",
+      "Whether a hit restarts the entry's `ttl`, which makes it a time to idle. Default: false.",
     ),
   ttlJitter: probability
     .prefault("0%")
-    .describe("each entry lives up to this share shorter than `ttl`, so that not all end at once"),
+    .describe("Maximum fraction by which each entry's `ttl` is randomly shortened, to prevent synchronized expiration."),
   negativeTtl: duration
     .optional()
     .describe(
-      "negative caching: time for which it remembers that a key holds nothing; as `ttl` unless given, 0s never",
+      "Time to live of an entry for a missing key (negative caching). `0s` disables negative caching. Default: `ttl`.",
     ),
   writePolicy: z
     .enum(WRITES)
     .default("invalidate")
     .describe(
-      "a write goes to the store, and then the entry is deleted (cache aside) or updated (write through); behind: it is answered at once and goes to the store after `delay`; around: the entry stays as it is",
+      "Handling of writes. `invalidate` writes to the store and then deletes the entry (cache-aside). `write-through` writes to the store and then updates the entry. `write-behind` acknowledges immediately and writes to the store every `flushInterval`. `write-around` writes to the store and leaves the entry unchanged.",
     ),
   flushInterval: positiveDuration
     .optional()
-    .describe("with `writes: behind`: time between two rounds of writes to the store; 100ms unless given"),
+    .describe("Interval between flushes to the store with `writePolicy: write-behind`. Default: 100ms."),
   singleFlight: z
     .boolean()
     .default(false)
-    .describe("requests for a key that is already being fetched wait for that answer"),
+    .describe("Whether misses for a key that is already being fetched wait for that fetch (request coalescing)."),
   leases: z
     .boolean()
     .default(false)
     .describe(
-      "an answer that was fetched while its key was written is not kept: it may be the old value. One request at a time fetches a key, as with `singleFlight`",
+      "Whether to avoid caching a fetched value, which may be stale, if its key was written during the fetch. Also coalesces fetches, as `singleFlight` does.",
     ),
   staleWhileRevalidate: duration
     .prefault("0s")
     .describe(
-      "stale while revalidating: for so long after its `ttl` an old value is answered while the new one is fetched",
+      "Time after `ttl` for which the stale value is still served while a new one is fetched in the background.",
     ),
   refreshAhead: probability
     .refine((share) => share > 0 && share < 1, "a share of `ttl` between 0 and 1")
     .optional()
     .describe(
-      "refresh ahead: a value that is asked for after this share of its `ttl` is fetched anew before it ends",
+      "Fraction of `ttl` after which a hit refreshes the entry in the background before it expires.",
     ),
-  serviceTime: distribution.optional().describe("time that the cache spends on a request; none unless given"),
+  serviceTime: distribution.optional().describe("Time that the cache spends on a request. Default: none."),
   policy: callPolicy
     .optional()
-    .describe("time-outs, retries and the rest of its calls, as the `policy` of a service"),
+    .describe("Call policy for the backing system, such as timeouts and retries. Has the same keys as a service's `policy`."),
 }) satisfies z.ZodType<CacheOptions>;
 
 export function cacheCalls({ calls, policy }: CacheOptions): readonly SystemCall[] {
   return [{ at: ["calls"], system: calls, policy, policyAt: ["policy"] }];
 }
 
-/** Settings that have no effect beside others: somebody meant something else. */
+/** Validates combinations of options. */
 export function cacheProblems(options: CacheOptions): readonly OptionProblem[] {
   const { ttl, slidingTtl, ttlJitter, staleWhileRevalidate, refreshAhead, writePolicy, leases } = options;
   const problems: OptionProblem[] = (

@@ -6,7 +6,7 @@ import { random } from "./random.ts";
 import { redis, redisLfu } from "./redis.ts";
 import { s3Fifo } from "./s3-fifo.ts";
 
-/** Policies of replacement, and caches of servers that have one of their own. */
+/** Eviction policies, including models of Redis and Memcached. */
 export const POLICY_NAMES = [
   "lru",
   "fifo",

@@ -1,27 +1,27 @@
 import type { Context } from "../../runtime/index.ts";
 import { releaseSlot, type CacheKey, type Slots } from "./slots.ts";
 
-/** The keys of a cache, and what its policy knows of them: plain data, which a checkpoint copies. */
+/** The keys of a cache and the state of its eviction policy. Plain data, so that checkpoints can copy it. */
 export interface Replacement<K extends CacheKey = CacheKey, Own = unknown> {
   readonly policy: string;
-  /** Keys that there is room for. */
+  /** The capacity in keys. */
   readonly entries: number;
   readonly slots: Slots<K>;
-  /** What the policy keeps beside the slots. */
+  /** The policy-specific state. */
   readonly own: Own;
-  /** The key that made room for the last key stored; undefined when there was room. */
+  /** The key evicted by the last request, or undefined if there was no eviction. */
   evicted: K | undefined;
 }
 
-/** All that a policy sees of the world; a node's context has it. */
+/** The subset of `Context` that an eviction policy needs. */
 export type Surroundings = Pick<Context, "random" | "monotonicTime">;
 
-/** A policy of replacement: functions over its own data. */
+/** An eviction policy, as functions over its own state. */
 export interface Policy<Own> {
   create(entries: number): Own;
   /** See `requestKey`. */
   request<K extends CacheKey>(cache: Replacement<K, Own>, key: K, around: Surroundings): boolean;
-  /** A slot is about to lose its key: it leaves the policy's own data. */
+  /** Removes a slot from the policy's state before the slot is released. */
   remove(cache: Replacement<CacheKey, Own>, slot: number): void;
 }
 
@@ -29,7 +29,7 @@ export function isFull({ slots, entries }: Replacement): boolean {
   return slots.size === entries;
 }
 
-/** Empties a slot for the key that is being stored. */
+/** Evicts the key in a slot to free it for a new key. */
 export function evict<K extends CacheKey, Own>(
   policy: Policy<Own>,
   cache: Replacement<K, Own>,

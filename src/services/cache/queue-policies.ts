@@ -11,20 +11,20 @@ import { findSlot, NONE, replaceKey, takeSlot, type CacheKey, type Slots } from 
 
 interface OneQueue {
   readonly queue: SlotQueue;
-  /** SIEVE: where the search for a key to evict goes on; NONE for the oldest one. */
+  /** For SIEVE, the slot at which the next eviction scan starts, or `NONE` for the oldest. */
   hand: number;
 }
 
-/** What a request does to the key's slot, and which slot gives way when there is no room. */
+/** The hit handler and victim selection of a single-queue policy. */
 interface Rules {
   use(own: OneQueue, slots: Slots<CacheKey>, slot: number): void;
   victim(own: OneQueue, slots: Slots<CacheKey>): number;
 }
 
-/** What came first goes first, however often it was asked for. */
+/** Evicts the oldest key, regardless of accesses. */
 export const fifo = createQueuePolicy({ use() {}, victim: oldest });
 
-/** What was not asked for the longest time goes. */
+/** Evicts the least recently used key. */
 export const lru = createQueuePolicy({
   use({ queue }, slots, slot) {
     renewInQueue(queue, slots, slot);
@@ -32,7 +32,7 @@ export const lru = createQueuePolicy({
   victim: oldest,
 });
 
-/** Corbató 1968: as FIFO, but what was asked for since it came up last gets another round. */
+/** CLOCK (Corbató 1968): FIFO with a second chance for keys accessed since they were last examined. */
 export const clock = createQueuePolicy({
   use: mark,
   victim({ queue }, slots) {
@@ -44,7 +44,10 @@ export const clock = createQueuePolicy({
   },
 });
 
-/** Zhang et al., NSDI 2024: as CLOCK, but keys stay in their places, so the hand moves from old ones to new ones. */
+/**
+ * SIEVE (Zhang et al., NSDI 2024): like CLOCK, but surviving keys keep their positions, and the hand moves from old
+ * keys to new ones.
+ */
 export const sieve = createQueuePolicy({
   use: mark,
   victim(own, slots) {
@@ -88,7 +91,7 @@ function mark(_: OneQueue, slots: Slots<CacheKey>, slot: number): void {
   slots.notes[slot] = 1;
 }
 
-/** One key goes and another comes: the slot stays, and begins anew. */
+/** Evicts the key in a slot and reuses the slot as the newest for `key`. */
 function replace<K extends CacheKey>(cache: Replacement<K, OneQueue>, slot: number, key: K): void {
   const { own, slots } = cache;
   if (slot === own.hand) own.hand = newerSlot(slots, slot);

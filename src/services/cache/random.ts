@@ -1,7 +1,7 @@
 import { evict, isFull, type Policy } from "./policy.ts";
 import { findSlot, NONE, takeSlot } from "./slots.ts";
 
-/** Any key goes, all with the same chance. */
+/** Evicts a key chosen uniformly at random. */
 export const random: Policy<null> = {
   create: () => null,
   request(cache, key, around) {

@@ -2,26 +2,26 @@ import { decodeUtf8, err, ok, unknownName, type InputError, type Result } from "
 import { FieldReader, SEPARATORS, type Span } from "./field-reader.ts";
 import { TextNumbers } from "./text-numbers.ts";
 
-/** Requests for keys. */
+/** A sequence of key accesses. */
 export interface KeyTrace {
-  /** By request: the number of its key, which counts from 0 in the order in which keys come up. */
+  /** The key id of each request. Ids count from 0 in order of first appearance. */
   readonly keys: Int32Array;
   readonly distinct: number;
-  /** The key of the first request: in a table it may be the name of the column. */
+  /** The key of the first request. In a table, this may actually be the column header. */
   readonly first: string;
-  /** Lines of a table that have nothing in the column of the keys, and are no requests. */
+  /** The number of rows skipped because their key column is empty. */
   readonly passedOver: number;
 }
 
-/** Longer keys are a sign of another kind of file, bytes. */
+/** The maximum key length in bytes. A longer key suggests that the file is not a trace. */
 const LONGEST_KEY = 4096;
-/** Lines that have to look alike before a file counts as a table. */
+/** The number of lines that must have the same column count for a file to be detected as a table. */
 const ALIKE = 20;
 const TAB = 9;
 const LINE_END = 10;
 const RETURN = 13;
 const SPACE = 32;
-/** First bytes of packed files, and what unpacks them. */
+/** The magic bytes of compressed files, and the command that decompresses each. */
 const PACKED = [
   { bytes: [0x1f, 0x8b], command: "gunzip" },
   { bytes: [0x28, 0xb5, 0x2f, 0xfd], command: "unzstd" },
@@ -33,15 +33,17 @@ const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
 type Answer<T> = Result<T, readonly InputError[]>;
 
 /**
- * A trace is text with one key a line. Empty lines and lines with nothing but `*`, which some public traces have between their parts, are
- * passed over. Of a table, `column` says which column has the keys: by its number, the first one being 1, or by its name in the first line,
- * which is no request then. 0 takes whole lines as they are.
+ * Parses a trace with one key per line. Skips empty lines and lines with only `*`, which some public traces use as
+ * section separators.
+ *
+ * @param column - For a table, the key column: a 1-based index, or a name in the header line. 0 uses whole lines as
+ *   keys.
  */
 export function readTrace(bytes: Uint8Array, file: string, column?: number | string): Answer<KeyTrace> {
   const packed = PACKED.find((kind) => startsWith(bytes, kind.bytes));
   if (packed !== undefined) return refuse(file, 0, "the file is packed", `${packed.command} ${file}`);
   const begin = startsWith(bytes, BYTE_ORDER_MARK) ? 3 : 0;
-  // What has zero bytes is no table, whatever it looks like: reading it tells where it ceases to be text.
+  // A file with NUL bytes is not a table. Parsing it as lines reports where the binary data starts.
   if (column === undefined && !bytes.subarray(0, LONGEST_KEY).includes(0)) {
     const separator = separatorOf(bytes, begin, ALIKE);
     if (separator !== undefined)
@@ -55,14 +57,14 @@ export function readTrace(bytes: Uint8Array, file: string, column?: number | str
   }
   if (column === undefined || column === 0)
     return numberKeys(bytes, file, new FieldReader(bytes, undefined, begin), 1);
-  // Whoever names a column says that there are some: the first line shows what is between them.
+  // An explicit column implies a table, so the first line is enough to detect the separator.
   const { code } = separatorOf(bytes, begin, 1) ?? SEPARATORS[0]!;
   const fields = new FieldReader(bytes, code, begin);
   const place = typeof column === "number" ? ok(column) : placeOf(column, bytes, file, fields);
   return place.ok ? numberKeys(bytes, file, fields, place.value) : place;
 }
 
-/** The number of a column by its name. Reads the line with the names. */
+/** Consumes the header line and returns the 1-based index of the named column. */
 function placeOf(name: string, bytes: Uint8Array, file: string, fields: FieldReader): Answer<number> {
   let names: readonly string[] = [];
   while (names.join("") === "" && !fields.isAtEnd) names = readNames(fields, bytes);
@@ -112,12 +114,12 @@ function problemOf({ start, end }: Span, bytes: Uint8Array): string | undefined 
   return undefined;
 }
 
-/** Of a line that ends within quotes. */
+/** Whether a line break starts at `at`. It can occur inside a quoted field. */
 function isLineEnd(bytes: Uint8Array, at: number): boolean {
   return bytes[bytes[at] === RETURN ? at + 1 : at] === LINE_END;
 }
 
-/** What stands between the columns where the first lines, so many at most, have equally many and at least two. */
+/** Detects the separator that splits each of the first lines into the same number of columns, at least two. */
 function separatorOf(
   bytes: Uint8Array,
   begin: number,

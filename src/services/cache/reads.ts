@@ -7,7 +7,7 @@ import { ownTime, type Asker, type CacheState, type Entry, type Task } from "./s
 
 type Fetch = Extract<Task, { kind: "fetch" }>;
 
-/** A read: answered from what is kept, or with what the system behind says. */
+/** Serves a read from the cache or fetches it from the backing system. */
 export function onRead(state: CacheState, asker: Asker, ctx: Context): void {
   const { key } = asker.request;
   const nowUs = ctx.monotonicTime();
@@ -53,7 +53,7 @@ export function onRead(state: CacheState, asker: Asker, ctx: Context): void {
   }
 }
 
-/** The value is fetched anew while the old one is still answered, by one request at a time. Returns whether a fetch started. */
+/** Starts a background refresh unless the key is already being fetched. Returns whether it started one. */
 function fetchAhead(state: CacheState, asker: Asker, ctx: Context): boolean {
   if (state.fetches.has(asker.request.key)) return false;
   fetch(state, asker, [], ctx);
@@ -73,7 +73,7 @@ export function originOf({ tenant, priority }: Asker["request"]) {
   return tenant === undefined && priority === undefined ? undefined : { tenant, priority, untilUs: Infinity };
 }
 
-/** The system behind has answered, or has not. */
+/** Handles the result of a fetch and responds to the requests waiting for it. */
 export function onFetched(
   state: CacheState,
   place: number,
@@ -93,7 +93,7 @@ export function onFetched(
     const { client, request, readyUs } = asker;
     const time = ownTime(asker);
     if (index === 0 && readyUs === ended.call.sinceUs) addCall(time, ended.call, nowUs);
-    // A request that joined another one's fetch, or a refresh, counts its wait as queue time.
+    // A request that coalesced with another fetch or a refresh counts its wait as queue time.
     else time[TIME_PART.queue] = nowUs - readyUs;
     const { type: outcome, error } = ended;
     const result = outcome === "ok" ? found(kept) : { outcome, ...(error !== undefined && { error }) };
@@ -101,7 +101,7 @@ export function onFetched(
   });
 }
 
-/** Another answer came while this one was under way: it is as new, and its time to live goes on. */
+/** Whether a fresh entry was stored while this fetch was in flight. That entry is equally recent and keeps its TTL. */
 function hasNewer({ entries }: CacheState, key: string, sinceUs: number, nowUs: number): boolean {
   const entry = entries.get(key);
   return entry !== undefined && entry.storedUs >= sinceUs && entry.freshUntilUs > nowUs;

@@ -1,19 +1,19 @@
 import { evict, isFull, type Policy, type Replacement, type Surroundings } from "./policy.ts";
 import { findSlot, keyAt, NONE, takeSlot, type CacheKey } from "./slots.ts";
 
-/** Candidates for eviction, the best one last. Their keys may have left since. */
+/** Eviction candidates, best last. Some keys may no longer be in the cache. */
 interface Pool {
   readonly keys: CacheKey[];
   readonly scores: number[];
 }
 
-/** What a slot's note says of its key, and what that is worth. */
+/** The encoding and scoring of per-slot metadata. */
 interface Rules {
-  /** The note of a new key. */
+  /** Returns the metadata of a new key. */
   first(around: Surroundings): number;
-  /** The note after a request. */
+  /** Returns the metadata after a hit. */
   next(note: number, around: Surroundings): number;
-  /** The higher, the better to evict. */
+  /** Returns the eviction score. Higher scores are evicted first. */
   score(note: number, around: Surroundings): number;
 }
 
@@ -23,8 +23,8 @@ const SECOND_US = 1_000_000;
 const MINUTE_US = 60 * SECOND_US;
 
 /**
- * Redis 7.0 with `allkeys-lru` (src/evict.c): of five keys drawn at random, and the best candidates of earlier draws, the one goes that
- * was not asked for the longest time. Its clock ticks once a second: keys of the same second are all the same to it.
+ * Redis 7.0 with `allkeys-lru` (src/evict.c). Evicts the least recently used of five sampled keys and the best
+ * candidates from earlier samples. Its clock has a resolution of one second, so keys accessed in the same second tie.
  */
 export const redis = createSampled({
   first: secondsOf,
@@ -37,8 +37,8 @@ const FIRST_COUNT = 5;
 const LOG_FACTOR = 10;
 
 /**
- * Redis 7.0 with `allkeys-lfu`: a counter of eight bits, which a request raises the less likely the higher it is, and which falls
- * by one a minute. A note is the minute and the counter.
+ * Redis 7.0 with `allkeys-lfu`. Each key has an 8-bit logarithmic counter: the higher it is, the less likely a hit
+ * increments it. It decays by one per minute. The metadata packs the minute and the counter.
  */
 export const redisLfu = createSampled({
   first: (around) => noteOf(minutesOf(around), FIRST_COUNT),
@@ -85,7 +85,7 @@ function victim(cache: Replacement<CacheKey, Pool>, rules: Rules, around: Surrou
   }
 }
 
-/** A full pool takes a key only if it is better than the worst one, which leaves. */
+/** Adds a candidate to the pool. If the pool is full, the candidate replaces the worst one only if it is better. */
 function offer({ keys, scores }: Pool, key: CacheKey, score: number): void {
   let at = 0;
   while (at < scores.length && scores[at]! < score) at++;

@@ -2,7 +2,7 @@ import { policies, type PolicyName } from "./policies.ts";
 import type { Policy, Replacement, Surroundings } from "./policy.ts";
 import { createSlots, findSlot, NONE, releaseSlot, type CacheKey } from "./slots.ts";
 
-/** An empty cache with room for so many keys, at least one. Its memory grows with the keys that it holds. */
+/** Creates an empty cache with a capacity of at least one key. Memory is allocated as keys are added. */
 export function createReplacement<K extends CacheKey>(policy: PolicyName, entries: number): Replacement<K> {
   return {
     policy,
@@ -14,15 +14,15 @@ export function createReplacement<K extends CacheKey>(policy: PolicyName, entrie
 }
 
 /**
- * Asks for a key. True when it was stored. If not, it is from now on, in the place of another where the cache was full: `evicted` names
- * that one.
+ * Accesses a key and returns whether it was a hit. On a miss, inserts the key and sets `cache.evicted` to the evicted
+ * key, if any.
  */
 export function requestKey<K extends CacheKey>(cache: Replacement<K>, key: K, around: Surroundings): boolean {
   cache.evicted = undefined;
   return policyOf(cache).request(cache, key, around);
 }
 
-/** Takes a key out of the cache, as an invalidation does. True when it was stored. */
+/** Removes a key, as for an invalidation. Returns whether it was present. */
 export function forgetKey<K extends CacheKey>(cache: Replacement<K>, key: K): boolean {
   const slot = findSlot(cache.slots, key);
   if (slot === NONE) return false;

@@ -2,15 +2,15 @@ import type { Replacement } from "./policy.ts";
 import { requestKey } from "./replacement.ts";
 import type { CacheKey } from "./slots.ts";
 
-/** How the requests of a trace come. */
+/** The timing and randomness of a trace replay. */
 export interface Arrivals {
-  /** Requests per µs, at equal distances. */
+  /** Requests per microsecond, evenly spaced. */
   readonly rate: number;
-  /** Draws from [0, 1), for policies that choose at random. */
+  /** Returns a random number in [0, 1), for randomized policies. */
   readonly random: () => number;
 }
 
-/** How many of the requests a cache answers. */
+/** Replays a sequence of keys and returns the number of hits. */
 export function countHits<K extends CacheKey>(
   cache: Replacement<K>,
   keys: ArrayLike<K>,

@@ -13,28 +13,29 @@ import {
 
 const SMALL_SHARE = 0.1;
 const MOST_USES = 3;
-/** Requests after the first one that lead from the small queue to the main one. */
+/** The number of hits that promote a key from the small queue to the main queue. */
 const PROMOTED_FROM = 2;
-/** Added to the uses of a key in the main queue. */
+/** A flag added to the hit count of a key in the main queue. */
 const IN_MAIN = 4;
 
 interface Queues {
   readonly small: SlotQueue;
   readonly main: SlotQueue;
-  /** Keys that left the small queue for good. */
+  /** Keys recently evicted from the small queue. */
   readonly ghosts: Slots<CacheKey>;
   readonly ghostQueue: SlotQueue;
 }
 
 /**
- * Yang et al., SOSP 2023: new keys pass a small queue, a tenth of the cache. Those that were asked for again go on to the main queue;
- * the others leave, and are remembered for a while: one that comes back goes to the main queue at once.
+ * S3-FIFO (Yang et al., SOSP 2023). New keys enter a small queue that holds 10% of the cache. Keys with enough hits
+ * move to the main queue. The rest are evicted and tracked in a ghost queue, and go directly to the main queue if they
+ * return.
  */
 export const s3Fifo: Policy<Queues> = {
   create: (entries) => ({
     small: createQueue(),
     main: createQueue(),
-    // One more for the moment in which the oldest one makes room.
+    // One extra slot, because a new ghost is added before the oldest is removed.
     ghosts: createSlots(ghostsOf(entries) + 1),
     ghostQueue: createQueue(),
   }),
@@ -68,7 +69,7 @@ function victim({ own, slots, entries }: Replacement<CacheKey, Queues>): number 
   return slot;
 }
 
-/** Moves keys on until one has to go, which may be none. */
+/** Promotes keys until it finds one to evict. Returns `NONE` if the small queue becomes empty. */
 function victimOfSmall({ small, main }: Queues, slots: Slots<CacheKey>): number {
   while (small.size > 0 && slots.notes[small.oldest]! >= PROMOTED_FROM) {
     const slot = small.oldest;
@@ -98,7 +99,7 @@ function remember({ ghosts, ghostQueue }: Queues, key: CacheKey, mostGhosts: num
   if (ghosts.size > mostGhosts) forgetGhost({ ghosts, ghostQueue }, ghostQueue.oldest);
 }
 
-/** True when there was one. */
+/** Removes a ghost entry. Returns false if `slot` is `NONE`. */
 function forgetGhost({ ghosts, ghostQueue }: Pick<Queues, "ghosts" | "ghostQueue">, slot: number): boolean {
   if (slot === NONE) return false;
   removeFromQueue(ghostQueue, ghosts, slot);

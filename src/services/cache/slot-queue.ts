@@ -1,6 +1,6 @@
 import { NEWER, NONE, OLDER, WIDTH, type CacheKey, type Slots } from "./slots.ts";
 
-/** Slots in an order: they come in as the newest, and leave from anywhere. */
+/** A doubly linked list of slots, from oldest to newest. */
 export interface SlotQueue {
   oldest: number;
   newest: number;
@@ -11,7 +11,7 @@ export function createQueue(): SlotQueue {
   return { oldest: NONE, newest: NONE, size: 0 };
 }
 
-/** Puts a slot behind another one, or before all with NONE; it is the newest unless given. */
+/** Inserts a slot after `older`, or as the oldest if `older` is `NONE`. By default, inserts it as the newest. */
 export function addToQueue(
   queue: SlotQueue,
   { records }: Slots<CacheKey>,
@@ -46,7 +46,7 @@ export function newerSlot({ records }: Slots<CacheKey>, slot: number): number {
   return records[slot * WIDTH + NEWER]!;
 }
 
-/** Makes a slot of the queue its newest one. */
+/** Moves a slot to the newest end of its queue. */
 export function renewInQueue(queue: SlotQueue, { records }: Slots<CacheKey>, slot: number): void {
   const { newest } = queue;
   if (slot === newest) return;

@@ -1,27 +1,31 @@
 import { hashText } from "../../base/index.ts";
 
-/** Keys of a cache: all of them whole numbers from 0 to 2³¹ − 1, or all of them text. */
+/** A cache key. The keys of one cache are either all strings or all integers in [0, 2^31). */
 export type CacheKey = number | string;
 
 /**
- * Keys in numbered slots, found by a hash table with chains: plain data in typed arrays, no object an entry, which grow with the
- * keys that are stored.
+ * Keys in numbered slots, indexed by a chained hash table. The data is in typed arrays that grow on demand, with no
+ * object per entry.
  */
 export interface Slots<K extends CacheKey> {
-  /** The most keys that it will ever hold. */
+  /** The maximum number of keys. */
   readonly most: number;
   /**
-   * By slot, four numbers side by side, for a slot that is looked up is also moved: the key, or the hash of its text; the next slot of its
-   * chain; the older and the newer slot of its queue. In an empty slot the second one is the next empty slot.
+   * Four numbers per slot, stored together for locality because a lookup usually also moves the slot: the key or its
+   * string hash, the next slot in the hash chain, and the older and newer slots in its queue. In a free slot, the
+   * second number links the free list.
    */
   records: Int32Array;
-  /** By slot: what a policy notes of it, 0 at first. */
+  /** Policy metadata for each slot, initially 0. */
   notes: Int32Array;
-  /** By the upper bits of the hash: the first slot of the chain. There are twice as many as slots: most have no more than one. */
+  /**
+   * The first slot of each hash chain, indexed by the upper bits of the hash. There are twice as many chains as slots,
+   * so most have at most one entry.
+   */
   chains: Int32Array;
-  /** By slot: keys that are text. */
+  /** String keys, by slot. */
   readonly texts: K[];
-  /** Keys that are stored, and slots that ever held one. */
+  /** The number of stored keys, the number of slots ever used, and the head of the free list. */
   size: number;
   used: number;
   empty: number;
@@ -29,7 +33,7 @@ export interface Slots<K extends CacheKey> {
 
 export const NONE = -1;
 
-/** Numbers a slot in `records`, and where they are. */
+/** The record width in `records`, followed by the field offsets. */
 export const WIDTH = 4;
 const NEXT = 1;
 export const OLDER = 2;
@@ -50,7 +54,7 @@ export function createSlots<K extends CacheKey>(most: number): Slots<K> {
   };
 }
 
-/** The key's slot, or NONE. */
+/** Returns the key's slot, or `NONE`. */
 export function findSlot<K extends CacheKey>({ records, chains, texts }: Slots<K>, key: K): number {
   const code = codeOf(key);
   let slot = chains[chainOf(code, chains)]!;
@@ -61,7 +65,7 @@ export function findSlot<K extends CacheKey>({ records, chains, texts }: Slots<K
   return NONE;
 }
 
-/** A slot for a key that is not stored. */
+/** Allocates a slot for a key that is not stored yet. */
 export function takeSlot<K extends CacheKey>(slots: Slots<K>, key: K): number {
   const slot = nextSlot(slots);
   slots.size++;
@@ -69,7 +73,7 @@ export function takeSlot<K extends CacheKey>(slots: Slots<K>, key: K): number {
   return slot;
 }
 
-/** Forgets what a slot holds, which is in no queue any more, and returns its key. */
+/** Frees a slot and returns its key. The slot must not be in a queue. */
 export function releaseSlot<K extends CacheKey>(slots: Slots<K>, slot: number): K {
   const key = keyAt(slots, slot);
   unchain(slots, slot);
@@ -79,7 +83,7 @@ export function releaseSlot<K extends CacheKey>(slots: Slots<K>, slot: number): 
   return key;
 }
 
-/** Gives a slot to another key, which is not stored, and returns the one it had. The slot stays in its queue. */
+/** Reassigns a slot to a key that is not stored yet, and returns the previous key. The slot stays in its queue. */
 export function replaceKey<K extends CacheKey>(slots: Slots<K>, slot: number, key: K): K {
   const replaced = keyAt(slots, slot);
   unchain(slots, slot);
@@ -95,7 +99,7 @@ function codeOf(key: CacheKey): number {
   return typeof key === "number" ? key : hashText(key) | 0;
 }
 
-/** Multiplied by 2³² / φ, neighbouring numbers spread over the upper bits. */
+/** Fibonacci hashing: multiplying by 2^32 / φ spreads consecutive numbers across the upper bits. */
 function chainOf(code: number, chains: Int32Array): number {
   return Math.imul(code, 0x9e3779b1) >>> (Math.clz32(chains.length) + 1);
 }
@@ -110,7 +114,7 @@ function nextSlot(slots: Slots<CacheKey>): number {
   return slots.used++;
 }
 
-/** Only when each slot holds a key. */
+/** Doubles the number of slots, up to the maximum. Every slot must be occupied. */
 function grow(slots: Slots<CacheKey>): void {
   const { most, records, notes, chains, used } = slots;
   const grown = Math.min(most, 2 * used);

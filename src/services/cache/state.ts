@@ -14,27 +14,30 @@ import { createReplacement } from "./replacement.ts";
 
 export interface CacheState {
   options: CacheOptions;
-  /** The keys of `entries`, and which of them goes next. */
+  /** The eviction policy's state for the keys in `entries`. */
   readonly keys: Replacement<string>;
   readonly entries: PersistentMap<string, Entry>;
   readonly downstream: readonly Downstream[];
-  /** Requests that the cache spends its `work` on, and calls to the system behind. */
+  /** Requests in their `serviceTime`, and calls to the backing system. */
   readonly tasks: Places<Task>;
-  /** By key: the tasks that fetch it and whose answer is as new as any; others may join the last one. */
+  /** The fetches in flight that no write has invalidated, by key. Misses can coalesce with the last one. */
   readonly fetches: Map<string, number[]>;
-  /** With leases: a write has invalidated a fetch that could be reused, or an update has overlapped another write. */
+  /** With `leases`: whether a write has invalidated a reusable fetch, or an update has overlapped another write. */
   hasLeaseConflict: boolean;
-  /** With `renews`: a read was served from an entry that would otherwise have expired or been refreshed. */
+  /** With `slidingTtl`: whether a read was served from an entry that would otherwise have expired or been refreshed. */
   hasRenewedHit: boolean;
-  /** With `absent`: a read was served from an entry for a missing key that `ttl` would have expired. */
+  /** With `negativeTtl`: whether a read was served from a negative entry that `ttl` would have expired. */
   hasLateAbsentHit: boolean;
-  /** With leases, by key: writes under way. */
+  /** With `leases`: the writes in flight, by key. */
   readonly writing: Map<string, Writing>;
-  /** Writes that were answered and that the store does not have yet. */
+  /** Acknowledged writes that have not been flushed to the store. */
   readonly unwritten: PersistentMap<string, Unwritten>;
-  /** The keys of `unwritten` whose flush has failed or outlasted a round, with the time since when, µs; the oldest first. */
+  /**
+   * The keys in `unwritten` whose flush has failed or outlasted a flush interval, with the time at which each became
+   * overdue, in microseconds. Oldest first.
+   */
   readonly overdue: Map<string, number>;
-  /** When a fetch last succeeded, µs; undefined before the first one. */
+  /** The time of the last successful fetch, in microseconds, or undefined if there has been none. */
   refreshedUs: number | undefined;
   hits: number;
   misses: number;
@@ -44,27 +47,27 @@ export interface CacheState {
   rejectedFlushes: number;
   /** Reads that found an expired entry, by the option that set its lifetime. */
   readonly expired: { ttl: number; negativeTtl: number };
-  /** Fetches that `refresh` started, by the same option. */
+  /** Fetches started by `refreshAhead`, by the option that set the entry's lifetime. */
   readonly refreshed: { ttl: number; negativeTtl: number };
   voided: number;
   writes: number;
   readonly crashed: CrashLosses;
 }
 
-/** The keys that were in `unwritten` at a crash. */
+/** Counts of the keys that were in `unwritten` at a crash. */
 export interface CrashLosses {
-  /** At the last crash, those whose latest write had not been sent. */
+  /** Keys whose latest write had not been sent at the last crash. */
   readonly unflushed: number;
-  /** At all crashes, those whose latest write may have been sent, but had no successful response. */
+  /** Keys whose latest write may have been sent but had no successful response, summed over all crashes. */
   readonly unconfirmed: number;
 }
 
-/** Never changed once made. Times on the monotonic clock, µs; Infinity for never. */
+/** An immutable cache entry. Times are in microseconds on the monotonic clock, and Infinity means never. */
 export interface Entry {
-  /** Undefined for a response that reached no system with state; see `ClientResponse.isStateless`. */
+  /** Undefined if the response did not come from a stateful system. See `ClientResponse.isStateless`. */
   readonly value: Value | undefined;
   readonly storedUs: number;
-  /** Time to live, from when it was stored or last renewed; only where hits renew it. */
+  /** The TTL from the last store or hit. Set only with `slidingTtl`. */
   readonly ttlUs?: number;
   readonly freshUntilUs: number;
   readonly refreshFromUs: number;
@@ -74,7 +77,7 @@ export interface Asker {
   readonly client: NodeId;
   readonly request: ClientRequest;
   readonly arrivedUs: number;
-  /** When the cache finished its own `work` on the request. */
+  /** The time at which the cache's own service time for the request ended. */
   readonly readyUs: number;
 }
 
@@ -83,9 +86,9 @@ export type Task =
   | {
       readonly kind: "fetch";
       readonly key: string;
-      /** None where the cache asks ahead of time. */
+      /** The requests waiting for this fetch. Initially empty for a background refresh. */
       readonly askers: Asker[];
-      /** The key was written meanwhile. */
+      /** Whether the key was written during the fetch. */
       isVoid: boolean;
     }
   | { readonly kind: "write"; readonly asker: Asker }
@@ -93,16 +96,16 @@ export type Task =
 
 export interface Writing {
   count: number;
-  /** Two at once: which of them the store has carried out last is not known. */
+  /** Whether writes have overlapped, so that their order at the store is unknown. */
   areSeveral: boolean;
 }
 
 export interface Unwritten extends WrittenValue {
-  /** Number of the write. */
+  /** The sequence number of the write. */
   readonly version: number;
-  /** The version that is on its way to the store; undefined for none. */
+  /** The version being flushed, or undefined if no flush is in flight. */
   readonly sent?: number;
-  /** The version of the last flush that ended. Sending it again is a retry. */
+  /** The version of the last finished flush. Sending it again is a retry. */
   readonly previous?: number;
 }
 
@@ -147,7 +150,7 @@ export function createCache(
   };
 }
 
-/** Returns the caller of the one system behind a cache. */
+/** Returns the RPC client for the cache's backing system. */
 export function callerOf({ downstream }: CacheState): Downstream["caller"] {
   return downstream[0]!.caller;
 }

@@ -1,15 +1,15 @@
 /**
- * Numbers for pieces of a text, from 0 in the order in which they come up. They are compared where they stand: a string for each request of
- * a trace would take most of the time of its replay.
+ * Interns byte ranges, assigning ids from 0 in order of first appearance. Ranges are compared without copying, because
+ * creating a string per request would dominate the replay time.
  */
 export class TextNumbers {
   count = 0;
   readonly #bytes: Uint8Array;
-  /** By number: hash, beginning and end of the first piece that has it. */
+  /** The hash, start and end of the first occurrence, by id. */
   readonly #hashes: number[] = [];
   readonly #starts: number[] = [];
   readonly #ends: number[] = [];
-  /** By hash, or in the next free place: the number and one, or 0. Never more than half full. */
+  /** A hash table with linear probing. Each cell holds an id plus 1, or 0 if empty. It is never more than half full. */
   #table = new Int32Array(1024);
 
   constructor(bytes: Uint8Array) {
@@ -55,7 +55,7 @@ export class TextNumbers {
     return true;
   }
 
-  /** FNV-1a, its upper bits mixed into the lower ones, which choose the place. */
+  /** Computes FNV-1a and mixes the upper bits into the lower bits, which select the table cell. */
   #hash(start: number, end: number): number {
     let hash = 0x811c9dc5;
     for (let at = start; at < end; at++) hash = Math.imul(hash ^ this.#bytes[at]!, 0x01000193);

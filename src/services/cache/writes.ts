@@ -18,7 +18,7 @@ export function onWrite(state: CacheState, asker: Asker, ctx: Context): void {
   callFor(state.downstream, { index: 0 }, place, request, originOf(request), ctx);
 }
 
-/** The store has carried out a write, or has not, or nobody knows. */
+/** Handles the result of a write to the store: success, failure or an indeterminate outcome. */
 export function onWritten(state: CacheState, asker: Asker, ended: EndedCall, ctx: Context): void {
   const { client, request } = asker;
   const { key } = request;
@@ -49,13 +49,14 @@ function beginWriting({ writing }: CacheState, key: string): void {
 }
 
 /**
- * What was fetched meanwhile may be the old value, and is not kept (the leases of Nishtala et al., "Scaling Memcache at Facebook", NSDI
- * 2013, §3.2.1). True when no other write was under way.
+ * Ends a write and invalidates concurrent fetches, which may return the old value (leases, as in Nishtala et al.,
+ * "Scaling Memcache at Facebook", NSDI 2013, §3.2.1). Returns true if no other write overlapped this one.
  */
 function endWriting(state: CacheState, key: string): boolean {
   const { writing } = state;
   const under = writing.get(key)!;
-  // Other options would have reused the fetch. If it is merely not stored, `voided` counts it when it succeeds.
+  // These options would have reused the fetch. A fetch whose value is only discarded is counted in `voided` when it
+  // succeeds.
   const { singleFlight, staleWhileRevalidate, refreshAhead } = state.options;
   state.hasLeaseConflict ||=
     state.fetches.has(key) && (singleFlight || staleWhileRevalidate > 0 || refreshAhead !== undefined);
@@ -75,7 +76,7 @@ function writtenBy({ f, value }: ClientRequest): Value {
   return f === "cas" ? (value as readonly Value[])[1]! : value;
 }
 
-/** Answered from memory: what the store is told later, a crash takes away. */
+/** Acknowledges a write from memory. A crash before the flush loses it. */
 function writeBehind(state: CacheState, asker: Asker, ctx: Context): void {
   const { client, request } = asker;
   const { f, key, value, operationId } = request;
@@ -93,7 +94,7 @@ function writeBehind(state: CacheState, asker: Asker, ctx: Context): void {
   answer(client, request, { outcome: "ok", value }, ctx, ownTime(asker));
 }
 
-/** A round: the newest value of each key that has changed goes to the store, one write a key at a time. */
+/** Flushes the latest value of each dirty key to the store, with at most one write in flight per key. */
 export function onWriteBehind(state: CacheState, ctx: Context): void {
   for (const [key, { value, operationId, version, sent, previous }] of Array.from(state.unwritten)) {
     if (sent !== undefined) {
@@ -112,7 +113,7 @@ function planRound({ options: { flushInterval = 100_000 } }: CacheState, ctx: Co
   ctx.setTimer("write-behind", flushInterval);
 }
 
-/** What did not arrive, or has changed since, goes with the next round. */
+/** Handles the result of a flush. If it failed or the key has changed since, the key stays dirty for the next flush. */
 export function onWrittenBehind(
   state: CacheState,
   key: string,

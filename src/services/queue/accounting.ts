@@ -1,4 +1,4 @@
-/** What a crash leaves of a queue, for its measures. */
+/** A snapshot of a queue at a crash, used for its measures. */
 import { countLeading } from "../../base/index.ts";
 import type { Durable } from "../../runtime/index.ts";
 import { deadLettersOnDisk } from "./dead-letters.ts";
@@ -12,18 +12,18 @@ export interface QueueAccounting {
   readonly options: QueueOptions;
   /** The ids of the messages that have never been delivered. */
   readonly undelivered: readonly number[];
-  /** When each message that a restart restores was stored, in ascending order, µs. */
+  /** The enqueue times of the messages that a restart will restore, in ascending order, in microseconds. */
   readonly storedUs: readonly number[];
   /** The ids of the messages that were acknowledged or dropped, but are still on disk because their removal was not synced. */
   readonly removed: readonly number[];
-  /** The part of `storedUs` that belongs to those messages. */
+  /** The subset of `storedUs` that belongs to the messages in `removed`. */
   readonly removedUs: readonly number[];
   readonly deadLetters: number;
-  /** Waiting messages and dead letters that were acknowledged to their senders, but were not on disk. */
+  /** The number of waiting messages and dead letters that were acknowledged to their producers but were not on disk. */
   readonly lost: number;
-  /** The measure `unconfirmed`, including the deliveries in flight at the crash. */
+  /** The `unconfirmed` measure, including the deliveries in flight at the crash. */
   readonly unconfirmed: number;
-  /** Messages that a consumer had, and that were not on disk. */
+  /** The number of messages that were in flight to a consumer and not on disk. */
   readonly interrupted: number;
 }
 
@@ -34,12 +34,12 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
   const unacknowledged = new Set([...unsynced, ...syncing].map(({ request }) => request.operationId));
   const held = messages.at.filter((message) => message !== undefined);
   const deadLetters = deadLettersOnDisk(durable);
-  // A crash undoes a redrive that is not on disk yet, so its messages are dead letters again.
+  // A crash undoes a redrive that is not on disk yet, so its messages become dead letters again.
   const deadOnDisk = new Set(deadLetters.map(({ operationId }) => operationId));
   const gone = held
     .filter((one) => one.where !== "done" && !ids.has(one.id) && !unacknowledged.has(one.operationId))
     .filter((one) => !(one.isRedriven && deadOnDisk.has(one.operationId)));
-  // A consumer can still process a message that is out.
+  // A consumer can still process a message that is in flight.
   const lost = gone.filter(({ where }) => where !== "out");
   const pending = new Set(
     held.filter((one) => one.where !== "done" && one.wasRemoved !== true).map(({ id }) => id),
@@ -67,7 +67,10 @@ function timesOf(messages: readonly Message[]): number[] {
   return messages.map(({ storedUs }) => storedUs).sort((one, other) => one - other);
 }
 
-/** Every message on disk waits until the restart, unless its TTL passes first. */
+/**
+ * Returns the measures of a queue that is down. Every message on disk waits until the restart, unless its TTL expires
+ * first.
+ */
 export function measureDownQueue(accounting: QueueAccounting, nowUs: number): readonly number[] {
   const { options, storedUs, removedUs, deadLetters, lost, unconfirmed, interrupted } = accounting;
   const expiredOf = (timesUs: readonly number[]): number =>

@@ -5,7 +5,7 @@ import { answer } from "../answer.ts";
 import { drop, store } from "./messages.ts";
 import type { QueueState, Sender } from "./state.ts";
 
-/** Handles a request: stores or deduplicates a message, responds to a health check, and rejects a read. */
+/** Handles a request: stores or deduplicates a message, responds to a health check, or rejects a read. */
 export function onSend(state: QueueState, sender: Sender, ctx: Context): void {
   const { client, request } = sender;
   if (isLoad(request)) state.counts.arrived++;
@@ -61,7 +61,7 @@ function storeNew(state: QueueState, sender: Sender, ctx: Context): void {
   acknowledge(state, sender, ctx);
 }
 
-/** The sender hears of it when the message is safe. */
+/** Acknowledges a message to its producer, after the next sync if the queue is durable. */
 function acknowledge(state: QueueState, sender: Sender, ctx: Context): void {
   if (state.options.durable) followSync(state, sender, ctx, () => 1);
   else tell(sender, ctx);
@@ -71,7 +71,10 @@ export function tell({ client, request }: Sender, ctx: Context): void {
   answer(client, request, { outcome: "ok", value: request.value }, ctx);
 }
 
-/** Admits blocked senders while there is room. A copy that was waiting when its original was stored is a duplicate, however long it waits. */
+/**
+ * Admits blocked producers while the queue has capacity. A copy that was blocked when its original was stored is a
+ * duplicate, however long it waits.
+ */
 export function admit(state: QueueState, ctx: Context): void {
   while (fifoLength(state.blocked) > 0 && state.waiting < state.options.maxLength) {
     const sender = dequeue(state.blocked)!;

@@ -4,17 +4,20 @@ import { endDelivery, expire } from "./failures.ts";
 import { releaseSlots } from "./free-slots.ts";
 import type { Delivery, QueueState } from "./state.ts";
 
-/** A consumer that was not heard of is asked at this interval whether it is there, µs. */
+/** The heartbeat interval for an unresponsive consumer, in microseconds. */
 export const CHECK_US = 1_000_000;
-/** The id of these questions; deliveries count from 1. */
+/** The request id of heartbeats. Delivery ids start at 1. */
 const CHECK_ID = 0;
 
-/** Whether an answer is one to `check`. */
+/** Whether a response is for a heartbeat. */
 export function isAboutConsumer({ id }: ClientReply): boolean {
   return id === CHECK_ID;
 }
 
-/** Sends each consumer a heartbeat, to distinguish a restart from slowness later. A spare gets no messages until it responds. */
+/**
+ * Sends each consumer an initial heartbeat, so that a restart can later be distinguished from slowness. A spare gets no
+ * messages until it responds.
+ */
 export function checkAll(state: QueueState, ctx: Context): void {
   state.consumers.forEach((consumer, index) => {
     consumer.isSilent = !ctx.hasRoles(state.options.consumer) && ctx.isStoppedSpare(consumer.node);
@@ -32,7 +35,7 @@ function ask({ consumers, options }: QueueState, index: number, ctx: Context): v
     ctx.send<ClientRequest>(node, request);
 }
 
-/** Suspends deliveries to a consumer until it responds to a heartbeat. This replaces a backoff. */
+/** Suspends deliveries to a consumer until it responds to a heartbeat, canceling any backoff. */
 export function doubt(state: QueueState, index: number, ctx: Context): void {
   const consumer = state.consumers[index]!;
   if (consumer.isDoubted) return;
@@ -43,7 +46,7 @@ export function doubt(state: QueueState, index: number, ctx: Context): void {
   ctx.setTimer("check", CHECK_US, index);
 }
 
-/** It has not answered the last question. */
+/** Marks a consumer that missed a heartbeat as unresponsive, and sends another. */
 export function check(state: QueueState, index: number, ctx: Context): void {
   const consumer = state.consumers[index]!;
   if (!consumer.isSilent && ctx.traced)
@@ -62,7 +65,10 @@ export function onSlowDelivery(state: QueueState, place: number, ctx: Context): 
   if (!consumer.isProbing) probe(state, delivery.consumer, ctx);
 }
 
-/** Sends a heartbeat every `CHECK_US` while a consumer has slow deliveries, to detect a restart or a failover before their leases expire. */
+/**
+ * Sends a heartbeat every `CHECK_US` while a consumer has slow deliveries, to detect a restart or failover before their
+ * visibility timeouts expire.
+ */
 export function probe(state: QueueState, index: number, ctx: Context): void {
   const consumer = state.consumers[index]!;
   consumer.isProbing = consumer.slowDeliveries.size > 0;
@@ -73,14 +79,14 @@ export function probe(state: QueueState, index: number, ctx: Context): void {
   ask(state, index, ctx);
 }
 
-/** Frees the prefetch slot of a delivery. Its message still waits for a response or for the lease. */
+/** Frees the prefetch slot of a delivery. Its message still waits for a response or the visibility timeout. */
 export function orphan(state: QueueState, delivery: Delivery, place: number): void {
   delivery.isOrphaned = true;
   state.consumers[delivery.consumer]!.slowDeliveries.delete(place);
   releaseSlots(state, delivery.consumer, 1);
 }
 
-/** Orphans a consumer's deliveries from before `beforeUs`, which it has lost in a restart. */
+/** Orphans the deliveries sent to a consumer before `beforeUs`, which it lost in a restart. */
 function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ctx: Context): void {
   let inDoubt: ReadonlySet<number> | undefined;
   state.deliveries.at.forEach((delivery, place) => {
@@ -124,7 +130,7 @@ export function trust(state: QueueState, index: number, ctx: Context): void {
   resume(state, index);
 }
 
-/** Lets a consumer receive messages again. */
+/** Resumes deliveries to a consumer and releases its withheld prefetch slots. */
 export function resume(state: QueueState, index: number): void {
   const consumer = state.consumers[index]!;
   consumer.isSuspended = false;

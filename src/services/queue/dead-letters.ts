@@ -2,10 +2,10 @@ import type { Context, Durable } from "../../runtime/index.ts";
 import { remove, scheduleFlush, store, type Stored } from "./messages.ts";
 import type { QueueState } from "./state.ts";
 
-/** Beginning of the names of the disk's cells, one for each dead letter in turn. */
+/** The name prefix of the disk cells that hold dead letters. The suffix is the index. */
 const CELL = "dead letter ";
 
-/** A message that is given up is kept until somebody has it delivered again. */
+/** Moves a message to the dead-letter queue, where it stays until a redrive. */
 export function bury(state: QueueState, place: number, ctx: Context): void {
   const { f, key, value, operationId, tenant, priority } = state.messages.at[place]!;
   const letter: Stored = { f, key, value, operationId, tenant, priority };
@@ -15,7 +15,7 @@ export function bury(state: QueueState, place: number, ctx: Context): void {
   remove(state, place, ctx);
 }
 
-/** Returns the dead letters to the end of the queue, and resets their age and delivery count. */
+/** Returns the dead letters to the tail of the queue and resets their age and delivery count. */
 export function redrive(state: QueueState, ctx: Context): void {
   state.dead.forEach((_, index) => {
     if (state.options.durable) ctx.disk.write(CELL + index, null);

@@ -10,12 +10,15 @@ import { putBack, remove, removeWaiting, takeReady } from "./messages.ts";
 import type { Delivery, QueueState } from "./state.ts";
 
 /**
- * Leases after the first one for which a consumer that is there may go on with a message, and gets no other in its place. Then the answer
- * was lost on its way.
+ * The number of additional visibility timeouts for which an overdue delivery holds its prefetch slot at a live
+ * consumer. After that, the response is assumed to be lost.
  */
 const FURTHER_LEASES = 3;
 
-/** Sends messages as long as there are any and somebody is free. To be called after whatever may have changed that. */
+/**
+ * Delivers messages while some are ready and a consumer has capacity. Must be called after any event that may change
+ * either.
+ */
 export function deliver(state: QueueState, ctx: Context): void {
   while (state.ready.length > 0) {
     if (sizeOf(state.deliveries) > 0) state.triggered.prefetch = true;
@@ -49,7 +52,7 @@ function send(state: QueueState, place: number, consumer: number, ctx: Context):
   });
   message.delivery = delivery;
   const request = createRequest(sessionAt(ctx.self, 0, delivery), id, undefined, message);
-  // A redelivery has a new id, so it is not another attempt at the same request.
+  // A redelivery has a new id, so it must be flagged as a retry explicitly.
   if (message.deliveries > 1 || message.isRedriven) request.isResent = true;
   if (tenant !== undefined) request.tenant = tenant;
   if (priority !== 5) request.priority = priority;
@@ -91,7 +94,7 @@ export function onAnswer(state: QueueState, reply: ClientReply, ctx: Context): v
   if (outcome === "ok") {
     acknowledge(state, delivery.message, ctx);
   } else if (outcome === "redirect") {
-    // The store did not accept the message, so the next attempt does not repeat this one.
+    // The store did not accept the message, so this does not count as a delivery.
     message.deliveries--;
     putBack(state, delivery.message, "original", ctx);
   } else {
@@ -101,10 +104,13 @@ export function onAnswer(state: QueueState, reply: ClientReply, ctx: Context): v
   }
 }
 
-/** A delivery succeeded after its lease expired. With `late: accepted` this acknowledges the message, even if it has been redelivered. */
+/**
+ * Handles a delivery that succeeded after its visibility timeout. With `lateAck: accepted`, this acknowledges the
+ * message even if it has been redelivered.
+ */
 function onLateAnswer(state: QueueState, place: number, deliveryId: number, ctx: Context): void {
   const message = state.messages.at[place];
-  // A message with a greater id has reused the index.
+  // A message with a greater id has reused the handle.
   if (message === undefined || message.id > deliveryId || message.where === "done") return;
   state.triggered.late = true;
   if (state.options.lateAck === "rejected") return;
@@ -117,7 +123,10 @@ function onLateAnswer(state: QueueState, place: number, deliveryId: number, ctx:
   }
 }
 
-/** No answer came in time: the message is delivered again. Its consumer may still be at work on it. */
+/**
+ * Handles an expired visibility timeout by releasing the message for redelivery. The consumer may still be processing
+ * it.
+ */
 export function onLeaseOver(state: QueueState, place: number, ctx: Context): void {
   const delivery = state.deliveries.at[place]!;
   const { consumer } = delivery;
@@ -138,13 +147,13 @@ export function onLeaseOver(state: QueueState, place: number, ctx: Context): voi
   } else doubt(state, consumer, ctx);
 }
 
-/** Returns the deliveries with `acknowledges: before` that still wait for a response, and count as neither lost nor unconfirmed. */
+/** Returns the at-most-once deliveries that are waiting for a response and count as neither lost nor unconfirmed. */
 export function atMostOnceDeliveries({ options, deliveries, unanswered }: QueueState): Delivery[] {
   if (options.delivery !== "at-most-once") return [];
   return deliveries.at.filter((one) => one !== undefined).filter(({ id }) => !unanswered.has(id));
 }
 
-/** Returns a cooldown if most of the consumers' capacity is held by deliveries whose lease has expired. */
+/** Returns a cooldown if overdue deliveries hold most of the consumers' capacity. */
 export function overdueCooldowns({ deliveries, overdue, options }: QueueState): Cooldown[] {
   const isStalled = 2 * overdue > deliveries.at.length - deliveries.free.length;
   return isStalled
@@ -152,7 +161,7 @@ export function overdueCooldowns({ deliveries, overdue, options }: QueueState): 
     : [];
 }
 
-/** The connection to a consumer has ended: what it had goes back at once. */
+/** Handles a lost connection to a consumer by expiring its deliveries immediately. */
 export function onLost(state: QueueState, node: NodeId, ctx: Context): void {
   const index = state.consumers.findIndex((consumer) => consumer.node === node);
   if (index < 0) return;

@@ -1,15 +1,16 @@
-// A store with roles counts as one consumer. The queue finds the node that accepts writes from redirects and from heartbeats.
+// A store with roles counts as one consumer. The queue uses redirects and heartbeats to find the node that accepts
+// writes.
 import type { Context, HeartbeatReply, NodeId } from "../../runtime/index.ts";
 import { doubt, orphan, trust } from "./consumers.ts";
 import type { Consumer, Delivery, QueueState } from "./state.ts";
 
-/** Backoff while a store has no leader, with the defaults of a client. */
+/** The backoff while a store has no leader. It matches a client's defaults. */
 const INITIAL_BACKOFF_US = 20_000;
 const MAX_BACKOFF_US = 16 * INITIAL_BACKOFF_US;
 
 /**
- * Switches to another node of a store with a leader, which counts as one consumer. The first leader hint is followed
- * immediately. Otherwise, deliveries pause with exponential backoff.
+ * Switches to another node of a store after a redirect. The first leader hint is followed immediately. Otherwise,
+ * deliveries pause with exponential backoff.
  */
 export function findLeader(state: QueueState, index: number, hint: NodeId | undefined, ctx: Context): void {
   const consumer = state.consumers[index]!;
@@ -27,7 +28,7 @@ export function findLeader(state: QueueState, index: number, hint: NodeId | unde
 /** Suspends deliveries until a node that accepts writes responds to a heartbeat. */
 export function doubtStore(state: QueueState, ctx: Context): void {
   const consumer = state.consumers[0]!;
-  // The current node may respond to heartbeats although it is cut off from its peers.
+  // The current node may respond to heartbeats even though it is partitioned from its peers.
   if (!consumer.isDoubted && isLeaderless(consumer)) consumer.node = nodeAfter(state, consumer.node, ctx);
   doubt(state, 0, ctx);
 }
@@ -45,14 +46,14 @@ export function onStoreHeartbeat(
   orphanWhere(state, ({ node, sentUs }) => (anyNodeWrites || node === from) && sentUs < (value as number));
   if (from === consumer.node) consumer.pendingHeartbeats = 0;
   if (term === undefined) {
-    // With a leader, a follower would only redirect the next message to the silent node.
+    // If the store has a leader, a follower would only redirect the next message to the unresponsive node.
     if (!anyNodeWrites) return;
     if (isSilent || consumer.pendingHeartbeats > 1) switchTo(state, from);
   } else if (leader === undefined || term > leader.term || from === leader.node || isSilent) {
-    // A new term can lose responses even if the leader stays, as when a chain loses its tail.
+    // Responses can be lost in a new term even if the leader is unchanged, as when a chain loses its tail.
     if (from !== consumer.node || term !== (leader?.term ?? term)) {
-      // A leader that redirected the queue and has not changed is no failover, so the deliveries keep their prefetch slots.
-      // The term alone does not show this: a Redis primary that was replaced restarts with its old term.
+      // If the leader redirected the queue but has not changed, there was no failover, so the deliveries keep their
+      // prefetch slots. The term alone does not show this, because a replaced Redis primary restarts with its old term.
       if (from === leader?.node && term === leader.term && !consumer.isLeaderReplaced) consumer.node = from;
       else switchTo(state, from);
     }
@@ -62,7 +63,7 @@ export function onStoreHeartbeat(
   if (consumer.isDoubted && from === consumer.node) trust(state, 0, ctx);
 }
 
-/** Without a leader, every node accepts writes and may forward them to any other. */
+/** Whether the store appears to be leaderless, so that every node accepts writes and may forward them to any other. */
 function isLeaderless({ leader, hasRedirected }: Consumer): boolean {
   return leader === undefined && !hasRedirected;
 }
@@ -79,7 +80,7 @@ function switchTo(state: QueueState, node: NodeId): void {
   orphanWhere(state, () => true);
 }
 
-/** The store may still apply these messages, so they do not count as lost. */
+/** Orphans the matching deliveries. The store may still apply their messages, so they do not count as lost. */
 function orphanWhere(state: QueueState, matches: (delivery: Delivery) => boolean): void {
   state.deliveries.at.forEach((delivery, place) => {
     if (delivery?.isOrphaned === false && matches(delivery)) orphan(state, delivery, place);

@@ -5,7 +5,7 @@ import { releaseSlots } from "./free-slots.ts";
 import { putBack } from "./messages.ts";
 import type { Delivery, QueueState } from "./state.ts";
 
-/** The consumer can take another message. */
+/** Removes a delivery and frees its prefetch slot. */
 export function endDelivery(state: QueueState, place: number, ctx: Context): void {
   if (state.deliveries.at[place]!.isOverdue) state.overdue--;
   ctx.cancelTimer("lease", place);
@@ -16,7 +16,7 @@ export function endDelivery(state: QueueState, place: number, ctx: Context): voi
   if (!isOrphaned) releaseSlots(state, consumer, 1);
 }
 
-/** Its time is over, or its consumer is gone. */
+/** Expires a delivery that timed out or lost its consumer, and requeues or dead-letters its message. */
 export function expire(state: QueueState, delivery: Delivery, ctx: Context): void {
   state.unanswered.set(delivery.id, delivery.message);
   if (delivery.hasEnded) return;
@@ -26,7 +26,7 @@ export function expire(state: QueueState, delivery: Delivery, ctx: Context): voi
   putBackOrBury(state, delivery.message, "expired", ctx);
 }
 
-/** A message whose delivery came to nothing is delivered again, or becomes a dead letter. */
+/** Requeues a message after a failed delivery, or dead-letters it if it has reached a delivery limit. */
 export function putBackOrBury(
   state: QueueState,
   place: number,
@@ -37,7 +37,7 @@ export function putBackOrBury(
   const { rejections, expiries } = state.messages.at[place]!;
   const failures = mostExpiries === Infinity ? rejections + expiries : rejections;
   state.triggered.deliveries ||= failures >= maxDeliveries;
-  // Without `expiries`, expired deliveries count toward `deliveries`.
+  // Without `maxStalledCount`, expired deliveries count toward `maxDeliveries`.
   state.triggered.expiries ||=
     expiries >= mostExpiries || (expiries > 0 && rejections + expiries >= maxDeliveries);
   if (failures >= maxDeliveries || expiries >= mostExpiries) {

@@ -2,11 +2,14 @@ import { createFifo, dequeue, enqueue, type Fifo } from "../../base/index.ts";
 import type { QueueState } from "./state.ts";
 
 /**
- * The free prefetch slots of all consumers, in the order in which they will be used. Slots that are released together share one entry,
- * so the cost of suspending and resuming a consumer does not depend on `prefetch`. Plain data.
+ * The free prefetch slots of all consumers, in order of use. Slots released together share one entry, so the cost of
+ * suspending and resuming a consumer does not depend on `prefetch`. Plain data.
  */
 export interface FreeSlots {
-  /** The number of slots that have left their initial order. The others come first, and belong to the consumers in turn. */
+  /**
+   * The number of initial slots taken. The remaining initial slots are used first, in round-robin order across
+   * consumers.
+   */
   taken: number;
   readonly released: Fifo<{ readonly consumer: number; count: number }>;
 }
@@ -19,7 +22,10 @@ export function releaseSlots({ free }: QueueState, consumer: number, count: numb
   if (count > 0) enqueue(free.released, { consumer, count });
 }
 
-/** Returns the consumer of the first free slot, or undefined if there is none. Slots of suspended consumers before it are withheld. */
+/**
+ * Returns the consumer of the first free slot, or undefined if there is none. Skips and withholds the slots of
+ * suspended consumers.
+ */
 export function nextConsumer({ free, consumers, options, triggered }: QueueState): number | undefined {
   for (; free.taken < options.prefetch * consumers.length; free.taken++) {
     const index = free.taken % consumers.length;
@@ -37,7 +43,7 @@ export function nextConsumer({ free, consumers, options, triggered }: QueueState
   return undefined;
 }
 
-/** Takes the slot that `nextConsumer` has found. */
+/** Takes the slot that `nextConsumer` found. */
 export function takeSlot({ free, consumers, options }: QueueState): void {
   const { released } = free;
   if (free.taken < options.prefetch * consumers.length) free.taken++;

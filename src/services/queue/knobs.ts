@@ -6,41 +6,41 @@ export type BackTo = z.output<typeof backTo>;
 
 const back = z
   .strictObject({
-    rejected: backTo.describe("after its consumer has answered with an error"),
-    expired: backTo.describe("after no answer came, or its consumer was lost"),
+    rejected: backTo.describe("Position after the consumer responds with an error. Default: original."),
+    expired: backTo.describe("Position after the visibility timeout expires or the consumer is lost. Default: original."),
   })
   .partial();
 export type Back = z.output<typeof back>;
 
-/** Keys of a queue in which real ones differ: a preset may have them. */
+/** The queue options in which real brokers differ, and which a preset can set. */
 export const queueKnobs = {
   prefetch: wholeNumber(1, 100_000)
     .optional()
-    .describe("messages that one consumer has at once; 1 unless given"),
+    .describe("Maximum number of deliveries in flight per consumer. Default: 1."),
   visibilityTimeout: positiveDuration
     .optional()
     .describe(
-      "visibility timeout: a message returns to the queue if there is no response within this time. The delivery still counts against the `prefetch` of its consumer until the response arrives, or for three more leases. Default: 30s",
+      "Time after which a delivered message returns to the queue if there is no response. The delivery still counts against its consumer's `prefetch` until the response arrives, or for three more visibility timeouts. Default: 30s.",
     ),
   requeue: z
     .union([backTo, back])
     .optional()
-    .describe("where a message goes back to: its old place, the front or the end; place unless given"),
+    .describe("Position at which a message is requeued after a failed delivery: its `original` position, the `head` or the `tail`. Can be set separately for `rejected` and `expired` deliveries. Default: original."),
   maxDeliveries: wholeNumber(1)
     .optional()
     .describe(
-      "delivery limit: a message that has failed so often becomes a dead letter; without it there is none",
+      "Number of failed deliveries after which a message is dead-lettered. Default: unlimited.",
     ),
   maxStalledCount: wholeNumber(1)
     .optional()
     .describe(
-      "a separate limit for deliveries without a response; without it they count toward `deliveries`",
+      "Number of deliveries without a response after which a message is dead-lettered. If omitted, these deliveries count toward `maxDeliveries`.",
     ),
   lateAck: z
     .enum(["accepted", "rejected"])
     .optional()
     .describe(
-      "the answer of a consumer whose lease is over still acknowledges its message, or not; accepted unless given",
+      "Whether an acknowledgment that arrives after the visibility timeout is `accepted` or `rejected`. Default: accepted.",
     ),
 };
 

@@ -7,7 +7,7 @@ type Measured = Omit<Measure, "of"> & { of(state: QueueState, nowUs: number): nu
 const counter = (says: string, of: Measured["of"]): Measured => ({ kind: "counter", says, of });
 const gauge = (says: string, of: Measured["of"]): Measured => ({ kind: "gauge", says, of });
 
-/** The numbers of a queue over time. */
+/** The counters and gauges of a queue. */
 export const queueMeasures = {
   arrived: {
     ...counter("requests that arrived, repeated ones too", ({ counts }) => counts.arrived),

@@ -5,16 +5,21 @@ import { putIn, sizeOf, takeOut } from "../slab.ts";
 import type { BackTo } from "./knobs.ts";
 import type { Message, QueueState } from "./state.ts";
 
-/** Beginning of the names of the disk's cells, one for each place; null where it has no message. */
+/**
+ * The name prefix of the disk cells that hold messages. There is one cell per handle, and it is null if the handle is
+ * free.
+ */
 const CELL = "message ";
 const LEAST_PAUSE_US = 1_000;
-/** An acknowledgement reaches the disk with the next message, or after this time, µs. */
+/**
+ * The maximum time before an acknowledgment is synced, in microseconds. The next message's sync may include it earlier.
+ */
 const FLUSH_US = 1_000_000;
 
-/** The part of a message that lasts. */
+/** The persistent fields of a message. */
 export type Stored = Operation & Pick<Message, "tenant" | "priority"> & { readonly isRedriven?: boolean };
 
-/** Stores a message at the end of the queue. A restored message keeps its id, age and delivery count. */
+/** Stores a message at the tail of the queue. A restored message keeps its id, age and delivery count. */
 export function store(
   state: QueueState,
   stored: Stored,
@@ -64,7 +69,7 @@ export function store(
   makeReady(state, place);
 }
 
-/** Counts a message as waiting, and sets the timer that drops it when its TTL has passed. */
+/** Counts a message as waiting and starts its TTL timer. */
 function startWaiting(state: QueueState, place: number, ctx: Context): void {
   const { id, storedUs } = state.messages.at[place]!;
   const { ttl } = state.options;
@@ -89,24 +94,24 @@ function isOlder(one: Pick<Message, "id">, other: Pick<Message, "id">): boolean 
   return one.id < other.id;
 }
 
-/** Drops a waiting message because of its TTL or to make room. */
+/** Drops a waiting message because its TTL expired or the queue is full. */
 export function drop(state: QueueState, place: number, cause: "ttl" | "room", ctx: Context): void {
   state.triggered[cause] = true;
   if (state.messages.at[place]!.wasRemoved !== true) state.counts.dropped++;
   removeWaiting(state, place, ctx);
 }
 
-/** Makes a message deliverable, or leaves that to `onDue` if its delay is not over. */
+/** Makes a message deliverable. If it is still delayed, `onDue` does so later. */
 function makeReady(state: QueueState, place: number): void {
   const message = state.messages.at[place]!;
   message.where = message.isDelayed ? "later" : "ready";
   if (message.isDelayed) return;
-  // Without a delivery in flight, messages wait for a consumer to return, and not for `prefetch`.
+  // With no delivery in flight, messages are waiting for a consumer to recover, not for `prefetch`.
   recordArrival(state.saturation, sizeOf(state.deliveries) > 0 ? state.ready.length : 0);
   pushOnHeap(state.ready, place, orderOf(state));
 }
 
-/** The `delay` of a new message or the `pause` of a failed one is over. */
+/** Handles the end of a message's `deliveryDelay` or `redeliveryDelay`. */
 export function onDue(state: QueueState, place: number): void {
   const message = state.messages.at[place]!;
   if (message.isDelayed) state.delayed--;
@@ -114,7 +119,7 @@ export function onDue(state: QueueState, place: number): void {
   if (message.where === "later") makeReady(state, place);
 }
 
-/** Takes the next message for delivery; undefined when none is ready. */
+/** Takes the next message for delivery. Returns undefined if none is ready. */
 export function takeReady(state: QueueState, ctx: Context): number | undefined {
   const { ready, messages, options } = state;
   while (ready.length > 0) {
@@ -132,14 +137,14 @@ export function takeReady(state: QueueState, ctx: Context): number | undefined {
   return undefined;
 }
 
-/** Removes the messages that are done from the top of the ready heap. */
+/** Pops finished messages from the top of the ready heap. */
 function discardDone(state: QueueState): void {
   const { ready, messages } = state;
   while (ready.length > 0 && messages.at[ready[0]!]!.where === "done")
     takeOut(messages, popFromHeap(ready, orderOf(state))!);
 }
 
-/** Which of two messages is delivered first. */
+/** Returns a comparator that reports whether one message is delivered before another. */
 function orderOf({
   messages: { at },
   options: { order },
@@ -151,7 +156,7 @@ function orderOf({
   };
 }
 
-/** A message leaves for good that is out. */
+/** Permanently removes a message that is in flight. */
 export function remove(state: QueueState, place: number, ctx: Context): void {
   const { id, key } = takeOut(state.messages, place);
   state.held.delete(id);
@@ -159,7 +164,7 @@ export function remove(state: QueueState, place: number, ctx: Context): void {
   followUp(state, key);
 }
 
-/** The same for one that waits. */
+/** Permanently removes a waiting message. */
 export function removeWaiting(state: QueueState, place: number, ctx: Context): void {
   const { id, where, key, isDelayed } = state.messages.at[place]!;
   state.held.delete(id);
@@ -179,14 +184,14 @@ function erase(state: QueueState, place: number, ctx: Context): void {
   scheduleFlush(state, ctx);
 }
 
-/** Syncs the writes that no sender waits for within `FLUSH_US`. */
+/** Schedules a sync within `FLUSH_US` for writes that no producer is waiting for. */
 export function scheduleFlush(state: QueueState, ctx: Context): void {
   if (!state.options.durable || state.isFlushing) return;
   state.isFlushing = true;
   ctx.setTimer("flush", FLUSH_US);
 }
 
-/** With `perKey`: the message behind one that has left is ready now. */
+/** With `orderByKey`, releases the next message for a key after its predecessor is removed. */
 function followUp(state: QueueState, key: string): void {
   const behind = state.behind.get(key);
   if (behind === undefined) return;
@@ -203,7 +208,7 @@ function nextBehind({ messages }: QueueState, behind: Fifo<number>): number | un
   }
 }
 
-/** A message goes back into the queue. With `perKey` it stays the first one of its key. */
+/** Returns a message to the queue. With `orderByKey`, it remains the first for its key. */
 export function putBack(state: QueueState, place: number, to: BackTo, ctx: Context): void {
   const message = state.messages.at[place]!;
   // A message that has outlived its TTL is dropped immediately.
@@ -211,7 +216,8 @@ export function putBack(state: QueueState, place: number, to: BackTo, ctx: Conte
   startWaiting(state, place, ctx);
   if (to === "head") message.position = --state.first;
   else if (to === "tail") message.position = ++state.last;
-  // Without a network that takes time, a message that is refused at once would come back for ever in one moment.
+  // With zero network latency, a message that is rejected immediately would be redelivered forever without time
+  // advancing.
   const least = message.sentUs === ctx.monotonicTime() ? LEAST_PAUSE_US : 0;
   const pauseUs = Math.max(state.options.redeliveryDelay, least);
   message.where = "later";
@@ -219,7 +225,7 @@ export function putBack(state: QueueState, place: number, to: BackTo, ctx: Conte
   else makeReady(state, place);
 }
 
-/** Returns the messages on disk in their order. */
+/** Returns the messages on disk in queue order. */
 export function messagesOnDisk({ cells }: Durable): Message[] {
   return Object.keys(cells)
     .flatMap((cell) => (cell.startsWith(CELL) ? ((cells[cell] as Message | null) ?? []) : []))
@@ -227,8 +233,8 @@ export function messagesOnDisk({ cells }: Durable): Message[] {
 }
 
 /**
- * Restores the messages on disk in their order. Those that are not in `undelivered` were delivered before the crash. An at-most-once
- * queue is assumed to make each removal durable immediately, so it does not restore those in `removed`.
+ * Restores the messages on disk in queue order. Those not in `undelivered` were delivered before the crash. An
+ * at-most-once queue is assumed to make each removal durable immediately, so it does not restore those in `removed`.
  */
 export function restore(
   state: QueueState,

@@ -11,7 +11,7 @@ import {
 import { like } from "./presets.ts";
 import { queueKnobs, type Back, type BackTo } from "./knobs.ts";
 
-/** A queue of messages before their consumers. Complete. Times in µs. */
+/** Queue options with presets and defaults resolved. Times are in microseconds. */
 export interface QueueOptions {
   readonly consumer: string;
   readonly prefetch: number;
@@ -32,69 +32,69 @@ export interface QueueOptions {
   readonly durable: boolean;
 }
 
-/** A queue as documents describe it. */
+/** Queue options as written in a scenario. */
 export const queueOptions = z.strictObject({
   consumer: z
     .string()
     .min(1)
     .describe(
-      "the consumers: the system whose nodes get the messages, each as a call; a good answer acknowledges it",
+      "System whose nodes consume the messages. Each message is delivered as a call, and a successful response acknowledges it.",
     ),
   preset: like
     .optional()
     .describe(
-      "a queue whose behaviour is meant: rabbitmq, beanstalkd, bullmq, jetstream. All other keys override it",
+      "Message broker whose default behavior to use: `rabbitmq`, `beanstalkd`, `bullmq` or `jetstream`. All other keys override the preset.",
     ),
   ...queueKnobs,
   redeliveryDelay: duration
     .optional()
     .describe(
-      "wait before a message can be delivered again after an error or an expired lease. Default: none",
+      "Delay before a message can be redelivered after an error or a visibility timeout. Default: none.",
     ),
   delivery: z
     .enum(["at-least-once", "at-most-once"])
     .optional()
     .describe(
-      "a message is forgotten after its consumer has answered (at least once), or before, when it is sent (at most once); after unless given",
+      "Delivery guarantee. `at-least-once` removes a message after its consumer acknowledges it, and `at-most-once` removes it when it is sent. Default: at-least-once.",
     ),
   orderByKey: z
     .boolean()
     .optional()
     .describe(
-      "messages of one key are delivered one after another, each when the one before is done; false unless given",
+      "Whether messages with the same key are delivered in order, each only after the previous one is finished. Default: false.",
     ),
   order: z
     .enum(["fifo", "priority"])
     .optional()
-    .describe("priority: messages of clients with priority 0 first, 9 last; fifo unless given"),
+    .describe("Delivery order: `fifo`, or `priority` to deliver by the client's priority, from 0 (first) to 9 (last). Default: fifo."),
   deliveryDelay: duration
     .optional()
-    .describe("time before a new message can be delivered; none unless given"),
+    .describe("Delay before a new message can be delivered. Default: none."),
   ttl: positiveDuration
     .optional()
     .describe(
-      "a waiting message is dropped as soon as it is older than this. By default, messages do not expire",
+      "Age at which a waiting message is dropped. By default, messages do not expire.",
     ),
   maxLength: wholeNumber(1)
     .optional()
     .describe(
-      "waiting messages at which the queue is full; redeliveries and redriven dead letters can exceed it. Without it there is no bound",
+      "Maximum number of waiting messages. Redeliveries and redriven dead letters can exceed it. Default: unlimited.",
     ),
   overflow: z
     .enum(["reject", "drop-oldest", "drop-newest", "block"])
     .optional()
     .describe(
-      "what happens to a new message when the queue is full (`room`): it is refused (the default), replaces the oldest waiting message, is dropped silently, or blocks its sender (backpressure)",
+      "Handling of a new message when the queue is at `maxLength`. `reject` returns an error, `drop-oldest` drops the oldest waiting message, `drop-newest` silently drops the new one, and `block` makes the producer wait (backpressure). Default: reject.",
     ),
   deduplicationWindow: duration
     .optional()
     .describe(
-      "deduplication window: for this long after a message is stored, further copies of the same client operation are acknowledged but not stored. Disabled by default",
+      "Time after a message is stored during which further copies of the same client operation are acknowledged but not stored. Default: disabled.",
     ),
   durable: z
     .boolean()
     .optional()
-    .describe("messages are answered when they are on disk, and survive a crash; true unless given"),
+    .describe("Whether messages are synced to disk before they are acknowledged to the producer, so that they survive a crash. Default: true."),
 });
 
 export type WrittenQueue = z.output<typeof queueOptions>;
@@ -148,10 +148,10 @@ export function queueCalls(written: WrittenQueue): readonly SystemCall[] {
   ];
 }
 
-/** Settings for what follows a delivery that has failed. */
+/** Options that apply only after a failed delivery. */
 const AFTER_FAILURES = ["maxDeliveries", "maxStalledCount", "requeue", "lateAck", "redeliveryDelay"] as const;
 
-/** Settings that have no effect beside others, or contradict them. */
+/** Validates combinations of options. */
 export function queueProblems(written: WrittenQueue): readonly OptionProblem[] {
   const { maxLength, overflow, delivery, orderByKey, order, deliveryDelay = 0, ttl = Infinity } = written;
   const problems: OptionProblem[] = [];

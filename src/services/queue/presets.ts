@@ -2,14 +2,15 @@ import * as z from "zod";
 import { findPreset, type Versioned } from "../../rpc/index.ts";
 import { queueKnobs, type QueueKnobs } from "./knobs.ts";
 
-/** The behaviour of a queue with its own defaults, in the words of a document. */
+/** The default behavior of a real message broker, expressed as scenario options. */
 export interface QueuePreset extends Versioned {
   readonly server: string;
   readonly options: QueueKnobs;
 }
 
 export const QUEUE_PRESETS: Readonly<Record<string, QueuePreset>> = {
-  // A consumer that is dead is noticed by its closed connection; without one its heartbeats end after a minute.
+  // RabbitMQ detects a dead consumer when its connection closes or, failing that, when heartbeats time out after a
+  // minute.
   rabbitmq: {
     server: "RabbitMQ, a quorum queue",
     versions: ["3.10.8"],
@@ -44,7 +45,7 @@ export const QUEUE_PRESETS: Readonly<Record<string, QueuePreset>> = {
 
 const knobs = z.strictObject(queueKnobs);
 
-/** `rabbitmq`, `rabbitmq@3.10` → the settings that it stands for. */
+/** Resolves a preset name such as `rabbitmq` or `rabbitmq@3.10` to its settings. */
 export const like = z.string().transform((wanted, context) => {
   const preset = findPreset(QUEUE_PRESETS, wanted);
   if ("options" in preset) return knobs.parse(preset.options);

@@ -30,8 +30,8 @@ import { queueOptions, type WrittenQueue } from "./options.ts";
 import { createQueueState, type QueueState } from "./state.ts";
 
 /**
- * A queue: a message is a request that changes something. It is answered once it is stored, and each message goes to one consumer as a
- * call. A good answer acknowledges it; after an error, or without an answer, it is delivered again.
+ * A message queue. Each write request is a message, which the queue acknowledges once it is stored and delivers to one
+ * consumer as a call. A successful response removes the message. After an error or a timeout, it is redelivered.
  */
 export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueue> = {
   name: "queue",
@@ -137,7 +137,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     const noOverflow =
       refused === 0 && triggered.backpressure !== true && triggered.room !== true && "no overflow";
     const noRedelivery = triggered.redelivery !== true && "no unexpired message requeued";
-    // An overflow may drop a message by its position.
+    // An overflow may drop a message based on its position.
     const noChoice = triggered.order !== true && triggered.room !== true;
     const noRejected = noChoice || triggered["requeue.rejected"] !== true;
     const noExpired = noChoice || triggered["requeue.expired"] !== true;
@@ -170,7 +170,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
         ),
 };
 
-/** The sync for acknowledgements, beside those that senders wait for. */
+/** The token of the sync for consumer acknowledgments, distinct from the syncs that producers wait for. */
 const FLUSH = 2;
 
 function flush(state: QueueState, ctx: Context): void {
@@ -178,7 +178,7 @@ function flush(state: QueueState, ctx: Context): void {
   ctx.disk.sync(FLUSH);
 }
 
-/** There may be room for senders that wait, and consumers for what has come. */
+/** Delivers ready messages and admits blocked producers until neither can make progress. */
 function goOn(state: QueueState, ctx: Context): void {
   deliver(state, ctx);
   while (fifoLength(state.blocked) > 0 && state.waiting < state.options.maxLength) {

@@ -14,51 +14,63 @@ import { createFreeSlots, type FreeSlots } from "./free-slots.ts";
 import type { Stored } from "./messages.ts";
 import { completeQueue, type QueueOptions, type WrittenQueue } from "./options.ts";
 
-/** Times on the node's clock, µs. Messages are known by their place, and deliveries by theirs. */
+/**
+ * The state of a queue. Times are in microseconds on the node's clock. Messages and deliveries are identified by slab
+ * handles.
+ */
 export interface QueueState extends SyncedSteps<Sender> {
   readonly options: QueueOptions;
   readonly messages: Places<Message>;
-  /** A heap of the messages that can be delivered, and of some that are done since. */
+  /** A heap of deliverable messages. Finished messages are removed lazily. */
   readonly ready: number[];
-  /** With `perKey`: messages behind the first one of their key that is not done. */
+  /** With `orderByKey`: the messages waiting behind the first unfinished message of each key. */
   readonly behind: Map<string, Fifo<number>>;
-  /** Messages that are neither out nor done. */
+  /** The number of messages that are neither in flight nor finished. */
   waiting: number;
-  /** A min-heap by id of the waiting messages. Entries of messages that have left are removed when they reach the top. */
+  /** A min-heap of waiting messages by id. Stale entries are removed when they reach the top. */
   readonly byAge: { readonly id: number; readonly place: number }[];
-  /** When each message was stored, by id, oldest first. It includes those that are out. */
+  /** The enqueue time of each message, including those in flight, by id. Oldest first. */
   readonly held: Map<number, number>;
-  /** With `acknowledges: before`: when each delivery was sent, by id, oldest first, until it ends or its lease expires. */
+  /**
+   * With `delivery: at-most-once`: the send time of each delivery, by id, until it ends or its visibility timeout
+   * expires. Oldest first.
+   */
   readonly awaited: Map<number, number>;
-  /** The waiting messages whose first delivery is not due yet. */
+  /** The number of waiting messages whose first delivery is not due yet. */
   delayed: number;
   readonly deliveries: Places<Delivery>;
   /** The number of deliveries with `isOverdue`. */
   overdue: number;
-  /** The message index of each delivery that expired without a response, by delivery id. A late response may still acknowledge it. */
+  /**
+   * The message handle of each delivery that expired without a response, by delivery id. A late response may still
+   * acknowledge the message.
+   */
   readonly unanswered: Map<number, number>;
   /** See `isFinalAnswer`. */
   readonly failedCopies: Map<number, number>;
   readonly consumers: readonly Consumer[];
   readonly free: FreeSlots;
-  /** Senders that wait until there is room. */
+  /** Producers blocked until the queue has capacity. */
   readonly blocked: Fifo<Sender>;
-  /** With `deduplicates`, by `operationId`: how many of `blocked` carry it, and whether one copy has been stored since they began to wait. */
+  /**
+   * With `deduplicationWindow`, by `operationId`: the number of copies in `blocked`, and whether one has been stored
+   * since they were blocked.
+   */
   readonly blockedCopies: Map<number | undefined, { count: number; isStored: boolean }>;
-  /** Undefined without `deduplicates`. */
+  /** Undefined without `deduplicationWindow`. */
   readonly window: DeduplicationWindow | undefined;
   readonly dead: Stored[];
-  /** A sync for what was acknowledged lately is due. */
+  /** Whether a sync of recent acknowledgments is scheduled. */
   isFlushing: boolean;
-  /** Positions given last at the front and at the end. */
+  /** The last positions assigned at the head and at the tail. */
   first: number;
   last: number;
-  /** The last id given to a message or a delivery. Ids increase, also across restarts. */
+  /** The last id assigned to a message or a delivery. Ids increase monotonically, even across restarts. */
   sent: number;
   readonly counts: QueueCounts;
-  /** Of `prefetch`. */
+  /** The saturation of the `prefetch` limit. */
   readonly saturation: Saturation;
-  /** The settings that may have acted, where no counter shows it. */
+  /** The settings that may have affected the run, for those that no counter covers. */
   readonly triggered: Partial<
     Record<
       | "perKey"
@@ -78,14 +90,14 @@ export interface QueueState extends SyncedSteps<Sender> {
   >;
 }
 
-/** Messages so far, by what became of them. */
+/** Message counts by outcome. */
 export interface QueueCounts {
   arrived: number;
   repeated: number;
   refused: number;
   dropped: number;
   lost: number;
-  /** From earlier processes; see `QueueAccounting`. */
+  /** Carried over from before a restart. See `QueueAccounting`. */
   unconfirmed: number;
   interrupted: number;
   deduplicated: number;
@@ -102,80 +114,89 @@ export interface Sender {
 }
 
 export interface Message extends Operation {
-  /** Smaller than the ids of its deliveries. */
+  /** Always smaller than the ids of the message's deliveries. */
   readonly id: number;
   readonly tenant: string | undefined;
   readonly priority: number;
-  /** True if it was a dead letter, so that its first delivery is a redelivery. */
+  /** Whether the message was redriven from the dead-letter queue, which makes its first delivery a redelivery. */
   readonly isRedriven: boolean;
-  /** True if a crash undid its removal. Its outcome has been counted, so it does not count as dropped. */
+  /**
+   * Whether a crash undid the message's removal. Its outcome has already been counted, so it does not count as dropped.
+   */
   readonly wasRemoved?: true;
   readonly storedUs: number;
-  /** Its place in the order. */
+  /** The sort key in the queue. */
   position: number;
-  /** Deliveries so far, those that ended with an error, and those that ended without an answer. */
+  /** Counts of deliveries: all, those that ended with an error, and those that got no response. */
   deliveries: number;
   rejections: number;
   expiries: number;
-  /** Its `delay` is not over. */
+  /** Whether the message is still within its `deliveryDelay`. */
   isDelayed: boolean;
   where: "ready" | "later" | "behind" | "out" | "done";
-  /** The index and the time of its newest delivery. */
+  /** The handle and send time of the latest delivery. */
   delivery: number;
   sentUs: number;
 }
 
-/** A message in the hands of a consumer. */
+/** A message in flight to a consumer. */
 export interface Delivery {
   readonly message: number;
   readonly consumer: number;
   readonly node: NodeId;
   readonly id: number;
-  /** Its message is no longer this consumer's, who may still be at work. */
+  /** Whether the message has been released from this delivery. The consumer may still be processing it. */
   hasEnded: boolean;
-  /** Its first lease is over. */
+  /** Whether the first visibility timeout has expired. */
   isOverdue: boolean;
   readonly sentUs: number;
-  /** The consumer has restarted or failed over since. The delivery waits for its lease, but no longer counts against `prefetch`. */
+  /**
+   * Whether the consumer has restarted or failed over since the delivery was sent. The delivery then waits for its
+   * visibility timeout but no longer counts against `prefetch`.
+   */
   isOrphaned: boolean;
 }
 
 export interface Consumer {
-  /** Another one after a while where it is a store with a leader. */
+  /** The node that receives deliveries. For a store with roles, it changes on failover. */
   node: NodeId;
-  /** When its process started, µs; undefined until it responds to a heartbeat, and for a store with roles. */
+  /**
+   * The start time of the consumer's process, in microseconds. Undefined until it responds to a heartbeat, and for a
+   * store with roles.
+   */
   startedUs: number | undefined;
   /**
-   * True while the queue delivers nothing to it: during the backoff after a redirect, or while `isDoubted`. It does not imply
+   * Whether deliveries are paused, either during the backoff after a redirect or while `isDoubted`. This does not imply
    * that the consumer has failed.
    */
   isSuspended: boolean;
   /**
-   * True while the queue suspects a failure: a lease has expired, the connection has closed, or it was a stopped spare when the
-   * queue started. A heartbeat response clears it; for a store with roles, only one from `node` that shows it accepts writes.
-   * Implies `isSuspended`.
+   * Whether the queue suspects a failure, because a visibility timeout expired, the connection closed, or the consumer
+   * was a stopped spare when the queue started. A heartbeat response clears it. For a store with roles, the response
+   * must come from `node` and show that it accepts writes. Implies `isSuspended`.
    */
   isDoubted: boolean;
   /**
-   * True once it has been doubted for a full heartbeat interval (`CHECK_US`), or from the start for a stopped spare. The queue then
-   * switches to any node of a store that accepts writes, even a leader with an older term. Implies `isDoubted` and is cleared with it.
+   * Whether the consumer has been suspected for a full heartbeat interval (`CHECK_US`) or started as a stopped spare.
+   * The queue then switches to any node of a store that accepts writes, even a leader with an older term. Implies
+   * `isDoubted` and is cleared with it.
    */
   isSilent: boolean;
-  /** The indexes of its deliveries for which it gets heartbeats, and whether the timer for the next one is set. */
+  /** The handles of the slow deliveries that trigger heartbeats, and whether the heartbeat timer is set. */
   readonly slowDeliveries: Set<number>;
   isProbing: boolean;
-  /** The number of its free slots that were skipped while it was suspended. */
+  /** The number of free prefetch slots skipped while the consumer was suspended. */
   withheld: number;
-  /** The number of redirects that have changed `node` since the last response to a delivery that was not a redirect. */
+  /** The number of redirects that have changed `node` since the last delivery response that was not a redirect. */
   misses: number;
   /** For a store with roles: the leader with the highest term that has responded to a heartbeat. */
   leader: { readonly node: NodeId; readonly term: number } | undefined;
   /**
-   * True if the queue has followed a hint that names another leader since a heartbeat last confirmed `leader`. A successful
-   * delivery to another node is no such evidence, because the nodes of a chain forward writes to the head.
+   * Whether the queue has followed a hint to another leader since a heartbeat last confirmed `leader`. A successful
+   * delivery to another node does not count, because the nodes of a chain forward writes to the head.
    */
   isLeaderReplaced: boolean;
-  /** True once the store has redirected a delivery, which shows that not every node accepts writes. */
+  /** Whether the store has ever redirected a delivery, which shows that not every node accepts writes. */
   hasRedirected: boolean;
   /** The number of heartbeats for slow deliveries since `node` last responded to one. */
   pendingHeartbeats: number;

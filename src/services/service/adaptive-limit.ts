@@ -2,12 +2,13 @@ import * as z from "zod";
 import { positiveDuration, wholeNumber } from "../../runtime/index.ts";
 
 /**
- * A bound on the requests inside that follows from the time that they spend there.
+ * An adaptive concurrency limit, driven by request latency.
  *
- * `aimd`: one more after each request that was in time, a tenth less after one that was not. `gradient`: the bound shrinks when requests
- * take longer than they have lately. Neither grows while less than half of it is used.
+ * `aimd` adds 1 after each timely request and subtracts 10% after a slow or failed one. `gradient` shrinks the limit
+ * when latency exceeds its recent average. Neither grows while less than half of the limit is in use.
  *
- * Source: Netflix, concurrency-limits, `AIMDLimit` and `Gradient2Limit` with their defaults; background in "Performance Under Load" (2018).
+ * Source: Netflix, concurrency-limits, `AIMDLimit` and `Gradient2Limit` with their defaults; background in "Performance
+ * Under Load" (2018).
  */
 export interface AdaptiveRoom {
   readonly algorithm: "aimd" | "gradient";
@@ -18,9 +19,12 @@ export interface AdaptiveRoom {
 }
 
 export interface RoomNow {
-  /** The bound, with a fraction. */
+  /** The current limit, which may be fractional. */
   size: number;
-  /** Mean time inside over the last requests, µs, each counting less than the next; and their number as far as it matters. */
+  /**
+   * The exponential moving average of latency, in microseconds, and the sample count, which stops increasing after the
+   * warm-up.
+   */
   usualUs: number;
   seen: number;
   /** The settings that have affected `size`. */
@@ -31,17 +35,17 @@ const rule = z.enum(["aimd", "gradient"]);
 
 const fields = z.strictObject({
   algorithm: rule.describe(
-    "`aimd`: the limit increases by 1 after each timely request, and decreases by 10% after one that is late or has a failed call. `gradient`: the limit decreases when latency exceeds its recent average. Both grow only while at least half of the limit is in use, and ignore requests that were dropped from the queue",
+    "Limit algorithm. `aimd` increases the limit by 1 after each timely request and decreases it by 10% after one that is slow or has a failed call. `gradient` decreases the limit when latency exceeds its recent average. Both increase it only while at least half of it is in use, and ignore requests dropped from the queue.",
   ),
-  initialLimit: wholeNumber(1).prefault(20).describe("requests that may be inside at first"),
-  minLimit: wholeNumber(1).prefault(20).describe("never fewer"),
-  maxLimit: wholeNumber(1).prefault(200).describe("never more"),
+  initialLimit: wholeNumber(1).prefault(20).describe("Initial limit on requests in flight."),
+  minLimit: wholeNumber(1).prefault(20).describe("Lower bound of the limit."),
+  maxLimit: wholeNumber(1).prefault(200).describe("Upper bound of the limit."),
   latencyThreshold: positiveDuration
     .prefault("5s")
-    .describe("by aimd: a request that spends longer inside was not in time"),
+    .describe("Latency above which `aimd` treats a request as slow and decreases the limit."),
 });
 
-/** `aimd`, `gradient`, or all knobs. */
+/** An algorithm name, or the full set of options. */
 export const adaptiveRoom = z
   .union([rule.transform((algorithm) => fields.parse({ algorithm })), fields])
   .transform(({ latencyThreshold, ...room }, context): AdaptiveRoom => {
@@ -54,7 +58,9 @@ export const adaptiveRoom = z
     return { ...room, latencyThresholdUs: latencyThreshold };
   });
 
-/** Requests at the beginning whose plain mean is the usual time, and the length of the average that follows. */
+/**
+ * The number of initial samples that use a plain mean, and the window of the exponential moving average that follows.
+ */
 const FIRST = 10;
 const LAST = 600;
 
@@ -62,7 +68,7 @@ export function createRoom({ initialLimit }: AdaptiveRoom): RoomNow {
   return { size: initialLimit, usualUs: 0, seen: 0, triggered: {} };
 }
 
-/** A request has left after `spentUs`; it was one of `inside`. */
+/** Updates the limit when a request completes, given its latency and the number of requests in flight. */
 export function adaptRoom(
   room: RoomNow,
   policy: AdaptiveRoom,
@@ -93,7 +99,7 @@ function sizeByTimeout(
 
 function sizeByGradient(room: RoomNow, spentUs: number, inside: number): number {
   const usualUs = usualWith(room, spentUs);
-  // After an overload the average would take long to come down by itself.
+  // Speed up the average's decay, which would otherwise be slow after an overload.
   if (usualUs > 2 * spentUs) room.usualUs *= 0.95;
   if (inside < room.size / 2) return room.size;
   const gradient = Math.max(0.5, Math.min(1, (1.5 * usualUs) / spentUs));

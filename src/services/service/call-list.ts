@@ -2,23 +2,23 @@ import * as z from "zod";
 import { callPolicy, MOST_SYSTEMS, type CallPolicy } from "../../rpc/index.ts";
 import { probability } from "../../runtime/index.ts";
 
-/** A call to another system. */
+/** A call to a downstream system. */
 export interface CallTo {
-  /** Its key under `services`. */
+  /** The system's key under `services`. */
   readonly to: string;
-  /** What it does about time-outs and errors; the service's `policy` unless given. */
+  /** The call's own policy. Default: the service's `policy`. */
   readonly policy?: CallPolicy | undefined;
-  /** The share of requests that need it; all unless given. */
+  /** The fraction of requests that make the call. Default: all. */
   readonly probability?: number | undefined;
-  /** Only requests that read, or only those that change something; all unless given. */
+  /** Restricts the call to reads or to writes. Default: both. */
   readonly only?: "reads" | "writes" | undefined;
-  /** Its place among all calls of the service. */
+  /** The index among all calls of the service. */
   readonly index: number;
-  /** Its place in the list as it was written, for errors. */
+  /** The path within `calls` in the scenario, for error messages. */
   readonly at: readonly (string | number)[];
 }
 
-/** Calls that are made side by side; the next step begins when all were answered. */
+/** Calls made in parallel. The next step starts when all have completed. */
 export type CallStep = readonly CallTo[];
 
 const system = z.string().min(1);
@@ -32,25 +32,28 @@ const one = z.union([
   })),
   z
     .strictObject({
-      to: system.describe("the system that is called"),
-      probability: probability.optional().describe("requests that need the call: 10%; all unless given"),
+      to: system.describe("System to call, by its key under `services`."),
+      probability: probability.optional().describe("Probability that a request makes this call, such as `10%`. Default: 100%."),
       only: z
         .enum(["reads", "writes"])
         .optional()
         .describe(
-          "requests that need the call: those that read, or those that change something; all unless given",
+          "Kind of request that makes this call: `reads` or `writes`. Default: both.",
         ),
       policy: callPolicy
         .optional()
         .describe(
-          "replaces the service's `policy` for this call, with a separate breaker, budget, rate limit and bulkhead",
+          "Policy that replaces the service's `policy` for this call, with its own circuit breaker, retry budget, rate limit and bulkhead.",
         ),
     })
     .transform((call) => ({ ...call, isShort: false })),
 ]);
 type One = z.output<typeof one>;
 
-/** `store`; `[cache, store]`; `[[users, stock], store]`; `{ to: store, share: 10%, policy: … }` in place of any name. */
+/**
+ * The schema of `calls`: `store`, `[cache, store]` or `[[users, stock], store]`. Any name can be replaced by an object
+ * such as `{ to: store, probability: 10% }`.
+ */
 export const callList = z
   .union([one, z.array(z.union([one, z.array(one).min(1)]))])
   .transform((written): readonly CallStep[] => {

@@ -8,7 +8,7 @@ import type { ServiceState } from "./state.ts";
 import { reorderQueue, waitingPlaces } from "./waiting-queue.ts";
 import { shareCpus } from "./work.ts";
 
-/** Settings that a service can be given while it runs. */
+/** The options that a `reconfigure` fault can change while the service runs. */
 export const SERVICE_CHANGES: readonly (keyof ServiceOptions)[] = [
   "concurrency",
   "serviceTime",
@@ -18,7 +18,7 @@ export const SERVICE_CHANGES: readonly (keyof ServiceOptions)[] = [
   "rateLimit",
 ];
 
-/** The new settings hold for those who wait, too; what is in work goes on as it began. */
+/** Applies new options. They also affect queued requests, but requests in service keep their service times. */
 export function onServiceChange(state: ServiceState, to: Partial<ServiceOptions>, ctx: Context): void {
   const { capacity, inUse, jobs, options: before } = state;
   const nowUs = ctx.monotonicTime();

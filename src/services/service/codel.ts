@@ -1,9 +1,9 @@
 /**
- * Controlled delay: a queue that has been too long for a while sheds requests as they leave it, each a little sooner after the last, until
- * those that are left have waited less than the target.
+ * CoDel (controlled delay). When the queueing delay has exceeded the target for an interval, CoDel sheds requests at
+ * dequeue, at an increasing rate, until the delay falls below the target.
  *
- * Source: RFC 8289 (2018), section 5, where packets are what requests are here. A queue without a further request behind the one that
- * leaves is never too long, as there with one packet.
+ * Source: RFC 8289 (2018), section 5, with requests instead of packets. As with the RFC's single packet, a queue with
+ * at most one request left is never too long.
  */
 export interface CodelPolicy {
   readonly targetUs: number;
@@ -11,15 +11,18 @@ export interface CodelPolicy {
 }
 
 export interface Codel {
-  /** When waits will have been above the target for an interval; Infinity while they are below (`first_above_time_`). */
+  /**
+   * The time at which the delay will have exceeded the target for an interval, or Infinity while it is below the target
+   * (`first_above_time_`).
+   */
   tooLongUs: number;
   isShedding: boolean;
-  /** When the next request is shed, µs, not rounded (`drop_next_`). */
+  /** The unrounded time of the next drop, in microseconds (`drop_next_`). */
   nextUs: number;
-  /** Requests shed since shedding began, and where that count began (`count_`, `lastcount_`). */
+  /** The drop count in the current dropping state, and its initial value (`count_`, `lastcount_`). */
   count: number;
   firstCount: number;
-  /** A request was shed, and the next one decides whether shedding goes on. */
+  /** Whether a request was just shed, so that the next dequeue decides whether shedding continues. */
   isUndecided: boolean;
 }
 
@@ -27,7 +30,10 @@ export function createCodel(): Codel {
   return { tooLongUs: Infinity, isShedding: false, nextUs: 0, count: 0, firstCount: 0, isUndecided: false };
 }
 
-/** True when the request that leaves the queue now, after `waitedUs`, is to be shed. `behind` others still wait. */
+/**
+ * Returns whether to shed the request being dequeued. It has waited for `waitedUs`, and `behind` others are still
+ * queued.
+ */
 export function isShed(
   codel: Codel,
   policy: CodelPolicy,
@@ -50,14 +56,14 @@ export function isShed(
   return codel.isUndecided;
 }
 
-/** A slot is free and nobody waits. */
+/** Resets CoDel when a slot is free and the queue is empty. */
 export function onEmptyQueue(codel: Codel): void {
   codel.tooLongUs = Infinity;
   codel.isShedding = false;
   codel.isUndecided = false;
 }
 
-/** Waits have been above the target for an interval, without an exception (§5.6, `dodequeue`). */
+/** Whether the delay has been continuously above the target for an interval (§5.6, `dodequeue`). */
 function isTooLong(
   codel: Codel,
   { targetUs, intervalUs }: CodelPolicy,
@@ -71,7 +77,7 @@ function isTooLong(
   return false;
 }
 
-/** Shedding that ended not long ago goes on at nearly the rate that it had reached (§5.5, `dequeue`). */
+/** Enters the dropping state. If it was left recently, resumes at nearly the previous drop rate (§5.5, `dequeue`). */
 function begin(codel: Codel, policy: CodelPolicy, nowUs: number): void {
   const shed = codel.count - codel.firstCount;
   const isRecent = nowUs - codel.nextUs < 16 * policy.intervalUs;
@@ -81,7 +87,9 @@ function begin(codel: Codel, policy: CodelPolicy, nowUs: number): void {
   codel.nextUs = nowUs + gapUs(codel, policy);
 }
 
-/** The control law (§5.6): so the rate of shedding grows until the queue's length no longer does. */
+/**
+ * Returns the interval between drops by the control law (§5.6). The drop rate increases until the queue stops growing.
+ */
 function gapUs({ count }: Codel, { intervalUs }: CodelPolicy): number {
   return intervalUs / Math.sqrt(count);
 }

@@ -2,13 +2,16 @@ import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { answer, type Answer } from "../answer.ts";
 import type { ServiceState } from "./state.ts";
 
-/** The last request of a session that is for this process alone. */
+/** The latest request of a session that was addressed to this specific process, and its response. */
 export interface Taken {
   readonly id: number;
   answer: Answer | undefined;
 }
 
-/** True for a request that is not to be carried out here: it is for an earlier process, or came before. What was answered is answered again. */
+/**
+ * Returns true if a request must not be executed, because it targets an earlier process or is a duplicate. Resends the
+ * stored response, if there is one.
+ */
 export function isRepeat(
   { taken, occupancy }: ServiceState,
   client: NodeId,
@@ -27,7 +30,7 @@ export function isRepeat(
   return true;
 }
 
-/** Answers a request, and remembers the answer where it may be asked for again. */
+/** Sends a response, and stores it if the request may be retransmitted. */
 export function reply(
   { taken }: ServiceState,
   client: NodeId,

@@ -2,52 +2,61 @@ import type { TimeParts } from "../../rpc/index.ts";
 import type { ClientRequest, NodeId, Value } from "../../runtime/index.ts";
 import type { Places } from "../slab.ts";
 
-/** A request inside a service, and how far it has come. */
+/** A request in a service, and its progress. */
 export interface Job {
   readonly client: NodeId;
   readonly request: ClientRequest;
-  /** When the service read the request, µs. It may have waited before; see `waitOf`. */
+  /**
+   * The time at which the service read the request, in microseconds. The request may have waited before that; see
+   * `waitOf`.
+   */
   readonly arrivedUs: number;
-  /** The step of `calls` that it is at; −1 until its own work is done. */
+  /** The current step of `calls`, or -1 until the request's own service time has ended. */
   step: number;
-  /** Calls of that step that were not answered yet. */
+  /** The number of calls in flight in the current step. */
   unanswered: number;
-  /** It was answered, and its place is kept only until the queue or a call has let go of it. */
+  /**
+   * Whether the request has left the service. Its handle stays allocated until the queue and its calls no longer refer
+   * to it.
+   */
   hasLeft: boolean;
-  /** Where its time went, from when its work begins. */
+  /** The latency breakdown. Undefined until service starts. */
   time: TimeParts | undefined;
-  /** The longest wait that `patience` allows, µs; Infinity without a limit. */
+  /** The longest wait that `queueTimeout` allows, in microseconds, or Infinity. */
   queueTimeoutUs: number;
-  /** The longest wait that load shedding allows, µs; Infinity without a limit. */
+  /** The longest wait that load shedding allows, in microseconds, or Infinity. */
   maxWaitUs: number;
-  /** When its service time ends, on the work clock, µs; set only where the service can start to share its CPUs later. */
+  /**
+   * The end of the service time on the work clock, in microseconds. Set only if the service may later switch to
+   * processor sharing.
+   */
   workEndUs: number;
-  /** The result of its calls so far; undefined until the first one ends. */
+  /** The results of the request's calls so far. Undefined until the first call ends. */
   results: CallResults | undefined;
-  /** The lane of the queue in which it waits. */
+  /** The queue lane in which the request waits. */
   lane: number;
 }
 
-/** What the calls of a request have returned, apart from errors. */
+/** The combined results of a request's calls, excluding errors. */
 export interface CallResults {
   /** Whether a call has succeeded. */
   hasSuccess: boolean;
-  /** Whether a `cas` has found another value. */
+  /** Whether the comparison of a `cas` has failed. */
   hasMismatch: boolean;
-  /** The `index` of the last call in the list that succeeded at a system with state, or −1; and its value. */
+  /** The highest `index` of a call that succeeded at a stateful system, or -1, and that call's value. */
   valueIndex: number;
   value: Value;
 }
 
-/** Requests by place: queues, timers and calls name them so. */
+/** Requests by handle. Queues, timers and calls refer to requests by their handles. */
 export type Jobs = Places<Job>;
 
-/** Returns how long a request that has no slot yet has waited: for the CPU, for a pause to end and for a slot, µs. */
+/** Returns a queued request's total wait for the CPU, for a pause to end and for a slot, in microseconds. */
 export function waitOf({ request, arrivedUs }: Job, nowUs: number): number {
   return (request.queuedUs ?? 0) + nowUs - arrivedUs;
 }
 
-/** Returns how much longer a request may wait for a slot, µs. It is negative if the request has waited too long. */
+/** Returns how much longer a request may wait for a slot, in microseconds. Negative if it has waited too long. */
 export function remainingWaitUs(job: Job, nowUs: number): number {
   return Math.min(job.queueTimeoutUs, job.maxWaitUs) - waitOf(job, nowUs);
 }

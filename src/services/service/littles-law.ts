@@ -2,9 +2,11 @@ import type { Invariant } from "../../runtime/index.ts";
 import type { ServiceState } from "./state.ts";
 
 /**
- * Little's law, L = λW, exactly and at any moment: the area under the number of requests inside is the sum of the times that each
- * has spent there, those who are still inside counted up to now. The area comes from counting, the times from the requests' own
- * arrivals, so a request that is forgotten, counted twice or given another's arrival breaks it.
+ * Checks Little's law, L = λW, exactly and at all times. The integral of the number of requests in the system must
+ * equal the total time that requests have spent there, including those still in it.
+ *
+ * The integral comes from a counter and the times from each request's arrival, so the check fails if a request is
+ * leaked, counted twice or given the wrong arrival time.
  */
 export const littlesLaw: Invariant<ServiceState> = {
   name: "littles-law",
@@ -14,10 +16,10 @@ export const littlesLaw: Invariant<ServiceState> = {
   ghost: () => null,
   check(_ghost, { occupancy, sojourn, pausedUs, arrived, arrivalsInsideUs }) {
     const { areaUs, present, sinceUs } = occupancy;
-    // The sum of the arrival times is kept modulo 2^32, so the two sides are compared in 32-bit arithmetic.
+    // The sum of arrival times is stored modulo 2^32, so the two sides are compared in 32-bit arithmetic.
     const errorUs =
       (((sojourn.sum - pausedUs - areaUs) | 0) + Math.imul(present, sinceUs) - arrivalsInsideUs) | 0;
-    // Beyond 2^53 µs, each addition to the area and to the sum of the times is rounded.
+    // Above 2^53 µs, every addition to either side is rounded.
     const roundingUs = Number.isSafeInteger(areaUs + pausedUs)
       ? 0
       : 2 * arrived * (areaUs + pausedUs) * Number.EPSILON;

@@ -9,7 +9,7 @@ type Measured = Omit<Measure, "of"> & { of(state: ServiceState, nowUs: number): 
 const counter = (says: string, of: Measured["of"]): Measured => ({ kind: "counter", says, of });
 const gauge = (says: string, of: Measured["of"]): Measured => ({ kind: "gauge", says, of });
 
-/** The numbers of a service over time. */
+/** The counters and gauges of a service. */
 export const serviceMeasures = {
   arrived: {
     ...counter("requests that arrived, repeated ones too", ({ arrived }) => arrived),

@@ -20,35 +20,35 @@ import { adaptiveRoom, type AdaptiveRoom } from "./adaptive-limit.ts";
 import { callList, type CallStep } from "./call-list.ts";
 import { shedding, type Shedding } from "./shedding.ts";
 
-/** The order in which waiting requests are taken. `fair` goes round the tenants, `priority` takes 0 first and 9 last. */
+/** Queue disciplines. `fair` is round robin across tenants, and `priority` serves 0 first and 9 last. */
 export const QUEUE_ORDERS = ["fifo", "lifo", "priority", "fair"] as const;
 export type QueueOrder = (typeof QUEUE_ORDERS)[number];
 
 /**
- * A service: so many requests in work at once (M/M/c, M/G/c), the others wait or are refused (M/M/c/K), and each may call other
- * systems before it is answered.
+ * The options of a service. It serves up to `concurrency` requests concurrently (M/M/c, M/G/c) and queues or rejects
+ * the rest (M/M/c/K). Each request may call other systems before it completes.
  */
 export interface ServiceOptions {
   readonly concurrency: number;
-  /** The service time of a request on its own, without the calls that it makes. */
+  /** The service time of a request, excluding its downstream calls. */
   readonly serviceTime: Distribution;
   readonly queueDiscipline: QueueOrder;
-  /** Shares of tenants in the queue's turns and in the processors; 1 unless given. */
+  /** Tenant weights for fair queueing and CPU sharing. Default: 1. */
   readonly tenantWeights: Weights;
-  /** Requests that may be inside, in work and waiting; a further one is refused. Without it there is no bound. */
+  /** The limit on running plus queued requests, above which requests are rejected. Default: unlimited. */
   readonly maxInFlight?: number | AdaptiveRoom | undefined;
   readonly loadShedding?: Shedding | undefined;
   readonly rateLimit?: RateLimit | undefined;
-  /** The longest wait in the queue, drawn for each request that waits; then it is refused. */
+  /** The maximum wait in the queue before a request is rejected, sampled for each request that waits. */
   readonly queueTimeout?: Distribution | undefined;
   readonly calls: readonly CallStep[];
-  /** Of each call that has none of its own. */
+  /** The policy for calls that do not have their own. */
   readonly policy?: CallPolicy | undefined;
-  /** A request keeps its slot while it waits for the calls that it makes, as a thread does. */
+  /** Whether a request holds its slot while it waits for downstream calls, as a thread does. */
   readonly blocking: boolean;
-  /** A request whose caller says that it no longer waits is given up. */
+  /** Whether the service drops requests that their caller cancels. */
   readonly cancellable: boolean;
-  /** Processors that the requests in work share; one for each slot unless given. */
+  /** The number of CPU cores that running requests share. Default: one per slot. */
   readonly cores?: number | undefined;
   readonly contention?: { readonly halfSpeedAt: number; readonly exponent: number } | undefined;
   readonly pauses?: { readonly interval: Distribution; readonly duration: Distribution } | undefined;
@@ -59,100 +59,100 @@ export interface ServiceOptions {
 export const serviceOptions = z.strictObject({
   concurrency: wholeNumber(1, 100_000)
     .prefault(1)
-    .describe("requests that are in work at once; the others wait"),
+    .describe("Number of slots, each of which serves one request at a time (c in M/M/c). Other requests wait in the queue."),
   serviceTime: distribution
     .prefault("exponential(10ms)")
-    .describe("service time of a request, without the calls that it makes"),
+    .describe("Service time of a request, excluding its downstream calls."),
   queueDiscipline: z
     .enum(QUEUE_ORDERS)
     .default("fifo")
     .describe(
-      "order of those who wait: fifo, the oldest first; lifo, the newest first; priority, 0 before 9; fair, the tenants in turn",
+      "Order in which queued requests are served: `fifo` (oldest first), `lifo` (newest first), `priority` (0 first, 9 last) or `fair` (round robin across tenants).",
     ),
   tenantWeights: z
     .record(z.string(), z.number().positive().max(1_000))
     .default({})
     .describe(
-      "weights of tenants, by name (default: 1). With `queue: fair`, waiting tenants are served in this proportion. With `cores`, each running request gets CPU time in proportion to its tenant's weight",
+      "Weights of tenants, by name. With `queueDiscipline: fair`, waiting tenants are served in this proportion. With `cores`, each running request gets CPU time in proportion to its tenant's weight. Default: 1.",
     ),
   maxInFlight: z
     .union([wholeNumber(1), adaptiveRoom])
     .optional()
     .describe(
-      "requests that may be inside, in work and waiting; a further one is refused. aimd, gradient: a number that follows from the time that they spend there",
+      "Maximum number of running plus queued requests (K in M/M/c/K). Further requests are rejected. `aimd` or `gradient` selects an adaptive limit driven by latency. Default: unlimited.",
     ),
   loadShedding: shedding
     .optional()
-    .describe("load shedding: requests are refused while they wait, so that the others do not wait long"),
+    .describe("Load shedding, which rejects queued requests to keep the queueing delay low for the rest."),
   rateLimit: rateLimit
     .optional()
     .describe(
-      "rate limit: 100/s. What is over it is answered `throttled`, with the time after which to ask again",
+      "Rate limit, such as `100/s`. Excess requests get a `throttled` response with Retry-After.",
     ),
   queueTimeout: distribution
     .optional()
     .describe(
-      "queue timeout: the maximum total time that a request may wait before it is rejected. It includes waiting for a slot, for the `cpu` and for a `pause` to end",
+      "Maximum total time that a request may wait before it is rejected. It includes waiting for a slot, for the CPU (`cpuPerEvent`) and for a `pause` fault to end.",
     ),
   calls: callList
     .prefault([])
     .describe(
-      "systems that a request needs, one after another: `store`, or `[cache, store]`; an inner list is called side by side: `[[users, stock], store]`. A call that only a share of the requests needs, or with a policy of its own, is `{ to: store, share: 10%, policy: … }`. The response has the value of the last call that reached a system with state. A failed `cas` ends the request, and a write that fails after it may have had an effect is `info`",
+      "Downstream systems that each request calls, in sequence: `store` or `[cache, store]`. A nested list is called in parallel: `[[users, stock], store]`. A conditional call, or one with its own policy, is written as `{ to: store, probability: 10%, policy: … }`. The response has the value of the last call that reached a stateful system. A failed `cas` ends the request, and a write that fails after it may have taken effect has the outcome `info`.",
     ),
   policy: callPolicy
     .optional()
     .describe(
-      "timeouts, retries, retry budgets, circuit breakers, limits and hedging of its calls. By default, an attempt times out after 500 ms and is retried for up to 2 s. Calls to the same system with the same policy share one bulkhead, rate limit, retry budget and circuit breaker",
+      "Timeouts, retries, retry budget, circuit breaker, limits and hedging for downstream calls. By default, an attempt times out after 500 ms and is retried for up to 2 s. Calls to the same system with the same policy share one bulkhead, rate limit, retry budget and circuit breaker.",
     ),
   blocking: z
     .boolean()
     .default(true)
-    .describe("false: a request that waits for a call gives its slot to the next one"),
+    .describe("Whether a request holds its slot while it waits for downstream calls, as a thread does. If false, the slot is released to the next request."),
   cancellable: z
     .boolean()
     .default(false)
     .describe(
-      "a request is given up when its caller says that it no longer waits; it is worked on all the same unless given",
+      "Whether the service drops a request when its caller cancels it. If false, the request runs to completion.",
     ),
   cores: wholeNumber(1, 100_000)
     .optional()
-    .describe("processors that the running requests share, equally or by `weights` (default: one per slot)"),
+    .describe("Number of CPU cores that running requests share, equally or by `tenantWeights`. Default: one per slot."),
   contention: z
     .strictObject({
-      halfSpeedAt: z.number().positive().describe("requests in work at which each has half its speed"),
-      exponent: wholeNumber(1, 8).prefault(2).describe("steepness"),
+      halfSpeedAt: z.number().positive().describe("Number of running requests at which each runs at half speed."),
+      exponent: wholeNumber(1, 8).prefault(2).describe("Steepness of the slowdown."),
     })
     .optional()
     .describe(
-      "requests in work slow each other down: with n of them each has the speed 1 / (1 + (n / at)^power)",
+      "Slowdown caused by concurrency. With n running requests, each runs at speed 1 / (1 + (n / halfSpeedAt)^exponent).",
     ),
   pauses: z
     .strictObject({
-      interval: positiveDistribution.describe("from the beginning of one pause to that of the next"),
-      duration: distribution.describe("length of a pause; overlapping ones add up"),
+      interval: positiveDistribution.describe("Time from the start of one pause to the start of the next."),
+      duration: distribution.describe("Length of a pause. Overlapping pauses add up."),
     })
     .optional()
     .describe(
-      "times in which no work is done, such as garbage collections; the `factor` of a `slow-node` fault multiplies both `every` and `for`",
+      "Recurring pauses during which no work is done, such as garbage collection. The `factor` of a `slow-node` fault multiplies both `interval` and `duration`.",
     ),
   coldStart: distribution
     .optional()
-    .describe("scale to zero: a node with nothing inside is switched off, and takes this long to start"),
+    .describe("Startup time with scale to zero. A node with no requests in flight shuts down and takes this long to start again."),
   warmUp: z
     .strictObject({
-      duration: positiveDuration.describe("time from the start until it has its full speed"),
+      duration: positiveDuration.describe("Time from process start until full speed."),
       initialSpeed: probability
         .refine((share) => share > 0, "a service without any speed would never warm up")
         .prefault("10%")
-        .describe("share of its speed at first; it grows evenly"),
+        .describe("Initial speed, as a fraction of full speed. It increases linearly."),
     })
     .optional()
     .describe(
-      "a process that has just started works more slowly: after a restart or a start from zero, not at the beginning of the run",
+      "Reduced speed after a restart or a cold start. It does not apply to a process that is already running when the run begins.",
     ),
 }) satisfies z.ZodType<ServiceOptions>;
 
-/** Calls to other systems, for the check of a document. */
+/** Returns the service's downstream calls, for scenario validation. */
 export function serviceCalls({ calls, policy: common }: ServiceOptions): readonly SystemCall[] {
   return calls.flat().map(({ probability, to, at, only, policy }) => ({
     at: ["calls", ...at],
@@ -202,7 +202,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
     "no request ever waits, because `maxInFlight` does not exceed `concurrency`";
   const unused = calls.map(({ at, only, probability }) => [
     ["calls", ...at.slice(0, -1)].join("."),
-    // An unused call still consumes a random draw.
+    // An unused call still consumes a random number.
     (probability === 0 && `${NEVER_APPLIES}its \`probability\` is 0`) ||
       (only !== undefined &&
         !(only === "reads" ? usage.hasReads : usage.hasWrites) &&
@@ -250,7 +250,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
   };
 }
 
-/** What cannot be meant, where it takes several options to see it. */
+/** Validates combinations of options. */
 export function serviceProblems({
   loadShedding,
   queueDiscipline,

@@ -3,45 +3,46 @@ import type { Context } from "../../runtime/index.ts";
 import type { ServiceOptions } from "./options.ts";
 
 /**
- * The work of requests whose speed changes: they share processors, slow each other down, or stand still together.
+ * Tracks requests whose speed varies because they share CPUs, contend with each other or are paused together.
  *
- * All of one weight have the same speed at any time, so one number says how much work each of them has been given since the start. A
- * request is done when that number has grown by its own work; the next to be done is the top of a heap. All times are on the work clock.
+ * All requests of the same weight run at the same speed, so one counter per weight tracks the work that each has
+ * received. A request completes when that counter has advanced by its service time, and a heap yields the next to
+ * complete. Times are on the work clock.
  */
 export interface Progress {
-  /** By weight, the heaviest first. */
+  /** Weight classes, heaviest first. */
   readonly shares: readonly Share[];
   sinceUs: number;
-  /** No work is done before this time: a pause, or a start. */
+  /** The end of the current pause or cold start. No work is done before this time. */
   stalledUntilUs: number;
-  /** The speed of the process since its latest start; undefined without a warm-up. */
+  /** The speed of the process since its latest start, or undefined without a warm-up. */
   warmUp: RateCurve | undefined;
   /** The number of requests added so far. */
   added: number;
-  /** By place: the `number` of the request in service and its share; undefined if there is none. */
+  /** The sequence number and weight class of each request in service, by handle. Undefined for other handles. */
   readonly active: ({ readonly number: number; readonly share: number } | undefined)[];
 }
 
-/** Requests of one weight. */
+/** The requests that have the same weight. */
 interface Share {
   readonly weight: number;
-  /** Work given to each that was there all the time, µs of a processor of its own; up to `sinceUs`. */
+  /** The cumulative work per request up to `sinceUs`, in microseconds of a dedicated CPU. */
   given: number;
-  /** Requests in service. */
+  /** The number of requests in service. */
   count: number;
-  /** A heap: the smallest `doneAt` first. Canceled requests stay until they reach the top. */
+  /** A min-heap by `doneAt`. Canceled requests are removed when they reach the top. */
   readonly inWork: InWork[];
 }
 
 interface InWork {
   readonly place: number;
-  /** Its position in the order in which requests were added. */
+  /** The sequence number, in order of addition. */
   readonly number: number;
-  /** The value of `given` at which it is done. */
+  /** The value of `given` at which the request completes. */
   readonly doneAt: number;
 }
 
-/** True if the speed of a request can vary from its start. Pauses count only once the first one begins. */
+/** Whether the service needs processor sharing from the start. Pauses require it only once the first one begins. */
 export function hasSharedWork({
   concurrency,
   cores = concurrency,
@@ -63,7 +64,7 @@ export function createProgress({ tenantWeights }: ServiceOptions, ctx: Context):
   };
 }
 
-/** Adds a request of a tenant with this weight. It needs `workUs` on a CPU of its own. */
+/** Adds a request that has the given tenant weight and needs `workUs` on a dedicated CPU. */
 export function addWork(
   progress: Progress,
   options: ServiceOptions,
@@ -82,21 +83,21 @@ export function addWork(
   arm(progress, options, nowUs, ctx);
 }
 
-/** Removes a request that is in service; the others get its CPU time. */
+/** Removes a request in service and redistributes its CPU time. */
 export function cancelWork(progress: Progress, options: ServiceOptions, place: number, ctx: Context): void {
   const nowUs = advance(progress, options, ctx);
   remove(progress, place);
   arm(progress, options, nowUs, ctx);
 }
 
-/** Stops all work until `untilUs` on the work clock, or longer if it is stopped for longer already. */
+/** Stops all work until at least `untilUs` on the work clock. */
 export function stallUntil(progress: Progress, options: ServiceOptions, untilUs: number, ctx: Context): void {
   const nowUs = advance(progress, options, ctx);
   progress.stalledUntilUs = Math.max(progress.stalledUntilUs, untilUs);
   arm(progress, options, nowUs, ctx);
 }
 
-/** The next request whose work is done now; undefined when there is none, and then the timer is armed again. */
+/** Removes and returns the next completed request. If there is none, resets the timer and returns undefined. */
 export function takeDone(progress: Progress, options: ServiceOptions, ctx: Context): number | undefined {
   const nowUs = advance(progress, options, ctx);
   for (const { inWork, given } of progress.shares) {
@@ -109,7 +110,7 @@ export function takeDone(progress: Progress, options: ServiceOptions, ctx: Conte
   return undefined;
 }
 
-/** Sums of many small steps differ from the whole in their last digits. */
+/** The tolerance for accumulated floating-point error, in microseconds. */
 const ROUNDING = 1e-3;
 
 function remove({ shares, active }: Progress, place: number): void {
@@ -119,7 +120,7 @@ function remove({ shares, active }: Progress, place: number): void {
   share.count--;
   while (inWork.length > 0 && active[inWork[0]!.place]?.number !== inWork[0]!.number)
     popFromHeap(inWork, isSooner);
-  // Small numbers keep their precision in long runs.
+  // Reset the counter to preserve precision in long runs.
   if (share.count === 0) share.given = 0;
 }
 
@@ -152,8 +153,8 @@ function arm(progress: Progress, options: ServiceOptions, nowUs: number, ctx: Co
 }
 
 /**
- * The speed of each request in work, for all shares that have any; 1 is a processor of its own. Processors are shared in proportion to
- * the weights, but nobody has more than one: what a heavy request cannot use is left to the others.
+ * Calls `visit` with the per-request speed of each nonempty weight class, where 1 is a dedicated CPU. Cores are divided
+ * in proportion to weight, up to one per request, and any excess is redistributed to lighter requests.
  */
 function forEachSpeed(
   { shares }: Progress,

@@ -35,10 +35,10 @@ import { beginWork, stopWork } from "./work.ts";
 
 const DONE: Answer = { outcome: "ok", isStateless: true };
 const REFUSED: Answer = { outcome: "fail", error: "refused" };
-/** For those between this service and the caller, who waits no more. */
+/** Deadline exceeded. Sent so that intermediaries can release the request. */
 const TOO_LATE: Answer = { outcome: "fail", error: "too-late" };
 
-/** Why a request is dropped before its work begins: its deadline, `patience` or `shed`. */
+/** The reason for dropping a request before service: its deadline, `queueTimeout` or `loadShedding`. */
 type DropReason = "too-late" | "expired" | "shed";
 
 /** Starts, queues or rejects a request. It may already have waited for the CPU or for a pause to end. */
@@ -113,7 +113,7 @@ function limitWait(state: ServiceState, job: Job, nowUs: number, ctx: Context): 
   state.hadShortWait ||= job.maxWaitUs === loadShedding.targetUs;
 }
 
-/** Whether requests have been waiting for a slot, or for the CPU, for more than an interval without a break. */
+/** Whether requests have been waiting continuously for a slot or the CPU for more than an interval. */
 function isStanding(state: ServiceState, { intervalUs }: Shedding, nowUs: number): boolean {
   const { queue, cpuBacklog } = state;
   return (
@@ -136,7 +136,10 @@ function timeoutReason({ queueTimeoutUs, maxWaitUs }: Job): DropReason {
   return maxWaitUs <= queueTimeoutUs ? "shed" : "expired";
 }
 
-/** Decides whether to drop a request that could take a slot now, and updates CoDel. Its `patience` timer may be overdue. */
+/**
+ * Decides whether to drop a request that could take a slot now, and updates CoDel. The request's queue timeout timer
+ * may be overdue.
+ */
 function dropReasonAtSlot(state: ServiceState, job: Job, nowUs: number): DropReason | undefined {
   const { codel, options, queue } = state;
   const reason = overdueReason(job, nowUs);
@@ -154,12 +157,12 @@ function isFull(state: ServiceState): boolean {
   return roomInUse(state) >= (roomOf(state) ?? Infinity);
 }
 
-/** Waiting requests have a timer each. */
+/** Whether each queued request needs a timeout timer. */
 function hasPatience({ queueTimeout, loadShedding }: ServiceOptions): boolean {
   return queueTimeout !== undefined || loadShedding?.algorithm === "timeout";
 }
 
-/** A request has waited as long as the service lets it. */
+/** Drops a request whose queue timeout has expired. */
 export function onPatience(state: ServiceState, place: number, ctx: Context): void {
   const job = state.jobs.at[place]!;
   leaveQueue(state.queue, state.jobs, place);
@@ -187,7 +190,7 @@ export function onCancel(state: ServiceState, message: Cancel, ctx: Context): vo
   }
 }
 
-/** The work of a request is done: now the calls that it needs. */
+/** Starts a request's downstream calls after its service time ends. */
 export function onWorkDone(state: ServiceState, place: number, ctx: Context): void {
   const job = state.jobs.at[place]!;
   const { arrivedUs } = job;
@@ -199,9 +202,9 @@ export function onWorkDone(state: ServiceState, place: number, ctx: Context): vo
   nextStep(state, place, job, nowUs, ctx);
 }
 
-/** A call that was made for a request has ended. */
+/** Handles the result of a downstream call. */
 export function onCallEnded(state: ServiceState, { place: tag, call: ended }: Answered, ctx: Context): void {
-  // The tag is the request's place and the call's index; see `nextStep`.
+  // The tag encodes the request's handle and the call's index. See `nextStep`.
   const index = tag % MOST_SYSTEMS;
   const place = (tag - index) / MOST_SYSTEMS;
   const job = state.jobs.at[place]!;
@@ -250,7 +253,7 @@ function changeRunning(state: ServiceState, by: 1 | -1, nowUs: number): void {
 }
 
 function nextStep(state: ServiceState, place: number, job: Job, nowUs: number, ctx: Context): void {
-  // A health check asks for this service alone.
+  // A health check makes no downstream calls.
   const step = isProbe(job.request) ? undefined : state.options.calls[++job.step];
   if (step === undefined || job.results?.hasMismatch === true) {
     if (step !== undefined)
@@ -281,17 +284,17 @@ function nextStep(state: ServiceState, place: number, job: Job, nowUs: number, c
     );
 }
 
-/** True for a write of which some call has succeeded or is still in flight: it can no longer fail definitely. */
+/** Whether a write has a call that succeeded or is still in flight, so that its failure is no longer definite. */
 function mayHaveEffect({ request, unanswered, results }: Job): boolean {
   return request.f !== "read" && (unanswered > 0 || results?.hasSuccess === true);
 }
 
-/** The response to a request whose calls have all ended without an error. */
+/** Returns the response to a request whose calls have all ended without an error. */
 function resultOf({ results }: Job): Answer {
   if (results === undefined) return DONE;
   const { hasMismatch, valueIndex, value } = results;
   if (!hasMismatch) return valueIndex < 0 ? DONE : { outcome: "ok", value };
-  // One system has applied the `cas`, and another one has not.
+  // One system has applied the `cas` and another has not.
   return valueIndex < 0 ? { outcome: "fail" } : { outcome: "info", error: "partial" };
 }
 
@@ -299,20 +302,20 @@ function isConditional({ probability, only }: CallTo): boolean {
   return probability !== undefined || only !== undefined;
 }
 
-/** One draw for each call with a share, whatever the request is. */
+/** Selects the calls of a step that a request makes. Consumes one random number per call, regardless of the request. */
 function drawCalls(step: CallStep, { f }: ClientRequest, ctx: Context): CallStep {
   const kind = f === "read" ? "reads" : "writes";
   return step.filter(({ probability = 1, only = kind }) => ctx.random() < probability && only === kind);
 }
 
-/** What calls take over from a request; undefined where there is nothing. */
+/** Returns the context to propagate to downstream calls, or undefined if there is none. */
 function originOf({ request, arrivedUs }: Job): Origin | undefined {
   const { tenant, priority, deadlineUs } = request;
   if (tenant === undefined && priority === undefined && deadlineUs === undefined) return undefined;
   return { tenant, priority, untilUs: deadlineOf(request, arrivedUs) };
 }
 
-/** Answers a request that has a slot, or had one, and lets go of it. */
+/** Responds to a request that has been in service and releases its resources. */
 function finish(
   state: ServiceState,
   place: number,
@@ -341,14 +344,14 @@ function finish(
   if (hadSlot) freeSlot(state, nowUs, ctx);
 }
 
-/** The next request begins, of those that somebody still waits for and that are not shed. */
+/** Releases a slot and starts the next queued request that is neither expired nor shed. */
 function freeSlot(state: ServiceState, nowUs: number, ctx: Context): void {
   changeOccupancy(state.inUse, -1, nowUs);
   if (state.capacity.present > state.options.concurrency) changeOccupancy(state.capacity, -1, nowUs);
   if (state.inUse.present < state.options.concurrency) takeOne(state, nowUs, ctx);
 }
 
-/** Slots that are free are filled: there may be more of them than before. */
+/** Fills all free slots from the queue, for example after `concurrency` increases. */
 export function startWaiting(state: ServiceState, ctx: Context): void {
   while (state.queue.length > 0 && state.inUse.present < state.options.concurrency)
     takeOne(state, ctx.monotonicTime(), ctx);
@@ -378,7 +381,7 @@ function takeOne(state: ServiceState, nowUs: number, ctx: Context): void {
   if (codel !== undefined && !hasCpuBacklog(state, nowUs)) onEmptyQueue(codel);
 }
 
-/** Its caller said how long it waits, and that time is over. */
+/** Whether the request's propagated deadline has passed. */
 function isTooLate({ request, arrivedUs }: Job, nowUs: number): boolean {
   return nowUs >= deadlineOf(request, arrivedUs);
 }

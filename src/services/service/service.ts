@@ -37,11 +37,11 @@ import { createService, type ServiceState } from "./state.ts";
 import { onPause, redrawWork, startProcess } from "./work.ts";
 
 /**
- * A service: requests take a slot or wait for one, are worked on, and may need calls to other systems before they are answered. It
- * keeps no data: a response has the value of the last call that reached a system with state.
+ * A stateless service. A request takes a slot or queues for one, runs for its service time, and may then call other
+ * systems. The response has the value of the last call that reached a stateful system.
  *
- * It goes on working when a caller has left, unless it is told: what callers do not wait for any more is work all the same, and
- * repeated requests are further work. Without that no retry storm outlives its cause.
+ * Unless a request is canceled, the service keeps working on it after its caller times out, and each retry adds more
+ * work. This wasted work is what lets a retry storm outlast its trigger.
  */
 export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel, ServiceOptions> = {
   name: "service",
@@ -171,9 +171,9 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any work during a warm-up",
     ...Object.fromEntries(policies),
-    // Not an option: it is reported for `slots` if the limit of a caller is saturated.
+    // Not an option. It is reported for `concurrency` if a caller's limit is saturated.
     lastSlot: !state.hadAllSlotsInUse && state.waited + checks.waited === 0 && "never all in use",
-    // Not an option: it decides whether the `propagates` of the callers has acted.
+    // Not an option. It determines whether the callers' `propagateDeadline` had an effect.
     inheritedDeadline:
       expired === 0 &&
       downstream.every(({ caller }) => caller.layers?.triggered.propagateDeadline !== true) &&
@@ -181,7 +181,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
   };
 }
 
-/** Work is done, perhaps that of several requests at once. */
+/** Handles all requests whose service time ends now. */
 function onProgress(state: ServiceState, ctx: Context): void {
   const { progress, options } = state;
   for (
@@ -192,7 +192,10 @@ function onProgress(state: ServiceState, ctx: Context): void {
     onWorkDone(state, place, ctx);
 }
 
-/** Returns each request with the calls that it has yet to make, and each call in progress. A call that has ended is not repeated. */
+/**
+ * Returns each request with the calls that it has yet to make, and each call in flight. Finished calls are not retried,
+ * so they are omitted.
+ */
 function pendingCalls({ jobs, downstream, options: { calls } }: ServiceState): PendingUpdate[] {
   const calledFrom = calls.map((_, step) =>
     calls

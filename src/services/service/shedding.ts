@@ -3,12 +3,13 @@ import { positiveDuration, type ClientRequest } from "../../runtime/index.ts";
 import type { CodelPolicy } from "./codel.ts";
 
 /**
- * Requests that a service turns away so that the others do not wait long.
+ * Load shedding, which rejects queued requests to keep the queueing delay low.
  *
- * `codel`: see there. `timeout`: a request may wait for `intervalUs`, but only for `targetUs` if the queue is standing on its arrival: it has not been
- * empty for an interval. With `newestFirst`, the newest request then gets the next slot. Requests that wait for the CPU count as queued.
+ * For `codel`, see `CodelPolicy`. With `timeout`, a request may wait for `intervalUs`, or only for `targetUs` if it
+ * arrives at a standing queue, one that has not been empty for an interval. With `adaptiveLifo`, a standing queue
+ * serves the newest request first. Requests waiting for the CPU count as queued.
  *
- * Source of the latter: Maurer 2015, "Fail at scale", ACM Queue 13(8), "Controlled delay" and "Adaptive LIFO".
+ * Source for `timeout`: Maurer 2015, "Fail at scale", ACM Queue 13(8), "Controlled delay" and "Adaptive LIFO".
  */
 export interface Shedding extends CodelPolicy {
   readonly algorithm: "codel" | "timeout";
@@ -19,19 +20,19 @@ const rule = z.enum(["codel", "timeout"]);
 
 const fields = z.strictObject({
   algorithm: rule.describe(
-    "codel: RFC 8289, based on the queueing delay of each dequeued request. timeout: a request may wait for `interval`, but only for `target` if it arrives when the queue has not been empty for an interval",
+    "Shedding algorithm. `codel` follows RFC 8289, based on the queueing delay of each dequeued request. With `timeout`, a request may wait for `interval`, or only for `target` if it arrives when the queue has not been empty for an interval.",
   ),
-  target: positiveDuration.prefault("5ms").describe("a wait that is short enough"),
-  interval: positiveDuration.prefault("100ms").describe("time for which waits may be longer"),
+  target: positiveDuration.prefault("5ms").describe("Target queueing delay."),
+  interval: positiveDuration.prefault("100ms").describe("Time for which the queueing delay may exceed `target`."),
   adaptiveLifo: z
     .boolean()
     .default(false)
     .describe(
-      "by timeout: while the queue has not been empty for an interval, the newest request is next. It has no effect after a `change` to a `queue` other than fifo",
+      "Whether to serve the newest request first while the queue has not been empty for an interval. Requires `algorithm: timeout`. It has no effect after a `reconfigure` fault sets a `queueDiscipline` other than `fifo`.",
     ),
 });
 
-/** `codel`, `timeout`, or all knobs. */
+/** An algorithm name, or the full set of options. */
 export const shedding = z
   .union([rule.transform((algorithm) => fields.parse({ algorithm })), fields])
   .transform(({ algorithm, target, interval, adaptiveLifo }, context): Shedding => {
@@ -46,14 +47,20 @@ export const shedding = z
     return { algorithm, targetUs: target, intervalUs: interval, adaptiveLifo };
   });
 
-/** The time span in which requests wait for the node's CPU without a break. A service sees only the requests that it has read. */
+/**
+ * The period during which requests have waited continuously for the node's CPU, inferred from the requests that the
+ * service has read.
+ */
 export interface CpuBacklog {
   sinceUs: number;
-  /** An estimate: the backlog is assumed to last for as long again as the latest request waited. */
+  /** The estimated end. The backlog is assumed to persist for as long as the latest request waited. */
   untilUs: number;
 }
 
-/** Updates the backlog with a request that the service reads now. A wait for a pause to end is not a backlog. */
+/**
+ * Updates the backlog with a request that the service has just read. Waiting for a pause to end does not count as
+ * backlog.
+ */
 export function trackCpuBacklog(backlog: CpuBacklog, request: ClientRequest, nowUs: number): void {
   const { queuedUs = 0, pausedUs = 0, cpuUs = 0 } = request;
   const waitUs = queuedUs - pausedUs;

@@ -15,83 +15,93 @@ import { createQueue, type WaitingQueue } from "./waiting-queue.ts";
 
 export interface ServiceState {
   options: ServiceOptions;
-  /** All requests inside. */
+  /** All requests in flight. */
   readonly jobs: Jobs;
-  /** With `cancels`: the place of each request, by its attempt's number. */
+  /** With `cancellable`: the handle of each request, by attempt key. */
   readonly places: Map<number, number>;
-  /** By session. */
+  /** The latest deduplicated request, by session. */
   readonly taken: Map<number, Taken>;
   queue: WaitingQueue;
-  /** Slots in use, 0 ≤ present ≤ capacity, over time. */
+  /** The number of slots in use over time, in [0, `capacity`]. */
   readonly inUse: Occupancy;
-  /** Slots that there are, over time. After a reduction, a busy slot remains until its request is done. */
+  /** The number of slots over time. After a reduction, a busy slot remains until its request completes. */
   readonly capacity: Occupancy;
-  /** The number of requests whose own service time has begun and not ended. */
+  /** The number of requests whose own service time is in progress. */
   running: number;
-  /** Cores in use, over time: one for each running request, up to `cores`. */
+  /** The number of cores in use over time: one per running request, up to `cores`. */
   readonly busyCores: Occupancy;
   /** Set once requests in service can affect each other's speed. Until then, each has its own `work` timer. */
   progress: Progress | undefined;
-  /** When the process started, on the work clock, µs; −Infinity if it is warm from the beginning. */
+  /**
+   * The start time of the process on the work clock, in microseconds, or -Infinity if it was warm from the beginning.
+   */
   startedUs: number;
-  /** The duration of the latest cold start, µs; 0 if there was none. */
+  /** The duration of the latest cold start, in microseconds, or 0 if there was none. */
   coldStartUs: number;
   /** The number of cold starts so far. */
   coldStarts: number;
-  /** Scaled to zero: the next request starts it. */
+  /** Whether the node is scaled to zero, so that the next request causes a cold start. */
   isOff: boolean;
   readonly limiter: RateLimiter;
-  /** Given where the options say so. */
+  /** Set only if `loadShedding` uses `codel`. */
   readonly codel: Codel | undefined;
-  /** Load shedding treats it as part of the queue. Not updated without `shed`. */
+  /** The CPU backlog, which load shedding treats as part of the queue. Updated only with `loadShedding`. */
   readonly cpuBacklog: CpuBacklog;
   adaptiveLimit: RoomNow | undefined;
   /** One for each combination of system and policy. */
   readonly downstream: readonly Downstream[];
-  /** The index in `downstream`, by the `index` of a call. */
+  /** Maps the `index` of a call to its index in `downstream`. */
   readonly callerOf: readonly number[];
-  /** Health checks use slots and room like other requests, but they are not load, so they are counted separately. */
+  /**
+   * Health check counters. Checks use slots and count toward `maxInFlight` like other requests, but they are not load.
+   */
   readonly checks: Counts & { inside: number; readonly inUse: Occupancy };
-  /** Requests so far, whatever became of them; those that were repeated among them. */
+  /** Counts of all requests that arrived, of the retries among them, and of those rejected at `maxInFlight`. */
   arrived: number;
   repeated: number;
   refused: number;
-  /** Requests over the rate limit. */
+  /** Requests rejected by the rate limit. */
   throttled: number;
-  /** Requests turned away from the queue so that others wait less. */
+  /** Requests rejected by load shedding. */
   shed: number;
-  /** Requests that left the queue: nobody waited for them any more, or they had waited too long. */
+  /** Requests dropped because of a cancellation, a deadline or a queue timeout. */
   expired: number;
-  /** Requests that a call of this service failed for. */
+  /** Requests that failed because a downstream call failed. */
   failed: number;
   served: number;
   /** Requests that found no free slot. */
   waited: number;
-  /** True once it has held two requests at the same time. */
+  /** Whether two requests have ever been in flight concurrently. */
   hadOverlap: boolean;
-  /** True once a request has taken the last free slot. */
+  /** Whether a request has ever taken the last free slot. */
   hadAllSlotsInUse: boolean;
-  /** True once it has held more requests than `slots`. */
+  /** Whether the requests in flight have ever exceeded `concurrency`. */
   hadExcess: boolean;
-  /** True once two requests have waited at the same time, so that their order matters. */
+  /** Whether two requests have ever been queued at the same time, so that their order mattered. */
   hadBacklog: boolean;
-  /** A request has joined a standing queue, and so could wait only for `shed.target`. */
+  /** Whether a request has joined a standing queue and so could wait only for `loadShedding.target`. */
   hadShortWait: boolean;
-  /** `shed.newestFirst` has let a request overtake another. */
+  /** Whether `loadShedding.adaptiveLifo` has let a request overtake another. */
   hadNewestFirst: boolean;
-  /** True once a service time above 0 was drawn. */
+  /** Whether any request has had a nonzero service time. */
   hadWork: boolean;
-  /** More requests than `cores` were in service at the same time. */
+  /** Whether the requests in service have ever exceeded `cores`. */
   hadSharedCore: boolean;
-  /** A request with a service time got a slot before the end of a warm-up. */
+  /** Whether a request with a nonzero service time has started during a warm-up. */
   hadWarmUpWork: boolean;
-  /** Durations, µs: from arrival to departure, and from arrival to the start of work. */
+  /** Histograms of the time from arrival to departure and from arrival to the start of service, in microseconds. */
   readonly sojourn: Histogram;
   readonly wait: Histogram;
-  /** The part of the sum of `sojourn` that requests waited for a pause to end, µs. `occupancy` does not include it. */
+  /**
+   * The total time in `sojourn` that requests spent waiting for a pause to end, in microseconds. `occupancy` excludes
+   * it.
+   */
   pausedUs: number;
   readonly occupancy: Occupancy;
-  /** Sum of the arrival times of all who are inside, µs, modulo 2^32: the full sum can exceed 2^53. */
+  /**
+   * The sum of the arrival times of requests in flight, in microseconds. Stored modulo 2^32, because the full sum can
+   * exceed 2^53.
+   */
   arrivalsInsideUs: number;
 }
 
@@ -165,12 +175,12 @@ export function countsOf(state: ServiceState, request: ClientRequest): Counts {
   return isProbe(request) ? state.checks : state;
 }
 
-/** Returns how much of the room is in use, including health checks. */
+/** Returns the number of requests that count toward `maxInFlight`, including health checks. */
 export function roomInUse({ occupancy, checks }: ServiceState): number {
   return occupancy.present + checks.inside;
 }
 
-/** Requests that may be inside now; undefined where there is no bound. */
+/** Returns the current limit on requests in flight, or undefined if there is none. */
 export function roomOf({
   options: { maxInFlight },
   adaptiveLimit: adapted,

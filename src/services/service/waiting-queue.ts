@@ -6,18 +6,18 @@ import type { Job, Jobs } from "./jobs.ts";
 import type { QueueOrder } from "./options.ts";
 
 /**
- * The requests that wait for a slot, in lanes: one for all, one for each priority, or one for each tenant. Joining, leaving and being
- * taken cost the same however many wait.
+ * The requests waiting for a slot, in lanes: a single lane, one per priority or one per tenant. Enqueue, dequeue and
+ * removal take amortized constant time.
  */
 export interface WaitingQueue {
-  /** Requests that wait; those that have left are not counted. */
+  /** The number of waiting requests, excluding removed ones. */
   length: number;
-  /** The health checks among them. */
+  /** The number of health checks among them. */
   checks: number;
-  /** The last time at which nobody waited, before the one who joined then. */
+  /** The last time at which the queue went from empty to nonempty. */
   emptyUs: number;
   readonly lanes: Lane[];
-  /** With tenants: their lanes, and the lanes in which somebody is, in turn. */
+  /** For fair queueing: the lane of each tenant, and the active lanes in round-robin order. */
   readonly laneOf: Map<string, number>;
   readonly turns: Fifo<number>;
   readonly weights: Weights;
@@ -25,23 +25,23 @@ export interface WaitingQueue {
   minWeight: number;
 }
 
-/** Places of requests, oldest first. One that leaves before its turn stays until it is passed. */
+/** Request handles, oldest first. Requests that leave early are removed lazily. */
 interface Lane {
   places: number[];
   head: number;
-  /** Of those in it, the ones that have left. */
+  /** The number of entries whose request has left. */
   gone: number;
-  /** With tenants: it stands in `turns`. */
+  /** For fair queueing: whether the lane is in `turns`. */
   hasTurn: boolean;
   readonly weight: number;
-  /** The requests left in its turn. A fraction carries over to the next turn. */
+  /** The number of requests left in the lane's turn. A fraction carries over to the next turn. */
   credit: number;
 }
 
 /**
- * Tenants have shares in proportion to their weights.
+ * Creates a queue. With fair queueing, tenants are served in proportion to their weights.
  *
- * Source: Shreedhar & Varghese 1995, "Efficient fair queueing using deficit round robin", where each request has the size 1.
+ * Source: Shreedhar & Varghese 1995, "Efficient fair queueing using deficit round robin", with every request of size 1.
  */
 export function createQueue(weights: Weights): WaitingQueue {
   return {
@@ -66,7 +66,7 @@ export function joinQueue(queue: WaitingQueue, order: QueueOrder, jobs: Jobs, pl
   changeLength(queue, job, 1);
 }
 
-/** Takes the request whose turn it is; undefined when nobody waits. */
+/** Dequeues the next request. Returns undefined if the queue is empty. */
 export function takeNext(queue: WaitingQueue, order: QueueOrder, jobs: Jobs): number | undefined {
   while (queue.length > 0) {
     const index = laneInTurn(queue, order);
@@ -89,7 +89,7 @@ export function takeNext(queue: WaitingQueue, order: QueueOrder, jobs: Jobs): nu
   return undefined;
 }
 
-/** A request leaves the queue before its turn; its place is free again when the queue has let go of it. */
+/** Marks a queued request as removed. Its handle is freed when the queue discards the entry. */
 export function leaveQueue(queue: WaitingQueue, jobs: Jobs, place: number): void {
   const job = jobs.at[place]!;
   const lane = queue.lanes[job.lane]!;
@@ -97,7 +97,7 @@ export function leaveQueue(queue: WaitingQueue, jobs: Jobs, place: number): void
   changeLength(queue, job, -1);
   lane.gone++;
   if (lane.gone < 64 || lane.gone * 2 < lane.places.length - lane.head) return;
-  // With the newest first, those at the bottom would never be passed.
+  // Compact the lane, because LIFO might never reach the oldest entries.
   const left = lane.places.slice(lane.head);
   lane.places = left.filter((one) => !jobs.at[one]!.hasLeft);
   for (const one of left) if (jobs.at[one]!.hasLeft) takeOut(jobs, one);
@@ -105,12 +105,12 @@ export function leaveQueue(queue: WaitingQueue, jobs: Jobs, place: number): void
   lane.gone = 0;
 }
 
-/** The places of all who wait, in no order of their turns. */
+/** Returns the handles of all waiting requests, in no particular order. */
 export function waitingPlaces({ lanes }: WaitingQueue, jobs: Jobs): readonly number[] {
   return lanes.flatMap(({ places, head }) => places.slice(head)).filter((place) => !jobs.at[place]!.hasLeft);
 }
 
-/** Returns a queue with the same requests, in lanes for another order. */
+/** Returns a queue with the same requests, arranged for another discipline. */
 export function reorderQueue(queue: WaitingQueue, order: QueueOrder, jobs: Jobs): WaitingQueue {
   const reordered = createQueue(queue.weights);
   const all = queue.lanes.flatMap(({ places, head }) => places.slice(head));
@@ -133,7 +133,7 @@ function takeTurn(queue: WaitingQueue, index: number): void {
   lane.hasTurn = true;
 }
 
-/** A tenant's request was taken: the next one is its own, too, as long as it has credit. */
+/** Charges a lane for one request. The lane keeps its turn while it has credit. */
 function pay(queue: WaitingQueue, index: number): void {
   const lane = queue.lanes[index]!;
   if (lane.credit < 1) lane.credit += lane.weight / queue.minWeight;
@@ -141,7 +141,7 @@ function pay(queue: WaitingQueue, index: number): void {
   if (lane.credit < 1 || lane.places.length === lane.head) endTurn(queue, index);
 }
 
-/** An idle tenant saves nothing up. */
+/** Ends a lane's turn. An empty lane loses its credit. */
 function endTurn(queue: WaitingQueue, index: number): void {
   const lane = queue.lanes[index]!;
   dequeue(queue.turns);
@@ -167,14 +167,14 @@ function laneFor(queue: WaitingQueue, order: QueueOrder, { request, client }: Jo
   return index;
 }
 
-/** The lane whose turn it is; with tenants it may hold nobody any more. */
+/** Returns the lane to serve next. With fair queueing, it may be empty. */
 function laneInTurn({ lanes, turns }: WaitingQueue, order: QueueOrder): number {
   if (order === "fair") return turns.items[turns.head]!;
   if (order !== "priority") return 0;
   return lanes.findIndex(({ places, head }) => places.length > head);
 }
 
-/** Gives back the memory of those who were taken. */
+/** Frees the memory of dequeued entries. */
 function trim(lane: Lane): void {
   if (lane.head === lane.places.length) {
     lane.places.length = 0;

@@ -1,11 +1,12 @@
-// A request's own service time: a `work` timer while requests are independent, and `Progress` once they are not.
+// Models a request's own service time, with a `work` timer while requests are independent and with processor sharing
+// otherwise.
 import type { Context } from "../../runtime/index.ts";
 import { tenantOf, weightOf } from "../tenant.ts";
 import type { Job } from "./jobs.ts";
 import { addWork, cancelWork, createProgress, stallUntil, type Progress } from "./processor-sharing.ts";
 import type { ServiceState } from "./state.ts";
 
-/** Draws the service time of a request that has got a slot, and starts it. */
+/** Samples and starts the service time of a request that has acquired a slot. */
 export function beginWork(state: ServiceState, place: number, job: Job, ctx: Context): void {
   const { options, progress } = state;
   if (state.isOff) {
@@ -35,7 +36,9 @@ export function stopWork({ progress, options }: ServiceState, place: number, ctx
   else cancelWork(progress, options, place, ctx);
 }
 
-/** Draws the remaining service times again if they are memoryless, so that runs with different seeds diverge immediately. */
+/**
+ * Resamples the remaining service times if they are memoryless, so that runs with different seeds diverge immediately.
+ */
 export function redrawWork(state: ServiceState, ctx: Context): void {
   const { options, progress, jobs } = state;
   if (options.serviceTime.kind !== "exponential") return;
@@ -46,7 +49,7 @@ export function redrawWork(state: ServiceState, ctx: Context): void {
   }
 }
 
-/** Another of the service's `pauses` begins; one that is in progress becomes longer. */
+/** Starts the next of the service's `pauses`, or extends the one in progress. */
 export function onPause(state: ServiceState, ctx: Context): void {
   const { interval, duration: length } = state.options.pauses!;
   const progress = shareCpus(state, ctx);
@@ -55,7 +58,10 @@ export function onPause(state: ServiceState, ctx: Context): void {
   stallUntil(progress, state.options, untilUs, ctx);
 }
 
-/** Returns the service's `Progress`. The first call creates it, and moves the requests in service from their timers into it. */
+/**
+ * Returns the processor-sharing state. The first call creates it and moves the requests in service from their timers
+ * into it.
+ */
 export function shareCpus(state: ServiceState, ctx: Context): Progress {
   if (state.progress !== undefined) return state.progress;
   const progress = createProgress(state.options, ctx);
@@ -71,7 +77,10 @@ function weightOfJob({ options }: ServiceState, { client, request }: Job): numbe
   return weightOf(options.tenantWeights, tenantOf(client, request));
 }
 
-/** Notes that the process, which has no request in service, starts at `startedUs` on the work clock and warms up from then on. */
+/**
+ * Records that the process starts and begins its warm-up at `startedUs` on the work clock. No request may be in
+ * service.
+ */
 export function startProcess(state: ServiceState, startedUs: number, ctx: Context): void {
   const { warmUp } = state.options;
   state.startedUs = startedUs;

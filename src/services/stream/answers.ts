@@ -14,7 +14,7 @@ import { deliver, endDelivery, send, sendAgain, timerKey, withdraw } from "./del
 import { abandon, comeBack, onHeartbeat, sendHeartbeat } from "./members.ts";
 import type { StreamState } from "./state.ts";
 
-/** A consumer has answered: a message, or a heartbeat, which has the number 0. */
+/** Handles a consumer's response to a delivery or to a heartbeat, which has id 0. */
 export function onReply(state: StreamState, reply: ClientReply, ctx: Context): void {
   const group = state.groups[(-1 - reply.session) % MOST_SYSTEMS]!;
   const place = placeOf(reply.session, ctx.self, group.index);
@@ -24,14 +24,17 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
   }
   if (group.unconfirmed.has(reply.id)) onLateReply(group, reply);
   const delivery = group.deliveries.at[place];
-  // An answer to a delivery that was given up.
+  // Ignore responses to abandoned deliveries.
   if (delivery?.request?.id !== reply.id) return;
   if (delivery.isLate) comeBack(state, group, endDelivery(group, place, ctx).member, ctx);
   else if (reply.outcome === "ok") onProcessed(state, group, place, ctx);
   else onError(state, group, place, reply, ctx);
 }
 
-/** Settles a delivery that was given up. With `commit: after`, a failure does not, because the message may be redelivered. */
+/**
+ * Settles an abandoned delivery. With `commit: after`, a failure does not settle it, because the message may be
+ * redelivered.
+ */
 function onLateReply(group: ConsumerGroup, reply: ClientReply): void {
   const isAtMostOnce = group.options.commit === "before";
   if (!(isAtMostOnce ? isFinalAnswer(group.failedCopies, reply) : reply.outcome === "ok")) return;
@@ -75,7 +78,7 @@ function onError(
   deliver(state, group, partition, ctx);
 }
 
-/** A message that its consumer could not process is delivered again, to the one that has the partition now. */
+/** Redelivers a failed message to the partition's current owner. */
 export function onRetry(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
   const { partition, offset, member } = group.deliveries.at[place]!;
   const isKept = offset >= state.logs[partition]!.first;
@@ -88,7 +91,10 @@ export function onRetry(state: StreamState, group: ConsumerGroup, place: number,
   deliver(state, group, partition, ctx);
 }
 
-/** A delivery has no response yet. It is retransmitted until `maxPoll` has passed; then its consumer must leave the group. */
+/**
+ * Handles a delivery that has no response yet. Retransmits it until `maxPollInterval` has elapsed, after which its
+ * consumer must leave the group.
+ */
 export function onPoll(group: ConsumerGroup, place: number, ctx: Context): void {
   if (sendAgain(group, place, ctx)) return;
   const { member } = group.deliveries.at[place]!;
@@ -97,7 +103,7 @@ export function onPoll(group: ConsumerGroup, place: number, ctx: Context): void 
   sendHeartbeat(group, member, ctx);
 }
 
-/** An operator sets a group back to the oldest message that is kept. */
+/** Rewinds a group to the oldest retained message, on an operator's command. */
 export function replay(state: StreamState, group: ConsumerGroup, ctx: Context): void {
   state.logs.forEach(({ first }, partition) => {
     for (const place of group.underWay.get(partition) ?? []) abandon(group, group.deliveries.at[place]!);

@@ -1,33 +1,33 @@
-/** Numbers of partitions, by topic. */
+/** Partition counts by topic. */
 export type Topics = ReadonlyMap<string, number>;
 
 export interface Member<Id> {
   readonly id: Id;
-  /** Those that it subscribes to. */
+  /** The topics that the member subscribes to. */
   readonly topics: readonly string[];
 }
 
 export interface TopicPartition {
   readonly topic: string;
-  /** From 0. */
+  /** The partition number, starting at 0. */
   readonly partition: number;
 }
 
-/** Partitions by member, with a list for every member. */
+/** Partitions by member. Every member has an entry. */
 export type Assignment<Id> = ReadonlyMap<Id, readonly TopicPartition[]>;
 
 export function inOrder<Id extends string | number>(members: readonly Member<Id>[]): readonly Member<Id>[] {
   return members.toSorted((one, other) => compare(one.id, other.id));
 }
 
-/** All partitions, by the names of their topics and then by number. */
+/** Returns all partitions, sorted by topic name and then by number. */
 export function layOut(topics: Topics): readonly TopicPartition[] {
   return inTurn(topics).flatMap(([topic, partitions]) =>
     Array.from({ length: partitions }, (_, partition) => ({ topic, partition })),
   );
 }
 
-/** Topics by name. */
+/** Returns the topics sorted by name. */
 export function inTurn(topics: Topics): readonly (readonly [topic: string, partitions: number])[] {
   return [...topics].toSorted(([one], [other]) => compare(one, other));
 }

@@ -10,15 +10,16 @@ import {
 import { assignSticky } from "./sticky-assignor.ts";
 
 /**
- * Rules by which the members of a group share the partitions of topics: each partition belongs to one member that subscribes to its
- * topic, or to none where nobody does. Members count in the order of their ids, whatever order they are given in.
+ * A strategy for assigning partitions to the members of a consumer group. Each partition goes to one subscriber of its
+ * topic, or to none if there are no subscribers. Members are processed in id order, regardless of input order.
  *
- * Source: the documentation of Kafka's RangeAssignor, RoundRobinAssignor and StickyAssignor (3.2). Static members and racks are left out.
+ * Source: the documentation of Kafka's RangeAssignor, RoundRobinAssignor and StickyAssignor (3.2). Static membership
+ * and racks are not modeled.
  */
 export type Assignor = <Id extends string | number>(
   topics: Topics,
   members: readonly Member<Id>[],
-  /** What members had before; only `sticky` looks at it. */
+  /** The previous assignment. Used only by `sticky`. */
   previous?: Assignment<Id>,
 ) => Assignment<Id>;
 
@@ -28,7 +29,7 @@ export const assignors = {
   sticky: assignSticky,
 } satisfies Record<string, Assignor>;
 
-/** Each topic by itself, in runs of neighbours: the first members have one more where it does not divide. */
+/** Splits each topic into contiguous ranges. If the split is uneven, the first members get one extra partition. */
 function assignRange<Id extends string | number>(
   topics: Topics,
   members: readonly Member<Id>[],
@@ -48,7 +49,7 @@ function assignRange<Id extends string | number>(
   return assignment;
 }
 
-/** All partitions in turn, one to each member; those that do not subscribe to the topic are skipped. */
+/** Assigns all partitions round robin, skipping members that do not subscribe to the topic. */
 function assignRoundRobin<Id extends string | number>(
   topics: Topics,
   members: readonly Member<Id>[],

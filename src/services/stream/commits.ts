@@ -3,7 +3,7 @@ import type { ConsumerGroup } from "./consumer-group.ts";
 import { cells } from "./kept.ts";
 import { syncToken, type StreamState } from "./state.ts";
 
-/** A partition has come further, and its offset will be committed with the next ones. */
+/** Schedules a partition's offset for the next commit, or commits it now if `commitInterval` is 0. */
 export function commitLater(state: StreamState, group: ConsumerGroup, partition: number, ctx: Context): void {
   const { commitInterval } = group.options;
   if (commitInterval === 0) {
@@ -15,14 +15,14 @@ export function commitLater(state: StreamState, group: ConsumerGroup, partition:
   setCommitTimer(group, ctx);
 }
 
-/** Offsets that are not committed will be, after the interval. */
+/** Starts the commit timer if there are uncommitted offsets. */
 export function setCommitTimer(group: ConsumerGroup, ctx: Context): void {
   if (group.isCommitDue || group.uncommitted.size === 0) return;
   group.isCommitDue = true;
   ctx.setTimer("commit", group.options.commitInterval, group.index);
 }
 
-/** To be called when `done` has changed other than by a commit. */
+/** Persists a partition's position. Must be called whenever `done` changes without a commit. */
 export function keepPosition(
   state: StreamState,
   group: ConsumerGroup,
@@ -35,13 +35,13 @@ export function keepPosition(
   followSync(state, undefined, ctx, syncToken);
 }
 
-/** Commits how far members have come, except for those that were asked to and do not answer: they may be dead, and commit nothing. */
+/** Commits the members' offsets, except for members that have not responded to a commit request and may be dead. */
 export function commitAll(state: StreamState, group: ConsumerGroup, ctx: Context): void {
   const { members, owner } = group;
   commitWhere(state, group, (partition) => members[owner[partition]!]?.mustCommit === false, ctx);
 }
 
-/** A member is alive, and commits how far it has come. */
+/** Commits the offsets of a member that is known to be alive. */
 export function commitOf(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
   group.members[place]!.mustCommit = false;
   commitWhere(state, group, (partition) => group.owner[partition] === place, ctx);

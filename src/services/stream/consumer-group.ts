@@ -5,92 +5,105 @@ import type { Kept } from "./kept.ts";
 import type { GroupOptions } from "./options.ts";
 
 /**
- * A group of consumers and how far it has come. Plain data; partitions, members and deliveries are named by their places.
+ * A consumer group and its offsets. Plain data. Partitions, members and deliveries are identified by index.
  *
- * For each partition: committed ≤ next, and done ≤ next ≤ the length of its log.
+ * Invariant for each partition: committed ≤ next, and done ≤ next ≤ the log's length.
  */
 export interface ConsumerGroup {
   readonly name: string;
-  /** Its place among the groups. */
+  /** The index among the stream's groups. */
   readonly index: number;
   readonly options: GroupOptions;
   readonly members: readonly Member[];
-  /** The offset from which another member goes on when the partition's own one dies. */
+  /** The committed offset, from which a new owner resumes if the partition's owner dies. */
   readonly committed: Float64Array;
-  /** Every message before this offset was processed, or is lost to the group. */
+  /** The offset before which every message was processed or lost. */
   readonly done: Float64Array;
-  /** The offset that is delivered next. */
+  /** The next offset to deliver. */
   readonly next: Float64Array;
-  /** The offset before which every message was processed once, or is lost: `done` goes back when a member dies. */
+  /**
+   * The high-water mark of `done`, which rewinds when a member dies. Every earlier message was processed at least once
+   * or lost.
+   */
   readonly settled: Float64Array;
-  /** By partition: the offsets from `settled` on that were processed or lost while an earlier message was still in flight. */
+  /**
+   * By partition: the offsets at or above `settled` that were processed or lost while an earlier message was still in
+   * flight.
+   */
   readonly settledAhead: Map<number, Set<number>>;
-  /** The offset before which every message was delivered once. */
+  /** The offset before which every message was delivered at least once. */
   readonly reached: Float64Array;
-  /** The member that has the partition; −1 for none. */
+  /** The member that owns each partition, or -1. */
   readonly owner: Int32Array;
-  /** 1 for a partition that stands still in a rebalance. */
+  /** 1 for each partition that is paused for a rebalance. */
   readonly isStill: Uint8Array;
   readonly deliveries: Places<Delivery>;
-  /** Deliveries under way by partition, in the order of their offsets; only of partitions that have some. */
+  /** Deliveries in flight by partition, in offset order. Partitions without any have no entry. */
   readonly underWay: DenseMap<number[]>;
-  /** Partitions that have come further than their committed offset. */
+  /** Partitions whose position is ahead of their committed offset. */
   readonly uncommitted: Set<number>;
-  /** The timer of the next commit runs. */
+  /** Whether the commit timer is set. */
   isCommitDue: boolean;
   delivered: number;
   redelivered: number;
-  /** Successful deliveries, including redeliveries: the work that consumers did. */
+  /** Successful deliveries, including redeliveries. This is the work that consumers did. */
   processed: number;
-  /** Processed messages, each counted once. A message is at most one of finished, lost and unconfirmed. */
+  /** Processed messages, each counted once. The finished, lost and unconfirmed messages are disjoint. */
   finished: number;
-  /** Messages that the group has given up: dropped before it got them, or committed and then not processed. */
+  /** Messages that were deleted before the group received them, or committed but not processed. */
   lost: number;
   /**
-   * The deliveries that were given up without a response, by request id. Their messages are settled, but count
-   * as neither finished nor lost until the consumer responds or restarts, or a later delivery succeeds.
-   * The member is −1 if a crash of the stream may have lost the response, so that a later restart of the consumer proves nothing.
-   * The offset is −1 if a crash removed the message from the log.
+   * Deliveries abandoned without a response, by request id. Their messages are settled, but count as neither finished
+   * nor lost until the consumer responds or restarts, or a later delivery succeeds.
+   *
+   * `member` is -1 if a crash of the stream may have lost the response, in which case a later consumer restart proves
+   * nothing. `offset` is -1 if a crash removed the message from the log.
    */
   readonly unconfirmed: Map<number, Pick<Delivery, "partition" | "offset" | "member">>;
-  /** Request id under which a message was added to `unconfirmed`, by `partition:offset`. The entry may have been removed since. */
+  /**
+   * The request id under which a message was added to `unconfirmed`, by `partition:offset`. That entry may have been
+   * removed since.
+   */
   readonly unconfirmedIds: Map<string, number>;
   /** See `isFinalAnswer`. */
   readonly failedCopies: Map<number, number>;
   rebalances: number;
-  /** Deliveries that exceeded `maxPoll`, and those that failed and are retried. */
+  /** Counts of deliveries that exceeded `maxPollInterval`, and of those that failed and were retried. */
   overdue: number;
   retried: number;
-  /** True once two messages of one partition were in flight at the same time. */
+  /** Whether two messages of one partition have ever been in flight concurrently. */
   hadOverlap: boolean;
-  /** Of `inFlight`, over all partitions. */
+  /** The saturation of `maxPollRecords`, over all partitions. */
   readonly saturation: Saturation;
 }
 
 export interface Member {
   readonly node: NodeId;
   isIn: boolean;
-  /** It has taken too long for a message, and leaves as soon as it says that it is alive: a dead one has until its session ends. */
+  /**
+   * Whether the member has exceeded `maxPollInterval`. It leaves the group on its next heartbeat response or, if it is
+   * dead, when its session times out.
+   */
   isOverdue: boolean;
-  /** It was asked to commit, and has not answered. */
+  /** Whether the member has been sent a commit request and has not responded. */
   mustCommit: boolean;
-  /** The start of its process, in virtual time, µs; undefined until it has said so. */
+  /** The start time of the member's process in virtual microseconds, or undefined until it reports one. */
   startedUs: number | undefined;
-  /** Messages that it still works on, though it is out of the group for its slowness. */
+  /** The number of messages that the member is still processing after being removed from the group for being slow. */
   late: number;
 }
 
 export interface Delivery {
-  /** Another one each time that it is delivered; undefined until then. */
+  /** The current request, which is new for each redelivery. Undefined before the first send. */
   request: ClientRequest | undefined;
-  /** When it was first sent, µs. */
+  /** The time of the first send, in microseconds. */
   readonly sentUs: number;
-  /** From its being delivered to its next `poll`, µs. */
+  /** The time from the first send to the next `poll` timer, in microseconds. */
   waitUs: number;
   readonly partition: number;
   readonly offset: number;
   readonly member: number;
-  /** Its member has left the group meanwhile: the answer will only say that it is done. */
+  /** Whether the member has since left the group, so that its response only signals that it has finished. */
   isLate: boolean;
 }
 
@@ -136,7 +149,10 @@ export function createGroup(
   };
 }
 
-/** With the start of its process, where that is known; null for one that was out of the group. */
+/**
+ * Creates a member. `startedUs` is the start time of its process, undefined if unknown, or null if it was not in the
+ * group.
+ */
 function createMember(node: NodeId, startedUs: number | null | undefined, ctx: Context): Member {
   return {
     node,
@@ -148,7 +164,7 @@ function createMember(node: NodeId, startedUs: number | null | undefined, ctx: C
   };
 }
 
-/** Messages under way to members of the group. */
+/** Returns the number of deliveries in flight to current members. */
 export function busyIn({ deliveries, members }: ConsumerGroup): number {
   return deliveries.at.length - deliveries.free.length - members.reduce((sum, { late }) => sum + late, 0);
 }
@@ -160,7 +176,10 @@ export function setDone(group: ConsumerGroup, partition: number, offset: number)
   group.settled[partition] = Math.max(group.settled[partition]!, offset);
 }
 
-/** Records that a message was processed, lost or left unconfirmed. Returns false if it already has an outcome, so that it is counted only once. */
+/**
+ * Records that a message was processed, lost or left unconfirmed. Returns false if it already has an outcome, so that
+ * it is counted only once.
+ */
 export function settle(
   { settled, settledAhead }: Pick<ConsumerGroup, "settled" | "settledAhead">,
   { partition, offset }: Delivery,
@@ -171,7 +190,7 @@ export function settle(
   return true;
 }
 
-/** Records that the request `id` was given up without a response. */
+/** Records that request `id` was abandoned without a response. */
 export function addUnconfirmed(
   group: ConsumerGroup,
   id: number,
@@ -196,7 +215,7 @@ export function countUnsettled(group: ConsumerGroup, partition: number, from: nu
   return count;
 }
 
-/** The partition goes on from `offset`. Nothing of it is under way. */
+/** Sets a partition's position to `offset`. The partition must have no deliveries in flight. */
 export function goTo(group: ConsumerGroup, partition: number, offset: number): void {
   group.next[partition] = offset;
   setDone(group, partition, offset);

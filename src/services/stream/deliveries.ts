@@ -11,12 +11,15 @@ export function deliverAll(state: StreamState, group: ConsumerGroup, ctx: Contex
   for (let partition = 0; partition < group.owner.length; partition++) deliver(state, group, partition, ctx);
 }
 
-/** Delivers the next messages of a partition, as far as its member may have them now. To be called whenever that may have changed. */
+/**
+ * Delivers as many of a partition's next messages as its owner can accept. Must be called after any event that may
+ * change this.
+ */
 export function deliver(state: StreamState, group: ConsumerGroup, partition: number, ctx: Context): void {
   const { owner, isStill, next, deliveries } = group;
   const member = owner[partition]!;
   const underWay = group.underWay.get(partition) ?? [];
-  // The member that had the partition before finishes what it has: order is kept.
+  // To preserve order, the previous owner must finish its deliveries first.
   const isFree = underWay.length === 0 || deliveries.at[underWay[0]!]!.member === member;
   if (member < 0 || isStill[partition] === 1 || !isFree) return;
   if (group.members[member]!.startedUs === undefined) return;
@@ -42,7 +45,7 @@ export function deliver(state: StreamState, group: ConsumerGroup, partition: num
   if (underWay.length > 0) group.underWay.set(partition, underWay);
 }
 
-/** False while messages under way keep the group from passing over those that it was too late for. */
+/** Skips messages that retention has deleted. Returns false if deliveries in flight prevent this for now. */
 function passOverDropped(state: StreamState, group: ConsumerGroup, partition: number, ctx: Context): boolean {
   const { retention } = state.options;
   if (retention === undefined) return true;
@@ -55,7 +58,7 @@ function passOverDropped(state: StreamState, group: ConsumerGroup, partition: nu
   return true;
 }
 
-/** Sends a message to its member, for the first time or again. */
+/** Delivers or redelivers a message to its member. */
 export function send(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
   const delivery = group.deliveries.at[place]!;
   const { partition, offset, member } = delivery;
@@ -72,12 +75,13 @@ export function send(state: StreamState, group: ConsumerGroup, place: number, ct
   waitFor(group, place, ctx);
 }
 
-/** RFC 6298, 2.1 and 5.5: a packet without an answer is sent again after a second, and each time after twice the wait. */
+/** The initial retransmission timeout, which doubles on each retransmission (RFC 6298, §2.1 and §5.5). */
 const RESEND_AFTER_US = 1_000_000;
 
 /**
- * Retransmits a message, because it or its response may have been lost; the consumer processes it only once. Returns false when
- * `maxPoll` has passed. A consumer that has already left the group is polled until it responds, restarts or its session expires.
+ * Retransmits a message, because it or its response may have been lost. The consumer processes it only once. Returns
+ * false once `maxPollInterval` has elapsed. A consumer that has already left the group is polled until it responds, it
+ * restarts or its session expires.
  */
 export function sendAgain(group: ConsumerGroup, place: number, ctx: Context): boolean {
   const { request, member, waitUs, isLate } = group.deliveries.at[place]!;
@@ -91,14 +95,14 @@ export function sendAgain(group: ConsumerGroup, place: number, ctx: Context): bo
   return true;
 }
 
-/** Sets the next `poll` of a message that its consumer has had for `sinceUs`. */
+/** Sets the next `poll` timer of a delivery that has been in flight for `sinceUs`. */
 function waitFor(group: ConsumerGroup, place: number, ctx: Context, sinceUs = 0): void {
   const delivery = group.deliveries.at[place]!;
   delivery.waitUs = Math.min(group.options.maxPollInterval, 2 * sinceUs + RESEND_AFTER_US);
   ctx.setTimer("poll", delivery.waitUs - sinceUs, timerKey(group, place));
 }
 
-/** A delivery is over: answered, or given up. */
+/** Removes a completed or abandoned delivery and advances its partition's position. */
 export function endDelivery(group: ConsumerGroup, place: number, ctx: Context): Delivery {
   const delivery = group.deliveries.at[place]!;
   const { partition, member, isLate } = delivery;
@@ -119,7 +123,7 @@ export function endDelivery(group: ConsumerGroup, place: number, ctx: Context): 
   return delivery;
 }
 
-/** Withdraws a partition's deliveries in flight. With `isWorking`, the member is alive and will respond late. */
+/** Withdraws a partition's deliveries in flight. `isWorking` means that the member is alive and will respond late. */
 export function withdraw(group: ConsumerGroup, partition: number, isWorking: boolean, ctx: Context): void {
   const underWay = group.underWay.get(partition) ?? [];
   group.underWay.delete(partition);
@@ -141,7 +145,7 @@ function forget(group: ConsumerGroup, place: number, ctx: Context): void {
   ctx.cancelTimer("retry", timerKey(group, place));
 }
 
-/** The key of a timer for one of a group's deliveries, or of its members. */
+/** Returns the timer key for one of a group's deliveries or members. */
 export function timerKey({ index }: ConsumerGroup, place: number): number {
   return place * MOST_SYSTEMS + index;
 }

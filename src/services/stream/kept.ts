@@ -1,14 +1,14 @@
 import type { Durable, NodeId } from "../../runtime/index.ts";
 
 /**
- * What the disk of a stream has of a group, by cell. Kafka's consumers know their positions themselves; here the stream keeps them, so
- * that its own restart does not set a consumer back that lives on.
+ * The names of the disk cells that hold a group's state. Kafka consumers track their own positions. Here the stream
+ * persists them, so that a stream restart does not rewind a live consumer.
  */
 export const cells = {
   committed: (group: string, partition: number): string => `${group} ${partition}`,
-  /** How far a partition was processed; none where each offset is committed at once. */
+  /** The processed offset of a partition. Absent if every offset is committed immediately. */
   position: (group: string, partition: number): string => `${group} ${partition} position`,
-  /** The start of a member's process, or null while it is out of the group. */
+  /** The start time of a member's process, or null while it is not in the group. */
   member: (group: string, node: NodeId): string => `${group} ${node} member`,
 };
 

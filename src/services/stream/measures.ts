@@ -3,7 +3,7 @@ import type { Measure } from "../../runtime/index.ts";
 import { busyIn, type ConsumerGroup } from "./consumer-group.ts";
 import { countFrom, countLost, countAbandoned, retainedOffsets, type StreamState } from "./state.ts";
 
-/** `firsts` is the oldest retained offset of each partition, if the caller has computed it. */
+/** `firsts` is the oldest retained offset of each partition, if the caller has already computed it. */
 type Measured = Omit<Measure, "of"> & {
   of(state: StreamState, nowUs: number, firsts?: readonly number[]): number;
 };
@@ -20,7 +20,7 @@ const ofGroups = (says: string, of: (group: ConsumerGroup, firsts: readonly numb
     groups.reduce((sum, group) => sum + of(group, firsts), 0),
   );
 
-/** The numbers of a stream over time, over all its groups. */
+/** The counters and gauges of a stream, aggregated over its groups. */
 export const streamMeasures = {
   arrived: {
     kind: "counter",
@@ -108,7 +108,7 @@ export function undeliveredOf(state: StreamState, nowUs: number): { count: numbe
     .reduce((worst, one) => (one.sinceUs < worst.sinceUs ? one : worst), { count: 0, sinceUs: Infinity });
 }
 
-/** The age of the oldest message that a group has not processed; 0 without one. */
+/** Returns the age of the oldest message that a group has not processed, or 0 if there is none. */
 function oldestUs(
   { logs }: StreamState,
   { done }: ConsumerGroup,

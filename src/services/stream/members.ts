@@ -14,10 +14,13 @@ import { cells } from "./kept.ts";
 import { rebalance } from "./rebalance.ts";
 import { syncToken, type StreamState } from "./state.ts";
 
-/** Kafka's default; and three of them in a session, as its documentation advises. */
+/**
+ * Kafka's default heartbeat interval. It is shortened if needed to fit three heartbeats in a session timeout, as
+ * Kafka's documentation advises.
+ */
 export const HEARTBEAT_US = 3_000_000;
 
-/** Asks all consumers of a group whether they are there, members or not, and does so again. */
+/** Sends a heartbeat to every consumer of a group, including nonmembers, and schedules the next round. */
 export function sendHeartbeats(group: ConsumerGroup, ctx: Context): void {
   group.members.forEach((_, place) => sendHeartbeat(group, place, ctx));
   const everyUs = Math.min(HEARTBEAT_US, Math.ceil(group.options.sessionTimeout / 3));
@@ -29,7 +32,9 @@ export function sendHeartbeat({ index, members }: ConsumerGroup, place: number, 
   ctx.send<ClientRequest>(members[place]!.node, request);
 }
 
-/** It is time to commit. Consumers do that themselves, so each has to answer first. */
+/**
+ * Starts a periodic commit. Kafka consumers commit their own offsets, so each member must first respond to a heartbeat.
+ */
 export function askForCommits(group: ConsumerGroup, ctx: Context): void {
   const { uncommitted, owner, members } = group;
   group.isCommitDue = false;
@@ -40,7 +45,7 @@ export function askForCommits(group: ConsumerGroup, ctx: Context): void {
   }
 }
 
-/** The sessions of all members begin. */
+/** Starts the session timers of all members, and the heartbeats. */
 export function openSessions(group: ConsumerGroup, ctx: Context): void {
   group.members.forEach((_, place) =>
     ctx.setTimer("session", group.options.sessionTimeout, timerKey(group, place)),
@@ -48,7 +53,7 @@ export function openSessions(group: ConsumerGroup, ctx: Context): void {
   ctx.setTimer("heartbeat", 0, group.index);
 }
 
-/** A consumer has answered a heartbeat: it stays, comes back, or is another process than before. */
+/** Handles a heartbeat response, which renews the consumer's session and may reveal a rejoin or a restart. */
 export function onHeartbeat(
   state: StreamState,
   group: ConsumerGroup,
@@ -57,7 +62,7 @@ export function onHeartbeat(
   ctx: Context,
 ): void {
   const member = group.members[place]!;
-  // A delayed response of an earlier process is not another restart.
+  // A delayed response from an earlier process is not another restart.
   if (startedUs < (member.startedUs ?? 0)) return;
   const isFirst = member.startedUs === undefined;
   const isAnother = !isFirst && member.startedUs !== startedUs;
@@ -77,7 +82,7 @@ export function onHeartbeat(
   if (isFirst) deliverAll(state, group, ctx);
 }
 
-/** A consumer that works on nothing joins its group, if it is not in it. */
+/** Adds a consumer to its group, unless it is already a member or is still processing late deliveries. */
 export function comeBack(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
   const member = group.members[place]!;
   if (member.isIn || member.late > 0) return;
@@ -86,7 +91,7 @@ export function comeBack(state: StreamState, group: ConsumerGroup, place: number
   rebalance(state, group, `${ctx.nameOf(member.node)} joins`, ctx);
 }
 
-/** A member is out of its group: it is dead, or too slow, and then it works on. */
+/** Removes a dead or slow member from its group. A slow member continues to process its deliveries. */
 export function leave(
   state: StreamState,
   group: ConsumerGroup,
@@ -112,10 +117,11 @@ function keepMember(state: StreamState, { name }: ConsumerGroup, member: Member,
 }
 
 /**
- * Resets the partitions of a member to their committed offsets.
+ * Revokes a member's partitions and resets them to their committed offsets.
  *
- * @param restartedUs - When its new process started. No process has received the messages sent since then, so they are not lost.
- *   Comparing this time across nodes stands in for a real consumer's fetch, which tells the broker what it has received.
+ * @param restartedUs - The start time of its new process. No process has received the messages sent since then, so they
+ *   are not lost. Comparing this time across nodes models a real consumer's fetch, which reports to the broker what it
+ *   has received.
  */
 function takePartitions(
   state: StreamState,
@@ -131,7 +137,7 @@ function takePartitions(
     const holder = first === undefined ? owner[partition] : deliveries.at[first]!.member;
     if (holder !== place) continue;
     const sent = (underWay.get(partition) ?? []).map((at) => deliveries.at[at]!);
-    // A restart ends the processing. With `commit: after`, the message is then redelivered, or lost if it expires.
+    // A restart aborts processing. With `commit: after`, the message is then redelivered, or lost if it expires.
     if (options.commit === "before" || restartedUs === Infinity)
       for (const delivery of sent) if (delivery.sentUs < restartedUs) abandon(group, delivery);
     const ignored = sent.find(({ sentUs }) => sentUs >= restartedUs);
@@ -146,12 +152,15 @@ function takePartitions(
   }
 }
 
-/** Gives up a delivery without counting it as lost: a silent consumer may only be paused, and still process it. */
+/**
+ * Abandons a delivery without counting it as lost, because an unresponsive consumer may only be paused and may still
+ * process it.
+ */
 export function abandon(group: ConsumerGroup, delivery: Delivery): void {
   if (settle(group, delivery)) addUnconfirmed(group, delivery.request!.id, delivery);
 }
 
-/** A restarted consumer has none of the messages that its previous process received. */
+/** Counts a restarted consumer's unconfirmed deliveries as lost, except for those that may still take effect. */
 function confirmLosses(group: ConsumerGroup, place: number, ctx: Context): void {
   let inDoubt: ReadonlySet<number> | undefined;
   for (const [id, { member }] of group.unconfirmed) {
@@ -167,7 +176,7 @@ function confirmLosses(group: ConsumerGroup, place: number, ctx: Context): void 
   }
 }
 
-/** Stops waiting for the messages that a consumer kept when it left the group. */
+/** Stops waiting for the deliveries that a consumer was processing when it left the group. */
 function forgetLate(group: ConsumerGroup, place: number, ctx: Context): void {
   if (group.members[place]!.late === 0) return;
   group.deliveries.at.forEach((delivery, at) => {

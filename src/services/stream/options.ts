@@ -10,12 +10,12 @@ import {
 import { MOST_SYSTEMS } from "../../rpc/index.ts";
 import { assignors } from "./assignors.ts";
 
-/** Consumers that share the messages of a stream: the nodes of one system. */
+/** The options of a consumer group, whose members are the nodes of one system. */
 export interface GroupOptions {
   /** The consumers' key under `services`. */
   readonly consumer: string;
   readonly assignor: keyof typeof assignors;
-  /** A consumer's offset is committed before it gets a message (at most once), or after it has processed it (at least once). */
+  /** Whether an offset is committed before delivery (at most once) or after processing (at least once). */
   readonly commit: "before" | "after";
   readonly commitInterval: number;
   readonly sessionTimeout: number;
@@ -26,7 +26,7 @@ export interface GroupOptions {
   readonly retryBackoff: number;
 }
 
-/** Messages that a partition keeps. */
+/** A partition's retention limits, by age and by message count. */
 export interface Retention {
   readonly duration: number;
   readonly messages: number;
@@ -34,53 +34,53 @@ export interface Retention {
 
 export interface StreamOptions {
   readonly partitions: number;
-  /** All messages are kept unless given. */
+  /** Default: retain all messages. */
   readonly retention?: Retention | undefined;
   readonly durable: boolean;
   readonly consumerGroups: Readonly<Record<string, GroupOptions>>;
 }
 
 const fields = z.strictObject({
-  consumer: z.string().min(1).describe("the consumers: a system whose program is `service`"),
+  consumer: z.string().min(1).describe("System whose nodes are the group's consumers, by its key under `services`. Its program must be `service`."),
   assignor: z
     .enum(Object.keys(assignors) as [keyof typeof assignors])
     .default("range")
     .describe(
-      "rule by which consumers share the partitions: range, neighbours for each; round-robin, in turn; sticky, evenly, and each keeps what it had",
+      "Partition assignment strategy. `range` gives each consumer a contiguous range, `round-robin` assigns partitions in rotation, and `sticky` balances them while moving as few as possible.",
     ),
   commit: z
     .enum(["before", "after"])
     .default("after")
     .describe(
-      "before: an offset is committed when its message is sent, so a message is processed at most once. after: when it was processed, at least once",
+      "When offsets are committed: `before` processing, as the message is sent (at most once), or `after` processing (at least once).",
     ),
   commitInterval: duration
     .optional()
     .describe(
-      "time between two commits, with `commit: after`; what a consumer has processed since the last one is delivered again when it dies; 5s unless given",
+      "Interval between commits with `commit: after`. If a consumer dies, the messages that it processed since the last commit are redelivered. Default: 5s.",
     ),
   sessionTimeout: positiveDuration
     .prefault("45s")
-    .describe("a consumer that answers no heartbeat for so long is dead"),
+    .describe("Time without a heartbeat response after which a consumer is considered dead."),
   maxPollInterval: positiveDuration
     .prefault("5min")
-    .describe("a consumer that takes longer to process a message leaves the group until it is done"),
+    .describe("Maximum time to process a message. A consumer that exceeds it leaves the group until it finishes."),
   maxPollRecords: wholeNumber(1, 1_000)
     .prefault(1)
     .describe(
-      "messages of a partition that a consumer has at once. With more than one, several slots change their order, and one that fails is processed after those behind it",
+      "Maximum number of messages in flight per partition. Above 1, a consumer with `concurrency` above 1 can reorder them, and a failed message is retried after later ones.",
     ),
   rebalance: z
     .enum(["eager", "cooperative"])
     .default("eager")
     .describe(
-      "partitions that stand still when consumers come or go: eager, all; cooperative, those that get another consumer",
+      "Rebalance protocol. When consumers join or leave, `eager` pauses all partitions, and `cooperative` pauses only those that change owner.",
     ),
-  rebalanceDuration: duration.prefault("1s").describe("time for which they stand still"),
+  rebalanceDuration: duration.prefault("1s").describe("Time for which a rebalance pauses partitions."),
   retryBackoff: positiveDuration
     .optional()
     .describe(
-      "backoff before a message is redelivered after an error, with `commit: after`. The message counts against `inFlight` meanwhile. Default: 100ms",
+      "Backoff before a message is redelivered after an error, with `commit: after`. The message counts against `maxPollRecords` during the backoff. Default: 100ms.",
     ),
 });
 
@@ -104,14 +104,14 @@ const group = fields
 export const streamOptions = z.strictObject({
   partitions: wholeNumber(1, 100_000)
     .prefault(1)
-    .describe("parts of the log; the messages of one key are all in one of them, in order"),
+    .describe("Number of partitions. All messages with the same key go to the same partition, in order."),
   retention: z
     .union([
       positiveDuration.transform((us): Retention => ({ duration: us, messages: Infinity })),
       z
         .strictObject({
-          duration: positiveDuration.optional().describe("a message is kept for so long"),
-          messages: wholeNumber(1).optional().describe("newest messages of each partition that are kept"),
+          duration: positiveDuration.optional().describe("Time for which a message is retained."),
+          messages: wholeNumber(1).optional().describe("Maximum number of messages retained per partition. The oldest are deleted first."),
         })
         .refine((written) => Object.keys(written).length > 0, "a retention requires `duration` or `messages`")
         .transform((written): Retention => ({
@@ -121,16 +121,16 @@ export const streamOptions = z.strictObject({
     ])
     .optional()
     .describe(
-      "time for which messages are kept, or their number in each partition; groups that are later lose them. All are kept unless given",
+      "Retention limit, by age or by number of messages per partition. A group that falls further behind loses the deleted messages. Default: unlimited.",
     ),
   durable: z
     .boolean()
     .default(false)
-    .describe("a message is acknowledged when it is on disk; before that unless given"),
+    .describe("Whether a message is synced to disk before it is acknowledged to the producer."),
   consumerGroups: z
     .record(z.string().min(1), group)
     .default({})
-    .describe("groups of consumers, by name; each group gets every message"),
+    .describe("Consumer groups, by name. Each group receives every message."),
 });
 
 export function streamCalls({ consumerGroups, partitions }: StreamOptions): readonly SystemCall[] {

@@ -9,23 +9,23 @@ import {
 import type { ClientRequest, Context } from "../../runtime/index.ts";
 import type { Retention } from "./options.ts";
 
-/** A message as it lies in a partition, with the request that brought it. */
+/** A message in a partition, with the identity of the request that produced it. */
 export interface StoredMessage extends Pick<
   ClientRequest,
   "session" | "id" | "f" | "key" | "value" | "operationId"
 > {
-  /** On the stream's clock, µs. */
+  /** The append time on the stream's clock, in microseconds. */
   readonly atUs: number;
 }
 
 /** The messages of one partition. The offset of a message is its index. */
 export interface PartitionLog {
   readonly messages: AppendList<StoredMessage>;
-  /** The oldest one that is kept; 0 ≤ first ≤ length. */
+  /** The oldest retained offset, in [0, length]. */
   first: number;
 }
 
-/** Messages that are let go of together. */
+/** Deleted messages are released in batches of this size. */
 const FOLD_EVERY = 1_024;
 
 export function openLog(messages: AppendList<StoredMessage> = createAppendList()): PartitionLog {
@@ -44,7 +44,7 @@ export function addMessage(
   if (retention !== undefined) dropOld(log, partition, retention, ctx);
 }
 
-/** Lets go of what is over the retention; each message costs this once. */
+/** Deletes messages beyond the retention limits, in amortized constant time per message. */
 export function dropOld(log: PartitionLog, partition: number, retention: Retention, ctx: Context): void {
   const { messages } = log;
   const { length } = messages;
@@ -56,7 +56,10 @@ export function dropOld(log: PartitionLog, partition: number, retention: Retenti
   ctx.disk.fold(fileOf(partition), log.first, null);
 }
 
-/** Returns the offset of the oldest message within the retention at `nowUs`. `log.first` only advances when the partition is used. */
+/**
+ * Returns the oldest retained offset at `nowUs`. `log.first` may lag, because it advances only when the partition is
+ * accessed.
+ */
 export function firstRetained(
   { messages, first }: PartitionLog,
   retention: Retention | undefined,
@@ -71,7 +74,7 @@ export function firstRetained(
   return Math.max(first + expired, messages.length - retention.messages);
 }
 
-/** The file on disk. */
+/** Returns the name of a partition's file on disk. */
 export function fileOf(partition: number): string {
   return `partition ${partition}`;
 }

@@ -15,7 +15,9 @@ import { deliver } from "./deliveries.ts";
 import { addMessage } from "./partition-log.ts";
 import { syncToken, type StreamState } from "./state.ts";
 
-/** What changes something is a message. One that comes again is acknowledged, and not appended again. */
+/**
+ * Handles a producer's request. Every write is a message, and a duplicate is acknowledged without being appended again.
+ */
 export function onRequest(state: StreamState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const { f, session, id } = request;
   if (isLoad(request)) state.arrived++;
@@ -51,7 +53,7 @@ function append(
   }
 }
 
-/** What was written is on disk. */
+/** Acknowledges the messages that a completed sync has made durable. */
 export function onSynced(state: StreamState, _token: number, ctx: Context): void {
   for (const waiting of takeSynced(state, ctx, syncToken))
     if (waiting !== undefined) answer(waiting.client, waiting.request, { outcome: "ok" }, ctx);

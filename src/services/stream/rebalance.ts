@@ -6,10 +6,10 @@ import type { ConsumerGroup } from "./consumer-group.ts";
 import { deliverAll } from "./deliveries.ts";
 import type { StreamState } from "./state.ts";
 
-/** A stream is one topic. */
+/** A stream has a single topic. */
 const TOPIC = "";
 
-/** Members have come or gone: partitions are shared anew, and those concerned stand still for a while. */
+/** Reassigns partitions after a membership change and pauses the affected ones for `rebalanceDuration`. */
 export function rebalance(state: StreamState, group: ConsumerGroup, why: string, ctx: Context): void {
   const { options, owner, isStill } = group;
   commitAll(state, group, ctx);
@@ -24,13 +24,13 @@ export function rebalance(state: StreamState, group: ConsumerGroup, why: string,
   ctx.setTimer("rebalance", options.rebalanceDuration, group.index);
 }
 
-/** A rebalance is over. */
+/** Resumes deliveries after a rebalance. */
 export function onRebalanced(state: StreamState, group: ConsumerGroup, ctx: Context): void {
   group.isStill.fill(0);
   deliverAll(state, group, ctx);
 }
 
-/** Gives each partition to a member, by the group's assignor. */
+/** Assigns partitions to members with the group's assignor. */
 export function sharePartitions({ members, owner, options }: ConsumerGroup): void {
   const present = Array.from(members.keys()).filter((place) => members[place]!.isIn);
   const previous = new Map(present.map((id) => [id, [] as TopicPartition[]]));

@@ -6,22 +6,22 @@ import type { StreamOptions } from "./options.ts";
 import { keptOf } from "./kept.ts";
 import { fileOf, firstRetained, openLog, type PartitionLog, type StoredMessage } from "./partition-log.ts";
 
-/** A client whose message is to be acknowledged when it is on disk; undefined for what nobody waits for. */
+/** A producer waiting for a sync, or undefined for a write that needs no acknowledgment. */
 type Waiting = { readonly client: NodeId; readonly request: ClientRequest } | undefined;
 
 export interface StreamState extends SyncedSteps<Waiting> {
   readonly options: StreamOptions;
-  /** By partition. */
+  /** Logs by partition. */
   readonly logs: readonly PartitionLog[];
-  /** The last message of each session of clients: one that comes again is not appended again. */
+  /** The latest request id of each producer session, for deduplication. */
   readonly newest: PersistentMap<number, number>;
   readonly groups: readonly ConsumerGroup[];
-  /** Messages in all partitions, those included that are no longer kept. */
+  /** The number of messages in all partitions, including deleted ones. */
   appended: number;
   /** Requests that this process has received, and the retries among them. */
   arrived: number;
   repeated: number;
-  /** The number of the last request to a consumer. */
+  /** The id of the last request to a consumer. */
   sent: number;
 }
 
@@ -45,7 +45,7 @@ export function createStream(
       newest.set(session, Math.max(id, newest.get(session) ?? 0));
     }
   }
-  // Expired messages stay expired, even if the crash has shortened their log.
+  // Expired messages stay expired, even if the crash has truncated their log.
   logs.forEach((log, partition) => {
     log.first = Math.max(log.first, Math.min(log.messages.length, accounting?.[0]?.firsts[partition] ?? 0));
   });
@@ -89,7 +89,10 @@ export function createStream(
   };
 }
 
-/** The offsets that keep a restarted stream from counting a first delivery or a loss twice, and the messages lost in the crash. */
+/**
+ * The offsets that prevent a restarted stream from counting a first delivery or a loss twice, and the messages lost in
+ * the crash.
+ */
 type GroupAccounting = Pick<
   ConsumerGroup,
   "committed" | "reached" | "settled" | "settledAhead" | "lost" | "unconfirmed"
@@ -118,7 +121,7 @@ export function saveAccounting(state: StreamState, durable: Durable, ctx: Contex
   return { groups, onDisk: createStream(state.options, ctx, durable, groups) };
 }
 
-/** Returns the accounting of a group after a crash has given up its deliveries. Does not modify the group. */
+/** Returns a group's accounting after a crash has abandoned its deliveries. Does not modify the group. */
 function abandonAll(group: ConsumerGroup): Pick<GroupAccounting, "settledAhead" | "unconfirmed"> {
   const settledAhead = new Map(
     Array.from(group.settledAhead, ([partition, offsets]) => [partition, new Set(offsets)]),
@@ -133,7 +136,10 @@ function abandonAll(group: ConsumerGroup): Pick<GroupAccounting, "settledAhead" 
   return { settledAhead, unconfirmed };
 }
 
-/** Counts the messages from an offset of each partition on that were acknowledged to their producer, but are not on disk. */
+/**
+ * Counts the messages at or after `fromOffset` in each partition that were acknowledged to their producer but are not
+ * on disk.
+ */
 function countUnsynced(
   { logs, unsynced, syncing }: StreamState,
   { files }: Durable,
@@ -164,7 +170,7 @@ export function countFrom(
   return firsts.reduce((left, first, partition) => left - Math.max(first, offsets[partition]!), appended);
 }
 
-/** Counts the deliveries without a response whose message the group will not get again. */
+/** Counts the unconfirmed deliveries whose message will not be redelivered to the group. */
 export function countAbandoned({ options, unconfirmed }: ConsumerGroup, firsts: readonly number[]): number {
   if (options.commit === "before") return unconfirmed.size;
   return Array.from(unconfirmed.values()).filter(({ partition, offset }) => offset < firsts[partition]!)
@@ -179,7 +185,7 @@ export function countLost(group: ConsumerGroup, firsts: readonly number[]): numb
   );
 }
 
-/** One sync is under way at a time, so all have one number. */
+/** Returns the sync token. It is constant, because only one sync is in flight at a time. */
 export function syncToken(): number {
   return 1;
 }

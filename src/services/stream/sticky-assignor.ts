@@ -8,10 +8,11 @@ import {
 } from "./assignment.ts";
 
 /**
- * Partitions shared as evenly as possible, of which as many as possible stay with the member that had them. The first goes before the
- * second.
+ * Assigns partitions as evenly as possible and, as a secondary goal, keeps as many as possible with their previous
+ * owners.
  *
- * Evenly: a member that has two partitions more than another one, or still more, has none of a topic to which the other subscribes.
+ * An assignment is balanced if any member with at least two more partitions than another has none from a topic that the
+ * other subscribes to.
  */
 export function assignSticky<Id extends string | number>(
   topics: Topics,
@@ -35,13 +36,13 @@ export function assignSticky<Id extends string | number>(
 
 interface Holder<Id> {
   readonly id: Id;
-  /** By topic that it subscribes to. Those that it had before come first, and are taken away last. */
+  /** Partitions by subscribed topic. Previously owned ones come first and are moved last. */
   readonly held: Map<string, Piece<Id>[]>;
-  /** The number of all of them. */
+  /** The total number of partitions held. */
   load: number;
 }
 
-/** A partition, the member that had it and may keep it, and the member that has it now. */
+/** A partition, its previous owner if still eligible, and its current owner. */
 interface Piece<Id> {
   readonly one: TopicPartition;
   before: Holder<Id> | undefined;
@@ -64,7 +65,9 @@ function keep<Id>(
   for (const piece of pieces) if (piece.before !== undefined) give(piece, piece.before);
 }
 
-/** Partitions that nobody has go to the member with the fewest, those that few members could have first. */
+/**
+ * Gives each unassigned partition to the least loaded subscriber, starting with those that have the fewest subscribers.
+ */
 function handOut<Id>(pieces: readonly Piece<Id>[], holders: readonly Holder<Id>[]): void {
   const subscribers = new Map<string, readonly Holder<Id>[]>();
   for (const { topic } of pieces.map(({ one }) => one))
@@ -82,7 +85,10 @@ function handOut<Id>(pieces: readonly Piece<Id>[], holders: readonly Holder<Id>[
     );
 }
 
-/** From the member with the most to the one with the fewest that may have it; false when all is even. */
+/**
+ * Moves one partition from the most loaded member to the least loaded eligible one. Returns false if the assignment is
+ * balanced.
+ */
 function moveOne<Id>(holders: readonly Holder<Id>[]): boolean {
   const fewestFirst = holders.toSorted((one, other) => one.load - other.load);
   for (const from of fewestFirst.toReversed()) {

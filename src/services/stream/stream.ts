@@ -26,11 +26,11 @@ import {
 } from "./state.ts";
 
 /**
- * A log in partitions, from which groups of consumers read: each group gets every message, and each partition has one consumer in a
- * group, which gets its messages in order.
+ * A partitioned log with consumer groups. Each group receives every message. Within a group, each partition has one
+ * consumer, which receives its messages in order.
  *
- * Source: Apache Kafka's documentation, "Design" and "Consumer Configs" (3.2), whose defaults these are. A message goes to its consumer as a call
- * here, where Kafka's consumers fetch; the answer is the end of its processing.
+ * Source, including the defaults: Apache Kafka's documentation, "Design" and "Consumer Configs" (3.2). Kafka consumers
+ * fetch messages, whereas this model pushes each message as a call, whose response marks the end of processing.
  */
 export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOptions> = {
   name: "stream",
@@ -105,7 +105,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     ...Object.fromEntries(
       state.groups.flatMap(({ name, options, owner, rebalances, overdue, retried, hadOverlap }) =>
         Object.entries({
-          // A short session also makes heartbeats more frequent.
+          // A short session timeout also makes heartbeats more frequent.
           sessionTimeout:
             rebalances === 0 && options.sessionTimeout >= 3 * HEARTBEAT_US && "no consumer left the group",
           assignor: rebalances === 0 && owner.length === 1 && "one partition and no rebalance",
@@ -144,7 +144,10 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   },
 };
 
-/** Consumers other than spares are members until their session expires. A spare joins when it responds to a heartbeat. */
+/**
+ * Starts the consumer groups. Consumers other than spares are members until their session expires. A spare joins when
+ * it responds to a heartbeat.
+ */
 function start(state: StreamState, ctx: Context): StreamState {
   for (const group of state.groups) {
     sharePartitions(group);

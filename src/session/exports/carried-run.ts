@@ -1,12 +1,12 @@
 import { savedRunOf, type ExportFacts } from "./facts.ts";
 
 /**
- * The saved run that an export carries in a comment or a field of its head, so that Lightcone opens it again. Under
- * this name in every format; told apart from a scenario's text by standing in the first characters of the file.
+ * The name under which every export format embeds the saved run, in a header comment or field, so that Lightcone can
+ * reopen it. Its position near the start of the file distinguishes it from the same text inside a scenario.
  */
 export const CARRIED_NAME = "lightcone.run";
 
-/** The saved run as JSON on one line without a space, for formats whose readers take lines or words apart. */
+/** Formats the saved run as one line of JSON without spaces, for formats that are split by line or word. */
 export function carriedLine(facts: ExportFacts): string {
   return `${CARRIED_NAME}=${JSON.stringify(savedRunOf(facts)).replaceAll(" ", "\\u0020")}`;
 }

@@ -9,9 +9,9 @@ import { isMessage } from "./record-lists.ts";
 export const CSV_HEADER = "event,time_us,kind,node,from,what,cause,text";
 
 /**
- * Every event as a row (RFC 4180: fields in quotes where they must be, lines end in CR LF). `time_us` is virtual
- * time; `from` is the sender of a message, or the other end of a connection that ended; `cause` is the event whose handler brought this one about.
- * Messages that are pending at the end follow the events, in rows without an event number.
+ * Yields one CSV row per event (RFC 4180, with CRLF line endings). `time_us` is virtual time. `from` is a message's
+ * sender or the peer of a closed connection. `cause` is the event whose handler scheduled this one. Messages still
+ * pending at the end follow in rows without an event number.
  */
 export function* csvRows(facts: ExportFacts): Generator<string> {
   const { cluster, trace } = facts;

@@ -9,10 +9,10 @@ import { perfettoLines } from "./perfetto.ts";
 import { shivizLines } from "./shiviz.ts";
 
 interface Format {
-  /** Of the file's name, behind scenario and seed. */
+  /** File name suffix, after the scenario name and seed. */
   readonly ending: string;
   readonly mime: string;
-  /** The file, piece by piece: a line or so each. */
+  /** Yields the file's contents in pieces of about one line. */
   readonly write: (facts: ExportFacts) => Iterable<string>;
 }
 
@@ -26,12 +26,12 @@ const FORMATS: Readonly<Record<ExportFormat, Format>> = {
   run: { ending: "run.json", mime: "application/json", write: runFile },
 };
 
-/** Parts are about this long: few enough to be handed on, and each short enough to be made at once. */
+/** Target part size. It keeps the number of parts low while each part stays quick to generate. */
 const PART_CHARACTERS = 1 << 20;
 
 /**
- * The run as a file of one format. Between the parts other work gets its turn, for of a million events it takes seconds:
- * `facts` are a snapshot, if the run may go on.
+ * Exports a run in the given format. A million events take seconds, so this yields to the event loop between parts.
+ * `facts` must be a snapshot if the run may advance in the meantime.
  */
 export async function exportRun(format: ExportFormat, facts: ExportFacts): Promise<ExportedFile> {
   const blobs: Blob[] = [];
@@ -42,7 +42,7 @@ export async function exportRun(format: ExportFormat, facts: ExportFacts): Promi
   return { name: exportedName(format, facts), content: new Blob(blobs, { type: FORMATS[format].mime }) };
 }
 
-/** The parts of the file one after the other, each made when it is asked for. */
+/** Lazily generates the parts of an exported file. */
 export function exportParts(format: ExportFormat, facts: ExportFacts): Generator<string> {
   return joinedParts(FORMATS[format].write(facts));
 }
@@ -59,7 +59,10 @@ export function* joinedParts(pieces: Iterable<string>): Generator<string> {
   if (part !== "") yield part;
 }
 
-/** `first-election.seed-42.perfetto.json`, of an edited run `first-election.crash-n1-at-1-s.seed-42.perfetto.json` */
+/**
+ * Returns an export's file name, such as `first-election.seed-42.perfetto.json`. For an edited run it includes the
+ * branch: `first-election.crash-n1-at-1-s.seed-42.perfetto.json`.
+ */
 export function exportedName(
   format: ExportFormat,
   { scenario, fileName = scenario.file, seed }: ExportFacts,

@@ -4,33 +4,35 @@ import { NO_NODE, type Trace } from "../../kernel/index.ts";
 import type { Scenario } from "../../scenario/index.ts";
 import type { FaultSpan, SavedRun } from "../api.ts";
 
-/** The facts of a cluster that an export has besides the trace. */
+/** The cluster data that an export needs in addition to the trace. */
 type ExportedCluster = Pick<
   Cluster,
   "nodes" | "tagNames" | "nameOf" | "notes" | "history" | "violations" | "events" | "nowUs"
 >;
 
-/** The source of an export: one run, as far as it is computed. */
+/** The input to an export: the computed part of one run. */
 export interface ExportFacts {
-  /** At the end of what is computed. */
+  /** The cluster at the end of the computed part. */
   readonly cluster: ExportedCluster;
-  /** Level `full`. */
+  /** The trace, recorded at level `full`. */
   readonly trace: Trace;
   /** Messages that were sent but have no record in `trace` yet. */
   readonly pending: readonly PendingMessage[];
   readonly faults: readonly FaultSpan[];
   readonly scenario: Scenario;
-  /** The name of the run's files, before the seed: for an edited run it has the branch. The scenario's when left out. */
+  /**
+   * The base name for exported files, which includes the branch for an edited run. Default: the scenario's file name.
+   */
   readonly fileName?: string;
   readonly seed: string;
   readonly engine: string;
-  /** Of the run computed to its end. */
+  /** The fingerprint, if the run is complete. */
   readonly fingerprint?: string;
-  /** The tree of branches that the run belongs to; left out, the run alone. */
+  /** The branch tree that contains the run. Default: a tree with only this run. */
   readonly saved?: SavedRun;
 }
 
-/** The run as it stands now, whatever is computed of it meanwhile; shares all that is past. */
+/** Returns a snapshot that is unaffected by further simulation. Past data is shared instead of copied. */
 export function snapshotOf(facts: ExportFacts): ExportFacts {
   const { cluster, trace } = facts;
   const { nodes, tagNames, events, nowUs } = cluster;
@@ -50,7 +52,7 @@ export function snapshotOf(facts: ExportFacts): ExportFacts {
   };
 }
 
-/** The data that reopen this run: part of every format that has room for them. */
+/** Returns the data needed to reopen the run, which is embedded in every format that allows it. */
 export function savedRunOf(facts: ExportFacts): SavedRun {
   const { scenario, seed, engine, fingerprint } = facts;
   return (

@@ -2,7 +2,7 @@ import type { FaultSpan } from "../api.ts";
 import type { ExportFacts } from "./facts.ts";
 import { LANE, line, type SliceLine } from "./trace-event.ts";
 
-/** Returns the faults that have a duration. Those still in force end with what is computed. */
+/** Returns the faults that have a duration. Ongoing faults end at the end of the computed run. */
 export function lastingFaults({
   cluster,
   trace,
@@ -17,7 +17,7 @@ export function lastingFaults({
     }));
 }
 
-/** Faults that lasted as async slices of the cluster's process. */
+/** Yields an async slice in the cluster's process for each fault that has a duration. */
 export function* faultSlices(facts: ExportFacts): Generator<SliceLine> {
   const edges = lastingFaults(facts).flatMap(({ id, text, event, startUs, endEvent, endUs }) => {
     const slice = { pid: 1, tid: LANE.events + 1, id: `fault ${id}`, name: text, cat: "fault" };

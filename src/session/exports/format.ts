@@ -1,9 +1,9 @@
-/** The formats of an export. `scenario` is the run's document, `run` the tree of branches that reopens it. */
+/** The export formats. `scenario` is the run's scenario file, and `run` is the saved branch tree. */
 export const EXPORT_FORMATS = ["perfetto", "shiviz", "otlp", "jepsen", "csv", "scenario", "run"] as const;
 
 export type ExportFormat = (typeof EXPORT_FORMATS)[number];
 
-/** A file to be saved. It may be larger than one text can be, and is handed to another thread without being copied. */
+/** An exported file. A Blob can exceed the maximum string length and is passed between threads without copying. */
 export interface ExportedFile {
   readonly name: string;
   readonly content: Blob;

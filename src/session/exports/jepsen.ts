@@ -12,13 +12,13 @@ import { carriedLine } from "./carried-run.ts";
 import type { ExportFacts } from "./facts.ts";
 
 /**
- * The history as Jepsen stores it: one EDN map a line, `:time` in nanoseconds. Values of keyed operations are pairs
- * `[key value]`, as `jepsen.independent` writes them. Faults are entries of the process `:nemesis`, two each, as Jepsen
- * pairs them: our own reader leaves them out.
+ * Yields the history in Jepsen's format: one EDN map per line, with `:time` in nanoseconds. Keyed operations have
+ * `[key value]` pairs as values, as in `jepsen.independent`. Following Jepsen, each fault is written as two `:nemesis`
+ * entries, which our parser skips.
  *
- * Several systems make one history that can be checked: the key `x` of `store` is `store/x`, and calls to systems that keep no
- * data are left out, for their reads return nothing whatever was written. An update that an outbox forwards to another called
- * store appears a second time, in another process and under that store's key.
+ * Multiple systems are merged into one checkable history, in which key `x` of `store` becomes `store/x`. Calls to
+ * systems without a store are omitted, because their reads return nothing regardless of what was written. An update
+ * that an outbox forwards to another called store appears a second time, under a separate process and that store's key.
  */
 export function* jepsenLines(facts: ExportFacts): Generator<string> {
   const { cluster, seed, engine, scenario } = facts;
@@ -42,7 +42,7 @@ export function* jepsenLines(facts: ExportFacts): Generator<string> {
   while (next < faults.length) yield nemesisLines(faults[next++]!);
 }
 
-/** Returns a sentence about the operations that the Jepsen history omits, or undefined if it has all of them. */
+/** Returns a sentence describing the operations that the Jepsen history omits, or undefined if it is complete. */
 export function jepsenOmission(cluster: ExportFacts["cluster"]): string | undefined {
   const clients = exportedClients(cluster);
   const invoked = valuesOf(cluster.history).filter(({ type }) => type === "invoke");
@@ -55,7 +55,7 @@ function exportedClients(cluster: ExportFacts["cluster"]): ReadonlySet<NodeId> {
   return hasNoStore(cluster) ? new Set() : clientsOfStores(cluster);
 }
 
-/** Returns the copies of each history entry, by its index, in the stores that its update is forwarded to. */
+/** Maps each history index to copies of that entry for the stores that its update is forwarded to. */
 function forwardedEntries(cluster: ExportFacts["cluster"]): ReadonlyMap<number, readonly RecordedEntry[]> {
   const history = valuesOf(cluster.history);
   const first = history.reduce((max, { process }) => Math.max(max, process), 0) + 1;

@@ -3,7 +3,10 @@ import { toOperations, valueText, type Operation } from "../../history/index.ts"
 import type { ExportFacts } from "./facts.ts";
 import { LANE, line, processOf, type SliceLine } from "./trace-event.ts";
 
-/** Clients' operations as async slices, and how many are open. One without an answer stays open to the end. */
+/**
+ * Yields client operations as async slices, with a counter of open operations. An operation that never completes stays
+ * open.
+ */
 export function* operationSlices({ cluster }: ExportFacts): Generator<SliceLine> {
   const entries = valuesOf(cluster.history);
   const byEntry = new Map<number, Operation>();

@@ -5,27 +5,27 @@ import { NO_CAUSE } from "../../kernel/index.ts";
 import type { ExportFacts } from "./facts.ts";
 import { isMessage } from "./record-lists.ts";
 
-/** A client's operation, with the events of the trace at which it began and ended. */
+/** A client operation with the trace events at which it started and completed. */
 export interface TracedOperation extends Operation {
   readonly node: number;
   readonly invokeEvent: number;
-  /** Infinity for one that was never answered. */
+  /** Infinity if the operation never completed. */
   readonly completeEvent: number;
 }
 
 /**
- * To which trace every record belongs, in the sense of distributed tracing.
+ * The assignment of records to distributed traces.
  *
- * A record that begins an operation roots a trace; what its messages bring about, and theirs in turn, belongs to it, as
- * do disk writes that complete. A timer, or the end of a connection, does not hand an operation on, or every heartbeat of a leader would belong to
- * the first request it ever had: it roots a trace of its own, except at the client while the operation is open, where
- * it is the operation's own timeout or retry.
+ * A record that starts an operation is the root of a trace, which propagates through messages and disk completions.
+ * Timers and disconnects start a new trace instead. Otherwise every heartbeat of a leader would belong to the first
+ * request that it handled. The exception is at the client while the operation is open, where such an event is the
+ * operation's own timeout or retry.
  */
 export interface OperationTraces {
   readonly operations: readonly TracedOperation[];
-  /** For each record the one that roots its trace. */
+  /** For each record, the root record of its trace. */
   readonly root: Uint32Array;
-  /** For each record the message during whose handling it happened, or its root. */
+  /** For each record, the message whose handling it is part of, or else its root. */
   readonly parent: Uint32Array;
 }
 

@@ -10,10 +10,10 @@ import { kindName, pendingKindName } from "./kind-name.ts";
 import { traceOperations, type OperationTraces, type TracedOperation } from "./operation-traces.ts";
 import { groupRecords, isMessage, type RecordLists } from "./record-lists.ts";
 
-/** 2000-01-01T00:00:00Z: virtual time 0, for a span's time of 0 would mean "unknown". Unix time, seconds. */
+/** Unix time in seconds for virtual time 0 (2000-01-01T00:00:00Z). In OTLP, a timestamp of 0 means "unknown". */
 const EPOCH_SECONDS = 946_684_800;
 
-/** `SpanKind` of the protocol. */
+/** OTLP `SpanKind` values. */
 const SPAN_KIND = { internal: 1, client: 3, producer: 4 } as const;
 const STATUS_ERROR = 2;
 
@@ -32,10 +32,12 @@ interface Span {
 }
 
 /**
- * OTLP/JSON, one `ExportTraceServiceRequest`: a resource a node (`service.name`), a trace a client operation. Its spans
- * are the operation, at its client, and every message it led to, at the sender, from sending to arrival; parents follow
- * the causes. What no operation led to, such as an election, is a trace of its own, rooted in the timer or fault it
- * began with. Ids follow from the run: the same run gives the same file.
+ * Yields one OTLP/JSON `ExportTraceServiceRequest`, with a resource per node (`service.name`) and a trace per client
+ * operation.
+ *
+ * A trace has a span for the operation at the client, and a span at the sender for each resulting message, from send to
+ * arrival. Parent links follow causality. Background activity such as an election gets its own trace, rooted at the
+ * timer or fault that started it. IDs are deterministic, so the same run produces the same file.
  */
 export function* otlpPieces(facts: ExportFacts): Generator<string> {
   const { cluster, trace } = facts;
@@ -86,7 +88,7 @@ function* resource(
   yield "\n]}]}";
 }
 
-/** Faults as spans at the simulator itself: one that lasted has its length, the others have none. */
+/** Yields the simulator's own spans, one per fault. Instantaneous faults have zero duration. */
 function* faultSpans(facts: ExportFacts): Generator<Span> {
   const { trace, cluster } = facts;
   const ends = new Map(lastingFaults(facts).map(({ event, endUs }) => [event, endUs]));
@@ -120,7 +122,7 @@ function* nodeSpans(
   for (const index of pending) yield pendingSpan(facts, traces, isOperation, index);
 }
 
-/** One that a fault issued is below the fault. */
+/** Creates the span for an operation. An operation issued by a fault is a child of the fault's span. */
 function operationSpan({ cluster, trace }: ExportFacts, operation: TracedOperation): Span {
   const { index, f, key, process, input, output, type, error, invokeEvent, invokeUs, completeUs } = operation;
   const unanswered = operation.completeEntry < 0 ? "not answered before the end" : undefined;
@@ -201,7 +203,10 @@ function sending(
   };
 }
 
-/** Records that root a trace without being an operation, and led to a message: the others tell nothing. */
+/**
+ * Marks the trace roots that are not operations and that led to at least one message. Other background roots carry no
+ * useful information.
+ */
 function findBackgroundRoots(
   { trace, pending }: ExportFacts,
   { operations, root }: OperationTraces,
@@ -244,13 +249,13 @@ function attributesText(attributes: Attributes): string {
   return `[${texts.join(",")}]`;
 }
 
-/** Nanoseconds are more than a number holds exactly: seconds and the rest are written one behind the other. */
+/** Formats a Unix timestamp in nanoseconds by string concatenation, because it exceeds the safe integer range. */
 function unixNano(timeUs: number): string {
   const us = timeUs % 1e6;
   return `${EPOCH_SECONDS + (timeUs - us) / 1e6}${String(us).padStart(6, "0")}000`;
 }
 
-/** 16 digits that tell this run's traces from another's. */
+/** Returns 16 hexadecimal digits that distinguish this run's trace IDs from those of other runs. */
 function traceIdPrefix({ scenario, seed, engine }: ExportFacts): string {
   const digest = createDigest();
   for (const text of [engine, scenario.text, seed]) mixString(digest, text);
@@ -258,7 +263,10 @@ function traceIdPrefix({ scenario, seed, engine }: ExportFacts): string {
   return /^0+$/.test(digits) ? "1".padStart(16, "0") : digits;
 }
 
-/** Span ids are never 0; those of operations and of pending messages begin with a letter. */
+/**
+ * Returns an event's span ID, which is never 0. The span IDs of operations and pending messages start with a letter to
+ * avoid collisions.
+ */
 function eventId(index: number): string {
   return hex(index + 1, 16);
 }

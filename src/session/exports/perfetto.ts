@@ -11,14 +11,15 @@ import { roleSlices } from "./role-slices.ts";
 import { LANE, line, processOf, type SliceLine } from "./trace-event.ts";
 
 /**
- * Chrome's trace event format, as Perfetto, chrome://tracing and Speedscope read it: `ts` and `dur` in µs, which is
- * the unit of virtual time.
+ * Yields the run in the Chrome trace event format, which Perfetto, chrome://tracing and Speedscope read. `ts` and `dur`
+ * are in microseconds of virtual time.
  *
- * - a process a node, with threads for its events, its role, and messages that were lost on their way to it;
- * - an event is a slice of 1 µs: it takes no time, but an arrow needs a slice at each end;
- * - a message is a flow (`s` at its sending, `f` at its arrival), a client's operation an async slice (`b`, `e`);
- * - a message that is pending at the end is an async slice at its receiver, which begins at its sending and stays open;
- * - faults and broken invariants are instants, and a fault that lasted an async slice besides; messages under way and open operations are counters.
+ * - Each node is a process, with threads for its events, its role, and dropped incoming messages.
+ * - An event is a 1 µs slice. Events are instantaneous, but a flow needs a slice at each end.
+ * - A message is a flow from send (`s`) to arrival (`f`). A client operation is an async slice (`b`, `e`).
+ * - A message still pending at the end is an open async slice at its receiver, starting at its send time.
+ * - Faults and invariant violations are instants. A fault with a duration is also an async slice.
+ * - In-flight messages and open operations are counters.
  */
 export function* perfettoLines(facts: ExportFacts): Generator<string> {
   yield `{"displayTimeUnit":"ms","otherData":${JSON.stringify(otherData(facts))},"traceEvents":[\n`;
@@ -72,8 +73,8 @@ function nameLines({ cluster, scenario }: ExportFacts): string {
 }
 
 /**
- * The slice of a record, the arrows that begin at it, and the one that ends there. Written field by field: there are
- * millions, and an object for each took most of the time.
+ * Formats a record's slice, its outgoing flows and its incoming flow. Builds the JSON by hand, because creating an
+ * object for each of millions of records dominated the run time.
  */
 function recordLines(facts: ExportFacts, sent: RecordLists, index: number): string {
   const kind = facts.trace.kind(index);
@@ -103,7 +104,7 @@ function endsFlight({ trace }: ExportFacts, index: number): boolean {
   return isMessage(trace.kind(index)) && trace.cause(index) !== NO_CAUSE;
 }
 
-/** A message that a fault sent has no slice to begin at. */
+/** Returns whether a message gets a flow. A message sent by a fault has no slice to start from. */
 function isDrawn({ trace }: ExportFacts, message: number): boolean {
   const cause = trace.cause(message);
   return cause !== NO_CAUSE && trace.kind(cause) !== EventKind.fault;
@@ -155,7 +156,7 @@ function* pendingSlices({ cluster, trace, pending }: ExportFacts): Generator<Sli
   }
 }
 
-/** Turns lines in the order of events into a function that gives those of events up to one. */
+/** Wraps lines sorted by event in a function that yields the remaining lines up to a given event. */
 function lookAhead(lines: Generator<SliceLine>): (event: number) => Generator<string> {
   let next = lines.next();
   return function* (event) {

@@ -4,20 +4,21 @@ import { jsonPlace, readJson, type Value } from "../../history/index.ts";
 import type { SavedRun } from "../api.ts";
 import { savedRunShape } from "./saved-run-shape.ts";
 
-/** The newest version of the shape; what older ones lack is filled in by `MIGRATIONS`. */
+/** The current file format version. Older versions are upgraded by `MIGRATIONS`. */
 const NEWEST = 1;
 
-/** `MIGRATIONS[v - 1]` makes of version v what version v + 1 would have been. */
+/** `MIGRATIONS[v - 1]` upgrades version v to version v + 1. */
 const MIGRATIONS: readonly ((json: JsonObject) => JsonObject)[] = [];
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
-/** The largest number of problems reported. */
+/** Maximum number of errors to report. */
 const MOST_PROBLEMS = 20;
 
-/** True of a text that means to be a saved run, in whatever order its keys stand, and however broken. */
+/** Returns whether the text looks like a saved run, regardless of key order and even if it is malformed. */
 export function isRunFile(text: string): boolean {
-  // Looked for first: traces are long, and in those that carry a saved run its quotes are escaped.
+  // Test with a regex first to avoid parsing a large trace. An embedded saved run does not match, because its quotes
+  // are escaped.
   if (!/^\s*\{/.test(text) || !/"lightcone"\s*:\s*"run"/.test(text)) return false;
   try {
     const json: unknown = JSON.parse(withoutMark(text));
@@ -27,7 +28,7 @@ export function isRunFile(text: string): boolean {
   }
 }
 
-/** Reads a `.run.json` file. Whatever it holds, the answer is a run that can be restored or what is wrong and where. */
+/** Parses a `.run.json` file. Returns a restorable run or errors with source locations, and never throws. */
 export function readRunFile(text: string, file: string): Result<SavedRun, InputError[]> {
   const json = readJson(withoutMark(text), file);
   if (!json.ok) return err([json.error]);
@@ -69,7 +70,7 @@ function problemOf({ path, message }: z.core.$ZodIssue, placeOf: PlaceOf): Input
   };
 }
 
-/** Without the byte order mark that some editors write. */
+/** Strips the byte order mark that some editors write. */
 function withoutMark(text: string): string {
   return text.replace(/^\ufeff/, "");
 }

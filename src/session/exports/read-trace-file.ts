@@ -5,14 +5,14 @@ import { CSV_HEADER } from "./csv.ts";
 import type { SavedRun } from "../api.ts";
 import { readSavedRun } from "./read-run-file.ts";
 
-/** The head of a trace, in characters: the data that reopen its run stand there, if it has any. */
+/** Number of leading characters to search for the embedded saved run. */
 const HEAD = 1 << 16;
-/** An upper bound of the characters that precede those data in an export. */
+/** Upper bound on the number of characters before the embedded run in an export. */
 const LONGEST_PREAMBLE = 2_000;
-/** The longest saved run that is looked for. Characters. */
+/** Maximum length of an embedded run, in characters. */
 const LONGEST_RUN = 1 << 25;
 
-/** The kind of a text that is no scenario, by its beginning; leading white space is removed before. */
+/** Patterns that identify non-scenario files by their start, after leading whitespace is removed. */
 const KINDS: readonly (readonly [what: string, pattern: RegExp, isHistory: boolean])[] = [
   ["a trace for Perfetto or chrome://tracing", /^(?:\{[^]*"traceEvents"\s*:|\[\s*\{[^}]*"ph"\s*:)/, false],
   ["OpenTelemetry traces", /^\{[^]*"resourceSpans"\s*:/, false],
@@ -27,8 +27,8 @@ const KINDS: readonly (readonly [what: string, pattern: RegExp, isHistory: boole
 ];
 
 /**
- * The run of a trace that Lightcone exported, or why it cannot be opened again: what kind of file it is, and that a
- * run follows from a scenario and a seed, which traces of others do not have. Undefined for what is no trace at all.
+ * Extracts the saved run from a trace that Lightcone exported. For other traces, returns an error that names the file
+ * type and explains that reopening requires a scenario and a seed. Returns undefined if the text is not a trace.
  */
 export function readTraceFile(text: string, file: string): Result<SavedRun, InputError[]> | undefined {
   const carried = findCarried(text);
@@ -40,15 +40,15 @@ export function readTraceFile(text: string, file: string): Result<SavedRun, Inpu
   return err([{ file, line: 1, column: 1, problem: `the file is truncated: it is the start of ${kind[0]}` }]);
 }
 
-/** Whether a JSON trace or a ShiViz log ends before the place where an export has the data that reopen its run. */
+/** Returns whether a JSON trace or ShiViz log is truncated before the point where an export embeds its run. */
 function endsInHeader(head: string): boolean {
   if (head.length >= LONGEST_PREAMBLE) return false;
   return head.startsWith("{") ? !isBalanced(head) : /^[^\n]*\(\?<[^\n]*\n*(?:#[^\n]*)?$/.test(head);
 }
 
 /**
- * Whether an export that `readTraceFile` opens lacks its end. A ShiViz log or a Jepsen history has no closing line, so a cut exactly
- * after one of its events is not detected.
+ * Returns whether an export that `readTraceFile` accepts is truncated. ShiViz logs and Jepsen histories have no closing
+ * line, so truncation exactly at an event boundary is not detected.
  */
 export function isTraceTruncated(text: string): boolean {
   const trimmed = text.trim();
@@ -58,7 +58,7 @@ export function isTraceTruncated(text: string): boolean {
   return lastLine.startsWith(";") ? !text.endsWith("\n") : !lastLine.endsWith("}") || !isBalanced(lastLine);
 }
 
-/** Whether all braces outside of strings are closed. Unlike parsing, it needs no memory for a large trace. */
+/** Returns whether all braces outside of strings are closed. Unlike parsing, this uses constant memory. */
 function isBalanced(text: string): boolean {
   let depth = 0;
   let isInString = false;
@@ -91,11 +91,11 @@ function cannotReopen([what, , isHistory]: (typeof KINDS)[number], file: string)
   };
 }
 
-/** The saved run that a trace carries. */
+/** The saved run embedded in a trace. */
 interface Carried {
   readonly json: string;
   readonly place: { readonly line: number; readonly column: number };
-  /** True if the file ends on the line of the saved run. */
+  /** Whether the file ends on the line of the saved run. */
   readonly isLastLine: boolean;
 }
 
@@ -118,7 +118,7 @@ function lineFrom(text: string, start: number): string {
   return text.slice(start, end < 0 ? start + LONGEST_RUN : end);
 }
 
-/** The text of a JSON string; what there is of one that is cut off. */
+/** Decodes the JSON string literal at `start`. If it is truncated, returns the raw remainder. */
 function unquoted(text: string, start: number): string {
   let end = start + 1;
   while (end < text.length && end - start < LONGEST_RUN && text[end] !== '"')

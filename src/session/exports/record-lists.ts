@@ -1,18 +1,18 @@
 import { EventKind, isDrop } from "../../runtime/index.ts";
 import { NO_CAUSE, type Trace } from "../../kernel/index.ts";
 
-/** Records in groups, each in the trace's order; 4 bytes a record and a group. */
+/** Record indexes by group, in trace order. Uses 4 bytes per record and per group. */
 export interface RecordLists {
   readonly count: (group: number) => number;
   readonly at: (group: number, place: number) => number;
 }
 
-/** True of records that end a message's way: it arrived, or it was lost where it would have arrived. */
+/** Returns whether a record kind is a message delivery or drop. */
 export function isMessage(kind: number): boolean {
   return kind === EventKind.deliver || isDrop(kind);
 }
 
-/** For each record the messages that its handler sent, by the records where they ended. What is still under way is missing. */
+/** Groups delivery and drop records by the record that sent the message. Messages still in flight are not included. */
 export function messagesByCause(trace: Trace): RecordLists {
   return groupRecords(trace, trace.length, (index) => {
     const cause = isMessage(trace.kind(index)) ? trace.cause(index) : NO_CAUSE;
@@ -20,7 +20,7 @@ export function messagesByCause(trace: Trace): RecordLists {
   });
 }
 
-/** The records of each group; those whose group is negative are in none. */
+/** Groups records by `groupOf`, skipping those for which it returns a negative number. */
 export function groupRecords(trace: Trace, groups: number, groupOf: (index: number) => number): RecordLists {
   const ends = new Uint32Array(groups + 1);
   for (let index = 0; index < trace.length; index++) {

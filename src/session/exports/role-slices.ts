@@ -3,7 +3,7 @@ import type { Note } from "../../runtime/index.ts";
 import type { ExportFacts } from "./facts.ts";
 import { LANE, line, processOf, type SliceLine } from "./trace-event.ts";
 
-/** The status of each node over time, as successive slices: its role and term, or down, or paused. */
+/** Yields each node's status over time as consecutive slices: its role and term, down, or paused. */
 export function* roleSlices({ cluster }: ExportFacts): Generator<SliceLine> {
   const roles: (string | undefined)[] = cluster.nodes.map(() => undefined);
   const shown: (string | undefined)[] = roles.slice();

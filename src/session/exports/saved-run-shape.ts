@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { seedProblem } from "../../base/index.ts";
 
-// The JSON form of a saved run. Sizes are bounded: files and links come from anywhere.
+// The JSON schema of a saved run. Sizes are bounded because files and links are untrusted.
 
 const name = z.string().max(1_000);
 const document = z.string().max(2_000_000);
@@ -25,7 +25,7 @@ const change = z.discriminatedUnion("do", [
 
 const branch = z.strictObject({ name, parent: count, changes: z.array(change).max(10_000) });
 
-/** Version 1. Parents come before their branches; 0 is `main`, which is not in the list. */
+/** Version 1 of the format. Parents precede their children. Index 0 is `main`, which is not in the list. */
 export const savedRunShape = z
   .strictObject({
     lightcone: z.literal("run"),
@@ -38,7 +38,7 @@ export const savedRunShape = z
     branches: z.array(branch).max(10_000),
     shown: count,
     fingerprint: name.exactOptional(),
-    /** The reader's position in the page: the page's own data. */
+    /** Opaque view state owned by the web app. */
     page: z.unknown().optional(),
   })
   .superRefine(({ branches, shown }, context) => {

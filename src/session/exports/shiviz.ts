@@ -5,15 +5,15 @@ import type { ExportFacts } from "./facts.ts";
 import { messagesByCause, type RecordLists } from "./record-lists.ts";
 import { VectorClocks } from "./vector-clocks.ts";
 
-/** ShiViz's own default: an event's text on one line, host and vector clock on the next. */
+/** ShiViz's default pattern: the event text on one line, then the host and vector clock on the next. */
 const SHIVIZ_PATTERN = "(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})";
 
-/** The name of the fault plan among the hosts. */
+/** The host name of the fault plan. */
 const FAULTS = "faults";
 
 /**
- * A log as ShiViz takes it from a file: the pattern, an empty line where the pattern between executions would be, and
- * two lines an event. A lost message appears where it was sent: its receiver never knew.
+ * Yields a ShiViz log file: the pattern, an empty line for the execution delimiter, and two lines per event. A dropped
+ * message is reported at its sender, because the receiver never observes it.
  */
 export function* shivizLines(facts: ExportFacts): Generator<string> {
   const { cluster, trace } = facts;
@@ -29,7 +29,7 @@ export function* shivizLines(facts: ExportFacts): Generator<string> {
   }
 }
 
-/** One word a host, no two alike: the pattern ends a host at the first space. */
+/** Returns unique host names without whitespace, because the pattern ends a host name at the first space. */
 function hostNames({ cluster }: ExportFacts): string[] {
   const names = [...cluster.nodes.map(({ name }) => name.replaceAll(/\s+/g, "_")), FAULTS];
   return names.map((name, place) => (names.indexOf(name) === place ? name : `${name}#${place}`));

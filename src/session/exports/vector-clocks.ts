@@ -2,13 +2,15 @@ import { isDrop } from "../../runtime/index.ts";
 import { NO_CAUSE, NO_NODE, type Trace } from "../../kernel/index.ts";
 
 /**
- * Vector clocks (Fidge 1988, Mattern 1989) over a trace: entry h counts the events of h that happened before or are
- * this one. Happens-before is the order of events at one node, plus the way from each event to what it caused
- * (Lamport 1978). What a fault plan does is a process of its own, behind the nodes: it causes things, and hears
- * nothing. A lost message is no event of anybody: its receiver never knew of it.
+ * Computes vector clocks (Fidge 1988, Mattern 1989) over a trace. Entry h counts the events of process h that happened
+ * before or are the current event.
  *
- * Clocks are computed in order, and one is forgotten when nothing more will be caused by it: what is held grows with
- * what is under way, not with the past.
+ * Happens-before is the order of events on each node plus the edges from causes to their effects (Lamport 1978). The
+ * fault plan is an extra process after the nodes, which causes events but receives none. A dropped message is not an
+ * event, because its receiver never observes it.
+ *
+ * Clocks are computed in trace order and discarded once all their effects have been processed. The number of stored
+ * clocks therefore depends on the pending events, not on the length of the trace.
  */
 export class VectorClocks {
   readonly #trace: Trace;
@@ -26,13 +28,13 @@ export class VectorClocks {
     this.#effects = countEffects(trace);
   }
 
-  /** The process at which a record happened: a node, or `nodes` for the fault plan. */
+  /** Returns a record's process: its node, or `nodes` for the fault plan. */
   processOf(index: number): number {
     const node = this.#trace.node(index);
     return node === NO_NODE ? this.#nodes : node;
   }
 
-  /** The clock of the next record, which must not be changed; undefined for a message that was lost. */
+  /** Returns the clock of the next record, or undefined for a dropped message. The caller must not modify it. */
   next(): Uint32Array | undefined {
     const index = this.#next++;
     const cause = this.#trace.cause(index);
@@ -60,7 +62,7 @@ function raise(clock: Uint32Array, by: Uint32Array): void {
     if (by[process]! > clock[process]!) clock[process] = by[process]!;
 }
 
-/** The number of records that each record caused. */
+/** Counts the records that each record caused. */
 function countEffects(trace: Trace): Uint32Array {
   const effects = new Uint32Array(trace.length);
   for (let index = 0; index < trace.length; index++) {

@@ -1,12 +1,12 @@
 import { fewer } from "../../../src/experiments/shrink/fewer.ts";
 import type { Pass } from "../../../src/experiments/shrink/shrink.ts";
 
-/** Numbers and lists of them, however deep. */
+/** A number or an arbitrarily nested list of numbers. */
 export type Plain = number | readonly Plain[];
 
 /**
- * Passes for values whose meaning nobody knows. Numbers may be places in a list: with an item, all numbers above its place go
- * down by one. Equal numbers may have to stay equal, so they are lowered together, too.
+ * Shrink passes for values of unknown meaning. Numbers may be list indexes, so one pass removes an item and decrements
+ * all greater numbers. Equal numbers may have to stay equal, so another pass lowers them together.
  */
 export const plainPasses: readonly Pass<Plain>[] = [
   (value) => withLists(value, fewer),
@@ -15,7 +15,7 @@ export const plainPasses: readonly Pass<Plain>[] = [
   lowerTogether,
 ];
 
-/** The value with one of its lists replaced by each of these. */
+/** Yields copies of `value` in which one list is replaced by a result of `change`. */
 function* withLists(
   value: Plain,
   change: (list: readonly Plain[]) => Iterable<readonly Plain[]>,

@@ -7,11 +7,13 @@ import type { ObservedHistory } from "../observed-history.ts";
 import { findThinAir, type Violation } from "../violation.ts";
 
 /**
- * Causal convergence, CCv: one order of all writes, the same for everybody, explains every read by the last write of its causal
- * past. Beyond what CC forbids it is violated exactly by **CyclicCF**: a cycle of the causal order and of conflicts, where w1
- * conflicts into w2 when a read saw w2 and had w1 to the same key in its causal past (Bouajjani et al., POPL 2017, §5.2).
+ * Checks causal convergence (CCv): a single order of all writes, common to all processes, must explain each read by the
+ * last write in its causal past. In addition to the CC patterns, the only violation is CyclicCF, a cycle of causal and
+ * conflict edges. There is a conflict edge from w1 to w2 if a read observed w2 and has w1, a write to the same key, in
+ * its causal past (Bouajjani et al., POPL 2017, §5.2).
  *
- * Of a text that was appended to, what a read misses comes before the text's base, and its parts come in their order.
+ * For appendable values, a write that a read misses is ordered before the value's base, and the appends are ordered as
+ * they appear.
  */
 export function findConvergenceViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
   const thinAir = findThinAir(history);
@@ -27,10 +29,13 @@ export function findConvergenceViolation(history: ObservedHistory, budget: Budge
   return toViolation(history, order, graph.findShortestCycle(cyclic, budget.aside(MOST_STEPS)));
 }
 
-/** Looking for a shorter cycle is worth no more. */
+/** The step limit for finding a shorter cycle. */
 const MOST_STEPS = 2_000_000;
 
-/** A conflict's label is the read that shows it. False when a budget has run out. */
+/**
+ * Adds reads-from and conflict edges, labeling each conflict with the read that implies it. Returns false if the budget
+ * is exhausted.
+ */
 function addEdges(graph: Graph, history: ObservedHistory, order: CausalOrder, budget: Budget): boolean {
   const { layout, versions, reads } = history;
   const added = new Set<number>();

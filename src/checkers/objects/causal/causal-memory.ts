@@ -6,9 +6,10 @@ import { Saturation } from "../saturation.ts";
 import { findThinAir, type Violation } from "../violation.ts";
 
 /**
- * Causal memory, CM: for each process one order of its causal past explains all that it has read. Beyond what CC forbids it is
- * violated exactly by **WriteHBInitRead** and **CyclicHB**: the causal order, grown by what a process's own reads tell of the
- * order of writes, has a write before a read of the initial value, or a cycle (Bouajjani et al., POPL 2017, §5.3).
+ * Checks causal memory (CM): for each process, a single order of its causal past must explain all of its reads. In
+ * addition to the CC patterns, the only violations are WriteHBInitRead and CyclicHB. They occur when the causal order,
+ * extended with the write order that a process's reads imply, has a write before a read of the initial value, or a
+ * cycle (Bouajjani et al., POPL 2017, §5.3).
  */
 export function findMemoryViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
   const thinAir = findThinAir(history);

@@ -3,17 +3,17 @@ import type { Budget } from "../../budget.ts";
 import type { ObservedHistory } from "../observed-history.ts";
 
 /**
- * The causal order of a history: the least order that has every process's own order and puts every write before who saw it
- * (co of Bouajjani et al., POPL 2017, §3). An operation's **clock** tells for each process how many of its operations are in
- * the causal past, the operation itself included; so a before b is one comparison.
+ * The causal order of a history: the transitive closure of process order and reads-from (co in Bouajjani et al., POPL
+ * 2017, §3). Each operation has a vector clock that counts, per process, the operations in its causal past, including
+ * itself. Testing whether one operation precedes another takes a single comparison.
  */
 export class CausalOrder {
   readonly processes: number;
   readonly #history: ObservedHistory;
   readonly #clocks: Int32Array;
-  /** Of versions with several writes: the clocks of all of them, joined. */
+  /** For each version with several writes, the join of their clocks. */
   readonly #joined: (Int32Array | undefined)[] = [];
-  /** When the order has a cycle: the first operation of each process that waits for itself. */
+  /** The first operation of each process that is blocked by a cycle. Empty if the order is acyclic. */
   readonly blocked: readonly number[];
 
   private constructor(history: ObservedHistory, budget: Budget) {
@@ -24,7 +24,7 @@ export class CausalOrder {
     this.blocked = this.#advance(budget);
   }
 
-  /** Undefined when a budget has run out. */
+  /** Computes the causal order, or returns undefined if the budget is exhausted. */
   static of(history: ObservedHistory, budget: Budget): CausalOrder | undefined {
     const { operations, processes } = history.layout;
     if (!budget.hold(4 * operations.length * processes)) return undefined;
@@ -32,12 +32,12 @@ export class CausalOrder {
     return budget.exceeded === undefined ? order : undefined;
   }
 
-  /** The clock of an operation, by process. */
+  /** Returns an operation's vector clock, indexed by process. */
   clockOf(operation: number): Int32Array {
     return this.#clocks.subarray(operation * this.processes, (operation + 1) * this.processes);
   }
 
-  /** The joined clocks of all writes of a version that was seen; undefined for an initial value. */
+  /** Returns the join of the clocks of an observed version's writes, or undefined for an initial value. */
   clockOfVersion(version: number): Int32Array | undefined {
     const { versions } = this.#history;
     const last = versions.lastOf(version);
@@ -45,13 +45,13 @@ export class CausalOrder {
     return versions.parentOf(version) < 0 ? this.clockOf(last) : this.#joined[version];
   }
 
-  /** Is `a` in the causal past of `b`, or `b` itself? */
+  /** Returns whether `a` is `b` or is in its causal past. */
   reaches(a: number, b: number): boolean {
     const { process, position } = this.#history.layout;
     return this.#clocks[b * this.processes + process[a]!]! > position[a]!;
   }
 
-  /** Takes operations in an order that respects causality; answers those that none can come before. */
+  /** Assigns clocks in causal order and returns the operations that remain blocked. */
   #advance(budget: Budget): number[] {
     const { byProcess, process, position } = this.#history.layout;
     const done = new Int32Array(this.processes);
@@ -79,7 +79,10 @@ export class CausalOrder {
     );
   }
 
-  /** A write that the operation saw and that has no clock yet; a cas that saw itself waits for ever. */
+  /**
+   * Returns a write that the operation observed and that has no clock yet. A cas that observed its own write stays
+   * blocked forever.
+   */
   #findMissing(operation: number, isDone: (operation: number) => boolean): number | undefined {
     const { reads, versions } = this.#history;
     let version = reads[operation]!;
@@ -119,7 +122,7 @@ export class CausalOrder {
   }
 }
 
-/** Makes each entry of `clock` at least that of `other`. */
+/** Sets `clock` to the element-wise maximum of itself and `other`. Returns whether it changed. */
 function join(clock: Int32Array, other: Int32Array | undefined): boolean {
   if (other === undefined) return false;
   let isChanged = false;

@@ -2,8 +2,8 @@ import type { CausalOrder } from "./causal-order.ts";
 import type { ObservedHistory } from "../observed-history.ts";
 
 /**
- * Operations through which `to` knows of `from`, both included: the fewest steps from a write to who saw it that lead there. Steps in
- * process order cost nothing, and only their ends are answered.
+ * Returns a causal path from `from` to `to`, inclusive, with the fewest reads-from edges. Process-order segments have
+ * no cost, and only their endpoints are included.
  */
 export function causalPath(history: ObservedHistory, order: CausalOrder, from: number, to: number): number[] {
   const { layout } = history;
@@ -38,7 +38,7 @@ function pathTo(from: number, before: number, next: ReadonlyMap<number, number>)
   return path;
 }
 
-/** The writes that an operation saw. */
+/** Returns the writes that an operation observed. */
 export function writesSeen({ reads, versions }: ObservedHistory, operation: number): readonly number[] {
   const version = reads[operation]!;
   return version < 0 ? [] : versions.writesOf(version);

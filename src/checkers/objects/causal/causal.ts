@@ -6,16 +6,17 @@ import { NOTHING, type ObservedHistory } from "../observed-history.ts";
 import { findThinAir, type Violation } from "../violation.ts";
 
 /**
- * Causal consistency, CC: every read can be explained by some order of its causal past. It is violated exactly by four
- * bad patterns (Bouajjani, Enea, Guerraoui, Hamza, POPL 2017, §5.1):
+ * Checks causal consistency (CC): each read must be explained by some order of its causal past. A history violates CC
+ * if and only if it contains one of four bad patterns (Bouajjani, Enea, Guerraoui and Hamza, POPL 2017, §5.1):
  *
- * - **CyclicCO**: the causal order has a cycle.
- * - **WriteCOInitRead**: a read finds the initial value though a write to the key is in its causal past.
- * - **ThinAirRead**: a read finds what nobody wrote.
- * - **WriteCORead**: a read finds what w1 wrote, though w2 to the same key comes after w1 and before the read, causally.
+ * - CyclicCO: the causal order has a cycle.
+ * - WriteCOInitRead: a read returns the initial value although a write to the key is in its causal past.
+ * - ThinAirRead: a read returns a value that was never written.
+ * - WriteCORead: a read returns the value of w1 although w2, a write to the same key, is causally between w1 and the
+ *   read.
  *
- * Of a text that was appended to, every write in it takes w1's part: what is missing in the text must not come
- * after any of it, and its parts must not stand the other way round.
+ * For appendable values, every write in the value acts as w1. A missing write must not causally follow any of them, and
+ * the appends must not contradict the causal order.
  */
 export function findCausalViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
   const thinAir = findThinAir(history);
@@ -24,7 +25,7 @@ export function findCausalViolation(history: ObservedHistory, budget: Budget): V
   return order === undefined ? undefined : findIn(history, order, budget);
 }
 
-/** The same, with the causal order at hand. */
+/** Finds a CC violation using a precomputed causal order. */
 export function findIn(history: ObservedHistory, order: CausalOrder, budget: Budget): Violation | undefined {
   if (order.blocked.length > 0) return cyclicOrder(history, order);
   const { layout, reads } = history;
@@ -43,7 +44,7 @@ export function findIn(history: ObservedHistory, order: CausalOrder, budget: Bud
   return undefined;
 }
 
-/** Of each process its last write to the read's key that is in the read's causal past and not in what it saw. */
+/** Returns each process's last write to the read's key that is in the read's causal past but was not observed by it. */
 export function missingWrites(
   { layout, versions, reads }: ObservedHistory,
   order: CausalOrder,
@@ -63,7 +64,10 @@ export function missingWrites(
   return missing;
 }
 
-/** A write of the version that comes causally before a write that it misses; −1 stands for the initial value. */
+/**
+ * Returns a write in `version` that causally precedes the missing write, -1 for the initial value, or undefined if
+ * there is none.
+ */
 function findBefore(
   { layout, versions }: ObservedHistory,
   order: CausalOrder,
@@ -79,7 +83,10 @@ function findBefore(
   return undefined;
 }
 
-/** Two writes of a version, the later one of them causally before the earlier. `checked` has versions known to be right. */
+/**
+ * Returns two writes that appear in a version in the reverse of their causal order. `checked` holds the versions
+ * already verified.
+ */
 function findTurned(
   { layout, versions }: ObservedHistory,
   order: CausalOrder,

@@ -9,18 +9,19 @@ export function isCausal(level: string): level is CausalLevel {
   return level === "causal" || level === "causal-memory" || level === "causal-convergence";
 }
 
-/** By process how many of its operations are in it. With an operation all are in it that this one has seen. */
+/** A causally closed set of operations, represented as the number of operations included from each process. */
 type Past = readonly number[];
 
 /**
- * Causal levels of any object, by search: each operation gets a past that explains its answer, where what others were answered is hidden
- * (Perrin, Mostéfaoui and Jard, PPoPP 2016; for registers these are CC, CM and CCv of Bouajjani et al., POPL 2017).
+ * Checks the causal levels for any object by search. It assigns each operation a causal past that explains its result,
+ * with the results of other operations hidden (Perrin, Mostéfaoui and Jard, PPoPP 2016). For registers, these levels
+ * are CC, CM and CCv of Bouajjani et al., POPL 2017.
  *
- * - causal: some order of the past that keeps causality leads to the answer;
- * - causal memory: it leads to all answers of the same process, too;
- * - causal convergence: it is part of one order of everything, the one in which this search takes the operations.
+ * - Causal: some order of the past that respects causality produces the result.
+ * - Causal memory: that order also produces all results of the same process.
+ * - Causal convergence: that order is part of one global order, the order in which the search schedules operations.
  *
- * Only the smallest pasts are tried. Whoever sees the operation may still see more, and has to see less.
+ * Only minimal pasts are tried. A smaller past imposes fewer constraints on later observers, which can still extend it.
  */
 export class CausalitySearch {
   readonly #level: CausalLevel;
@@ -30,10 +31,10 @@ export class CausalitySearch {
   readonly #processOf: Int32Array;
   readonly #keyOf: Int32Array;
   readonly #isObserver: readonly boolean[];
-  /** Steps of the operations with their answers, then of the same with hidden ones. */
+  /** Transitions for the operations with their results, followed by the same operations with their results hidden. */
   readonly #transitions: Transitions;
   readonly #atFirst: readonly number[];
-  /** By operation that was taken: its past with itself. */
+  /** The causal past of each scheduled operation, including the operation itself. */
   readonly #seen: Past[] = [];
   readonly #order: number[] = [];
   readonly #exhausted = new Set<string>();
@@ -65,7 +66,7 @@ export class CausalitySearch {
     return isFound ? "found" : "exhausted";
   }
 
-  /** Can all that is left be taken? */
+  /** Returns whether all remaining operations can be scheduled. */
   #goOn(): boolean {
     const next = this.#next();
     if (next.every((operation) => this.#operations[operation]!.type === "info")) return true;
@@ -73,7 +74,7 @@ export class CausalitySearch {
     if (this.#exhausted.has(name)) return false;
     for (const operation of next) {
       const least = this.#leastPast(operation);
-      // Nothing is gained by taking it later, save where its place in the one order counts.
+      // Deferring the operation cannot help unless its position in the global order matters.
       const isFree = this.#level !== "causal-convergence" || this.#isObserver[operation] === true;
       if (isFree && this.#explains(operation, least)) return this.#take(operation, least);
     }
@@ -83,7 +84,7 @@ export class CausalitySearch {
     return false;
   }
 
-  /** The next operation of each process, those that returned first at the beginning. */
+  /** Returns the next operation of each process, in completion order. */
   #next(): number[] {
     const taken = new Int32Array(this.#byProcess.length);
     for (const operation of this.#order) taken[this.#processOf[operation]!]!++;
@@ -97,7 +98,7 @@ export class CausalitySearch {
   }
 
   #take(operation: number, past: Past): boolean {
-    // That is what the name of a place costs.
+    // Charge for building the memoization key.
     if (!this.#budget.spend(this.#order.length + 1)) return false;
     const process = this.#processOf[operation]!;
     this.#seen[operation] = past.with(process, past[process]! + 1);
@@ -113,14 +114,14 @@ export class CausalitySearch {
     return order.map((operation) => `${operation}:${this.#seen[operation]!.join()}`).join(" ");
   }
 
-  /** What its process has seen before it. */
+  /** Returns the past that an operation inherits from its own process. */
   #leastPast(operation: number): Past {
     const own = this.#byProcess[this.#processOf[operation]!]!;
     const place = own.indexOf(operation);
     return place === 0 ? this.#byProcess.map(() => 0) : this.#seen[own[place - 1]!]!;
   }
 
-  /** The smallest pasts that explain the operation's answer. */
+  /** Returns the minimal pasts that explain the operation's result. */
   #pastsOf(operation: number): Past[] {
     const found: Past[] = [];
     const queue = new Map([[this.#leastPast(operation).join(), this.#leastPast(operation)]]);
@@ -133,7 +134,7 @@ export class CausalitySearch {
     return found;
   }
 
-  /** The past with the next change that each process made, as far as they were taken. */
+  /** Returns one extension of `past` per process, adding that process's next scheduled mutation. */
   #largerThan(past: Past): Past[] {
     const first = new Map<number, number>();
     for (const operation of this.#order) {
@@ -166,7 +167,10 @@ export class CausalitySearch {
     return this.#answers(states, operation);
   }
 
-  /** Can the rest of the past be put in an order that leads to the answer? `done` and `states` tell what was ordered before. */
+  /**
+   * Returns whether the rest of `past` can be ordered to produce the operation's result. `done` and `states` describe
+   * the prefix ordered so far.
+   */
   #hasOrder(operation: number, past: Past, done: Past, states: readonly number[], met: Set<string>): boolean {
     if (!this.#budget.spend(1)) return false;
     const name = `${done.join()};${states.join()}`;
@@ -185,7 +189,7 @@ export class CausalitySearch {
         : this.#stepHidden(states[key]!, next);
       if (state < 0) continue;
       const isRight = this.#hasOrder(operation, past, after, states.with(key, state), met);
-      // What only observes is best put where it first can be.
+      // It is always safe to schedule an observer as early as possible.
       if (isRight || this.#isObserver[next] === true) return isRight;
     }
     return false;
@@ -196,7 +200,7 @@ export class CausalitySearch {
     return type === "info" || this.#transitions.step(states[this.#keyOf[operation]!]!, operation) >= 0;
   }
 
-  /** An operation that had no effect, or can have none here, does nothing. */
+  /** Applies an operation with its result hidden. Observers and inapplicable operations leave the state unchanged. */
   #stepHidden(state: number, operation: number): number {
     if (this.#isObserver[operation] === true) return state;
     const next = this.#transitions.step(state, this.#operations.length + operation);

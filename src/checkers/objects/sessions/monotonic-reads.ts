@@ -4,9 +4,9 @@ import type { ObservedHistory } from "../observed-history.ts";
 import type { Violation } from "../violation.ts";
 
 /**
- * Monotonic reads (Terry et al., PDIS 1994): for each process and key, the versions in the order in which it read them agree with
- * the order in which each process wrote the key. So it never reads a version again after another one (a, b, a), and never one
- * that is older (see `findOlder`) than a write that it has seen.
+ * Checks monotonic reads (Terry et al., PDIS 1994): the order in which a process reads the versions of a key must agree
+ * with the order in which each process wrote them. A process never returns to a version after reading another (a, b,
+ * a), and never reads a version that is older (see `findOlder`) than a write that it has observed.
  */
 export function findMonotonicReadsViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
   for (const operations of history.layout.byProcess) {
@@ -27,11 +27,11 @@ export function findMonotonicReadsViolation(history: ObservedHistory, budget: Bu
 
 /** One process's reads of one key. */
 interface SeenOfKey {
-  /** Its last read; −1 for none. */
+  /** The latest read, or -1 if there is none. */
   last: number;
-  /** Of each version the first read of it. */
+  /** The first read of each version. */
   readonly readers: Map<number, number>;
-  /** Of each process the newest rank that was seen, and the first read of it. */
+  /** For each writing process, the highest rank observed and the first read that observed it. */
   readonly newest: Map<number, { readonly rank: number; readonly read: number }>;
 }
 

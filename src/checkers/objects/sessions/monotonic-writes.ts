@@ -5,8 +5,9 @@ import type { ObservedHistory } from "../observed-history.ts";
 import type { Violation } from "../violation.ts";
 
 /**
- * Monotonic writes (Terry et al., PDIS 1994): when a process wrote w1 and then w2, to any keys, and somebody has read w2, then
- * nothing that is older than w1 (see `findOlder`) is read by him afterwards; nor, where w2 is to the key of w1, w1 without w2.
+ * Checks monotonic writes (Terry et al., PDIS 1994). If a process writes w1 and then w2, to any keys, a process that
+ * has read w2 must not later read a value older than w1 (see `findOlder`). If both writes are to the same key, it must
+ * also not read w1 without w2.
  */
 export function findMonotonicWritesViolation(
   history: ObservedHistory,
@@ -32,7 +33,10 @@ export function findMonotonicWritesViolation(
   return undefined;
 }
 
-/** A write before the one that was observed, to the same key, that the reader saw without the observed one. */
+/**
+ * Returns an earlier write by the same process to the same key that the read saw without also seeing the observed
+ * write.
+ */
 function findEarlier(
   history: ObservedHistory,
   read: number,

@@ -4,8 +4,9 @@ import type { ObservedHistory } from "../observed-history.ts";
 import type { Violation } from "../violation.ts";
 
 /**
- * Read your writes (Terry et al., PDIS 1994): after its own write w a process never reads a value of that key that is **older**
- * than w (see `findOlder`), nor the one that it had read itself before it wrote w: in its own view w came after that.
+ * Checks read your writes (Terry et al., PDIS 1994). After writing w, a process must not read a value of that key that
+ * is older than w (see `findOlder`). It must also not read a value that it had read before writing w, because w follows
+ * that value in its own view.
  */
 export function findReadYourWritesViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
   const { layout, versions, reads } = history;
@@ -35,8 +36,9 @@ function findOlderThanOwn(history: ObservedHistory, read: number): Violation | u
 }
 
 /**
- * `firstReads`: of each write that overwrites the process's first read that began with it. What begins with the same write was
- * there before the process wrote; when its own write is missing in it, it is from before that.
+ * Detects a read of a value that the process had already read before its own write. `firstReads` maps each base write
+ * to the process's first read of a version with that base. A version with the same base that lacks the process's later
+ * write predates that write.
  */
 function findReadBefore(
   history: ObservedHistory,
@@ -50,7 +52,7 @@ function findReadBefore(
   const process = layout.process[read]!;
   const rank = versions.newestMissing(version, process, newestOwn(history, read));
   const write = layout.writesOf(process, layout.key[read]!)[rank];
-  // A cas reads before it writes, so it may be both.
+  // A cas reads before it writes, so it can be both the first read and the write.
   if (write === undefined || layout.position[write]! < layout.position[first]!) return undefined;
   return {
     pattern: "read-your-writes",
@@ -63,7 +65,7 @@ function findReadBefore(
   };
 }
 
-/** The rank of the process's last write to the key before it read. */
+/** Returns the rank of the process's last write to the key before the read. */
 function newestOwn({ layout }: ObservedHistory, read: number): number {
   return layout.rankWithin(layout.process[read]!, layout.key[read]!, layout.position[read]!);
 }

@@ -6,9 +6,9 @@ import type { ObservedHistory } from "../observed-history.ts";
 import type { Violation } from "../violation.ts";
 
 /**
- * Writes follow reads (Terry et al., PDIS 1994): when a process read w0 and then wrote w2, to any keys, and somebody has read w2,
- * then he reads nothing afterwards that is older than w0 (see `findOlder`). Nor, where w2 is to the key of w0, the very value that
- * the process had read before it overwrote it.
+ * Checks writes follow reads (Terry et al., PDIS 1994). If a process reads w0 and then writes w2, to any keys, a
+ * process that has read w2 must not later read a value older than w0 (see `findOlder`). If both writes are to the same
+ * key, it must also not read the value that w2's process read and then overwrote.
  */
 export function findWritesFollowReadsViolation(
   history: ObservedHistory,
@@ -39,7 +39,7 @@ export function findWritesFollowReadsViolation(
   return undefined;
 }
 
-/** Reads of each process from each key, up to a point of its process order. */
+/** An index of what each process has read from each key, up to any point in its process order. */
 class PastReads {
   readonly #history: ObservedHistory;
   readonly #reads = new Map<number, ReadOfKey[]>();
@@ -65,14 +65,17 @@ class PastReads {
     }
   }
 
-  /** Of each process the newest write to the key that `process` had read by its operation at `position`: a cas reads first. */
+  /**
+   * Returns, for each writer, the newest write to the key that `process` had read by `position`. The position is
+   * inclusive because a cas reads before it writes.
+   */
   newestBy(process: number, key: number, position: number): ReadOfKey["newest"] | undefined {
     const list = this.#reads.get(this.#nameOf(process, key)) ?? [];
     const count = countLeading(list.length, (index) => list[index]!.position <= position);
     return list[count - 1]?.newest;
   }
 
-  /** The first read of the version by the process. */
+  /** Returns the process's first read of the version. */
   firstOf(version: number, process: number): number | undefined {
     return this.#first.get(version * this.#history.layout.processes + process);
   }
@@ -84,7 +87,7 @@ class PastReads {
 
 interface ReadOfKey {
   readonly position: number;
-  /** Up to here, by process: the newest rank that was seen, and the read that showed it. */
+  /** For each writing process, the highest rank observed so far and the read that observed it. */
   readonly newest: ReadonlyMap<number, { readonly rank: number; readonly read: number }>;
 }
 

@@ -6,8 +6,8 @@ import { ListReads } from "./list-reads.ts";
 import { ListVersions } from "./list-versions.ts";
 
 /**
- * All that follows directly from a history of transactions that append to lists and read them. Without `keepsUnknown` every
- * unknown transaction is taken as aborted.
+ * Infers the direct dependencies in a history of list-append transactions. If `keepsUnknown` is false, every
+ * indeterminate transaction is treated as aborted.
  */
 export function inferLists(operations: readonly Operation[], keepsUnknown = true): Inference {
   const orders = new ListOrders(operations);

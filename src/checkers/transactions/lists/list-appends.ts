@@ -2,23 +2,26 @@ import { IntList } from "../../../base/index.ts";
 import { visitSteps, type Operation, type Value } from "../../../history/index.ts";
 import { KeyNumbers } from "../steps.ts";
 
-/** The longest list that was read of a key: the first `length` elements of an array that may hold more. */
+/** The longest list read from a key: the first `length` entries of `elements`, which may be longer. */
 export interface LongestRead {
   elements: readonly Value[];
   length: number;
-  /** The operation that read it; −1 when nobody read anything. */
+  /** The operation that read the list, or -1 if no element was read. */
   shownBy: number;
 }
 
-/** All appends of a history in columns, in the order of operations and their steps. Operations, keys and appends are numbers. */
+/**
+ * All appends in a history, stored in columns in operation and step order. Operations, keys and appends are identified
+ * by number.
+ */
 export interface ListAppends {
   readonly keys: readonly string[];
   readonly keyNumbers: KeyNumbers;
-  /** By append. */
+  /** The operation, key and value of each append. */
   readonly operations: Int32Array;
   readonly keyOf: Int32Array;
   readonly values: readonly Value[];
-  /** By key. */
+  /** The longest read of each key. */
   readonly longest: readonly LongestRead[];
 }
 

@@ -7,11 +7,11 @@ import { identity } from "../steps.ts";
 
 type List = readonly Value[];
 
-/** What is wrong with lists that were read, and which unknown transactions somebody saw. */
+/** Collects anomalies in list reads and tracks which indeterminate transactions were observed. */
 export class ListFindings {
   readonly #findings: Findings;
   readonly #orders: ListOrders;
-  /** By operation: 1 when another one read what it appended. */
+  /** 1 for each operation whose append was read by another operation. */
   readonly #isSeen: Uint8Array;
 
   constructor(operations: readonly Operation[], orders: ListOrders) {
@@ -28,7 +28,7 @@ export class ListFindings {
     return this.#isSeen[operation] === 1;
   }
 
-  /** The longest read of a key shows all its elements: which of them nobody may have read, and who committed. */
+  /** Checks the elements of a key's longest read for anomalies and marks their writers as observed. */
   checkOrder(key: number): void {
     const orders = this.#orders;
     const { shownBy, elements } = orders.appends.longest[key]!;
@@ -49,7 +49,10 @@ export class ListFindings {
     if (over !== NONE) this.#addDirtyUpdate(key, aborted, over);
   }
 
-  /** Two reads of which neither begins with the other show no one order; each is then looked at by itself. */
+  /**
+   * Records a read that is not a prefix of the longest read, so that no single order explains both. Its elements are
+   * then checked separately.
+   */
   addIncompatible(reader: number, key: number, list: List): void {
     const { keys, longest } = this.#orders.appends;
     const { elements: all, length, shownBy } = longest[key]!;
@@ -101,7 +104,7 @@ export class ListFindings {
     );
   }
 
-  /** Appends of one transaction stand in its order, and the first of them is not missing. */
+  /** Records that a transaction's append was read without its earlier append before it. */
   #addOwnOrder(key: number, append: number): void {
     const { keys, longest, values } = this.#orders.appends;
     const first = describeValue(values[this.#orders.before(append)]!);
@@ -129,7 +132,7 @@ export class ListFindings {
   }
 }
 
-/** True for an append that is not to be seen before this place. */
+/** Returns whether an append is missing from the order or appears after the given slot. */
 function isBehind(orders: ListOrders, append: number, place: number): boolean {
   if (append === NONE) return false;
   const own = orders.placeOf(append);

@@ -3,30 +3,31 @@ import type { Operation, Value } from "../../../history/index.ts";
 import { collectAppends, type ListAppends } from "./list-appends.ts";
 import { identity } from "../steps.ts";
 
-/** The place of what nobody appended, and the append at a place where there is none. */
+/** The sentinel for a missing slot or append. */
 export const NONE = -1;
 
 /**
- * Elle's version order (§4 of the paper): a list shows every append before its last one, so the longest read of a key is
- * the order of its versions. What nobody read comes after all that somebody did.
+ * Elle's version order (§4 of the paper). A list shows every append before its last element, so the longest read of a
+ * key gives the order of its versions. Unread appends come after all observed ones.
  *
- * Every key has places in a row: one for the empty list, one for each element of its longest read, and one for each append that is not
- * in that. An append is at the first place that shows it. An element that was appended several times stands for the last of them.
+ * Each key has a contiguous range of slots: one for the empty list, one for each element of its longest read, and one
+ * for each remaining append. An append belongs to the first slot that shows it. An element that was appended several
+ * times is attributed to the last of those appends.
  */
 export class ListOrders {
   readonly appends: ListAppends;
-  /** By key the place of its empty list, and behind the last key the number of places. */
+  /** The slot of each key's empty list, followed by the total number of slots. */
   readonly starts: Int32Array;
-  /** True when an element is appended to the same key more than once. */
+  /** Whether an element is appended to the same key more than once. */
   hasRepeatedAppends = false;
   readonly #operations: readonly Operation[];
   readonly #appendAt = new IntList();
   readonly #placeOf: Int32Array;
-  /** By append the same transaction's one to the key before it, or NONE. */
+  /** For each append, the same transaction's previous append to the key, or `NONE`. */
   readonly #before: Int32Array;
-  /** By append: 1 when the same transaction appends to the key again. */
+  /** 1 for each append whose transaction appends to the key again. */
   readonly #isFollowed: Uint8Array;
-  /** For keys that were asked for an element: the appends of all elements. */
+  /** A lazily built index from element to append, per key. */
   readonly #byElement = new Map<number, ReadonlyMap<unknown, number>>();
 
   constructor(operations: readonly Operation[]) {
@@ -45,12 +46,12 @@ export class ListOrders {
     this.starts[keys.length] = this.#appendAt.length;
   }
 
-  /** The place behind the elements of the key's longest read. */
+  /** Returns the slot after the last element of the key's longest read. */
   endOfRead(key: number): number {
     return this.starts[key]! + 1 + this.appends.longest[key]!.length;
   }
 
-  /** The append that a place shows, or NONE. */
+  /** Returns the append in a slot, or `NONE`. */
   appendAt(place: number): number {
     return this.#appendAt.data[place]!;
   }
@@ -63,7 +64,7 @@ export class ListOrders {
     return this.#before[append]!;
   }
 
-  /** False when the same transaction appends to the key again. */
+  /** Returns whether this is the transaction's last append to the key. */
   isLast(append: number): boolean {
     return this.#isFollowed[append] === 0;
   }
@@ -76,7 +77,7 @@ export class ListOrders {
     return this.#operations[this.operationOf(append)]!.type;
   }
 
-  /** The append of an element, or NONE. For those in the longest read `appendAt` is quicker. */
+  /** Returns the append of an element, or `NONE`. `appendAt` is faster for elements of the longest read. */
   find(key: number, element: Value): number {
     let appends = this.#byElement.get(key);
     if (appends === undefined) {
@@ -111,7 +112,10 @@ export class ListOrders {
     this.#appendAt.push(append);
   }
 
-  /** By element its append: the last one, but one that failed only where there is no other. `replaced`: those before the last. */
+  /**
+   * Maps each element to its last append, using a failed append only if there is no other. `replaced` lists the
+   * superseded appends.
+   */
   #readAppends(appends: Int32Array): {
     readonly byElement: ReadonlyMap<unknown, number>;
     readonly replaced: readonly number[];
@@ -138,12 +142,12 @@ export class ListOrders {
   }
 }
 
-/** True when `list` begins with the first `length` elements of `part`. */
+/** Returns whether `list` starts with the first `length` elements of `part`. */
 export function beginsWith(list: readonly Value[], part: readonly Value[], length: number): boolean {
   return list === part || standsAt(part, length, list, 0);
 }
 
-/** True when the first `length` elements of `part` stand in `list` from `start` on. */
+/** Returns whether the first `length` elements of `part` appear in `list` at offset `start`. */
 export function standsAt(
   part: readonly Value[],
   length: number,
@@ -157,7 +161,7 @@ export function standsAt(
   return true;
 }
 
-/** Appends by key, those of a key in their order: from `starts[key]` to `starts[key + 1]`. */
+/** Sorts appends stably by key. The appends of a key are in [starts[key], starts[key + 1]). */
 function sortByKey({ keys, keyOf }: ListAppends): {
   readonly starts: Int32Array;
   readonly sorted: Int32Array;

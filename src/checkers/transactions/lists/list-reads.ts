@@ -7,15 +7,15 @@ import { identity } from "../steps.ts";
 
 type List = readonly Value[];
 
-/** Places of lists that transactions read from outside of themselves: of an operation those from `starts[operation]` on. */
+/** The slots that transactions read externally. Each operation's entries begin at `starts[operation]`. */
 export interface OutsidePlaces {
   readonly starts: Int32Array;
   readonly places: Int32Array;
 }
 
 /**
- * The list that a transaction must read of a key next: the first `outer` elements of `base`, which is not known before its first
- * read, and what it appended itself.
+ * The list that a transaction's next read of a key must return: the first `outer` elements of `base`, followed by its
+ * own appends. `base` is unknown until the first read.
  */
 class Expected {
   operation = NONE;
@@ -27,17 +27,19 @@ class Expected {
   longestOuter = 0;
 }
 
-/** Follows every transaction's steps and holds what it read against what it did itself and what the key's order says. */
+/**
+ * Replays each transaction's steps and validates its reads against its own earlier steps and the key's version order.
+ */
 export class ListReads {
   readonly #operations: readonly Operation[];
   readonly #orders: ListOrders;
   readonly #findings: ListFindings;
   readonly #expected: readonly Expected[];
   readonly #places = new IntList();
-  /** By place the operation that was last noted to read it. */
+  /** The last operation recorded as reading each slot. */
   readonly #notedFor: Int32Array;
   #operation = 0;
-  /** The next append in the order of steps. */
+  /** The index of the next append, in step order. */
   #append = 0;
 
   constructor(operations: readonly Operation[], orders: ListOrders, findings: ListFindings) {

@@ -3,22 +3,22 @@ import { INITIAL, type Inference, type Version } from "../inference.ts";
 import { NONE, type ListOrders } from "./list-order.ts";
 import type { OutsidePlaces } from "./list-reads.ts";
 
-/** Shared by all versions and transactions that have none. */
+/** An empty array shared by all versions and transactions that have no entries. */
 const NOBODY_ELSE: number[] = [];
 const NO_VERSIONS: Version[] = [];
 
 type Joined = Pick<Inference, "versions" | "reads" | "writes">;
 
 /**
- * The versions of every key, each with its readers and the next writers. They are made key by key when somebody goes over them, and stay only
- * for those who ask for `joined`: a graph needs them once.
+ * The versions of every key, with their readers and next writers. Versions are generated one key at a time during
+ * iteration, because building a graph needs them only once. They are stored only if `joined` is accessed.
  */
 export class ListVersions implements Iterable<Version> {
   readonly #orders: ListOrders;
-  /** By operation: its number among the committed. */
+  /** Each operation's index among the committed transactions. */
   readonly #numbers: Int32Array;
   readonly #reads: OutsidePlaces;
-  /** The transactions that read a place: from `#readersFrom[place]` on. */
+  /** The offset in `#readers` of the transactions that read each slot. */
   readonly #readersFrom: Int32Array;
   readonly #readers: Int32Array;
   #joined: Joined | undefined;
@@ -50,7 +50,7 @@ export class ListVersions implements Iterable<Version> {
     return this.#joined;
   }
 
-  /** The places of a key that are versions: of appends that were read, and of committed ones. */
+  /** Returns the slots of a key that are versions: the empty list and the appends that were read or committed. */
   #placesOf(key: number): readonly number[] {
     const { starts } = this.#orders;
     const end = this.#orders.endOfRead(key);
@@ -63,7 +63,7 @@ export class ListVersions implements Iterable<Version> {
     return places;
   }
 
-  /** From the last to the first, for each needs the writer after it. */
+  /** Builds a key's versions from last to first, because each needs the writer of the next. */
   #versionsOf(key: number, places: readonly number[]): readonly Version[] {
     const start = this.#orders.starts[key]!;
     const end = this.#orders.endOfRead(key);

@@ -1,22 +1,22 @@
 import { Decisions } from "./decisions.ts";
 import type { IncrementalOrder } from "./incremental-order.ts";
 
-/** The edges of either side of a choice: pairs of nodes, from and to in turn. */
+/** The two alternative edge sets of a choice, each a flat list of (from, to) node pairs. */
 export type Choice = readonly [readonly number[], readonly number[]];
 
 const RESTART_AFTER = 100;
 
 /**
- * Takes one side of every choice so that the graph has no cycle: conflict-driven clause learning in which each cycle that a side
- * would close is a clause (as in MonoSAT: Bayless et al., AAAI 2015).
+ * Selects one side of every choice so that the graph stays acyclic. It uses conflict-driven clause learning, with a
+ * clause for each cycle that a side would close (as in MonoSAT: Bayless et al., AAAI 2015).
  */
 export class ChoiceSolver {
   readonly order: IncrementalOrder;
-  /** Nodes that were part of a contradiction. */
+  /** The nodes that were involved in a conflict. */
   readonly contradicted = new Set<number>();
   readonly #decisions = new Decisions();
   readonly #choices: Choice[] = [];
-  /** By literal taken and inserted: the length of the graph before it. */
+  /** For each assigned literal whose edges have been inserted, the number of edges before the insertion. */
   readonly #lengths: number[] = [];
   #conflicts = 0;
   #restarts = 0;
@@ -38,7 +38,9 @@ export class ChoiceSolver {
     this.#decisions.addVariable();
   }
 
-  /** One decision: `decided` when there is none left to make, `impossible` when no way of choosing is left. */
+  /**
+   * Makes one decision. Returns `decided` if every choice is assigned and `impossible` if the problem is unsatisfiable.
+   */
   advance(): "decided" | "impossible" | "running" {
     const decisions = this.#decisions;
     decisions.steps++;
@@ -62,7 +64,7 @@ export class ChoiceSolver {
     this.#takeBack(this.#decisions.taken.length);
   }
 
-  /** The side whose first edge agrees with the order as it is. */
+  /** Returns the side whose first edge agrees with the current order. */
   #sideByOrder(choice: number): number {
     const [[from, to]] = this.#choices[choice]!;
     return this.order.position[from!]! < this.order.position[to!]! ? 0 : 1;
@@ -92,7 +94,7 @@ export class ChoiceSolver {
     return undefined;
   }
 
-  /** Removes the edges of all literals but the first so many. */
+  /** Removes the edges of all literals except the first `count`. */
   #takeBack(kept: number): void {
     if (this.#lengths.length <= kept) return;
     this.order.truncate(this.#lengths[kept]!);
@@ -100,7 +102,7 @@ export class ChoiceSolver {
   }
 }
 
-/** The lengths of runs between restarts: 1, 1, 2, 1, 1, 2, 4, … (Luby, Sinclair & Zuckerman 1993). */
+/** Returns a term of the Luby restart sequence: 1, 1, 2, 1, 1, 2, 4, ... (Luby, Sinclair & Zuckerman 1993). */
 function luby(index: number): number {
   let size = 1;
   let power = 1;

@@ -1,6 +1,6 @@
 import type { Graph } from "../graph.ts";
 
-/** Nodes in an order that keeps all edges, or undefined when the graph has a cycle (Kahn, CACM 1962). */
+/** Returns a topological order, or undefined if the graph has a cycle (Kahn, CACM 1962). */
 export function sortGraph({ nodes, starts, targets }: Graph): Int32Array | undefined {
   const missing = new Int32Array(nodes);
   for (const target of targets) missing[target]!++;
@@ -16,15 +16,15 @@ export function sortGraph({ nodes, starts, targets }: Graph): Int32Array | undef
 }
 
 /**
- * Which nodes of a graph without cycles lead to which: half a square of bits. Rows and columns stand in an order that keeps all
- * edges, so a row begins with its own place.
+ * The transitive closure of a DAG, stored as a triangular bit matrix. Rows and columns are in topological order, so
+ * each row starts at its own position.
  */
 export class Closure {
   readonly position: Int32Array;
   readonly #rows: Uint32Array;
-  /** By place: where word 0 of the row would be. */
+  /** For each position, the offset at which word 0 of its row would be. */
   readonly #offsets: Int32Array;
-  /** A step is sixteen words, which take about as long as a step of a search. */
+  /** The work done. Sixteen words count as one step, because they take about as long as a search step. */
   readonly steps: number;
 
   constructor(graph: Graph, order: Int32Array) {
@@ -44,12 +44,12 @@ export class Closure {
     this.steps = steps;
   }
 
-  /** The memory of the closure of a graph with so many nodes. */
+  /** Returns the memory needed for the closure of a graph with the given number of nodes. */
   static bytesFor(nodes: number): number {
     return (nodes * nodes) / 16 + 8 * nodes;
   }
 
-  /** Whether there is a way between the nodes at two places. */
+  /** Returns whether there is a path between the nodes at two positions. */
   has(from: number, to: number): boolean {
     return to > from && (this.#rows[this.#offsets[from]! + (to >> 5)]! & (1 << (to & 31))) !== 0;
   }

@@ -4,12 +4,12 @@ import { findOrder } from "./find-order.ts";
 import type { OrderForm } from "./problem.ts";
 import { restrict } from "./restrict.ts";
 
-/** Steps for the question whether a part still has no order. Parts that need more are not looked into. */
+/** The step limit for testing whether a subset is still unsatisfiable. Subsets that need more are skipped. */
 const STEPS = 100_000;
 
 /**
- * Of a history without an order a part that has none either, and as a rule has one when any transaction is left out. `evidence`
- * are those by which it was found.
+ * Finds an unsatisfiable core of a history that has no valid order. The core is usually minimal: removing any
+ * transaction makes it satisfiable. `evidence` lists the transactions involved in the original refutation.
  */
 export function findCore(
   inference: Inference,
@@ -17,7 +17,7 @@ export function findCore(
   evidence: readonly number[],
   budget: Budget,
 ): Inference {
-  /** Some of these that have no order, the fewest that show at once; undefined when they have one. */
+  /** Returns an unsatisfiable subset of the transactions, reduced as far as is cheap, or undefined if none is found. */
   const refute = (some: readonly number[]): readonly number[] | undefined => {
     let refuted: readonly number[] | undefined;
     for (let next = some; refuted === undefined || next.length < refuted.length;) {
@@ -35,7 +35,10 @@ export function findCore(
   return start === undefined ? inference : restrict(inference, shrink(start, refute, budget));
 }
 
-/** Leaves out as many at a time as went well before, then fewer, until each of the rest is needed or the budget is spent. */
+/**
+ * Removes transactions in chunks that grow after a success and shrink after a failure, until all remaining ones are
+ * needed or the budget is exhausted.
+ */
 function shrink(
   start: readonly number[],
   refute: (some: readonly number[]) => readonly number[] | undefined,

@@ -1,24 +1,24 @@
 import { RecentFirst } from "./recent-first.ts";
 
-/** Literals of which at least one holds. The first two are watched. */
+/** A disjunction of literals. The first two are watched. */
 interface Clause {
   readonly literals: number[];
-  /** On how many levels its literals stood when it was learned: the fewer, the more it is worth. */
+  /** The literal block distance: the number of decision levels in the clause when it was learned. Lower is better. */
   readonly worth: number;
   isDropped: boolean;
 }
 
 const OPEN = -1;
 const FIRST_CLEANING = 2000;
-/** Clauses over so few levels are kept for ever. */
+/** Clauses with at most this many decision levels are never deleted. */
 const LASTING = 2;
 
 /**
- * Variables that are decided one after the other, and what follows from the clauses that were learned (Eén & Sörensson, SAT 2003).
- * A literal is twice its variable, plus 1 for its second side; `literal ^ 1` is the opposite.
+ * The variable assignment and learned clauses of a CDCL solver (Eén & Sörensson, SAT 2003). A literal is twice its
+ * variable, plus 1 for the second side, so `literal ^ 1` is its negation.
  */
 export class Decisions {
-  /** Literals that hold, in order. */
+  /** The trail: the true literals, in assignment order. */
   readonly taken: number[] = [];
   steps = 0;
   bytes = 0;
@@ -28,7 +28,7 @@ export class Decisions {
   readonly #watches: Clause[][] = [];
   readonly #marks: boolean[] = [];
   readonly #queue = new RecentFirst();
-  /** By level of decisions: where it begins in `taken`. */
+  /** The offset in `taken` at which each decision level starts. */
   readonly #starts: number[] = [];
   #concluded = 0;
   #learned: Clause[] = [];
@@ -44,7 +44,7 @@ export class Decisions {
     this.bytes += 256;
   }
 
-  /** A variable that is not decided, or −1. */
+  /** Returns an unassigned variable, or -1. */
   findOpen(): number {
     return this.#queue.findOpen((one) => this.#values[2 * one] === OPEN);
   }
@@ -54,7 +54,7 @@ export class Decisions {
     this.#take(literal, undefined);
   }
 
-  /** Takes what follows from clauses; answers literals of which none holds although one must. */
+  /** Runs unit propagation. Returns the literals of a conflicting clause, if any. */
   conclude(): readonly number[] | undefined {
     while (this.#concluded < this.taken.length) {
       const conflict = this.#concludeFrom(this.taken[this.#concluded++]! ^ 1);
@@ -63,7 +63,10 @@ export class Decisions {
     return undefined;
   }
 
-  /** Goes back to where the contradiction could have been seen first, and learns it; false when that is before all decisions. */
+  /**
+   * Learns a clause from a conflict and backjumps to the level at which it becomes unit. Returns false if the conflict
+   * is at level 0.
+   */
   learn(conflict: readonly number[]): boolean {
     const level = Math.max(0, ...conflict.map((literal) => this.#levels[literal >> 1]!));
     if (level === 0) return false;
@@ -87,7 +90,7 @@ export class Decisions {
     return true;
   }
 
-  /** Takes all decisions back. What was learned stays. */
+  /** Undoes all decisions but retains the learned clauses. */
   restart(): void {
     this.#backTo(0);
   }
@@ -122,7 +125,10 @@ export class Decisions {
     return conflict;
   }
 
-  /** Watches another literal in place of a refused one. If there is none, the refused one is the second from then on. */
+  /**
+   * Replaces a false watched literal with another. Returns false if it is not replaced, leaving the false literal in
+   * second position.
+   */
   #watchOther(clause: Clause, refused: number): boolean {
     const { literals } = clause;
     if (literals[0] === refused) {
@@ -141,7 +147,10 @@ export class Decisions {
     return false;
   }
 
-  /** The first unique implication point: the last literal of the level by which the contradiction was sure, then the earlier ones. */
+  /**
+   * Derives the learned clause, with the first unique implication point first, followed by the literals from earlier
+   * levels.
+   */
   #findCause(conflict: readonly number[], level: number): number[] {
     const earlier: number[] = [];
     const marked: number[] = [];
@@ -191,7 +200,7 @@ export class Decisions {
     this.#concluded = Math.min(this.#concluded, start);
   }
 
-  /** Drops the worse half of what was learned, unless something follows from it now. */
+  /** Deletes the worse half of the learned clauses, except those that are the reason for a current assignment. */
   #clean(): void {
     const inUse = new Set(this.taken.map((literal) => this.#reasons[literal >> 1]));
     const sorted = this.#learned.toSorted((a, b) => a.worth - b.worth);

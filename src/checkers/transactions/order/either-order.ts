@@ -4,12 +4,12 @@ import { KIND } from "../edge-list.ts";
 import type { Inference, Version } from "../inference.ts";
 import { restrict } from "./restrict.ts";
 
-/** Of longer histories no two writers are searched for. */
+/** The maximum history size for which pairs of writers are searched. */
 const MOST_TRANSACTIONS = 60;
 
 /**
- * Two writers of a key such that there is a cycle whichever of them came first, where no cycle rests on what is certain alone.
- * `findCycle` finds one in a history in which some later writers are known.
+ * Finds two writers of a key such that either order of them produces a cycle. Used when the known dependencies alone
+ * have no cycle. `findCycle` searches a copy of the history with the assumed write order added.
  */
 export function findEitherOrder(
   inference: Inference,

@@ -4,12 +4,12 @@ import { INITIAL, type Inference } from "../inference.ts";
 import type { OrderProblem } from "./problem.ts";
 import type { Conclusion, Pruning } from "./prune.ts";
 
-/** Conclusions are followed back to so many others. */
+/** The maximum number of inferences to trace back. */
 const MOST_FOLLOWED = 2000;
-/** Of blocks with more writers only the first and the last count. */
+/** For blocks with more writers than this, only the first and last are included. */
 const LONG = 100;
 
-/** The transactions from which pruning concluded that there is no order. */
+/** Returns the transactions from which pruning inferred that no order exists. */
 export function findEvidence(
   inference: Inference,
   problem: OrderProblem,
@@ -22,7 +22,7 @@ class Evidence {
   readonly #inference: Inference;
   readonly #problem: OrderProblem;
   readonly #pruning: Pruning;
-  /** The number of edges before any conclusion. */
+  /** The number of edges before the first inference. */
   readonly #first: number;
   readonly #transactions = new Set<number>();
   readonly #incoming: Int32Array;
@@ -61,7 +61,7 @@ class Evidence {
     return [edge, ...(this.#search(start, known.from(edge), known.length) ?? [])];
   }
 
-  /** The edges that refuse the opposite of a conclusion. */
+  /** Returns the path that rules out the opposite of an inference. */
   #findWay({ before, after, edges }: Conclusion): readonly number[] {
     for (const { writers } of [before, after])
       for (const writer of writers.length > LONG ? [writers[0]!, writers.at(-1)!] : writers)
@@ -73,7 +73,7 @@ class Evidence {
     );
   }
 
-  /** The way with the fewest edges, back from its end; only the first so many edges are looked at. */
+  /** Returns a shortest path, searching backward from `to` and using only the first `edges` edges. */
   #search(from: number, to: number, edges: number): readonly number[] | undefined {
     const { known } = this.#problem;
     const via = new Map<number, number>([[to, -1]]);
@@ -92,7 +92,7 @@ class Evidence {
     }
   }
 
-  /** Who wrote what one read and the other wrote over. */
+  /** Adds the writers of the versions that `reader` read and `writer` overwrote. */
   #addOverwritten(reader: number, writer: number): void {
     const { reads, writes } = this.#inference;
     for (const version of reads[reader] ?? [])
@@ -108,7 +108,10 @@ class Evidence {
   }
 }
 
-/** By node the last edge that leads to it, and by edge the one before it with the same end. */
+/**
+ * Builds linked lists of incoming edges: the last edge into each node and, for each edge, the previous one with the
+ * same target.
+ */
 function linkIncoming(nodes: number, edges: EdgeList): [last: Int32Array, before: Int32Array] {
   const last = new Int32Array(nodes).fill(-1);
   const before = new Int32Array(edges.length);

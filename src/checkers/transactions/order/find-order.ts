@@ -7,20 +7,24 @@ import { PolygraphSearch } from "./polygraph-search.ts";
 import { createProblem, type OrderForm, type OrderProblem } from "./problem.ts";
 import { Pruning } from "./prune.ts";
 
-/** A search takes so many steps for each transaction before more is concluded. */
+/** The search steps per transaction before the first round of pruning. */
 const SEARCH_STEPS = 50;
 
-/** `found`, `running` when the budget ran out, or transactions of which most often these alone have no order. */
+/**
+ * `found`, `running` if the budget ran out, or, if no order exists, a set of transactions that is usually unsatisfiable
+ * on its own.
+ */
 export type OrderAnswer = "found" | "running" | readonly number[];
 
 /**
- * Is there one order of all transactions (of their snapshots and commits, where those are two) in which every read sees the last
- * commit before it? That is what serializability, snapshot isolation and prefix consistency come down to (Biswas & Enea, OOPSLA
- * 2019, §5). Searching and concluding take turns: the one is quick where there is an order, the other where there is none.
+ * Searches for a total order of transactions, or of their snapshots and commits if those are split, in which every read
+ * observes the latest preceding commit. Serializability, snapshot isolation and prefix consistency all reduce to this
+ * problem (Biswas & Enea, OOPSLA 2019, §5). Search and pruning alternate: search is fast if an order exists, and
+ * pruning is fast if none does.
  */
 export function findOrder(inference: Inference, form: OrderForm, budget: Budget): OrderAnswer {
   if (form.time !== "none") return decide(inference, form, budget).answer;
-  // There are far fewer orders that keep sessions, and most stores keep them, or nearly.
+  // Try with session order first. It leaves far fewer orders, and most stores preserve it, or nearly so.
   const share = budget.aside(Math.floor((budget.maxSteps - budget.steps) / 2));
   const strong = decide(inference, { ...form, time: "sessions" }, share);
   budget.absorb(share);
@@ -52,7 +56,7 @@ interface Found {
   readonly order: Int32Array | undefined;
 }
 
-/** Searches from this order on, or from a guess. */
+/** Searches from the given order, or from a heuristic guess. */
 function search(
   problem: OrderProblem,
   inference: Inference,

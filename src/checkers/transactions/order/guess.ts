@@ -5,9 +5,9 @@ import type { Inference, Version } from "../inference.ts";
 import type { OrderForm } from "./problem.ts";
 
 /**
- * An order of all nodes that keeps the edges of a graph, and is often right where the store was: who would write over what others
- * have yet to read waits, and so does, under snapshot isolation, who would write what another is writing. When all wait, the
- * first of them goes on. Undefined when the graph has a cycle.
+ * Guesses a topological order that is often valid if the store behaved correctly. A transaction is delayed if it would
+ * overwrite a version with pending readers or, under snapshot isolation, write a key that another transaction is
+ * writing. If all are delayed, the earliest proceeds. Returns undefined if the graph has a cycle.
  */
 export function guessOrder(inference: Inference, form: OrderForm, graph: Graph): Int32Array | undefined {
   return new Guess(inference, form, graph).run();
@@ -18,9 +18,9 @@ class Guess {
   readonly #form: OrderForm;
   readonly #graph: Graph;
   readonly #priority: Float64Array;
-  /** By node: how many before it have not happened; −1 for those that wait. */
+  /** The number of unscheduled predecessors of each node. */
   readonly #missing: Int32Array;
-  /** By version: how many have yet to read it. */
+  /** The number of pending readers of each version. */
   readonly #pending: Map<Version, number>;
   readonly #current = new Map<number, Version>();
   readonly #writing = new Map<number, number>();
@@ -42,7 +42,10 @@ class Guess {
     this.#priority = this.#prioritize();
   }
 
-  /** Gates come at once, then what was begun or ended first. Without a clock, sessions go on side by side. */
+  /**
+   * Computes priorities: gates first, then nodes by invocation or completion entry. Without timestamps, sessions
+   * advance in lockstep.
+   */
   #prioritize(): Float64Array {
     const { transactions } = this.#inference;
     const priority = new Float64Array(this.#graph.nodes).fill(-1);
@@ -99,7 +102,7 @@ class Guess {
     }
   }
 
-  /** The key for which a node has to wait. */
+  /** Returns the key that blocks a node, if any. */
   #findObstacle(node: number): number | undefined {
     const { layout, isExclusive } = this.#form;
     if (node >= layout.nodes) return undefined;

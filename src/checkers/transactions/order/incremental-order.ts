@@ -1,11 +1,11 @@
 /**
- * A topological order of a graph that grows edge by edge and is taken back in reverse: the algorithm of Pearce & Kelly (ACM
- * Journal of Experimental Algorithmics 2006). Taking edges back leaves the order as it is.
+ * Maintains a topological order as edges are added, using the algorithm of Pearce & Kelly (ACM Journal of Experimental
+ * Algorithmics 2006). Edges can be removed in reverse order of insertion, which leaves the order unchanged.
  */
 export class IncrementalOrder {
-  /** By node its place in the order. */
+  /** Each node's position in the order. */
   readonly position: Int32Array;
-  /** The labels along the last cycle that was refused, and its nodes. */
+  /** The edge labels and the nodes of the cycle that the last rejected edge would have closed. */
   refused: readonly number[] = [];
   readonly cycle: number[] = [];
   steps = 0;
@@ -13,7 +13,7 @@ export class IncrementalOrder {
   #from = new Int32Array(1024);
   #to = new Int32Array(1024);
   #label = new Int32Array(1024);
-  /** By edge the one that was added before it at the same end. */
+  /** For each edge, the previously added edge with the same source, and the one with the same target. */
   #nextOut = new Int32Array(1024);
   #nextIn = new Int32Array(1024);
   readonly #out: Int32Array;
@@ -22,7 +22,7 @@ export class IncrementalOrder {
   readonly #via: Int32Array;
   #round = 0;
 
-  /** `order` has every node once. */
+  /** @param order - The initial order, which must contain every node exactly once. */
   constructor(order: Int32Array) {
     const nodes = order.length;
     this.position = new Int32Array(nodes);
@@ -37,7 +37,10 @@ export class IncrementalOrder {
     return 5 * this.#from.byteLength + 5 * this.position.byteLength;
   }
 
-  /** Adds an edge unless it closes a cycle: then false, and `refused` has the labels of the others, without −1. */
+  /**
+   * Adds an edge. If it would close a cycle, returns false and sets `refused` to the labels of the cycle's other edges,
+   * excluding -1.
+   */
   add(from: number, to: number, label: number): boolean {
     if (this.position[from]! >= this.position[to]! && !this.#makeRoom(from, to)) return false;
     if (this.length === this.#from.length) this.#grow();
@@ -52,7 +55,7 @@ export class IncrementalOrder {
     return true;
   }
 
-  /** Takes back all edges but the first so many. */
+  /** Removes all edges except the first `length`. */
   truncate(length: number): void {
     while (this.length > length) {
       const edge = --this.length;
@@ -61,7 +64,9 @@ export class IncrementalOrder {
     }
   }
 
-  /** Moves what leads to `from` before what `to` leads to; false when there is a way from `to` to `from`. */
+  /**
+   * Moves the ancestors of `from` before the descendants of `to`. Returns false if there is a path from `to` to `from`.
+   */
   #makeRoom(from: number, to: number): boolean {
     const later = this.#visitLater(to, from);
     if (later === undefined) return false;
@@ -74,7 +79,10 @@ export class IncrementalOrder {
     return true;
   }
 
-  /** All nodes after `start` and not after `end`; undefined when `end` is among them. Ways with the fewest labels come first. */
+  /**
+   * Returns the nodes reachable from `start` that are not ordered after `end`, or undefined if `end` is reachable.
+   * Paths with the fewest labeled edges are explored first.
+   */
   #visitLater(start: number, end: number): number[] | undefined {
     const round = ++this.#round;
     const limit = this.position[end]!;

@@ -3,17 +3,17 @@ import { ChoiceSolver } from "./choice-solver.ts";
 import { IncrementalOrder } from "./incremental-order.ts";
 import { visitChoice, type Block, type OrderProblem } from "./problem.ts";
 
-/** Of the blocks that come too early after one, so many at a time become choices. */
+/** The maximum number of choices added per block in one scan. */
 const MOST_AFTER_ONE = 8;
 
 /**
- * Looks for the order that a problem asks for, from a first guess on. Only for two blocks that the order
- * at hand mixes up there is a choice to make, so where the guess is right there is none.
+ * Solves an `OrderProblem` lazily, starting from a guessed order. A choice is created only for two blocks that overlap
+ * in the current order, so a correct guess needs no choices.
  */
 export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
   readonly #problem: OrderProblem;
   readonly #solver: ChoiceSolver;
-  /** By key, in the order in which the last look found them. */
+  /** The blocks of each key, in the order found by the last scan. */
   readonly #blocks: readonly Block[][];
   readonly #size: number;
   #isPossible = true;
@@ -38,7 +38,7 @@ export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
     return this.#solver.bytes;
   }
 
-  /** All nodes in the order at hand. */
+  /** All nodes, in the current order. */
   get order(): Int32Array {
     const { position } = this.#solver.order;
     const order = new Int32Array(position.length);
@@ -46,7 +46,7 @@ export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
     return order;
   }
 
-  /** Transactions that were part of a contradiction, in their order. */
+  /** The transactions involved in a conflict, in ascending order. */
   get contradicted(): readonly number[] {
     const { layout } = this.#problem.form;
     const found = new Set<number>();
@@ -69,7 +69,7 @@ export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
     return "running";
   }
 
-  /** Makes choices of the pairs of blocks that the order at hand mixes up; false when there is none. */
+  /** Adds a choice for pairs of blocks that overlap in the current order. Returns false if there are none. */
   #addChoices(): boolean {
     const { position } = this.#solver.order;
     this.#scanned += this.#size;

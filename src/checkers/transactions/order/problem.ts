@@ -2,46 +2,49 @@ import { visitTime, type Layout, type Time } from "../dependencies.ts";
 import { EdgeList, KIND } from "../edge-list.ts";
 import { INITIAL, type Inference, type Version } from "../inference.ts";
 
-/** The kind of order that is searched for. */
+/** The constraints on the order being searched for. */
 export interface OrderForm {
   readonly layout: Layout;
-  /** Whether nobody commits a write to a key between snapshot and commit of another that writes it (snapshot isolation). */
+  /**
+   * Whether no other write to a key may commit between the snapshot and commit of a transaction that writes it
+   * (snapshot isolation).
+   */
   readonly isExclusive: boolean;
   readonly time: Time;
 }
 
 /**
- * Versions of one key with no other between them: each writer but the first read the version before its own, and nobody may
- * write between the two.
+ * A chain of consecutive versions of one key. Each writer after the first read the preceding version, and no other
+ * write may come between them.
  */
 export interface Block {
   /** The writers of all versions, in order. */
   readonly writers: readonly number[];
-  /** Snapshot and commit of the first writer. */
+  /** The snapshot and commit nodes of the first writer. */
   readonly begin: number;
   readonly end: number;
-  /** Commit of the last writer. */
+  /** The commit node of the last writer. */
   readonly last: number;
-  /** The snapshots that hold the last version. */
+  /** The snapshot nodes of the transactions that read the last version. */
   readonly readers: readonly number[];
-  /** Comes after the last commit and after all those snapshots. */
+  /** A node that follows the last commit and all of `readers`. */
   readonly gate: number;
 }
 
 /**
- * The question whether there is one order of all transactions in which every read sees the last commit before it. It is a
- * polygraph (Papadimitriou, JACM 1979) in the generalized form of PolySI (Huang et al., VLDB 2023): a graph of what is known, and
- * for every two blocks of a key the choice which of them comes first. An order exists exactly when some choice leaves the graph
- * without a cycle.
+ * The problem of finding a total order of transactions in which every read observes the latest preceding commit. It is
+ * a polygraph (Papadimitriou, JACM 1979) in the generalized form of PolySI (Huang et al., VLDB 2023): a graph of known
+ * edges, plus a choice of order for each pair of blocks of a key. An order exists if and only if some combination of
+ * choices leaves the graph acyclic.
  */
 export interface OrderProblem {
   readonly form: OrderForm;
-  /** Nodes of the layout, then gates. */
+  /** The number of nodes. The layout's nodes come first, followed by gates. */
   readonly nodes: number;
   readonly known: EdgeList;
-  /** By key the blocks whose order is open. */
+  /** The blocks of each key whose relative order must be chosen. */
   readonly blocks: readonly (readonly Block[])[];
-  /** By gate, from `layout.nodes` on: the writer of the version. */
+  /** The writer of each gate's version, indexed from `layout.nodes`. */
   readonly gateWriters: readonly number[];
 }
 
@@ -49,7 +52,7 @@ export function createProblem(inference: Inference, form: OrderForm): OrderProbl
   return new Builder(inference, form).build();
 }
 
-/** Visits the edges that say that one block comes before another. */
+/** Visits the edges that order one block before another. */
 export function visitChoice(
   { isExclusive }: OrderForm,
   before: Block,
@@ -66,7 +69,7 @@ class Builder {
   readonly #known = new EdgeList();
   readonly #gateWriters: number[] = [];
   readonly #gates = new Map<Version, number>();
-  /** By version: that of the first who read it and wrote the key. */
+  /** Maps a version to the version written by the first transaction that read it and wrote the same key. */
   readonly #next = new Map<Version, Version>();
 
   constructor(inference: Inference, form: OrderForm) {
@@ -136,12 +139,15 @@ class Builder {
     };
   }
 
-  /** Links a version to its readers and these to a gate, which is the writer or the reader where there is no other. */
+  /**
+   * Links a version to its readers and the readers to a gate, which it returns. With fewer than two readers, the gate
+   * is the only reader or the writer.
+   */
   #addReaders(version: Version): number {
     const { begin, end, isSplit, nodes } = this.#form.layout;
     const { writer } = version;
     if (writer >= 0) for (const reader of version.readers) this.#link(end(writer), begin(reader));
-    // A transaction that happens at once cannot come before its own write.
+    // A single-node transaction cannot precede its own write.
     const next = isSplit ? undefined : this.#next.get(version)?.writer;
     const readers = version.readers.filter((reader) => reader !== next).map(begin);
     let gate = readers[0] ?? (writer < 0 ? -1 : end(writer));
@@ -154,7 +160,7 @@ class Builder {
     return gate;
   }
 
-  /** Everybody writes after those who read the initial version. */
+  /** Orders the readers of the initial version before all writers of the key. */
   #addInitial(version: Version, blocks: readonly Block[]): void {
     this.#addReaders(version);
     for (const { writers } of blocks) this.#addOverwrite(version, writers[0]!);
@@ -168,7 +174,7 @@ class Builder {
     }
   }
 
-  /** Who read a version comes before who wrote a later one. */
+  /** Orders the readers of a version before the writer of a later version. */
   #addOverwrite(version: Version, writer: number): void {
     const { end, isSplit } = this.#form.layout;
     const gate = this.#gates.get(version) ?? -1;

@@ -4,7 +4,10 @@ import { Graph } from "../graph.ts";
 import { Closure, sortGraph } from "./closure.ts";
 import { visitChoice, type Block, type OrderProblem } from "./problem.ts";
 
-/** Why one block comes before another: the graph had a way that refuses the opposite, when it had so many edges. */
+/**
+ * An inferred order of two blocks. The first `edges` edges of the graph contain a path that rules out the opposite
+ * order.
+ */
 export interface Conclusion {
   readonly before: Block;
   readonly after: Block;
@@ -12,21 +15,24 @@ export interface Conclusion {
 }
 
 /**
- * Adds to what is known the order of every two blocks that can come in one order only, since the other would close a cycle: the
- * pruning of PolySI (Huang et al., VLDB 2023).
+ * The pruning step of PolySI (Huang et al., VLDB 2023). If one order of two blocks would close a cycle, the other order
+ * is added to the known edges.
  */
 export class Pruning {
   readonly #problem: OrderProblem;
-  /** By edge after those that were known at first: where it is from. */
+  /** The inference that produced each added edge. */
   readonly conclusions: Conclusion[] = [];
-  /** Two blocks that can come in neither order. There are none when the conclusions of one round have a cycle together. */
+  /**
+   * The two orders of a pair of blocks for which neither is possible. Undefined if the inferences of one round only
+   * form a cycle together.
+   */
   contradiction: readonly Conclusion[] | undefined;
 
   constructor(problem: OrderProblem) {
     this.#problem = problem;
   }
 
-  /** Concludes what follows from what is known: `more` when there may be more to conclude then. */
+  /** Runs one round of pruning. Returns `more` if another round may infer more edges. */
   run(budget: Budget): "impossible" | "running" | "done" | "more" {
     const { nodes, known, blocks } = this.#problem;
     if (!budget.aside(Infinity).hold(Closure.bytesFor(nodes))) return "done";
@@ -44,14 +50,15 @@ export class Pruning {
     return known.length === length ? "done" : "more";
   }
 
-  /** Decides what can be decided among the blocks of one key; answers both orders of two that can come in neither. */
+  /** Infers the forced orders among one key's blocks. If a pair can go in neither order, returns both orders. */
   #decide(blocks: readonly Block[], closure: Closure, edges: number): readonly Conclusion[] | undefined {
     const { isExclusive } = this.#problem.form;
     const places = placeBlocks(blocks, closure.position);
     const { sorted, begin, end, last, gate } = places;
     const isBefore = (one: number, other: number): boolean =>
       closure.has(gate[one]!, end[other]!) && (!isExclusive || closure.has(last[one]!, begin[other]!));
-    // The first way back would be along the edge to the end, the second along that to the beginning.
+    // An order adds an edge to the other block's commit and, under snapshot isolation, one to its snapshot. Either can
+    // close a cycle.
     const isRefused = (one: number, other: number): boolean =>
       end[other] === gate[one] ||
       closure.has(end[other]!, gate[one]!) ||
@@ -90,7 +97,7 @@ export class Pruning {
   }
 }
 
-/** Blocks by the place of their first commit, and the places of their nodes. */
+/** Sorts blocks by the position of their first commit and returns the positions of their nodes. */
 function placeBlocks(
   blocks: readonly Block[],
   position: Int32Array,

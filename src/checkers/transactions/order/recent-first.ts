@@ -1,6 +1,6 @@
 /**
- * Numbers in the order in which they were last moved to the front, and a cursor to the foremost that is open: the decision queue
- * of SAT solvers (variables move to front: Ryan 2004; Biere & Fröhlich, SAT 2015).
+ * The variable move-to-front (VMTF) decision queue of SAT solvers (Ryan 2004; Biere & Fröhlich, SAT 2015). Variables
+ * are ordered by when they were last moved to the front, and a cursor tracks the first unassigned one.
  */
 export class RecentFirst {
   readonly #newer: number[] = [];
@@ -10,7 +10,7 @@ export class RecentFirst {
   #cursor = -1;
   #moves = 0;
 
-  /** Adds the next number, in front and open. */
+  /** Adds the next variable at the front, unassigned. */
   add(): void {
     const one = this.#newer.length;
     this.#newer.push(-1);
@@ -20,7 +20,7 @@ export class RecentFirst {
     this.#cursor = one;
   }
 
-  /** Moves a number that is not open. */
+  /** Moves an assigned variable to the front. */
   moveToFront(one: number): void {
     if (one === this.#front) return;
     const newer = this.#newer[one]!;
@@ -31,12 +31,12 @@ export class RecentFirst {
     this.#putInFront(one);
   }
 
-  /** Says that a number is open again. */
+  /** Marks a variable as unassigned again. */
   reopen(one: number): void {
     if (this.#cursor < 0 || this.#moved[one]! > this.#moved[this.#cursor]!) this.#cursor = one;
   }
 
-  /** The foremost number that is open, or −1. */
+  /** Returns the first unassigned variable, or -1. */
   findOpen(isOpen: (one: number) => boolean): number {
     while (this.#cursor >= 0 && !isOpen(this.#cursor)) this.#cursor = this.#older[this.#cursor]!;
     return this.#cursor;

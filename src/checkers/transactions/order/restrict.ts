@@ -1,6 +1,6 @@
 import type { Inference, Version } from "../inference.ts";
 
-/** The same history with these transactions only. Of their reads those stay whose writer does. */
+/** Restricts an inference to the given transactions. Reads from removed transactions are dropped. */
 export function restrict(inference: Inference, kept: readonly number[]): Inference {
   const numbers = new Map(kept.map((one, number) => [one, number]));
   const renumber = (some: readonly number[]): number[] => some.flatMap((one) => numbers.get(one) ?? []);

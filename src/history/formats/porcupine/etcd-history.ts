@@ -3,13 +3,13 @@ import type { Value } from "../../value.ts";
 import { errorOf, keyOf, textOf, toFields, toList, writtenBy } from "./etcd-request.ts";
 import type { RecordedCall } from "./recorded-call.ts";
 
-/** What all requests of a history tell together, and no single one. */
+/** Facts derived from all requests in an etcd history. */
 export interface EtcdHistory {
-  /** All keys that occur, sorted. */
+  /** All keys in the history, sorted. */
   readonly keys: readonly string[];
-  /** The value that a revision gave to a key, by both. */
+  /** The value written to each key at each revision, keyed by `revisionName`. */
   readonly revisions: ReadonlyMap<string, Value>;
-  /** By lease what was put under it, as keys and values. */
+  /** The key-value pairs written under each lease. */
   readonly leased: ReadonlyMap<Value, readonly (readonly [key: string, value: Value])[]>;
 }
 

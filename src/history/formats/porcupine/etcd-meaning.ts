@@ -3,7 +3,7 @@ import { readEtcdHistory, revisionName, type EtcdHistory } from "./etcd-history.
 import { errorOf, keyOf, textOf, toFields, toList, writtenBy, type Fields } from "./etcd-request.ts";
 import type { Meaning, RecordedCall } from "./recorded-call.ts";
 
-/** A call and its meaning; a call may have several, or none that a model of keys and values knows. */
+/** A call and one operation derived from it. A call may yield several key-value operations, or none. */
 export interface Meant {
   readonly call: RecordedCall;
   readonly meaning: Meaning;
@@ -11,18 +11,19 @@ export interface Meant {
 
 export interface EtcdMeanings {
   readonly meant: readonly Meant[];
-  /** Requests that say nothing about present values. */
+  /** The number of requests omitted because they reveal nothing about current values. */
   readonly left: number;
-  /** Requests over several keys. */
+  /** The number of multi-key requests. */
   readonly joint: number;
 }
 
 /**
- * The operations of etcd's robustness tests, key by key. A condition on the revision of a key is one on its value: who wrote that
- * revision is told by the answers to writes and by reads. A revoked lease may have deleted whatever was put under it.
+ * Converts the requests of etcd's robustness tests to single-key operations. A condition on a key's revision becomes a
+ * condition on its value, using write responses and reads to map revisions to values. Revoking a lease may have deleted
+ * any value written under it.
  *
- * Decision: a request over several keys becomes an operation on each. Linearizability is local: where the whole history is
- * linearizable, that of every key is. What is lost is whether such a request took effect at once.
+ * A multi-key request becomes one operation per key. This is sound because linearizability is local: if the whole
+ * history is linearizable, so is each key's. The atomicity of such requests is not checked.
  */
 export function etcdMeanings(calls: readonly RecordedCall[]): EtcdMeanings {
   const history = readEtcdHistory(calls);
@@ -40,12 +41,14 @@ export function etcdMeanings(calls: readonly RecordedCall[]): EtcdMeanings {
   return { meant, left, joint };
 }
 
-/** A call of nobody that never returned: it may have done its work at any time, or none. */
+/**
+ * Returns a copy of the call that has no client and never returns, so it may take effect at any later time, or never.
+ */
 function openCall(call: RecordedCall): RecordedCall {
   return { ...call, client: null, returnedAt: undefined };
 }
 
-/** The parts of one call ran at once, so each but the first is made by a client of its own. */
+/** Assigns each part of a call after the first to its own client, because the parts are concurrent. */
 function partOfCall(call: RecordedCall, part: number): RecordedCall {
   return part === 0 ? call : { ...call, client: `${keyText(call.client)}.${part + 1}` };
 }
@@ -59,7 +62,7 @@ function meaningsOf(call: RecordedCall, history: EtcdHistory): readonly Meaning[
   return deleted.map(([key, value]) => ({ ...casOf(key, value, null, "info"), output: null }));
 }
 
-/** Reads of the keys of a range as they are now; of an old revision nothing is told. */
+/** Converts a range request to one read per key. Reads at an old revision are omitted. */
 function readsOf(range: Fields, { output }: RecordedCall, { keys }: EtcdHistory): readonly Meaning[] {
   const { Start: key, End: end = "", Revision: revision = 0 } = range;
   if (typeof key !== "string" || revision !== 0) return [];
@@ -69,7 +72,10 @@ function readsOf(range: Fields, { output }: RecordedCall, { keys }: EtcdHistory)
   return end === "" ? [{ f: "read", key, input: null, type: "fail", output: null, error }] : [];
 }
 
-/** What is under each key of a range, also where that is nothing. A limited answer ends at its last key. */
+/**
+ * Returns the value of each key in a range, or null if it is absent. A truncated response covers the range only up to
+ * its last key.
+ */
 function foundIn(
   { Start: start, End: end = "" }: Fields,
   { KVs: pairs, Count: count }: Fields,
@@ -86,7 +92,7 @@ function foundIn(
   return keys.filter(isAsked).map((key) => [key, values.get(key) ?? null]);
 }
 
-/** What a transaction found under a key, and what it left there; undefined where that is not told. */
+/** The values that a transaction observed at a key and wrote to it. Each is undefined if unknown. */
 interface Effect {
   readonly found?: Value;
   readonly left?: Value;
@@ -134,7 +140,7 @@ function meaningOf(key: string, { found, left }: Effect, error: string | undefin
   return [error === undefined ? meaning : { ...meaning, error }];
 }
 
-/** A transaction that did nothing because the one value that it asked for was not there. */
+/** Converts a transaction whose only condition did not hold to a failed cas. */
 function refusalOf(
   expected: readonly Fields[],
   onSuccess: readonly Value[],
@@ -158,7 +164,7 @@ function casOf(key: string, old: Value, value: Value, type: Meaning["type"]): Me
   return { f: "cas", key, input: [old, value], type, output: [old, value] };
 }
 
-/** The value that a condition asks for; undefined when nobody saw who wrote that revision. */
+/** Returns the value that a condition expects, or undefined if the history does not reveal that revision's value. */
 function expectedValue(
   { Key: key, ExpectedRevision: revision = 0, ExpectedVersion: version = 0 }: Fields,
   { revisions }: EtcdHistory,

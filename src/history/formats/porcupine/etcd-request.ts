@@ -2,24 +2,24 @@ import type { Value } from "../../value.ts";
 
 export type Fields = { readonly [name: string]: Value | undefined };
 
-/** True for a request of etcd's robustness tests (tests/robustness/model/types.go). */
+/** Returns whether the input is a request from etcd's robustness tests (tests/robustness/model/types.go). */
 export function isEtcdRequest(input: Value): boolean {
   const { Type: type } = toFields(input);
   return typeof type === "string" && ("Txn" in toFields(input) || "Range" in toFields(input));
 }
 
-/** The key that one step of a transaction is about; of a range the first. */
+/** Returns the key of a transaction step, or the first key of a range. */
 export function keyOf({ Type: type, Put: put, Delete: deleted, Range: range }: Fields): Value | undefined {
   if (type === "put-operation") return toFields(put).Key;
   return type === "delete-operation" ? toFields(deleted).Key : toFields(range).Start;
 }
 
-/** Nothing for a deletion. */
+/** Returns the value that a step writes, or null for a deletion. */
 export function writtenBy({ Type: type, Put: put }: Fields): Value {
   return type === "put-operation" ? textOf(toFields(put).Value) : null;
 }
 
-/** Long values are kept by their hashes. */
+/** Returns a value's text, or its hash if the value was too long to be recorded. */
 export function textOf(value: Value | undefined): Value {
   const { Value: text, Hash: hash } = toFields(value);
   return typeof text === "string" && text !== "" ? text : (hash ?? "");

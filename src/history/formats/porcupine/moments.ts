@@ -1,7 +1,7 @@
 import type { OtherField } from "../../normalize/raw-entry.ts";
 import { entryTypeOf } from "../../normalize/aliases.ts";
 
-/** Nanoseconds of the units that a field's name may end with. */
+/** The number of nanoseconds in each unit suffix of a field name. */
 const UNITS: Readonly<Record<string, number>> = {
   ns: 1,
   nanos: 1,
@@ -15,25 +15,31 @@ const UNIT = `(${Object.keys(UNITS).join("|")})?`;
 const CALL = new RegExp(
   `^(?:call(?:ed)?|start(?:ed)?|begin|invoked?|invocation)(?:time|at|ts)?${UNIT}$|^sts$`,
 );
-/** `ret` and `response` alone are answers. TimeKiller has `sts` and `cts` for the times of a transaction's snapshot and commit. */
+/**
+ * Matches completion time fields. A bare `ret` or `response` is a result, not a time. TimeKiller uses `sts` and `cts`
+ * for a transaction's snapshot and commit times.
+ */
 const RETURN = new RegExp(
   `^(?:(?:return(?:ed)?|end(?:ed)?|finish(?:ed)?|completed?)(?:time|at|ts)?|(?:ret|response|commit(?:ted)?)(?:time|at|ts))${UNIT}$|^cts$`,
 );
 
-/** When an operation began or ended, as the file has it. */
+/** An operation's start or end time, as recorded in the file. */
 export interface Moment extends OtherField {
-  /** Nanoseconds of one unit, where the name tells: by its suffix, or as Porcupine's `Call` and `Return`. */
+  /**
+   * Nanoseconds per unit, if the field name implies a unit through its suffix or by being Porcupine's `Call` or
+   * `Return`.
+   */
   readonly unit?: number;
-  /** A time of a hybrid clock: only which is later counts. */
+  /** Whether this is a hybrid logical clock time, for which only the order is meaningful. */
   readonly isHybrid?: true;
 }
 
 /**
- * The fields that tell when an operation began and ended: porcupine's `Call` and `Return`, `start` and `end`, `invoke_ns` and
- * `complete_ns`, …
+ * Finds an operation's start and end time fields, such as Porcupine's `Call` and `Return`, `start` and `end`, or
+ * `invoke_ns` and `complete_ns`.
  */
 export function findMoments(fields: ReadonlyMap<string, OtherField>): { call?: Moment; end?: Moment } {
-  // An entry of another format may have such fields, too.
+  // Entries in other formats may also have such fields.
   if (fields.has("type") && (fields.has("f") || entryTypeOf(fields.get("type")!.value) !== undefined))
     return {};
   const call = findMoment(fields, "call", CALL);
@@ -55,7 +61,9 @@ function findMoment(fields: ReadonlyMap<string, OtherField>, own: string, names:
   return undefined;
 }
 
-/** `{"p": 1700000000000, "l": 3}`, a physical and a logical part, as one integer. */
+/**
+ * Packs a hybrid timestamp with physical and logical parts, such as `{"p": 1700000000000, "l": 3}`, into one integer.
+ */
 function fromHybrid(field: OtherField): Moment {
   const { value } = field;
   if (typeof value !== "object" || value === null || !("p" in value)) return field;
@@ -64,10 +72,10 @@ function fromHybrid(field: OtherField): Moment {
   return { ...field, value: String((BigInt(physical!) << LOGICAL_BITS) + BigInt(logical!)), isHybrid: true };
 }
 
-/** More than any database uses. */
+/** The width of the logical part, which is more than any database uses. */
 const LOGICAL_BITS = 32n;
 
-/** A number, an integer in quotes, a date, or null for what never ended. */
+/** Returns whether a field holds a number, a quoted integer, a date, or null for an operation that never ended. */
 function isTime({ value }: OtherField): boolean {
   return value === null || typeof value === "number" || (typeof value === "string" && /^-?\d/.test(value));
 }

@@ -5,7 +5,7 @@ import { entryTypeOf } from "../../normalize/aliases.ts";
 import { keyText, valueText, type Value } from "../../value.ts";
 import { fieldsOf, firstOf, type Meaning, type RecordedCall } from "./recorded-call.ts";
 
-/** Names of what an operation may tell, in lower case without `_` and `-`. */
+/** The recognized field names for each part of an operation, in lowercase and without `_` or `-`. */
 export const NAMES = {
   f: ["f", "op", "operation", "type", "method", "action", "kind", "command", "cmd", "name", "optype"],
   key: ["key", "k", "register", "object", "variable"],
@@ -33,16 +33,16 @@ export const NAMES = {
   outcome: ["status", "outcome"],
 };
 
-/** The numbers of operations in the key-value model of MIT's course 6.5840, which many exercises took over. */
+/** The operations, by number, of the key-value model in MIT's 6.5840 course, which many exercises reuse. */
 const COURSE_OPERATIONS = ["get", "put", "append"];
 
-/** Errors that tell of an empty key rather than of a failure, and texts that stand for no error. */
+/** Errors that indicate a missing key rather than a failure, and strings that mean no error. */
 const NOTHING_THERE = /no.?such.?key|no.?key|not.?found/i;
 const NO_ERROR = /^(?:ok|none|nil|null|)$/i;
 
 /**
- * Go leaves out fields that are false (`omitempty`): where some reads say that a key was found and none that it was not, the others
- * did not find it. The names of such fields, each behind its operation's.
+ * Finds boolean fields that Go omits when false (`omitempty`). If a flag such as `found` is sometimes true and never
+ * false, its absence means false. Returns each such field name, prefixed by its operation name.
  */
 export function findOmitted(calls: readonly RecordedCall[]): ReadonlySet<string> {
   const said = new Map<string, boolean>();
@@ -60,7 +60,10 @@ export function findOmitted(calls: readonly RecordedCall[]): ReadonlySet<string>
   return new Set([...said].filter(([, isAlwaysTrue]) => isAlwaysTrue).map(([flag]) => flag));
 }
 
-/** What plain input and output mean, such as `{"f":"write","key":"x","value":1}`; undefined for others. */
+/**
+ * Interprets a call with a simple input and output, such as `{"f":"write","key":"x","value":1}`. Returns undefined for
+ * other calls.
+ */
 export function plainMeaning(
   { input, output }: RecordedCall,
   omitted: ReadonlySet<string>,
@@ -75,7 +78,7 @@ export function plainMeaning(
   if (value === undefined) return undefined;
   if (output === undefined) return { ...named, input: value, type: "info", output: null };
   const answer = answerOf(f, value, output, { omitted, missing: isCourseInput(input) ? "" : null });
-  // An operation in one object that has no field for what was read: it would else have read nothing.
+  // Reject a single-object read that has no result field, which would otherwise appear to have read null.
   const isTold =
     input !== output ||
     !isRead(f) ||
@@ -84,13 +87,16 @@ export function plainMeaning(
     NAMES.isThere.some((name) => omitted.has(`${f} ${name}`)) ||
     isNothingThere(firstOf(asked, NAMES.outcome));
   if (!isTold) return undefined;
-  // Written out for the usual operation: spreads cost many times as much.
+  // Use an object literal for the common case, because spreads are much slower.
   if (key !== null && answer.error === undefined)
     return { f, key: keyText(key), input: value, type: answer.type, output: answer.output };
   return { ...named, input: value, ...answer };
 }
 
-/** True for inputs whose operation is a number: those of a model in which a missing key reads as the empty text. */
+/**
+ * Returns whether the input has a numeric operation, as in the MIT 6.5840 model, where a missing key reads as the empty
+ * string.
+ */
 export function isCourseInput(input: Value): boolean {
   const asked = fieldsOf(input);
   return typeof asked?.get("op") === "number" && asked.has("key");
@@ -103,7 +109,10 @@ function operationOf(asked: ReadonlyMap<string, Value>): string | undefined {
   return operationName(name);
 }
 
-/** Undefined for a write that does not say what it wrote: it would else have written nothing. */
+/**
+ * Returns an operation's input, or undefined for a write without a value, which would otherwise appear to have written
+ * null.
+ */
 function inputOf(f: string, asked: ReadonlyMap<string, Value>): Value | undefined {
   if (isRead(f)) return null;
   const given = firstOf(asked, NAMES.value);
@@ -122,7 +131,7 @@ function isDeletion(asked: ReadonlyMap<string, Value>): boolean {
 
 interface Answers {
   readonly omitted: ReadonlySet<string>;
-  /** What a key reads as under which nothing is. */
+  /** The value that a read of a missing key returns. */
   readonly missing: Value;
 }
 
@@ -145,11 +154,11 @@ function answerOf(
   if (outcome === "info" || outcome === "fail")
     return { type: outcome, output: null, error: text || outcome };
   if (isRead(f) && isEmpty) return { type: "ok", output: missing };
-  // Nobody knows whether a write that ended with an error took effect.
+  // A write that ended with an error is indeterminate.
   if (!NO_ERROR.test(text)) return { type: isRead(f) ? "fail" : "info", output: null, error: text };
   const isDone = flagOf(NAMES.isDone);
   if (f === "cas" && isDone !== undefined) return bareAnswer(f, input, isDone);
-  // The empty text is left out, too.
+  // Go also omits empty strings.
   const value = firstOf(fields, NAMES.output) ?? (isRead(f) && isThere === true ? "" : null);
   return bareAnswer(f, input, value);
 }
@@ -168,7 +177,7 @@ function isRead(f: string): boolean {
   return f === "read" || f === "get";
 }
 
-/** Of a write only that it was done matters. */
+/** Returns whether an operation has a meaningful result. For a write, only success matters. */
 function isAnswered(f: string): boolean {
   return !["write", "put", "append", "add", "enqueue"].includes(f);
 }

@@ -28,7 +28,7 @@ export interface NamedText {
   readonly text: string;
 }
 
-/** Tells by the names of its first object whether a text holds porcupine's `Operation`s or `Event`s as JSON. */
+/** Detects Porcupine `Operation` or `Event` JSON from the field names of the first object. */
 export function findPorcupine(text: string): PorcupineFormat | undefined {
   if (!/^\s*\[?\s*\{/.test(text.slice(0, 4096))) return undefined;
   const names = fieldsOfFirst(text);
@@ -39,8 +39,9 @@ export function findPorcupine(text: string): PorcupineFormat | undefined {
 }
 
 /**
- * Porcupine's histories as Go writes them: one `Operation` with `ClientId`, `Input`, `Call`, `Output` and `Return` an object, or one `Event`
- * with `Kind` (true for a return), `Value` and `Id`. Of the files of several clients every one holds a part of the same history.
+ * Parses Porcupine histories as Go serializes them. Each object is either an `Operation` with `ClientId`, `Input`,
+ * `Call`, `Output` and `Return`, or an `Event` with `Kind` (true for a return), `Value` and `Id`. Multiple files, such
+ * as one per client, are merged into one history.
  */
 export function readPorcupine(
   files: readonly NamedText[],
@@ -80,7 +81,7 @@ function describeOverlapping(client: Value): string[] {
 
 interface ReadCalls {
   readonly calls: RecordedCall[];
-  /** False where times give an order only. */
+  /** Whether the times are real timestamps rather than only an order. */
   readonly hasTimes: boolean;
 }
 
@@ -136,7 +137,7 @@ function fieldsOfRaw({ fields, offsets, others }: RawEntry): Fields {
   return found;
 }
 
-/** The fields of the first object; those before a mistake where it has one. */
+/** Returns the fields of the first object, ignoring syntax errors. */
 function fieldsOfFirst(text: string): Fields {
   let fields: Fields = new Map();
   try {
@@ -164,7 +165,7 @@ function readOperations(objects: readonly ReadObject[], places: Places): ReadCal
   return { calls, hasTimes: !isUnitless };
 }
 
-/** Joins the event of a return with that of its call. Their places in the file are their times. */
+/** Pairs each return event with its call event, using their positions in the file as times. */
 function joinEvents(objects: readonly ReadObject[], places: Places): ReadCalls {
   const calls: RecordedCall[] = [];
   const open = new Map<string, number>();
@@ -195,7 +196,7 @@ function joinEvents(objects: readonly ReadObject[], places: Places): ReadCalls {
   return { calls, hasTimes: false };
 }
 
-/** Go has `CallEvent` as false and `ReturnEvent` as true. */
+/** Returns whether an event is a return. Go encodes `CallEvent` as false and `ReturnEvent` as true. */
 function isReturn(kind: Value, offset: number): boolean {
   const name = typeof kind === "string" ? kind.toLowerCase().replace(/event$/, "") : kind;
   if (name === true || name === 1 || name === "return") return true;

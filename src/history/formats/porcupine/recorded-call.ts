@@ -1,9 +1,12 @@
 import type { Value } from "../../value.ts";
 
-/** One operation as porcupine has it. Input and output are what the recorder's own model takes. */
+/** A Porcupine operation. Its input and output are in the format of the recorder's own model. */
 export interface RecordedCall {
   readonly client: Value;
-  /** Times in nanoseconds, or places in the file where there are no times. Undefined for a call that never returned. */
+  /**
+   * The call and return times in nanoseconds, or file positions if there are no timestamps. `returnedAt` is undefined
+   * if the call never returned.
+   */
   readonly calledAt: number;
   readonly returnedAt: number | undefined;
   readonly input: Value;
@@ -13,7 +16,7 @@ export interface RecordedCall {
   readonly column: number;
 }
 
-/** The meaning of one call, in the words of a history. */
+/** A call interpreted as a history operation. */
 export interface Meaning {
   readonly f: string;
   readonly key?: string;
@@ -23,7 +26,10 @@ export interface Meaning {
   readonly error?: string;
 }
 
-/** The fields of an object by their names in lower case without `_` and `-`; undefined for what is no object. */
+/**
+ * Returns an object's fields, keyed by lowercase name without `_` or `-`. Returns undefined if the value is not an
+ * object.
+ */
 export function fieldsOf(value: Value | undefined): ReadonlyMap<string, Value> | undefined {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
   const record = value as { readonly [name: string]: Value };
@@ -32,7 +38,7 @@ export function fieldsOf(value: Value | undefined): ReadonlyMap<string, Value> |
   return fields;
 }
 
-/** A history has few names, and each of them in every line. */
+/** A cache of normalized names. A history repeats the same few field names on every line. */
 const bareNames = new Map<string, string>();
 const MOST_NAMES = 1000;
 
@@ -44,7 +50,7 @@ export function bareName(name: string): string {
   return bare;
 }
 
-/** The first of these fields that is there. */
+/** Returns the value of the first of the named fields that is present. */
 export function firstOf(fields: ReadonlyMap<string, Value>, names: readonly string[]): Value | undefined {
   return fields.get(names.find((name) => fields.has(name)) ?? "");
 }

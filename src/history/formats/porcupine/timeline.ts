@@ -4,11 +4,11 @@ import { keyText, type Value } from "../../value.ts";
 import type { Meant } from "./etcd-meaning.ts";
 
 /**
- * The entries of such calls, in order of time. What touches was at once, as porcupine has it: a call at the very moment of another's
- * return may have come before it.
+ * Converts calls to history entries in time order. As in Porcupine, intervals that touch are concurrent: a call made at
+ * the same time as another's return may have taken effect first.
  *
- * Porcupine asks for no client, and who leaves it out has 0 for all. So the calls of a client that has several at once say
- * nothing about sessions, and each gets a process of its own.
+ * Porcupine does not require client IDs, and recorders that omit them report 0 for every call. A client with
+ * overlapping calls therefore carries no session information, so each of its calls gets its own process.
  */
 export function toTimeline(meant: readonly Meant[]): { entries: LocatedEntry[]; overlapping: Value[] } {
   const byClient = new Map<string, Meant[]>();
@@ -53,7 +53,7 @@ function addEntries(
   const { process, processName } = caller;
   const add = (ended: LocatedEntry["type"], value: Value, timeNs: number): void => {
     const timeUs = timeNs / 1000;
-    // Written out for the usual entry: spreads cost many times as much.
+    // Use an object literal for the common case, because spreads are much slower.
     if (processName === undefined && key !== undefined)
       entries.push({ type: ended, process, f, key, value, timeUs, line, column });
     else {

@@ -16,12 +16,13 @@ interface Times {
   readonly returnedAt: number | undefined;
 }
 
-/** The largest time of Go: that of an operation that never returned. */
+/** Go's maximum int64, which marks an operation that never returned. */
 const NEVER = 0x7fffffffffffffffn;
 
 /**
- * The times of operations in nanoseconds. Times since 1970 are too large for a number, so they are counted from the first call of the
- * file. `isUnitless`: some have no known unit, or a fraction as seconds have, so they give an order and no durations.
+ * Converts operation times to nanoseconds. Epoch times are too large for a number, so they are made relative to the
+ * first call in the file. `isUnitless` is true if some time has no known unit or is fractional, in which case the times
+ * give only an order and no durations.
  */
 export function readTimes(fields: readonly TimeFields[]): { times: Times[]; isUnitless: boolean } {
   const isLarge = fields.some(({ call }) => typeof call?.value === "string" && /^\d+$/.test(call.value));

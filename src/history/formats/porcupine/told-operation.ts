@@ -5,7 +5,7 @@ import type { Value } from "../../value.ts";
 import { fieldsOf, firstOf } from "./recorded-call.ts";
 import { NAMES } from "./plain-meaning.ts";
 
-/** What a recorded operation tells of itself. */
+/** The client, input and output extracted from a recorded operation. */
 export interface ToldOperation {
   readonly client: Value;
   readonly input: Value;
@@ -15,16 +15,17 @@ export interface ToldOperation {
 const CLIENTS = ["clientid", "client", "process", "thread", "worker", "session", "sessionid", "sid"];
 const INPUTS = ["input", "args", "cmd", "command", "request", "invoke", "params"];
 const OUTPUTS = ["output", "result", "response", "res", "reply"];
-/** Fields that tell how an operation ended, beside its output or in it. */
+/** The fields that describe an operation's outcome, either inside its output or next to it. */
 const ENDINGS = [...NAMES.outcome, ...NAMES.error, ...NAMES.isThere, ...NAMES.isDone, ...NAMES.isUnknown];
-/** Porcupine's own. */
+/** The fields of a standard Porcupine operation. */
 const PLAIN = ["clientid", "input", "output", "call", "return"];
-/** What the field `type` says where it tells operations from other lines. */
+/** Values of `type` that only mark a line as an operation and do not name it. */
 const NO_NAME = /^(?:op|operation|event|record|call)$/i;
 
 /**
- * Input and output of an operation, by the fields of its object. Porcupine has both in fields of their own. Other recorders name the
- * operation beside them, or have no such fields: then the whole object is both.
+ * Extracts an operation's input and output from its fields. Porcupine has a dedicated field for each. Other recorders
+ * put the operation name next to those fields, or have no such fields, in which case the whole object is both input and
+ * output.
  */
 export function readToldOperation(told: ReadonlyMap<string, { readonly value: Value }>): ToldOperation {
   if (told.size === PLAIN.length && PLAIN.every((name) => told.has(name))) {
@@ -53,14 +54,14 @@ export function readToldOperation(told: ReadonlyMap<string, { readonly value: Va
   const whole = Object.fromEntries(rest);
   const input =
     given === undefined ? whole : { ...whole, ...(asked ? Object.fromEntries(asked) : { value: given }) };
-  // A word such as "ok" is what was read only where nothing else can be.
+  // Treat a word such as "ok" as the value read only if no other field could hold that value.
   const isOutcome = entryTypeOf(answer) !== undefined && (rest.has("value") || given !== undefined);
   if (isOutcome) return { client, input, output: { ...whole, outcome: answer! } };
   const isTold = answer !== undefined || given !== undefined;
   return { client, input, output: isTold ? endingOf(rest, answer, given) : input };
 }
 
-/** An object with the steps of a transaction in a list: what was asked and answered stands in each. */
+/** Extracts a transaction from an object with a list of steps, each of which holds its own input and result. */
 function readToldTransaction(fields: ReadonlyMap<string, Value>): ToldOperation | undefined {
   const steps = firstOf(fields, [...STEP_LISTS, "value"]);
   if (steps === undefined || !looksLikeTransaction(steps)) return undefined;
@@ -71,7 +72,7 @@ function readToldTransaction(fields: ReadonlyMap<string, Value>): ToldOperation 
   return { client, input, output: endingOf(fields, { ...outcome, value: steps }, undefined) };
 }
 
-/** The output, with what stands beside it on how the operation ended. */
+/** Merges the output with the outcome fields next to it. */
 function endingOf(
   rest: ReadonlyMap<string, Value>,
   answer: Value | undefined,
@@ -85,7 +86,7 @@ function endingOf(
   return value === undefined || value === null ? endings : { ...endings, value };
 }
 
-/** `["put", "x", 1]` is an operation, a key and a value. */
+/** Converts a list such as `["put", "x", 1]` to an operation, key and value. */
 function fromList(given: Value): Value {
   if (!isListed(given)) return given;
   const [f, key, value = null] = given;

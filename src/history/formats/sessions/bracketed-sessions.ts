@@ -6,14 +6,15 @@ import type { SessionHistory, SessionTransaction } from "./session-history.ts";
 const TRANSACTION = /[ \t]*\[([^\][\n]*)\](!?)/y;
 const STEP = /^(\w+)(?::=(\d+)|==(\d+|\?))$/u;
 
-/** True for a line that begins with a transaction such as `[x:=1 y==?]`. */
+/** Returns whether a line starts with a transaction such as `[x:=1 y==?]`. */
 export function isBracketedLine(line: string): boolean {
   return /^\s*\[\s*\w+(?::=\d|==[\d?])/u.test(line);
 }
 
 /**
- * The text format of dbcop (`.hist`): `[x:=1 y==2]` is a transaction that writes x and reads y, `x==?` a read of nothing yet, and
- * `!` behind it says that it did not commit. A line of dashes is between sessions, `//` begins a comment.
+ * Parses dbcop's text format (`.hist`). `[x:=1 y==2]` is a transaction that writes x and reads y, and `x==?` reads an
+ * unwritten key. A trailing `!` marks a transaction that did not commit. A line of dashes separates sessions, and `//`
+ * starts a comment.
  */
 export function readBracketedSessions(text: string): SessionHistory {
   const transactions: SessionTransaction[] = [];

@@ -3,25 +3,25 @@ import { SyntaxProblem } from "../source.ts";
 import type { MicroOperation } from "../../transaction.ts";
 import type { SessionHistory, SessionTransaction } from "./session-history.ts";
 
-/** The letters that records begin with. */
+/** The ASCII tag that starts each type of record. */
 const RECORD = { start: 0x53, commit: 0x43, write: 0x57, read: 0x52 };
 const NUMBER_BYTES = 8;
 
-/** Writers that are none: a value from before the test, and no value at all. */
+/** Sentinel write IDs for a value that predates the test and for a missing value. */
 const NO_WRITER: readonly (number | string)[] = [0xbebeebee, 0xdeadbeef];
-/** Reads that tell nothing of a writer: of a deleted key, and of those that Cobra's own bookkeeping writes. */
+/** Sentinel write IDs that identify no writer: reads of deleted keys and of Cobra's own bookkeeping writes. */
 const UNTOLD: readonly (number | string)[] = [0xabcdefab, 0x23332333, 0x66666666];
 
-/** A start record, after which another record begins; perhaps with a time between them. */
+/** Returns whether the bytes begin with a start record, an optional timestamp, and another record. */
 export function isCobraLog(bytes: Uint8Array): boolean {
   return bytes[0] === RECORD.start && (isRecordAt(bytes, 1 + NUMBER_BYTES) || hasTimes(bytes));
 }
 
 /**
- * One client's log of Cobra (`T0.log`): records of a letter and integers of 8 bytes, big-endian. `S` and `C` begin and commit a
- * transaction, `W` has the write's number, key and value, `R` the transaction and the write that were read, key and value. Keys and
- * values are hashes, so the numbers of writes, of which each is unique, stand for the values. Aborted transactions are not in the
- * log.
+ * Parses one client's Cobra log, such as `T0.log`. Each record is a letter followed by 8-byte big-endian integers. `S`
+ * and `C` start and commit a transaction. `W` has a write ID, key and value. `R` has the transaction and write IDs that
+ * were read, then the key and value. Keys and values are hashes, so the unique write IDs are used as values. The log
+ * does not contain aborted transactions.
  */
 export function readCobraLog(bytes: Uint8Array, session: number | string): SessionHistory {
   const reader = new ByteReader(bytes, "big-endian");
@@ -44,7 +44,7 @@ export function readCobraLog(bytes: Uint8Array, session: number | string): Sessi
 interface Read {
   readonly steps: readonly MicroOperation[];
   readonly isCommitted: boolean;
-  /** Reads that were left out. */
+  /** The number of omitted reads. */
   readonly left: number;
 }
 
@@ -70,7 +70,7 @@ function readTransaction(reader: ByteReader, what: string, isTimed: boolean): Re
   return { steps, isCommitted: false, left };
 }
 
-/** The number of the transaction that begins or commits here. */
+/** Reads a start or commit record and returns its transaction ID. */
 function readBoundary(reader: ByteReader, letter: number, what: string, isTimed: boolean): number | string {
   const start = reader.offset;
   const found = reader.byte(what);

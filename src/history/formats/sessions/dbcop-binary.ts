@@ -3,10 +3,10 @@ import { SyntaxProblem } from "../source.ts";
 import type { MicroOperation } from "../../transaction.ts";
 import type { SessionHistory, SessionTransaction } from "./session-history.ts";
 
-/** Bytes of an event: whether it writes, variable, value, whether it succeeded. */
+/** The size of an event: write flag, variable, value and success flag. */
 const EVENT_BYTES = 18;
 
-/** Five numbers, a text of any kind, then a date: so begin all of them. */
+/** Returns whether the bytes start with dbcop's header: five integers, a string, and two dates. */
 export function isDbcopBinary(bytes: Uint8Array): boolean {
   const reader = new ByteReader(bytes, "little-endian");
   try {
@@ -19,8 +19,8 @@ export function isDbcopBinary(bytes: Uint8Array): boolean {
 }
 
 /**
- * dbcop's `history.bincode`, which PolySI's benchmark files are too: its `History` as bincode 1 writes it, little-endian, every
- * integer 8 bytes long. A key holds 0 at first.
+ * Parses dbcop's `history.bincode`, the format also used by PolySI's benchmarks. It is dbcop's `History` serialized
+ * with bincode 1, using 8-byte little-endian integers. Every key is initially 0.
  */
 export function readDbcopBinary(bytes: Uint8Array): SessionHistory {
   const reader = new ByteReader(bytes, "little-endian");
@@ -56,7 +56,7 @@ function readTransaction(reader: ByteReader, number: number): Pick<SessionTransa
     const isWrite = readFlag(reader, what);
     const key = reader.integer(what);
     const value = reader.integer(what);
-    // An event that did not succeed did nothing.
+    // An unsuccessful event has no effect.
     if (readFlag(reader, what)) steps.push([isWrite ? "w" : "r", key, value]);
   }
   return { steps, type: readFlag(reader, what) ? "ok" : "fail" };

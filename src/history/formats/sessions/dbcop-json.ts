@@ -6,7 +6,7 @@ import { valueText, type Value } from "../../value.ts";
 import { shorten } from "../../../base/index.ts";
 import type { SessionHistory, SessionTransaction } from "./session-history.ts";
 
-/** True for a text that begins with sessions, or with an object that holds them. */
+/** Returns whether the text starts with an array of sessions or an object that contains one. */
 export function isDbcopJson(head: string): boolean {
   return (
     /^\{\s*"(?:params|data)"\s*:/.test(head) || /^\[\s*\[\s*(?:\]\s*,\s*\[\s*)*\{\s*"events"\s*:/.test(head)
@@ -14,8 +14,9 @@ export function isDbcopJson(head: string): boolean {
 }
 
 /**
- * dbcop's histories as JSON: an array of sessions, each an array of transactions `{"events": […], "committed": true}`, alone or as
- * the field `data` of an object. Events have one of the forms that its versions wrote, see `readEvent`.
+ * Parses dbcop's JSON format: an array of sessions, either at the top level or in the `data` field of an object. Each
+ * session is an array of transactions such as `{"events": […], "committed": true}`. The event format depends on the
+ * dbcop version; see `readEvent`.
  */
 export function readDbcopJson(text: string): SessionHistory {
   const cursor: Cursor = { text, offset: text.search(/\S/) };
@@ -80,8 +81,12 @@ function readEvents(cursor: Cursor): MicroOperation[] {
 type Fields = { readonly [name: string]: Value };
 
 /**
- * `{"Read": {"variable": 1, "version": null}}`, `["r", 1, null]`, or, from 2019, `{"write": false, "variable": 1, "value": 0, "success":
- * true}`, of which one that did not succeed did nothing.
+ * Parses an event in one of these forms:
+ *
+ * - `{"Read": {"variable": 1, "version": null}}`
+ * - `["r", 1, null]`
+ * - `{"write": false, "variable": 1, "value": 0, "success": true}`, the 2019 format, in which an unsuccessful event has
+ *   no effect
  */
 function readEvent(event: Value): MicroOperation | "failed" | undefined {
   if (Array.isArray(event)) {

@@ -10,11 +10,11 @@ import { isReadWriteLine, readReadWriteLines } from "./read-write-lines.ts";
 import { isSeparatedStep, readSeparatedSessions } from "./separated-sessions.ts";
 import { toEntries, withInitialZero, withoutInitialSession, type SessionHistory } from "./session-history.ts";
 
-/** Formats that know the order of each session's transactions, and no time. */
+/** Formats that record the order of each session's transactions but no timestamps. */
 export type SessionFormat = SessionText | SessionBinary;
 
 interface TextFormat {
-  /** Asked about the first line that is no comment, and about all of the beginning. */
+  /** Returns whether a text is in this format, given its first non-comment line and its beginning. */
   matches(line: string, head: string): boolean;
   read(text: string): SessionHistory;
 }
@@ -28,7 +28,7 @@ const TEXTS = {
 
 interface BinaryFormat {
   matches(bytes: Uint8Array): boolean;
-  /** `name` is the session's, where the file is one session of several. */
+  /** Parses a file. `name` is the session name for formats with one file per session. */
   read(bytes: Uint8Array, name: string): SessionHistory;
 }
 
@@ -37,7 +37,7 @@ const BINARIES = {
   cobra: { matches: isCobraLog, read: readCobraLog },
 } as const satisfies Record<string, BinaryFormat>;
 
-/** A history without a clock, as a file has it. */
+/** A parsed history without timestamps. */
 export interface ReadSessions {
   readonly format: SessionFormat;
   readonly entries: LocatedEntry[];
@@ -48,7 +48,7 @@ export interface ReadSessions {
 export type SessionText = keyof typeof TEXTS;
 export type SessionBinary = keyof typeof BINARIES;
 
-/** Finds the format of a text among these; undefined when it is none of them. */
+/** Detects which session format a text is in, or returns undefined. */
 export function findSessionText(text: string): SessionText | undefined {
   const head = text
     .slice(0, 65_536)
@@ -75,7 +75,9 @@ export function readSessionText(
   }
 }
 
-/** Binary files, each with sessions of their own; only one of them when the format has all sessions in one file. */
+/**
+ * Parses binary files and merges their sessions. Formats that store all sessions together must be given a single file.
+ */
 export function readSessionBinaries(
   files: readonly { readonly name: string; readonly bytes: Uint8Array }[],
   format: SessionBinary,

@@ -6,7 +6,7 @@ import type { SessionHistory, SessionTransaction } from "./session-history.ts";
 
 const LINE = /^\s*([rw])\s*\(([^(),]+),([^(),]+),([^(),]+),([^(),]+)\)\s*$/i;
 
-/** Writes of aborted transactions have this number in place of the transaction's. */
+/** The transaction ID used for the writes of aborted transactions. */
 const ABORTED = "-1";
 
 export function isReadWriteLine(line: string): boolean {
@@ -14,8 +14,8 @@ export function isReadWriteLine(line: string): boolean {
 }
 
 /**
- * The text format of PolySI, Plume, IsoVista and AWDIT: one read or write a line, `r(key,value,session,transaction)`. All keys
- * hold 0 at first.
+ * Parses the text format of PolySI, Plume, IsoVista and AWDIT, which has one read or write per line:
+ * `r(key,value,session,transaction)`. Every key is initially 0.
  */
 export function readReadWriteLines(text: string): SessionHistory {
   const transactions: SessionTransaction[] = [];

@@ -10,8 +10,8 @@ export function isSeparatedStep(line: string): boolean {
 }
 
 /**
- * AWDIT's format for tests: one `r key value` or `w key value` a line, `-----` between transactions, `=====` between sessions.
- * Every value that is read was written in the file.
+ * Parses AWDIT's test format: one `r key value` or `w key value` per line, with `-----` between transactions and
+ * `=====` between sessions. Every value that is read is also written in the file.
  */
 export function readSeparatedSessions(text: string): SessionHistory {
   const transactions: SessionTransaction[] = [];

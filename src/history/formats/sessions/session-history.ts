@@ -5,45 +5,45 @@ import { TRANSACTION, type MicroOperation } from "../../transaction.ts";
 import { valueText, type Value } from "../../value.ts";
 
 /**
- * One transaction of a file that knows sessions and no time. `line` and `column` are its place there; in a file without lines,
- * its number among the transactions.
+ * A transaction from a format that records sessions but no timestamps. `line` and `column` give its source location. In
+ * a format without lines, the location is the transaction's ordinal number.
  */
 export interface SessionTransaction {
   readonly session: number | string;
-  /** Whether it committed, was aborted, or nobody knows. */
+  /** The outcome: committed (`ok`), aborted (`fail`) or indeterminate (`info`). */
   readonly type: "ok" | "fail" | "info";
   readonly steps: readonly MicroOperation[];
   readonly line: number;
   readonly column: number;
 }
 
-/** What such a file holds. The transactions of each session are in the order in which it made them. */
+/** The contents of a session-based history file. Each session's transactions are in execution order. */
 export interface SessionHistory {
   readonly transactions: readonly SessionTransaction[];
-  /** The value that every key holds before the first transaction. */
+  /** The value of every key before the first transaction. */
   readonly initial: Value;
   readonly notes: readonly string[];
 }
 
 /**
- * The entries of such a history: first all invocations, then all completions in the same order. So no transaction ended before
- * another began, and nothing is said about time; the order of a process's transactions is that of its invocations.
- * `toOperations` joins the first completion of a process with its first invocation, and so on.
+ * Converts transactions to history entries: all invocations, followed by all completions in the same order. All
+ * transactions therefore overlap, so the history has no real-time constraints. The order of invocations gives the
+ * session order. `toOperations` pairs the nth completion of a process with its nth invocation.
  */
 export function toEntries(transactions: readonly SessionTransaction[]): LocatedEntry[] {
   const completions = inPlausibleOrder(transactions).map(toCompletion);
   return withoutClock(numberProcesses(completions).entries);
 }
 
-/** Completions that were all invoked before the first of them. */
+/** Prepends an invocation for each completion, so that all operations overlap. */
 export function withoutClock(completions: readonly LocatedEntry[]): LocatedEntry[] {
   const invocations = completions.map((entry) => changeEntry(entry, { type: "invoke" }));
   return [...invocations, ...completions];
 }
 
 /**
- * Normalizes reads of the initial value in formats that denote it by both 0 and nothing. Every key starts at 0, unless the file
- * distinguishes the two by reading nothing from a key to which it also writes 0. Then every key starts empty.
+ * Normalizes reads of the initial value in formats that denote it by both 0 and null. Every key starts at 0, unless the
+ * file distinguishes the two by reading null from a key to which it also writes 0. In that case every key starts empty.
  */
 export function withInitialZero({ transactions, notes }: SessionHistory): SessionHistory {
   const written = new Set<string>();
@@ -92,8 +92,9 @@ function toCompletion({ session, type, steps, line, column }: SessionTransaction
 }
 
 /**
- * Many files hold one session after the other. Sessions ran beside each other, so a transaction in the middle of one probably
- * ran while others were in their middle, too: a search that tries this order first is soon done.
+ * Interleaves transactions by their relative position within their session. Many files list one session after another,
+ * but the sessions ran concurrently. The interleaved order is probably close to the real one, so a search that tries it
+ * first finishes quickly.
  */
 function inPlausibleOrder(transactions: readonly SessionTransaction[]): SessionTransaction[] {
   const counts = new Map<number | string, number>();

@@ -4,7 +4,10 @@ import { describeWrite } from "../describe-write.ts";
 import type { CausalState } from "../state.ts";
 import { firstMissing } from "../visibility.ts";
 
-/** By node and origin: the number of visible writes checked. A visible write stays visible, so each is checked once. */
+/**
+ * The number of visible writes already checked, by node and origin. A visible write stays visible, so each is checked
+ * once.
+ */
 type Ghost = number[][];
 
 export const causalOrder: Invariant<CausalState, Ghost> = {

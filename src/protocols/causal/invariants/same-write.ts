@@ -4,9 +4,9 @@ import type { Write } from "../messages.ts";
 import type { CausalState } from "../state.ts";
 
 interface Ghost {
-  /** By origin: its writes, as they were first seen on a disk. */
+  /** The writes of each origin, as first observed on any disk. */
   readonly first: readonly AppendList<Write>[];
-  /** By node and origin: the number of writes compared. */
+  /** The number of writes already compared, by node and origin. */
   readonly seen: number[][];
 }
 

@@ -4,9 +4,15 @@ import { epochAt } from "../../replicated-log/log.ts";
 import type { ChainState } from "../state.ts";
 
 interface Ghost {
-  /** By index − 1: the epoch of the update, and the chain in which it was first known to be acknowledged. */
+  /**
+   * The epoch of each update and the configuration in which it was first observed as acknowledged. Update i is at index
+   * i − 1.
+   */
   readonly acknowledged: AppendList<{ readonly epoch: number; readonly inChain: number }>;
-  /** By node: the acknowledged updates that its log was held against, and the cuts it had had then. */
+  /**
+   * For each node, the number of acknowledged updates checked against its log, and the log's truncation count at that
+   * time.
+   */
   readonly compared: number[];
   readonly cuts: number[];
 }

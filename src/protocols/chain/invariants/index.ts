@@ -3,5 +3,8 @@ import { acknowledgedSurvives } from "./acknowledged-survives.ts";
 import { logMatching } from "./log-matching.ts";
 import { updatePropagation } from "./update-propagation.ts";
 
-/** The paper's invariant of §3, what it rests on, and what clients have of it. */
+/**
+ * The paper's Update Propagation Invariant (§3), the log matching that it relies on, and the durability that it gives
+ * clients.
+ */
 export const invariants: readonly Invariant[] = [updatePropagation, logMatching, acknowledgedSurvives];

@@ -5,7 +5,7 @@ import type { ChainState, ServerState } from "../state.ts";
 
 const NO_LOG = { cuts: 0, cutFrom: 0 };
 
-/** Of what is durable: what a head loses before that, it has passed on to nobody. */
+/** Log matching, checked on durable entries only. A head does not forward an entry until it is durable. */
 export const logMatching = createLogMatching<ChainState, Entry>(
   {
     name: "log-matching",

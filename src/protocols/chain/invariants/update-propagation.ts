@@ -10,23 +10,23 @@ import {
 import { epochAt } from "../../replicated-log/log.ts";
 import type { ChainState, ServerState } from "../state.ts";
 
-/** The role of a server at the last check. */
+/** The role of a server at the previous check. */
 interface Seen {
-  /** Its chain, and its place in it if it has everything; −1 otherwise. */
+  /** The server's configuration number and its position in the chain. The position is −1 unless it has caught up. */
   readonly number: number;
   readonly place: number;
 }
 
 interface Ghost {
   readonly scan: LogScan;
-  /** By node: the epochs of its durable updates, in order. */
+  /** The epochs of each node's durable updates, in order. */
   readonly histories: readonly AppendList<number>[];
   readonly seen: (Seen | null)[];
 }
 
 /**
- * Two servers of one chain: by log-matching, the last update of the later one decides whether its history is a beginning of
- * the earlier one's.
+ * Checks that each server's history is a prefix of its predecessor's. Given log matching, comparing the successor's
+ * last update is sufficient.
  */
 export const updatePropagation: Invariant<ChainState, Ghost> = {
   name: "update-propagation",

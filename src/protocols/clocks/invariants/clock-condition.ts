@@ -2,10 +2,13 @@ import type { Invariant, NodeNames } from "../../../runtime/index.ts";
 import { CLOCKS } from "../clock.ts";
 import type { ClocksState } from "../state.ts";
 
-/** By node: events looked at. */
+/** The number of events already checked, by node. */
 type Ghost = number[];
 
-/** Looked at where happens-before is made: from one event of a node to its next, and from a send to its receipt. */
+/**
+ * Checks the two edges that generate happens-before: from an event to the next on the same node, and from a send to its
+ * receipt.
+ */
 export const clockCondition: Invariant<ClocksState, Ghost> = {
   name: "clock-condition",
   says: "An event that happened before another has the lesser stamp.",

@@ -3,12 +3,15 @@ import { millisecondsText } from "../clock.ts";
 import type { ClocksState } from "../state.ts";
 import type { HybridStamp } from "../../timestamps/hybrid.ts";
 
-/** The most that any physical clock ever showed, µs. */
+/** The highest reading of any physical clock so far, in microseconds. */
 interface Ghost {
   greatestUs: number;
 }
 
-/** So l is off by no more than the physical clocks are apart, as long as none is stepped. */
+/**
+ * Bounds the hybrid clock. It follows that the error of `l` is at most the skew between the physical clocks, as long as
+ * no clock is stepped.
+ */
 export const hybridBound: Invariant<ClocksState, Ghost, ClocksState["options"]> = {
   name: "hybrid-bound",
   says: "A hybrid clock is never behind its node's physical clock, nor ahead of the fastest one that was read.",

@@ -5,25 +5,28 @@ import { epochAt } from "../../replicated-log/log.ts";
 import type { PrimaryBackupOptions } from "../options.ts";
 import type { PrimaryBackupState } from "../state.ts";
 
-/** An acknowledged entry: its epoch, and that of the primary that acknowledged it. */
+/** The epoch of an acknowledged entry, and the epoch in which it was acknowledged. */
 interface Acknowledged {
   readonly epoch: number;
   readonly inEpoch: number;
 }
 
 interface Ghost {
-  /** By index − 1. */
+  /** Acknowledged entries. Entry i is at index i − 1. */
   readonly acknowledged: AppendList<Acknowledged>;
-  /** By node: the epoch that it was last seen to lead, and the entries held against its log since. */
+  /**
+   * For each node, the epoch in which it was last observed as primary, and the number of entries checked against its
+   * log since then.
+   */
   readonly epoch: number[];
   readonly compared: number[];
-  /** By node: what it acknowledged itself, as far as it was looked at. */
+  /** For each node, the last index recorded of those that it acknowledged itself. */
   readonly own: number[];
 }
 
 /**
- * A new primary is held against everything that was acknowledged, and against what earlier ones acknowledge while it leads;
- * a primary of an earlier epoch against what later ones have.
+ * Checks each primary's log against all entries acknowledged in earlier epochs, including those that a deposed primary
+ * acknowledges later. Also checks that no two primaries acknowledge different entries at the same index.
  */
 export const acknowledgedSurvives: Invariant<PrimaryBackupState, Ghost, PrimaryBackupOptions> = {
   name: "durability",
@@ -79,7 +82,10 @@ function compareEarlier(
   return undefined;
 }
 
-/** Any two majorities share a replica, and one that has promised has the entry or refuses it. */
+/**
+ * Returns why the invariant does not apply, if it does not. It requires intersecting majorities: a replica that
+ * promised a later epoch either already has the entry or rejects it.
+ */
 function unmetCondition(options: PrimaryBackupOptions, replicas: number): string | undefined {
   if (!options.fencing) return "without fencing an acknowledged write may be discarded";
   if (options.unreachable === "skip") return "a write does not wait for backups that are unreachable";

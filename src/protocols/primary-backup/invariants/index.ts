@@ -3,5 +3,5 @@ import { acknowledgedSurvives } from "./acknowledged-survives.ts";
 import { logMatching } from "./log-matching.ts";
 import { onePrimaryAnEpoch } from "./one-primary-an-epoch.ts";
 
-/** The guarantees of fencing and of majorities, and those of the copied log in every mode. */
+/** The guarantees of fencing and majority acknowledgment, plus log matching, which holds in every mode. */
 export const invariants: readonly Invariant[] = [onePrimaryAnEpoch, logMatching, acknowledgedSurvives];

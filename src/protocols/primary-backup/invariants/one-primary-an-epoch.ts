@@ -2,7 +2,7 @@ import type { Invariant } from "../../../runtime/index.ts";
 import type { PrimaryBackupState } from "../state.ts";
 
 interface Ghost {
-  /** By epoch: who led it. */
+  /** The primary of each epoch. */
   readonly primaries: Map<number, number>;
 }
 

@@ -10,9 +10,9 @@ import type { Invariant } from "../../../runtime/index.ts";
 import { NOBODY, type RaftState } from "../state.ts";
 
 interface Ghost {
-  /** By term: who led it, NOBODY where none did yet. */
+  /** The leader of each term, or -1 if it has none yet. */
   readonly leaders: AppendList<number>;
-  /** By node: the last term in which it was seen to lead. */
+  /** The last term in which each node was observed as leader. */
   readonly seen: number[];
 }
 
@@ -32,7 +32,7 @@ export const electionSafety: Invariant<RaftState, Ghost> = {
   },
 };
 
-/** Terms are seldom won out of order, so few entries have to be moved. */
+/** Records the leader of a term. Terms are rarely won out of order, so few entries have to be moved. */
 function record(leaders: AppendList<number>, term: number, node: number): void {
   const later = valuesOf(leaders, term + 1);
   truncate(leaders, term);

@@ -7,7 +7,7 @@ import { logMatching } from "./log-matching.ts";
 import { stateMachineSafety } from "./state-machine-safety.ts";
 import { voteDurability } from "./vote-durability.ts";
 
-/** Figure 3's properties in its order, and what Figure 2 asks of the disk. */
+/** The properties of Figure 3 in the paper's order, followed by the persistence requirement of Figure 2. */
 export const invariants: readonly Invariant[] = [
   electionSafety,
   leaderAppendOnly,

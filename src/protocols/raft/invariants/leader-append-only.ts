@@ -2,7 +2,10 @@ import type { Invariant } from "../../../runtime/index.ts";
 import { lastIndex } from "../log.ts";
 import type { RaftState } from "../state.ts";
 
-/** By node, for the term it leads: that term, its log's cuts when it was first seen, and the length since. */
+/**
+ * For each node, the term that it leads, its log's truncation count when it was first observed as leader, and its
+ * latest log length.
+ */
 interface Ghost {
   readonly term: number[];
   readonly cuts: number[];

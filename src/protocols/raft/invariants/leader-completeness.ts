@@ -3,23 +3,26 @@ import type { Invariant } from "../../../runtime/index.ts";
 import { termAt } from "../log.ts";
 import type { RaftState } from "../state.ts";
 
-/** An entry that a leader committed: the entry's term, and the leader's. */
+/** The term of a committed entry, and the term in which it was committed. */
 interface Committed {
   readonly term: number;
   readonly inTerm: number;
 }
 
 interface Ghost {
-  /** By index − 1. */
+  /** Committed entries. Entry i is at index i − 1. */
   readonly committed: AppendList<Committed>;
-  /** By node: the term it was last seen to lead, and the committed entries held against its log in that term. */
+  /**
+   * For each node, the term in which it was last observed as leader, and the number of committed entries checked
+   * against its log in that term.
+   */
   readonly term: number[];
   readonly compared: number[];
 }
 
 /**
- * A leader is held against the last entry committed in an earlier term when it is first seen to lead (what stands
- * before that entry is Log Matching's business), and against what earlier leaders still commit while it leads.
+ * Checks a new leader's log against the last entry committed in an earlier term. Log Matching covers the entries before
+ * that one. Also checks it against any entries that earlier leaders commit afterward.
  */
 export const leaderCompleteness: Invariant<RaftState, Ghost> = {
   name: "leader-completeness",
@@ -50,7 +53,7 @@ export const leaderCompleteness: Invariant<RaftState, Ghost> = {
   },
 };
 
-/** The index of the last entry committed in a term before `term`; 0 without one. */
+/** Returns the position in `committed` of the last entry committed before `term`, or 0 if there is none. */
 function lastOfEarlierTerm(committed: AppendList<Committed>, term: number): number {
   let at = committed.length - 1;
   while (at > 0 && valueAt(committed, at)!.inTerm >= term) at--;

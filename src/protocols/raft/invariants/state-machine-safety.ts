@@ -5,9 +5,9 @@ import type { RaftState } from "../state.ts";
 import { isSameEntry } from "./same-entry.ts";
 
 interface Ghost {
-  /** By index − 1: what was first applied there. */
+  /** The first entry that any node applied at each log index. Entry i is at index i − 1. */
   readonly applied: AppendList<Entry>;
-  /** By node: its lastApplied when it was last looked at. */
+  /** Each node's `lastApplied` at the previous check. */
   readonly compared: number[];
 }
 

@@ -1,13 +1,13 @@
 import type { Invariant } from "../../../runtime/index.ts";
 import type { RaftState } from "../state.ts";
 
-/** By node: the last vote that left it. */
+/** The last vote that each node sent. */
 interface Ghost {
   readonly term: number[];
   readonly candidate: number[];
 }
 
-/** Held against votes that were sent: one that a crash caught before its sync never left, and may be forgotten. */
+/** Checks only votes that were sent. A vote lost in a crash before its fsync was never sent, so it may be forgotten. */
 export const voteDurability: Invariant<RaftState, Ghost> = {
   name: "vote-durability",
   says: "A vote, once cast in a term, is durable: the node votes for nobody else in that term, nor goes back behind it.",

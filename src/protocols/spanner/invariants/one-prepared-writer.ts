@@ -1,7 +1,7 @@
 import type { Invariant } from "../../../runtime/index.ts";
 import type { SpannerState } from "../state.ts";
 
-/** By node, the last timestamp that was given at the last check: each prepare takes a new one. */
+/** The last timestamp that each node had assigned at the previous check. Every prepare assigns a new one. */
 interface Ghost {
   readonly given: number[];
 }

@@ -1,13 +1,19 @@
 import type { Invariant } from "../../../runtime/index.ts";
 import type { SpannerState } from "../state.ts";
 
-/** By node: the highest timestamp of a read that it has allowed, and the last prepare timestamp it had given then. */
+/**
+ * For each node, the highest read timestamp that it has admitted and the last prepare timestamp that it had assigned at
+ * that point.
+ */
 interface Ghost {
   readonly promised: number[];
   readonly given: number[];
 }
 
-/** Looks at timestamps when they are given: a restart finds older ones on its disk, and may. */
+/**
+ * Checks prepare timestamps only when they are assigned, because a restart may legitimately recover older ones from
+ * disk.
+ */
 export const preparedAfterPromise: Invariant<SpannerState, Ghost> = {
   name: "prepared-after-promise",
   says: "Once a shard has let a read at a timestamp in, it gives no transaction a prepare timestamp at or below it, over crashes too.",

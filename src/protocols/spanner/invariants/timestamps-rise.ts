@@ -2,7 +2,7 @@ import { PersistentMap } from "../../../base/index.ts";
 import type { Invariant } from "../../../runtime/index.ts";
 import type { SpannerState } from "../state.ts";
 
-/** By node and key, the timestamp of the newest version seen; and the commit that was looked at last. */
+/** The timestamp of the newest version observed, by node and key, and the last commit checked on each node. */
 interface Ghost {
   readonly newest: PersistentMap<string, number>[];
   readonly seen: number[];

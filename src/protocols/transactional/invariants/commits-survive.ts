@@ -1,7 +1,7 @@
 import type { Invariant } from "../../../runtime/index.ts";
 import type { TransactionalState } from "../state.ts";
 
-/** The newest commit that was seen. */
+/** The timestamp of the latest commit observed. */
 interface Ghost {
   timestamp: number;
 }

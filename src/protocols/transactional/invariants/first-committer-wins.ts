@@ -4,9 +4,9 @@ import type { TransactionalOptions } from "../options.ts";
 import type { TransactionalState } from "../state.ts";
 
 interface Ghost {
-  /** The newest commit that was looked at. */
+  /** The timestamp of the latest commit checked. */
   seen: number;
-  /** By key, the timestamp of its newest version. */
+  /** The timestamp of each key's newest version. */
   readonly written: PersistentMap<string, number>;
 }
 

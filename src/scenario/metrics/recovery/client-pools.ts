@@ -1,12 +1,15 @@
-/** Merges client groups that the system treats alike, so that a recovery verdict does not depend on how the clients are grouped. */
+/**
+ * Merges client groups that the system treats identically, so that a recovery verdict does not depend on how clients
+ * are grouped.
+ */
 import { addToGroup, valuesOf } from "../../../base/index.ts";
 import type { Cluster, NodeId } from "../../../runtime/index.ts";
 import { mergeSeries, type ClientGroupEvidence, type RequestSeries } from "../../../metrics/index.ts";
 
 /**
- * Replaces the similar ones among some client groups by one pool, which is named after the first of them in the scenario.
+ * Merges each set of similar client groups into a pool, which is named after its first group in the scenario.
  *
- * @param cluster - The run whose faults decide which groups are similar. The requests may be those of its control run.
+ * @param cluster - The run whose faults determine which groups are similar. The requests may come from its control run.
  */
 export function poolGroups(cluster: Cluster, groups: readonly ClientGroupEvidence[]): ClientGroupEvidence[] {
   if (groups.length === 0) return [];
@@ -16,7 +19,10 @@ export function poolGroups(cluster: Cluster, groups: readonly ClientGroupEvidenc
   return Array.from(pools, ([names, members]) => (names.length > 1 ? toPool(names, members) : members[0]!));
 }
 
-/** Returns, for each client group, the groups that have its workload and that the same faults and link settings apply to. */
+/**
+ * Maps each client group to the groups that have the same workload and are subject to the same faults and link
+ * settings.
+ */
 function findSimilarGroups({ nodes, notes, spec }: Cluster): Map<string, readonly string[]> {
   const selections = [
     ...spec.network.overrides.flatMap(({ from, to }) => [from, to]),

@@ -49,17 +49,17 @@ import { groupNames } from "../request-log.ts";
 
 type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
-/** A symptom up to this multiple of that in the control run is not attributed to the faults. */
+/** A symptom up to this multiple of its value in the control run is not attributed to the faults. */
 export const MAX_FACTOR = 1.5;
 /** Two runs match while their signals are within this factor of each other. */
 const MATCH_FACTOR = 1.1;
 
-/** Requests fail about as often in two runs if the fractions differ by at most this. */
+/** Two runs have similar failure rates if the rates differ by at most this amount. */
 const MAX_FAILURE_DIFFERENCE = 0.1;
-/** Clients that fail more often than this without the faults are not healthy there. */
+/** The maximum failure rate at which clients count as healthy in the control run. */
 const MAX_HEALTHY_FAILURES = 0.1;
 
-/** How long a control run continues after the time that it must show, in addition to the duration of a request, µs. */
+/** The time that a control run continues past the span under comparison, in addition to the duration of a request. */
 export const CONTROL_MARGIN_US = 2_000_000;
 
 /** A finished run, with the additional runs that its subgraphs share. */
@@ -70,17 +70,26 @@ export interface CheckedRun {
 }
 
 export interface Comparison {
-  /** Whether the system is as degraded without its faults, for example by pauses that the baseline was too short to contain. */
+  /**
+   * Whether the system is equally degraded without its faults, for example by pauses that the baseline was too short to
+   * contain.
+   */
   readonly isAsDegraded: boolean;
   /** Whether the signals of the control run are within their limits throughout the observation. */
   readonly isHealthy?: boolean;
-  /** A lasting symptom of the control run, as a clause. If it is as degraded: its failure rate, if that is high. */
+  /**
+   * A clause that describes a persistent symptom of the control run. If `isAsDegraded`, it describes the failure rate,
+   * provided that is high.
+   */
   readonly symptom?: string | undefined;
-  /** If it is as degraded: describes a backlog of the run with the faults that grows in the control run, too. */
+  /** If `isAsDegraded`, a description of a backlog that grows both with the faults and in the control run. */
   readonly overload?: string | undefined;
   /** Whether that backlog was already growing in the control run when the last fault ended. */
   readonly isAlwaysOverloaded?: boolean;
-  /** Whether it was also never empty there after the start of the run. If it was, something later set it off, such as a pause. */
+  /**
+   * Whether that backlog also never emptied in the control run after startup. If it did, a later event such as a pause
+   * triggered the overload.
+   */
   readonly isOverloadedFromStart?: boolean;
 }
 
@@ -91,24 +100,25 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
   const recovery = analyzeRecovery(control);
   if (recovery.kind === "recovered") return { isAsDegraded: false, isHealthy: recovery.recoveryTimeUs === 0 };
   const [found, without] = [symptomsOf(evidence), symptomsOf(control)];
-  // Requests that are only in flight are no sign of failure, unless the control run has a lasting symptom.
+  // Requests that are merely in flight do not indicate failure, unless the control run has a persistent symptom.
   const failing = Array.from(without).filter(
     ([, { signal, value }]) =>
       signal === (recovery.kind === "not-recovered" ? "failures" : "errors") && value > MAX_HEALTHY_FAILURES,
   );
   const failures = (symptoms: Symptoms, owner: string): number =>
     symptoms.get(`failures ${owner}`)?.value ?? 0;
-  // If requests fail about as often either way, it does not matter how slow the others are, or how long the queue behind them is.
+  // If the failure rates are similar in both runs, ignore the latency of the remaining requests and the length of the
+  // queue.
   const owners = new Set(
     failing
       .map(([, { owner }]) => owner)
       .filter((owner) => failures(found, owner) <= failures(without, owner) + MAX_FAILURE_DIFFERENCE),
   );
-  // If the control run is degraded too, a difference that chance explains does not implicate the faults.
+  // If the control run is also degraded, a difference within sampling error does not implicate the faults.
   const z = recovery.kind === "not-recovered" ? 3 : 0;
   const isSecondary = ({ signal, owner }: Symptom): boolean =>
     signal === "errors" || (signal === "queue" ? owners.size > 0 : signal === "latency" && owners.has(owner));
-  // Levels that have only begun to rise are still close to those of the control run.
+  // Gauges that have only begun to rise are still close to their values in the control run.
   const isOwnGrowth =
     findAbnormalSignals(evidence).some(({ state }) => state === "growing") &&
     findAbnormalSignals(control).every(({ state }) => state === "unclear") &&
@@ -153,8 +163,9 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
 }
 
 /**
- * Whether clearly fewer requests succeed in the second half of the observation than in a control run in which few fail. It counts them
- * by completion time, because long requests that start in that half are still in flight in both runs.
+ * Returns whether significantly fewer requests succeed in the second half of the observation than in a control run with
+ * few failures. Counts requests by completion time, because long requests that start in that half are still in flight
+ * in both runs.
  */
 function hasLostGoodput({ groups, faultEndUs, endUs }: RecoveryEvidence, control: RecoveryEvidence): boolean {
   const completed = (group: ClientGroupEvidence) =>
@@ -170,8 +181,8 @@ function hasLostGoodput({ groups, faultEndUs, endUs }: RecoveryEvidence, control
 }
 
 /**
- * Returns the evidence with what the control run shows about peaks that no fault causes: long latency tails and busy periods.
- * Returns the same object if it needs no control run, and a `Stop` if that run does not finish.
+ * Adds control-run data about peaks that no fault causes: long latency tails and busy periods. Returns the same
+ * evidence object if no control run is needed, and a `Stop` if the control run does not finish.
  */
 export function withRandomPeaks(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const tailed = withLongTails(run, evidence);
@@ -180,16 +191,18 @@ export function withRandomPeaks(run: CheckedRun, evidence: RecoveryEvidence): Re
 }
 
 /**
- * Returns the evidence with a control run if random busy periods can distort its recovery time, and with the time span in which both
- * runs match although the signals are not yet back at their baselines. Near its capacity, a queue has busy periods that a short baseline
- * does not show. With common random numbers, both runs have the same ones once the backlog of the fault has drained.
- * Returns a `Stop` if the control run does not finish.
+ * Adds a control run to the evidence if random busy periods can distort the recovery time. Also adds the time span in
+ * which both runs match although the signals have not yet returned to their baselines. Returns a `Stop` if the control
+ * run does not finish.
+ *
+ * A queue near capacity has busy periods that a short baseline does not show. With common random numbers, both runs
+ * have the same busy periods once the fault's backlog has drained.
  */
 function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { faultEndUs, endUs, isDisturbed, isLasting, isWithoutEffect } = evidence;
   if (!isDisturbed || isLasting || isWithoutEffect) return evidence;
   const normalUs = normalSince(evidence) ?? 0;
-  // A backlog from before the fault drains in both runs, but it is not a random one.
+  // A backlog from before the fault drains in both runs, but it is not random.
   const startUs = Math.max(faultEndUs, endOfEarlierBacklog(evidence));
   if (normalUs - startUs < WINDOW_US) return evidence;
   const lull = startUs === faultEndUs ? findLull(evidence, normalUs) : undefined;
@@ -229,8 +242,8 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
 }
 
 /**
- * Adds the range of a recovery time that ends with failures at a rate that the system also has without the faults, or after its
- * recovery. A short baseline can miss such failures. Returns a `Stop` if the control run does not finish.
+ * Adds a range to a recovery time that ends with failures at a rate that the system also has without the faults or
+ * after its recovery. A short baseline can miss such failures. Returns a `Stop` if the control run does not finish.
  */
 export function withRandomFailures(
   run: CheckedRun,
@@ -245,7 +258,7 @@ export function withRandomFailures(
     ...(evidence.earlierStages?.find(({ endUs }) => endUs > us) ?? evidence),
     faultEndUs,
   });
-  // Random failures can also hide a recovery before the next fault, which joins two incidents.
+  // Random failures can also hide a recovery before the next fault, which merges two incidents.
   const [first, last] = [stageAt(faultEndUs), stageAt(normalUs)];
   const isJoined = first.endUs < last.endUs && normalSince(first) === undefined;
   const earlierUs = (randomFailureRate: (group: string, operation: string) => number): number | undefined => {
@@ -256,7 +269,8 @@ export function withRandomFailures(
   if (earlierUs(() => MAX_HEALTHY_FAILURES) === undefined) return recovery;
   const control = controlEvidence(run, evidence);
   if ("advice" in control) return control;
-  // The control run lacks a lasting fault or change, and a few requests without a failure do not show that none can fail under it.
+  // The control run lacks any permanent fault or change, and a few successful requests do not prove that none can fail
+  // under it.
   const rates = [
     failureRates(control, faultEndUs, 0),
     failureRates(evidence, lastRecoveryUs ?? normalUs, Number(evidence.isLasting)),
@@ -268,9 +282,10 @@ export function withRandomFailures(
 }
 
 /**
- * Returns a function that gives the failure rate of an operation from `fromUs` on, or that of its whole group if that is higher.
+ * Returns a function that computes the failure rate of an operation since `fromUs`, or that of its whole group if
+ * higher.
  *
- * @param minFailures - The number of failures to assume for a group if it has fewer.
+ * @param minFailures - The number of failures to assume for a group that has fewer.
  */
 function failureRates(
   { groups }: RecoveryEvidence,
@@ -292,7 +307,10 @@ function failureRates(
   };
 }
 
-/** Returns a time span soon after the fault in which all signals are normal, although they leave their limits again before `normalUs`. */
+/**
+ * Returns a time span soon after the fault in which all signals are normal, although they exceed their limits again
+ * before `normalUs`.
+ */
 function findLull(
   evidence: RecoveryEvidence,
   normalUs: number,
@@ -306,8 +324,8 @@ function findLull(
 }
 
 /**
- * Returns the evidence with the latency tails of the control run, if isolated slow requests may decide its verdict or its recovery
- * time. Returns a `Stop` if the control run does not finish.
+ * Adds the latency tails of the control run to the evidence if isolated slow requests may decide the verdict or the
+ * recovery time. Returns a `Stop` if the control run does not finish.
  */
 function withLongTails(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { isDisturbed, isWithoutEffect, groups, earlierStages = [] } = evidence;
@@ -328,14 +346,14 @@ function withLongTails(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvi
 }
 
 /**
- * Returns the evidence with the latencies of the control run, if a series of slow requests may follow one of its faults. Returns a
- * `Stop` if the control run does not finish.
+ * Adds the latencies of the control run to the evidence if a series of slow requests may follow one of the faults.
+ * Returns a `Stop` if the control run does not finish.
  */
 function withNormalLatencies(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { isDisturbed, isWithoutEffect, earlierStages = [] } = evidence;
   const isNeeded = (stage: RecoveryEvidence): boolean => mayHaveSlowSeries(stage, () => normalSince(stage));
   if (!isDisturbed || isWithoutEffect || ![evidence, ...earlierStages].some(isNeeded)) return evidence;
-  // A baseline between two faults can itself lie in a series, so the control run lacks the earlier faults, too.
+  // A baseline between two faults can itself lie within a series, so the control run also omits the earlier faults.
   const faultStartUs = Math.min(evidence.faultStartUs, evidence.startsUs[0] ?? Infinity);
   const baselineStartUs = Math.min(evidence.baselineStartUs, faultStartUs);
   const control = controlEvidence(run, { ...evidence, baselineStartUs, faultStartUs });
@@ -349,8 +367,8 @@ function hasCensoredBaseline(evidence: RecoveryEvidence): boolean {
 }
 
 /**
- * Returns the evidence of a continuation with the control latencies of the shorter run. That run may be too short for a censored
- * baseline or a series of slow requests, so the continuation then gets a control run of its own.
+ * Adds the control latencies of the original run to the evidence of its continuation. If the original run is too short
+ * for a censored baseline or a series of slow requests, the continuation gets its own control run.
  */
 export function withLaterLatencies(
   run: CheckedRun,
@@ -363,12 +381,12 @@ export function withLaterLatencies(
     ...initial,
     ...(tails && { longTails: new Map([...(initial.longTails ?? []), ...tails]) }),
   });
-  // Under a lasting fault, `harmComparedWithControl` checks the end of the continuation.
+  // Under a permanent fault, `harmComparedWithControl` checks the end of the continuation.
   const compared = latest.isLasting ? inherited : withNormalLatencies(run, inherited);
   return "advice" in compared ? inherited : compared;
 }
 
-/** Returns the evidence, and that of its earlier stages, with the given latencies of a control run. */
+/** Sets the control-run latencies on the evidence and on its earlier stages. */
 export function withLatencies(
   evidence: RecoveryEvidence,
   { longTails, normalLatencies }: Pick<RecoveryEvidence, "longTails" | "normalLatencies">,
@@ -388,7 +406,10 @@ function growthOf(evidence: RecoveryEvidence, name: string, endUs = evidence.end
   return findGrowingBacklog(part.systems, part.sampleTimesUs, endUs);
 }
 
-/** Whether work waits in a system or at one of its resources in every sample, except in the first tenth of the time before the fault. */
+/**
+ * Returns whether a system or one of its resources has queued work in every sample, ignoring the first tenth of the
+ * time before the fault.
+ */
 function isNeverEmpty({ systems, sampleTimesUs, faultStartUs }: RecoveryEvidence, name: string): boolean {
   const { backlog, waits } = systems.find((system) => system.name === name)!;
   return [backlog, ...waits.map(({ waitsUs }) => waitsUs)].some(
@@ -403,7 +424,10 @@ function controlEvidence(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
   return signalsOf(controlOf(run, `without faults from ${faultStartUs} to ${endUs}`, spec), run, evidence);
 }
 
-/** Returns the evidence with the signals of a control run that lacks some of the faults, or a `Stop` if it does not finish. */
+/**
+ * Returns the evidence with the signals of a control run that omits the `excluded` faults, or a `Stop` if that run does
+ * not finish.
+ */
 export function evidenceWithout(
   run: CheckedRun,
   evidence: RecoveryEvidence,
@@ -416,10 +440,10 @@ export function evidenceWithout(
 }
 
 /**
- * Whether a signal is ever clearly worse than in a control run that lacks some of the faults. Returns a `Stop` if that run does not
- * finish. It ends shortly after `first` if it differs by then.
+ * Returns whether a signal is ever significantly worse than in a control run that omits the `excluded` faults, or a
+ * `Stop` if that run does not finish. The control run ends shortly after `first` if it already differs by then.
  *
- * @param countsImprovement - Whether a signal that is clearly better counts, too.
+ * @param countsImprovement - Whether a significantly better signal also counts as a difference.
  */
 export function differsFromControl(
   run: CheckedRun,
@@ -464,10 +488,11 @@ function signalsOf(control: Cluster, run: CheckedRun, evidence: RecoveryEvidence
 }
 
 /**
- * Describes how the clients fare worse than in a control run under the same load; undefined if they do not. A baseline can hide
- * this if it has few requests, or if a cold start or a pause has inflated it. Returns a `Stop` if the control run does not finish.
+ * Describes how client requests are worse than in a control run under the same load, or returns undefined if they are
+ * not. A baseline can hide this if it has few requests or was inflated by a cold start or a pause. Returns a `Stop` if
+ * the control run does not finish.
  *
- * @param spansUs - The time spans to compare; by default the second half of the observation.
+ * @param spansUs - The time spans to compare. Default: the second half of the observation.
  */
 export function harmComparedWithControl(
   run: CheckedRun,
@@ -485,8 +510,9 @@ export function harmComparedWithControl(
 }
 
 /**
- * Describes how the clients fare worse after `normalUs` than with the load changes alone; undefined if they do not. The baseline hides
- * this if it has too few requests or a lower load, or if it is slow itself. Returns a `Stop` if the control run does not finish.
+ * Describes how client requests after `normalUs` are worse than with the load changes alone, or returns undefined if
+ * they are not. The baseline hides this if it has too few requests, has a lower load or is itself slow. Returns a
+ * `Stop` if the control run does not finish.
  */
 export function harmAfterRecovery(
   run: CheckedRun,
@@ -496,19 +522,21 @@ export function harmAfterRecovery(
   const { hasLastingFault, isWithoutEffect, intervals, endUs } = evidence;
   if (isWithoutEffect || intervals.every(({ isLoad }) => isLoad)) return undefined;
   const spansUs: [number, number][] = [[normalUs, endUs]];
-  // A lasting fault can leave less capacity, and so have higher random peaks than the control run.
+  // A permanent fault can reduce capacity and so cause higher random peaks than in the control run.
   if (!hasLastingFault)
     for (let us = AFTERMATH_US; normalUs + us < endUs; us *= 2) spansUs.push([normalUs, normalUs + us]);
   return harmComparedWithControl(run, { ...evidence, groups: withoutSeriesTested(evidence) }, spansUs);
 }
 
-/** Returns the run of a spec with the seed of another run, and creates it on first use. */
+/** Returns the control run for `key`, creating it from `spec` on first use. */
 function controlOf({ cluster, copies }: CheckedRun, key: string, spec: Cluster["spec"]): Cluster {
   if (!copies.has(key)) copies.set(key, createControl(cluster, { ...spec, sampling: "recovery" }));
   return copies.get(key)!;
 }
 
-/** Returns a new run of a spec with the seed of another run. It keeps only counts, samples and the given kinds of notes. */
+/**
+ * Creates a run of `spec` with the seed of another run. It records only counts, samples and the given kinds of notes.
+ */
 export function createControl(
   { kernel }: Cluster,
   spec: Cluster["spec"],
@@ -520,9 +548,12 @@ export function createControl(
 
 /** A signal in the second half of the observation. A higher value is worse. */
 interface Symptom {
-  /** `failures` includes the requests in flight, and `errors` censors them. A `queue` is one whose delay the clients see. */
+  /**
+   * The kind of signal. `failures` includes requests in flight, and `errors` censors them. `queue` is a queue whose
+   * delay is visible to clients.
+   */
   readonly signal: "failures" | "errors" | "latency" | "queue" | "other";
-  /** The requests or the system that it describes. */
+  /** The requests or the system that the symptom describes. */
   readonly owner: string;
   readonly value: number;
   readonly noise: number;
@@ -532,19 +563,23 @@ interface Symptom {
 
 type Symptoms = ReadonlyMap<string, Symptom>;
 
-/** @param z - The number of standard errors by which the symptom must also exceed that of the control run. */
+/**
+ * Returns whether a symptom is significantly worse than in the control run.
+ *
+ * @param z - The number of standard errors by which the symptom must also exceed that of the control run.
+ */
 function isWorse({ value, noise, error }: Symptom, control: Symptom | undefined, z: number): boolean {
   const { value: normal = 0, error: other = 0 } = control ?? {};
   return value > Math.max(MAX_FACTOR * normal + noise, normal + z * Math.sqrt(error * error + other * other));
 }
 
-/** Requests are compared in windows of this length, µs. */
+/** The length of the windows in which requests are compared. */
 const WINDOW_US = 1_000_000;
 
 /**
- * Whether a signal is clearly worse than in a control run at some time from `fromUs` to `toUs`.
+ * Returns whether a signal is significantly worse than in a control run at any time from `fromUs` to `toUs`.
  *
- * @param leadUs - Requests that start this long before `fromUs` count, too. They may be in flight then.
+ * @param leadUs - Requests that start up to this long before `fromUs` also count, since they may still be in flight.
  */
 export function isEverWorse(
   found: RecoveryEvidence,
@@ -591,7 +626,7 @@ export function isEverWorse(
   );
 }
 
-/** Returns the successful requests of the non-empty bin that is closest to a time. */
+/** Returns the successful requests of the nonempty bin closest to `atUs`. */
 function nearestSuccesses(
   { timesUs, succeeded, latencyUs }: RequestSeries["byStart"],
   atUs: number,

@@ -1,6 +1,7 @@
 /**
- * Derives the faults, reconfigurations and load changes of a run from their effects, so that the spelling of a schedule does not
- * matter: `for` or an explicit undo, and a `rate` curve, `load` faults or a client group with `from` and `until`.
+ * Derives the faults, reconfigurations and load changes of a run from their effects, so that equivalent schedules give
+ * the same result. A fault may end through `for` or an explicit undo. Load may change through a `rate` curve, `load`
+ * faults or a client group with `from` and `until`.
  */
 import { addToGroup, groupBy, rateAt, valuesOf } from "../../../base/index.ts";
 import {
@@ -20,7 +21,7 @@ import { loadOf } from "./load-plan.ts";
 import { findSubgraphs, isIn } from "./outages.ts";
 import { requestLog } from "../request-log.ts";
 
-/** Entries of `faults` that steer a run without disturbing the system. */
+/** The kinds of `faults` entries that control a run without disturbing the system. */
 export const HARMLESS: ReadonlySet<Fault["do"]> = new Set([
   "reseed",
   "operation",
@@ -28,40 +29,54 @@ export const HARMLESS: ReadonlySet<Fault["do"]> = new Set([
   "fire-timer",
   "sync",
 ]);
-/** The kinds of notes that show when a fault ends. A continuation must keep them. */
+/** The kinds of notes that show when a fault ends. A continuation must record them. */
 export const FAULT_END_NOTES: ReadonlySet<string> = new Set(["fault-end", "status"]);
-/** The time that must lie between a change of the load and the first fault for the two to be separate, µs. */
+/** The minimum time between a load change and the first fault for the two to count as separate. */
 export const MIN_BASELINE_US = 2_000_000;
-/** A rise of the load that starts within this fraction of the time before the first fault sets the normal load. */
+/** A load increase that starts within this fraction of the time before the first fault defines the normal load. */
 const EARLY_FRACTION = 1 / 4;
 
-/** A fault, a reconfiguration or a change of the load. An entry of `faults` yields one disturbance for each time at which some of its targets are repaired. */
+/**
+ * A fault, reconfiguration or load change. An entry of `faults` yields one disturbance for each time at which some of
+ * its targets are repaired.
+ */
 export interface Disturbance {
-  /** Identifies a fault; undefined for a `rate` curve or a surge. */
+  /** The ID of the fault. Undefined for a `rate` curve or a surge. */
   readonly id?: number | undefined;
-  /** For a fault other than `load` and `change`: the entries that it stands for, which are several if they overlap. */
+  /**
+   * For a fault other than `load` and `reconfigure`, the entries that it represents. There are several if they overlap.
+   */
   readonly entries?: FaultPeriod["entries"];
-  /** The JSON of its fault, which repetitions share; undefined for a `rate` curve. */
+  /** The JSON of the fault, which is the same for all repetitions. Undefined for a `rate` curve. */
   readonly key: string | undefined;
   readonly kind: Fault["do"];
   /** Undefined for a `rate` curve. */
   readonly fault?: Fault;
-  /** For a part of an entry of `faults`, or an entry that another one cancels: the faults that produce only this disturbance. */
+  /**
+   * The faults that produce only this disturbance. Set for a part of a `faults` entry, or for an entry that another one
+   * cancels.
+   */
   readonly plan?: readonly PlannedFault[];
-  /** The nodes that its admin command is about. */
+  /** The target nodes of an admin command. */
   readonly about?: readonly number[];
-  /** The nodes to which it applies; empty if it names none. */
+  /** The affected nodes. Empty if the disturbance names none. */
   readonly nodes: readonly number[];
   readonly fromUs: number;
-  /** When it ends, which may be after the run; if it never ends, when it has taken full effect. */
+  /** The end time, which may be after the run. For a permanent disturbance, the time at which it takes full effect. */
   readonly toUs: number;
   readonly isLasting: boolean;
   readonly isEndHidden?: FaultPeriod["isEndHidden"];
-  /** For a load change: what it adds to the rate of each client. A reduction is negative. Omitted for a whole client group. */
+  /**
+   * For a load change, the rate added to each client, which is negative for a reduction. Omitted for a whole client
+   * group.
+   */
   readonly addedRates?: readonly { readonly node: number; readonly perUs: number }[];
-  /** For a reconfiguration or a load reduction that is undone: when it has taken full effect, and when the undo begins. */
+  /**
+   * For a reconfiguration or load reduction that is undone, the span from when it takes full effect until the undo
+   * begins.
+   */
   readonly held?: { readonly fromUs: number; readonly toUs: number };
-  /** For a reconfiguration or a load change: the ids of the earlier ones that it ends. */
+  /** For a reconfiguration or load change, the IDs of the earlier ones that it ends. */
   readonly replaces?: readonly (number | undefined)[];
   readonly hadEffect: boolean;
 }
@@ -76,12 +91,15 @@ export function disturbancesOf(cluster: Cluster, toUs: number): Disturbance[] {
     );
 }
 
-/** Until it is undone, a reconfiguration or a load reduction is a lasting change. */
+/** Returns a reconfiguration or load reduction as it appears before it is undone: as a permanent change. */
 export function beforeUndo(one: Disturbance): Disturbance {
   return { ...one, toUs: one.held!.fromUs, isLasting: true };
 }
 
-/** Returns the spec of a run without some disturbances. The clients lose all their ramps and surges from the first excluded one on. */
+/**
+ * Returns the spec of a run without the `excluded` disturbances. Also removes all ramps and surges that follow the
+ * first excluded one.
+ */
 export function withoutDisturbances(
   cluster: Cluster,
   excluded: readonly Pick<Disturbance, "fromUs" | "key">[],
@@ -97,7 +115,7 @@ export function withoutDisturbances(
     const entry = `${atUs} ${JSON.stringify(fault)}`;
     return !entries.has(entry) && !replaced.has(entry);
   };
-  // The end of a `load` that belongs to the warm-up is a disturbance of its own.
+  // The end of a `load` fault that is part of the warm-up is a separate disturbance.
   const withoutEnd = (planned: PlannedFault): PlannedFault => {
     const { atUs, fault } = planned;
     if (fault.do !== "load" || fault.forUs === undefined) return planned;
@@ -113,7 +131,7 @@ export function withoutDisturbances(
   };
 }
 
-/** Returns the specs of the nodes without those of the ramps and `surges` that start at or after `fromUs`. */
+/** Returns the node specs without the ramps and `surges` that start at or after `fromUs`. */
 export function withoutRateChanges(
   cluster: Cluster,
   fromUs: number,
@@ -127,7 +145,7 @@ export function withoutRateChanges(
   );
 }
 
-/** Returns the client groups that count as a load change, because they start on top of other load. */
+/** Returns the client groups that count as a load change because they start on top of existing load. */
 export function surgesOf(cluster: Cluster): readonly Disturbance[] {
   return derive(cluster).surges;
 }
@@ -140,13 +158,16 @@ export function sparePeriodsOf(cluster: Cluster): readonly FaultPeriod[] {
 interface Derived {
   readonly all: readonly Disturbance[];
   readonly sparePeriods: readonly FaultPeriod[];
-  /** Those of them that are a whole client group. */
+  /** The disturbances that consist of a whole client group. */
   readonly surges: readonly Disturbance[];
-  /** The time and JSON of the entries of `faults` that the `plan` of some disturbances replaces. */
+  /** The time and JSON of each `faults` entry that is replaced by the `plan` of its disturbances. */
   readonly replaced: ReadonlySet<string>;
 }
 
-/** The disturbances of runs, with the number of executed and pending events at the time. Each subgraph and stage reads them. */
+/**
+ * Disturbances cached by run, because every subgraph and stage reads them. The counts of executed and pending events
+ * detect stale entries.
+ */
 const derived = new WeakMap<Cluster, Derived & { events: number; pending: number }>();
 
 function derive(cluster: Cluster): Derived {
@@ -180,7 +201,7 @@ function derive(cluster: Cluster): Derived {
   const settings = new Map(started.filter(isSetting).map((note) => [note.value, note]));
   const firstFaultUs = faults.find((one) => one.hadEffect)?.fromUs ?? Infinity;
   const isOnTop = overBackground(cluster, steps);
-  // A burst that is all the load of its system is the workload: there is no normal state to return to.
+  // A burst that is the only load on its system is the workload itself, so there is no normal state to return to.
   const changes = settingChanges(steps, firstFaultUs).flatMap((excursions) =>
     fromExcursions(excursions, settings.get(excursions[0]!.step.id ?? -1), cluster).filter(
       (one) =>
@@ -209,12 +230,17 @@ function derive(cluster: Cluster): Derived {
   return result;
 }
 
-/** Whether a note is the crash at time 0 that implements `down`. It is the initial state of the run, not a fault. */
+/**
+ * Returns whether a note is the crash at time 0 that implements `initiallyDown`. That crash is the initial state of the
+ * run, not a fault.
+ */
 function stopsSpares({ fault, timeUs }: Note, { nodes }: Cluster): boolean {
   return timeUs === 0 && fault?.fault.do === "crash" && fault.nodes.every((id) => nodes[id]!.spec.isSpare);
 }
 
-/** Returns a lasting reconfiguration for each `restart` that starts spares, unless it also ends one of the `faults`. */
+/**
+ * Returns a permanent reconfiguration for each `restart` that starts spares, unless it also ends one of the `faults`.
+ */
 function spareStarts(
   periods: readonly FaultPeriod[],
   notes: readonly Note[],
@@ -242,7 +268,7 @@ function spareStarts(
   });
 }
 
-/** Returns the faults and fault ends that lie after the end of the run, in time order. */
+/** Returns the faults and fault ends that are scheduled after the end of the run, in time order. */
 export function scheduledFaults({
   kernel: { queue },
 }: Cluster): { timeUs: number; text: string; id: number; fault: Fault | undefined }[] {
@@ -254,7 +280,7 @@ export function scheduledFaults({
     });
 }
 
-/** Whether a later fault is of a kind and direction that can end a lasting disturbance. */
+/** Returns whether a later fault has a kind and direction that can end a permanent disturbance. */
 export function canUndo(later: Fault, { kind, fault }: Disturbance, cluster: Cluster): boolean {
   if (kind === "load" || kind === "reconfigure") return later.do === kind;
   if (kind === "crash" || kind === "pause") return later.do === (kind === "crash" ? "restart" : "resume");
@@ -267,14 +293,14 @@ export function canUndo(later: Fault, { kind, fault }: Disturbance, cluster: Clu
     : kind === "clock-drift";
 }
 
-/** A time span in which a rate moves to `perUs`. */
+/** A time span in which a rate changes to `perUs`. */
 interface Ramp {
   readonly fromUs: number;
   readonly toUs: number;
   readonly perUs: number;
 }
 
-/** Returns the time spans in which the `rate` curve of a client rises or falls without interruption, up to the client's `until`. */
+/** Returns the time spans in which a client's `rate` curve rises or falls continuously, up to the client's `until`. */
 export function rampsOf(node: Node): Ramp[] {
   const { rate: curve = [], untilUs = Infinity } = loadOf(node) ?? {};
   const ramps: Ramp[] = [];
@@ -288,7 +314,7 @@ export function rampsOf(node: Node): Ramp[] {
   return ramps.filter(({ fromUs }) => fromUs < untilUs);
 }
 
-/** Returns the spec of a node whose `rate` curve lacks the ramps that start at or after `fromUs`. */
+/** Returns a node's spec without the ramps of its `rate` curve that start at or after `fromUs`. */
 function withoutRamps(node: Node, fromUs: number): Node["spec"] {
   const ramps = rampsOf(node);
   const count = ramps.findIndex((ramp) => ramp.fromUs >= fromUs);
@@ -300,7 +326,10 @@ function withoutRamps(node: Node, fromUs: number): Node["spec"] {
   return { ...node.spec, options: { ...(node.spec.options as ClientOptions), load: { ...load, rate } } };
 }
 
-/** Returns a load change for each client group that starts after the run does. It is lasting if the group never stops. */
+/**
+ * Returns a load change for each client group that starts after time 0. The change is permanent if the group never
+ * stops.
+ */
 function loadWindows(cluster: Cluster): Disturbance[] {
   const late = cluster.nodes.filter((node) => (loadOf(node)?.fromUs ?? 0) > 0);
   return Array.from(groupBy(late, ({ spec }) => spec.group).values()).flatMap((group) => {
@@ -314,7 +343,7 @@ function loadWindows(cluster: Cluster): Disturbance[] {
   });
 }
 
-/** Returns the `until` of a client, or the end of its group's requests if it has used up its own, µs. */
+/** Returns a client's `until` or, if it has reached its operation limit, the time of its group's last request. */
 function loadEndUs(node: Node, cluster: Cluster): number {
   const { untilUs = Infinity } = loadOf(node)!;
   if ((node.state as ClientState | undefined)?.drawn !== (node.spec.options as ClientOptions).limit)
@@ -327,7 +356,10 @@ function loadEndUs(node: Node, cluster: Cluster): number {
   return Math.min(untilUs, lastUs + REQUEST_BIN_US);
 }
 
-/** Returns a test of whether a burst adds to the load of a client of the same subgraph that starts before it and outlasts it. */
+/**
+ * Returns a predicate for whether a burst adds to background load: a client in the same subgraph that starts before the
+ * burst and outlasts it.
+ */
 function overBackground(cluster: Cluster, steps: readonly Step[]): (burst: Disturbance) => boolean {
   const { nodes } = cluster;
   const lastRates = new Map(steps.map(({ node, value }) => [node, value]));
@@ -344,7 +376,7 @@ function overBackground(cluster: Cluster, steps: readonly Step[]): (burst: Distu
   };
 }
 
-/** Whether a load was established well before the first fault, and ends only after that fault has begun. */
+/** Returns whether a load was established well before the first fault and ends only after that fault has started. */
 function isWarmUp(establishedUs: number, endUs: number, firstFaultUs: number): boolean {
   return establishedUs + MIN_BASELINE_US <= firstFaultUs && firstFaultUs <= endUs;
 }
@@ -367,7 +399,7 @@ function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
     fault,
     ...(plan && { plan }),
     ...(fault.do === "admin" && { about: ids(targets.map(([, about]) => about)) }),
-    // The last side of an isolation is every other replica.
+    // The last group of an isolation contains all other replicas.
     nodes: fault.do === "isolate" ? groups!.slice(0, -1).flat() : targets.length > 0 ? affected : nodes,
     hadEffect: !isAlwaysHidden && entries.some((one) => hadEffect(one.note, cluster)),
     fromUs,
@@ -377,7 +409,7 @@ function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
   };
 }
 
-/** Returns faults that produce one period. An admin command ends through the entry that undoes it. */
+/** Returns the faults that produce one period. An admin command is ended by the separate entry that undoes it. */
 function planOf({ fault, targets, fromUs, toUs }: FaultPeriod, cluster: Cluster): PlannedFault[] {
   const { forUs: _, ...lasting } = { forUs: undefined, ...fault };
   const timed = (toUs < Infinity ? { ...lasting, forUs: toUs - fromUs } : lasting) as Fault;
@@ -410,12 +442,12 @@ function hadEffect(note: Note, cluster: Cluster): boolean {
   return whyMissed(cluster, note) === undefined;
 }
 
-/** A rate per µs, or the JSON of another setting. */
+/** A rate per microsecond, or the JSON of any other setting. */
 type Value = number | string | undefined;
 
-/** One setting of one node gets a new value. */
+/** A change to one setting of one node. */
 interface Step {
-  /** The steps of one fault, of its end, or of one ramp of a client group have the same cause. */
+  /** A key shared by the steps of one fault, of one fault's end, or of one ramp of a client group. */
   readonly cause: string;
   readonly id: number | undefined;
   readonly kind: "load" | "reconfigure";
@@ -425,7 +457,7 @@ interface Step {
   readonly value: Value;
   readonly fromUs: number;
   readonly toUs: number;
-  /** The node was down or paused and has not applied it, so the setting keeps its value. */
+  /** Whether the node was down or paused and did not apply the step, so that the setting is unchanged. */
   readonly isUnapplied?: boolean;
 }
 
@@ -456,7 +488,7 @@ function isUnapplied({ unapplied }: Node, id: number | undefined, setting?: stri
   return unapplied.some((one) => one.id === id && one.change?.setting === setting);
 }
 
-/** Returns the steps of each client's rate. The latest `load` fault that is in force replaces the earlier ones and the curve. */
+/** Returns the steps of each client's rate. The latest active `load` fault overrides earlier ones and the curve. */
 function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyMap<number, number>): Step[] {
   type Source = Ramp & { readonly id?: number };
   const loads = new Map<number, Source[]>();
@@ -502,16 +534,19 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
   });
 }
 
-/** A step that has moved a setting away from `before`, and the step that has moved it back, if any. */
+/** A step that changed a setting from `before`, and the step that reverted it, if any. */
 interface Excursion {
   readonly step: Step;
   readonly before: Value;
-  /** The ids of the earlier steps that `step` undoes. */
+  /** The IDs of the earlier steps that `step` undoes. */
   readonly replaces: readonly Step["id"][];
   undo?: Step;
 }
 
-/** Pairs the steps of each setting, which must be in time order, with those that undo them. Returns the pairs of each cause. */
+/**
+ * Pairs the steps of each setting, which must be in time order, with the steps that undo them. Returns the pairs
+ * grouped by cause.
+ */
 function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion[][] {
   const open = new Map<string, Excursion[]>();
   const byCause = new Map<string, Excursion[]>();
@@ -545,10 +580,11 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
 }
 
 /**
- * Whether a step ends an excursion. A new value of a setting does, and so does any drop after a rise of a rate. What remains is a new
- * excursion, so a value close to the earlier one gives the same times as that value itself.
+ * Returns whether a step ends an excursion. Any new value of a setting does, and so does any drop in a rate after a
+ * rise. The remaining difference is a new excursion, so a value close to the original gives the same times as the
+ * original itself.
  *
- * @param firstStepUs - When the first step after the initial load starts.
+ * @param firstStepUs - The start of the first step after the initial load.
  */
 function isUndoneBy(
   { value, fromUs, toUs, id }: Step,
@@ -559,8 +595,8 @@ function isUndoneBy(
   if (typeof value !== "number") return value !== step.value;
   if (!isRise({ step, before })) return value >= (before as number);
   const isInitial = step.fromUs < MIN_BASELINE_US;
-  // Shedding load after a fault does not turn the warm-up before that fault into a burst. The exceptions are a late rise that is
-  // reversed exactly, as by its `for`, and clients that send nothing else.
+  // Shedding load after a fault does not turn the preceding warm-up into a burst. The exceptions are a late rise that
+  // is exactly reversed, for example by its `for`, and clients that have no other load.
   const isEarly = isInitial || step.fromUs <= EARLY_FRACTION * firstFaultUs;
   if (
     isWarmUp(step.toUs, fromUs, firstFaultUs) ||

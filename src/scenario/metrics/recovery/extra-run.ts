@@ -1,29 +1,35 @@
-/** Executes the additional runs that check a verdict, such as a lookahead or a control run, within the limits of the run itself. */
+/**
+ * Options for the additional runs that check a verdict, such as a lookahead or a control run. They have the same limits
+ * as the main run.
+ */
 import type { Cluster } from "../../../runtime/index.ts";
 import { findExceeded, nextLook, type Budget } from "../../run/limits.ts";
 
 export interface ExtraRunOptions {
-  /** Applies to each additional run separately. */
+  /** The limits, which apply to each additional run separately. */
   readonly budget?: Budget;
-  /** Polled every few thousand events; true ends the additional run. */
+  /** Polled every few thousand events. Returning true stops the additional run. */
   readonly shouldStop?: (() => boolean) | undefined;
-  /** Names the limit that `shouldStop` enforces, if the user did not set it. */
+  /** The name of the limit that `shouldStop` enforces, if the user did not set that limit. */
   readonly limitName?: string | undefined;
-  /** Called every few thousand events with the name of the additional run, and the virtual time at which it ends, µs. */
+  /** Called every few thousand events with the name of the additional run and its virtual end time. */
   readonly onProgress?: ((name: string, cluster: Cluster, untilUs: number) => void) | undefined;
 }
 
-/** Why an additional run did not finish. */
+/** The reason why an additional run did not finish. */
 export interface Stop {
   /** A clause, such as "the lookahead exceeded the budget of 1000 events". */
   readonly reason: string;
   /** An imperative sentence without a final period. */
   readonly advice: string;
-  /** Whether it reached the `maxEvents` of the call, as opposed to a limit that the user controls. */
+  /** Whether the run reached the `maxEvents` argument rather than a limit that the user controls. */
   readonly isAtMaxEvents: boolean;
 }
 
-/** Runs a cluster until `untilUs`, or until it has `maxEvents` in total. Returns undefined if it reached `untilUs`. */
+/**
+ * Runs a cluster until `untilUs` or until it has executed `maxEvents` events in total. Returns undefined if it reached
+ * `untilUs`.
+ */
 export function runExtra(
   name: string,
   cluster: Cluster,
@@ -51,5 +57,5 @@ export function runExtra(
   }
 }
 
-/** The advice for an additional run that exceeds the scenario's budget. */
+/** The advice for an additional run that exceeds the scenario's `run.limits`. */
 export const RAISE_BUDGET = "Raise run.limits, or reduce the load or run.until";

@@ -1,6 +1,6 @@
 /**
- * Derives when faults are in force from the state that they leave on each node, link and backend. One entry of `faults` has several
- * periods if its targets are repaired at different times, and none if it only undoes another entry.
+ * Derives when faults are active from the state that they leave on each node, link and backend. An entry of `faults`
+ * has several periods if its targets are repaired at different times, and none if it only undoes another entry.
  */
 import { addToGroup, countLeading } from "../../../base/index.ts";
 import {
@@ -15,22 +15,24 @@ import {
   type Note,
 } from "../../../runtime/index.ts";
 
-/** A node, the sender and receiver of a link, or a node and the subject of its admin command. */
+/** A node, the sender and receiver of a link, or a node and the target of its admin command. */
 export type Target = readonly [node: number, other?: number];
 
-/** A time span in which a fault is in force on some targets. */
+/** A time span in which a fault is active on a set of targets. */
 export interface FaultPeriod {
   readonly note: Note;
-  /** The fault of the note, or what remains of an earlier slowdown that it reduces. */
+  /** The note's fault, or the remainder of an earlier slowdown that it reduces. */
   readonly fault: Fault;
-  /** Empty if the fault can only begin and end as a whole. */
+  /** Empty if the fault can only start and end as a whole. */
   readonly targets: readonly Target[];
   readonly fromUs: number;
-  /** Infinity if it never ends. */
+  /** Infinity if the fault never ends. */
   readonly toUs: number;
-  /** True if it ends while faults of another kind hide it. `toUs` is then the time since which they do. */
+  /**
+   * Whether the fault ends while faults of another kind mask it. If so, `toUs` is the time at which the masking began.
+   */
   readonly isEndHidden?: true;
-  /** Whether it covers the whole entry of `faults`, and no other entry changes its value. */
+  /** Whether the period covers the whole `faults` entry, and no other entry changes its value. */
   readonly isWholeEntry: boolean;
   /** The fault and any overlapping ones that were merged into this period, each with the time at which it releases a target. */
   readonly entries: readonly Release[];
@@ -41,28 +43,29 @@ interface Release {
   readonly endUs: number;
 }
 
-/** One entry of `faults` on one target. */
+/** The application of one `faults` entry to one target. */
 interface Hold {
   readonly note: Note;
   readonly fault: Fault;
   readonly target: Target | undefined;
-  /** When its `for`, a repair or a restart removes it; Infinity if none does. */
+  /** The time at which its `for`, a repair or a restart removes it, or Infinity if none does. */
   readonly endUs: number;
-  /** Given if other holds prolong it, or if it stands for them: the original holds. */
+  /** The original holds, if other holds extend this one or were merged into it. */
   readonly joined?: readonly Release[];
 }
 
-/** Whether a fault only ends other faults. */
+/** Returns whether a fault only ends other faults. */
 export function isRepair(fault: Fault, { nodes }: Cluster): boolean {
   if (fault.do !== "admin") return fault.do === "restart" || fault.do === "resume" || fault.do === "heal";
   return nodes.some(({ program }) => Object.values(program.undoRequests ?? {}).includes(fault.request));
 }
 
 /**
- * Returns the periods of some faults other than `load`, `change` and repairs, in the order of their notes.
+ * Returns the periods of `faults` in the order of their notes. `faults` must not include `load`, `reconfigure` or
+ * repairs.
  *
  * @param notes - All notes of the run.
- * @param endsUs - When the `for` of a fault or a `heal` ends it, by its id.
+ * @param endsUs - The time at which `for` or a `heal` ends each fault, by fault ID.
  */
 export function faultPeriods(
   cluster: Cluster,
@@ -71,7 +74,8 @@ export function faultPeriods(
   endsUs: ReadonlyMap<number, number>,
 ): FaultPeriod[] {
   const endOf = findEnds(cluster, notes);
-  // Without a speedup, no slowdown is undone on only some of its links, so the many links of a large cluster need no state.
+  // Only a speedup can undo a slowdown on a subset of its links. Without one, skip per-link state, which is expensive
+  // in a large cluster.
   const tracksLinks = faults.some(
     ({ fault: note }) => note!.fault.do === "slow-link" && note!.fault.factor < 1,
   );
@@ -126,20 +130,26 @@ const SATURATING: ReadonlySet<Fault["do"]> = new Set([
   "disk-lose-writes",
 ]);
 
-/** Whether a fault drops every message on its links. */
+/** Returns whether a fault drops every message on its links. */
 export function isBlocking(fault: Fault): boolean {
   return BLOCKING.has(fault.do) || (fault.do === "packet-loss" && fault.probability === 1);
 }
 
-/** Whether a second such fault adds nothing to the state of a target. Slowdowns and probabilities below 1 compound instead. */
+/**
+ * Returns whether a second fault of this kind has no further effect on a target. Slowdowns and probabilities below 1
+ * compound instead.
+ */
 function isSaturating(fault: Fault): boolean {
   return SATURATING.has(fault.do) || ("probability" in fault && fault.probability === 1);
 }
 
-/** Link faults that delay a message or its copy, which can then arrive after a restart. Only a permanent crash hides them. */
+/**
+ * Link faults that delay a message or its duplicate, which can then arrive after a restart. A crash masks them only if
+ * it is permanent.
+ */
 const DELAYING: ReadonlySet<Fault["do"]> = new Set(["slow-link", "duplicate", "reorder"]);
 
-/** The kinds of faults that hide a fault on their nodes or links. */
+/** For each kind of fault, the kinds that mask it on their nodes or links. */
 const HIDDEN_BY: Partial<Record<Fault["do"], readonly Fault["do"][]>> = Object.fromEntries([
   ["pause", ["crash"]],
   ...["slow-node", "disk-slow", "disk-stall"].map((kind) => [kind, ["crash", "pause"]]),
@@ -148,15 +158,15 @@ const HIDDEN_BY: Partial<Record<Fault["do"], readonly Fault["do"][]>> = Object.f
 ]);
 
 /**
- * Shortens each period whose end is hidden on all its targets. Control runs get the shortened fault too: the original one would stand in
- * for the faults that hide it, and make them look harmless.
+ * Shortens each period whose end is masked on all of its targets. Control runs also get the shortened fault, because
+ * the original would substitute for the faults that mask it and make them look harmless.
  */
 function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): FaultPeriod[] {
   const linksIn = cachedLinks(cluster);
   const hides = ({ note, targets }: FaultPeriod, [node, other]: Target): boolean =>
     targets.length === 0
       ? hasLink(linksIn(note) ?? [], node, other!)
-      : // With connections, a link fault also keeps peers from noticing a crash.
+      : // With connections, a link fault also prevents peers from noticing a crash.
         (other === undefined || cluster.connections === undefined) &&
         targets.some(([id]) => id === node || id === other);
   const latestFirst = periods.toSorted((a, b) => b.fromUs - a.fromUs);
@@ -173,7 +183,7 @@ function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): Fault
   return periods.map((period) => {
     const { note, fault, targets, fromUs, toUs } = period;
     const hiders = hidersOf.get(fault.do)?.filter((one) => one.fromUs < toUs && one.toUs > fromUs) ?? [];
-    // A repair may still precede an end that lies ahead.
+    // If the end is in the future, a repair may still precede it.
     if (hiders.length === 0 || toUs > cluster.nowUs) return period;
     let sinceUs: number | undefined;
     for (const target of targets.length > 0 ? targets : eachLink(linksIn(note) ?? [])) {
@@ -191,10 +201,11 @@ function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): Fault
 }
 
 /**
- * Prolongs each saturating hold for as long as others cover its node or all its links, because its own end changes nothing. It absorbs
- * the holds that start on exactly the same target in that time. All holds are of one kind, in the order of their start.
+ * Extends each saturating hold for as long as others cover its node or all of its links, because its own end changes
+ * nothing. The hold absorbs those that start on exactly the same target during that time. All holds must be of one kind
+ * and ordered by start time.
  *
- * @param repairsUs - The times of repairs. A hold that starts at such a time follows the repair, so it prolongs nothing.
+ * @param repairsUs - The times of repairs. A hold that starts at such a time follows the repair, so it extends nothing.
  */
 function joinOverlapping(
   holds: readonly Hold[],
@@ -203,7 +214,8 @@ function joinOverlapping(
 ): readonly Hold[] {
   if (holds.length < 2) return holds;
   const linksIn = cachedLinks(cluster);
-  // Returns the first to end of some of `others` that together cover a hold; undefined if they do not.
+  // Finds holds in `others` that together cover a hold, and returns the one that ends first. Returns undefined if the
+  // hold is not covered.
   const findCover = (others: readonly Hold[], { note, target }: Hold): Hold | undefined => {
     if (target !== undefined) return others[0];
     const links = linksIn(note);
@@ -251,7 +263,10 @@ function joinOverlapping(
   );
 }
 
-/** Returns a function that gives the links of a network fault; undefined for a `majority-ring`, whose links are always the same. */
+/**
+ * Returns a memoized function that maps a network fault to its links. The result is undefined for a `majority-ring`,
+ * whose links are always the same.
+ */
 export function cachedLinks({ nodes: { length } }: Cluster): (note: Note) => LinkSet | undefined {
   const known = new Map<Note, LinkSet | undefined>();
   return (note) => {
@@ -286,12 +301,12 @@ function targetsOf({ fault: note }: Note, tracksLinks: boolean): readonly Target
   return "nodes" in fault && fault.do !== "isolate" ? nodes.map((node) => [node]) : [];
 }
 
-/** Returns a function that tells when a fault ends on a target, apart from its `for` and `heal`. */
+/** Returns a function that computes when a fault ends on a target, ignoring its `for` and any `heal`. */
 function findEnds(
   { nodes }: Cluster,
   notes: readonly Note[],
 ): (note: Note, target: Target | undefined) => number {
-  // The indexes of the notes of each event. Times would not order the events of one instant.
+  // The note indexes of each event. Timestamps cannot order simultaneous events.
   const events = new Map<string, number[]>();
   const indexes = new Map<Note, number>();
   notes.forEach((note, index) => {
@@ -320,7 +335,7 @@ function findEnds(
   };
 }
 
-/** Reports each time span in which a hold is in force on its target. All holds are of one kind and on one target. */
+/** Reports each time span in which a hold is active on its target. All holds must be of one kind and on one target. */
 function replay(
   holds: readonly Hold[],
   cluster: Cluster,
@@ -340,7 +355,7 @@ function replay(
       const fault = current.get(note);
       if (fault === held.fault || (fault !== undefined && valueOf(fault) === valueOf(held.fault))) continue;
       open.delete(note);
-      // A fault and its inverse that end together do not leave either in force.
+      // If a fault and its inverse end together, neither remains active.
       if (fromUs < timeUs || fromUs === note.timeUs) report(held, fromUs, timeUs);
     }
     for (const one of state) if (!open.has(one.note)) open.set(one.note, { hold: one, fromUs: timeUs });
@@ -358,7 +373,10 @@ function delayOf(fault: Slowdown): number {
   return fault.do === "slow-node" ? fault.costUs : fault.addUs;
 }
 
-/** Returns the state of a target after one more hold. Factors multiply, clock steps add up, and the latest drift applies. */
+/**
+ * Returns the state of a target after applying another hold. Factors multiply, clock steps add, and the latest drift
+ * wins.
+ */
 function combine(state: readonly Hold[], hold: Hold, cluster: Cluster): readonly Hold[] {
   const { fault, target } = hold;
   if (state.length === 0) return [hold];
@@ -380,7 +398,10 @@ function combine(state: readonly Hold[], hold: Hold, cluster: Cluster): readonly
   return [...state, hold];
 }
 
-/** A factor cancels its inverse. Any other factor below 1 replaces the latest slowdown with the product of the two. */
+/**
+ * Combines slowdowns. A factor cancels its inverse. Any other factor below 1 replaces the latest slowdown with the
+ * product of the two.
+ */
 function combineSlowdowns(state: readonly Hold[], hold: Hold, fault: Slowdown): readonly Hold[] {
   const factors = state.map((one) => (one.fault as Slowdown).factor);
   const inverse = factors.findLastIndex((one) => one !== 1 && isUnitFactor(one * fault.factor));

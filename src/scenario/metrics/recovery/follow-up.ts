@@ -1,4 +1,7 @@
-/** Continues a copy of a finished run past its end, to learn what becomes of the requests in flight and of the backlogs. */
+/**
+ * The result of continuing a copy of a finished run past its end, which shows what happens to in-flight requests and
+ * backlogs.
+ */
 import { formatDuration, mean, valuesOf } from "../../../base/index.ts";
 import { Cluster, EventKind } from "../../../runtime/index.ts";
 import { toOperations } from "../../../history/index.ts";
@@ -28,16 +31,22 @@ import {
 export interface FollowUp {
   /** The requests that started during the run, with their eventual outcomes. */
   readonly view: RunView;
-  /** The time up to which the requests were followed, µs. */
+  /** The time up to which the requests were followed. */
   readonly endUs: number;
   /** The client groups at the end of the run, and at the end of the follow-up. */
   readonly groupsAtEnd: readonly ClientGroupEvidence[];
   readonly groups: readonly ClientGroupEvidence[];
-  /** Describes a backlog that keeps growing. This and `trend` are extrapolations, so they never fail a condition. */
+  /**
+   * A description of a backlog that keeps growing. This and `trend` are extrapolations, so they never make a condition
+   * false.
+   */
   readonly backlog?: string | undefined;
-  /** Whether that backlog is at the metric's servers, or its clients fare worse after the run than during it. */
+  /**
+   * Whether that backlog is at the metric's servers, or the metric's clients see worse results after the run than
+   * during it.
+   */
   readonly isAffected?: boolean;
-  /** Describes another sign that the metric has not settled, such as a draining burst allowance or a leak. */
+  /** A description of another sign that the metric has not settled, such as a draining burst allowance or a leak. */
   readonly trend?: string | undefined;
 }
 
@@ -47,24 +56,24 @@ type Backlog = Pick<SystemEvidence, "name" | "backlog" | "consumerGroups">;
 const MAX_DURATION = 4;
 /** Multiples of the run's duration at which a follow-up ends if all requests have completed. */
 const STOPS = [1 + 1 / 64, 1.25, 2, MAX_DURATION];
-/** Number of times at which the requests in flight are counted. */
+/** The number of times that in-flight requests are sampled. */
 const SAMPLES = 64;
-/** A backlog of this fraction of all requests may be due to overload, however short it is. */
+/** A backlog of at least this fraction of all requests may be due to overload, even if it is short. */
 const NOTABLE_BACKLOG = 0.01;
 /** After this many requests, a notable backlog is long enough for its growth to be detected. */
 const MAX_EXTENDED_REQUESTS = 10_000;
-/** Over this many requests, a backlog that is caused by random arrivals or service times also shrinks at times. */
+/** Over this many requests, a backlog caused by random arrivals or service times also shrinks occasionally. */
 const MIN_REQUESTS_FOR_SLOW_GROWTH = 400;
 
-/** Limits of `drain`: 30 days, and this many events more than the follow-up has had. */
+/** The limits of `drain`: 30 days, and this many events more than the follow-up executed. */
 const MAX_DRAIN_US = 30 * 86_400e6;
 const MIN_DRAIN_EVENTS = 10_000;
 
 const followUps = new WeakMap<RunView, Map<string, FollowUp>>();
 
 /**
- * Returns the follow-up of a whole, finished run for a metric. The load continues during it, and the run itself is not changed.
- * Growth is reported only if the time span of the metric reaches the end of the run.
+ * Returns the follow-up of a whole, finished run for a metric. The load continues during the follow-up, and the
+ * original run is not modified. Reports growth only if the metric's time span reaches the end of the run.
  */
 export function followUp(run: RunView, { of, toUs = Infinity }: MetricRequest): FollowUp {
   const reachesEnd = toUs >= run.untilUs;
@@ -138,7 +147,7 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
       drainingBurst(cluster) ??
         // Calls that stay in flight for longer than the run's duration indicate a leak, unless queueing explains the long waits.
         (later === undefined ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs) : undefined) ??
-        // The number of requests in flight also rises to its steady level, and varies, while nothing waits.
+        // Even without queueing, the number of requests in flight rises to its steady state and fluctuates.
         (isAffected
           ? findGrowingBacklog(inFlightOverTime(groups, endUs), sampleTimesUs(endUs), endUs)
           : undefined),
@@ -155,7 +164,7 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
   };
 }
 
-/** Marks a finding whose times may lie past the end of the run. */
+/** Annotates a finding whose times may be past the end of the run. */
 function inContinuation(cluster: Cluster, finding: string | undefined): string | undefined {
   return (
     finding &&
@@ -173,8 +182,9 @@ function continuedView(run: RunView, cluster: Cluster): RunView {
 const drains = new WeakMap<RunView, RunView>();
 
 /**
- * Continues the view of a follow-up until its work is done, to distinguish slow requests from lost ones. Open-loop clients stop sending,
- * and no fault begins or ends. Periodic timers and closed-loop clients never stop, so the number of events is limited.
+ * Continues a follow-up until its work is done, to distinguish slow requests from lost ones. Open-loop clients stop
+ * sending, and no fault starts or ends. Periodic timers and closed-loop clients never stop, so the number of events is
+ * limited.
  */
 export function drain(view: RunView): RunView {
   if (drains.has(view)) return drains.get(view)!;
@@ -189,14 +199,14 @@ export function drain(view: RunView): RunView {
   return drains.get(view)!;
 }
 
-/** Returns the total number of events at which a continuation by `MAX_DURATION` has run away. */
+/** Returns the total event count at which a continuation to `MAX_DURATION` is considered a runaway. */
 function maxEventsAfter({ events }: Cluster): number {
   return 4 * MAX_DURATION * events + 100_000;
 }
 
 /**
- * Whether, in the continuation of a run that ended at `untilUs`, the backlog of the named servers grows or the requests of the named
- * clients fare worse than during the run. Without names, all clients count.
+ * Returns whether, in the continuation of a run that ended at `untilUs`, the backlog of the named servers grows or the
+ * named clients see worse results than during the run. If `of` is undefined, considers all clients.
  */
 function affects(cluster: Cluster, of: readonly string[] | undefined, untilUs: number): boolean {
   const names =
@@ -222,13 +232,13 @@ function affects(cluster: Cluster, of: readonly string[] | undefined, untilUs: n
     });
 }
 
-/** Returns the time that the continuation of a run has reached, µs, and by client group the requests that started after `untilUs`. */
+/** Returns the time that a continuation has reached and the requests that started after `untilUs`, by client group. */
 export function laterRequests(
   cluster: Cluster,
   untilUs: number,
 ): { endUs: number; groups: Map<string, RequestTotals[]> } {
   const endUs = Math.max(untilUs, cluster.nowUs);
-  // The last requests have had no time to complete.
+  // Exclude the last requests, which have not had time to complete.
   const toUs = endUs - (endUs - untilUs) / 10;
   const groups = clientGroups(cluster, Infinity).map(
     ({ name, operations }) =>
@@ -247,25 +257,31 @@ export function copyOf(
   return Cluster.restore(spec, cluster.kernel.seed, cluster.checkpoint(), new Trace("off"), recording);
 }
 
-/** Whether a copy of a run lacks faults that a longer run has: those with `every` are planned only up to `run.until`. */
+/**
+ * Returns whether a copy of a run lacks faults that a longer run would have. Faults with `every` are planned only up to
+ * `run.until`.
+ */
 export function omitsRepetitions({ spec }: Cluster): boolean {
   return spec.faults.some(({ series }) => series !== undefined);
 }
 
-/** Formats the end of a continuation, and says if it differs from a run of that length. */
+/** Formats the end time of a continuation, noting if the continuation differs from a run of that length. */
 export function formatHorizon(cluster: Cluster, endUs: number): string {
   return `${formatDuration(endUs)}${omitsRepetitions(cluster) ? WITHOUT_REPETITIONS : ""}`;
 }
 
-/** Whether a level ends above the usual fluctuation around its mean, so that it may be growing too slowly for the run to show it. */
+/**
+ * Returns whether a backlog ends above the normal fluctuation around its mean, so that it may be growing too slowly for
+ * the run to show.
+ */
 function endsHigh({ backlog }: Backlog): boolean {
   const usual = mean(backlog);
   return (backlog.at(-1) ?? 0) > usual + 2 * Math.sqrt(usual) + 2;
 }
 
 /**
- * Describes a backlog that rises in every quarter of a run and never shrinks by more than one request. A slight overload with constant
- * arrivals looks like this long before its backlog stands out by its length.
+ * Describes a backlog that rises in every quarter of a run and never shrinks by more than one request. A slight
+ * overload with constant arrivals shows this pattern long before its backlog becomes unusually long.
  */
 function findSlowGrowth(systems: readonly Backlog[], requests: number, untilUs: number): string | undefined {
   if (requests < MIN_REQUESTS_FOR_SLOW_GROWTH) return undefined;
@@ -283,7 +299,7 @@ function findSlowGrowth(systems: readonly Backlog[], requests: number, untilUs: 
   return `the backlog of ${formatSystem(growing)} grew steadily, to ${growing.backlog.at(-1)} at ${formatDuration(untilUs)}`;
 }
 
-/** Whether a backlog in the last tenth of a run is a notable fraction of the run's requests. */
+/** Returns whether a backlog in the last tenth of a run is a notable fraction of the run's requests. */
 function isNotable(systems: readonly Backlog[], requests: number): boolean {
   return (
     requests > 0 &&

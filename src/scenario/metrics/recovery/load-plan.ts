@@ -1,4 +1,7 @@
-/** Reads the configured load of clients. The web app needs it at startup, so this module must not import the analyses. */
+/**
+ * Returns the configured load of a client. The web app needs this module at startup, so it must not import the
+ * analyses.
+ */
 import { isRandom, resolveNodes, type Cluster, type Node } from "../../../runtime/index.ts";
 import { withWarmUp, type ClientLoadPlan } from "../../../metrics/index.ts";
 import type { ClientOptions } from "../../../workloads/index.ts";
@@ -9,14 +12,14 @@ export function loadOf({ isReplica, spec }: Node): ClientOptions["load"] {
 
 const plansBySpec = new WeakMap<Cluster["spec"], readonly ClientLoadPlan[]>();
 
-/** Returns the configured load of each node, by id, including a warm-up that is written as `load` faults. */
+/** Returns the configured load of each node by ID, including a warm-up that is written as `load` faults. */
 export function loadPlansOf(cluster: Cluster): readonly ClientLoadPlan[] {
   const known = plansBySpec.get(cluster.spec);
   if (known !== undefined) return known;
   const plans = cluster.nodes.map(loadPlanOf);
   for (const { atUs, fault } of cluster.spec.faults.toSorted((a, b) => a.atUs - b.atUs)) {
     if (fault.do !== "load" || fault.forUs !== undefined) continue;
-    // Resolving a random selector would consume a draw of the run.
+    // Resolving a random selector would consume one of the run's random draws.
     if (fault.nodes.some(isRandom)) continue;
     const clients = resolveNodes(cluster, fault.nodes).filter(({ program }) => program.onLoad !== undefined);
     for (const { id } of clients)

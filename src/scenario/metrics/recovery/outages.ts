@@ -29,7 +29,7 @@ export function findOutages(
       incoming.get(call.system)!.push({ caller: nameOf(node), call });
     }
   }
-  // A breadth-first search toward the clients, which returns the nearest down system of each caller.
+  // Searches breadth-first toward the clients, and returns the nearest down system for each caller.
   const search = (passesCaches: boolean, follows: (call: Call) => boolean): Map<string, string> => {
     const nearest = new Map(down.map((system) => [system, system]));
     for (const [callee, system] of nearest) {
@@ -45,7 +45,7 @@ export function findOutages(
     return {
       reachable: search(true, applies),
       uncached: search(false, applies),
-      // No `share` below 1 is certain to fail requests, because a retry can avoid the call.
+      // A call with a `probability` below 1 is not certain to fail requests, because a retry can avoid it.
       required: search(false, isCertain),
       requiredOnMiss: search(true, isCertain),
     };
@@ -79,7 +79,7 @@ export function findOutages(
   return outages;
 }
 
-/** Returns the operations that a client can send, however rarely. An update reads first. */
+/** Returns the operations that a client can send, however rarely. An update starts with a read. */
 function possibleOperations({ spec }: Node): string[] {
   const mix = (spec.options as ClientOptions | undefined)?.load?.mix ?? { read: 1, write: 1 };
   return Object.keys(mix)
@@ -107,7 +107,7 @@ export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
     }
     subgraphs.push(names);
   }
-  // A system that no load reaches has no requests by which it could be judged separately.
+  // A system that receives no load has no requests by which to evaluate it separately.
   const loaded = nodes
     .filter(
       ({ isReplica, spec }) => !isReplica && (spec.options as ClientOptions | undefined)?.load !== undefined,
@@ -116,12 +116,12 @@ export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
   return subgraphs.every((names) => loaded.some((name) => names.has(name))) ? subgraphs : [everything];
 }
 
-/** Returns the nodes of the named client groups and systems; all nodes if there are no names. */
+/** Returns the nodes of the named client groups and systems, or all nodes if `names` is undefined. */
 export function nodesIn(nodes: readonly Node[], names: ReadonlySet<string> | undefined): Node[] {
   return nodes.filter((node) => isIn(node, names));
 }
 
-/** Whether a node belongs to one of the named client groups and systems, or there are no names. */
+/** Returns whether a node belongs to one of the named client groups or systems. Always true if `names` is undefined. */
 export function isIn(node: Node, names: ReadonlySet<string> | undefined): boolean {
   return names?.has(nameOf(node)) !== false;
 }

@@ -1,4 +1,6 @@
-/** Collects what the recovery analysis needs from a finished run: its faults, requests, backlogs and pending timers. */
+/**
+ * Collects the input to the recovery analysis from a finished run: its faults, requests, backlogs and pending timers.
+ */
 import {
   addToGroup,
   countLeading,
@@ -67,14 +69,14 @@ import { allDataBehind } from "../../topology/stores.ts";
 import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
 import { requestLog } from "../request-log.ts";
 
-/** Each stage between two faults takes a pass over the run, so a run with more has no recovery time. */
+/** Each stage between two faults requires a pass over the run, so a run with more stages has no recovery time. */
 const MAX_STAGES = 100;
 
 /**
- * Returns the evidence of a subgraph for the time span from `fromUs` to `toUs`, or undefined if the run has no fault or no client with a rate or a
- * think time. If given, `fromUs` replaces the end of the last fault.
+ * Returns the evidence of a subgraph for the time span from `fromUs` to `toUs`. Returns undefined if the run has no
+ * fault or no client with a rate or a think time. If set, `fromUs` replaces the end of the last fault.
  *
- * @param ignored - The keys of disturbances that are treated as if they had not occurred.
+ * @param ignored - The keys of disturbances to treat as if they had not occurred.
  */
 export function recoveryEvidence(
   cluster: Cluster,
@@ -103,7 +105,10 @@ export function recoveryEvidence(
   return { ...evidence, ...baseline, earlierStages };
 }
 
-/** Returns the longest time between two disturbances as the baseline, if it is healthy and longer than the time before the first. */
+/**
+ * Returns the longest interval between two disturbances as the baseline, if it is healthy and longer than the time
+ * before the first disturbance.
+ */
 function laterBaseline(
   cluster: Cluster,
   { baselineStartUs, faultStartUs, faultEndUs, names }: RecoveryEvidence,
@@ -114,14 +119,14 @@ function laterBaseline(
   let [longestUs, endUs, quietUs] = [minUs, 0, faultStartUs];
   for (const { fromUs, toUs, isLasting } of disturbances.toSorted((a, b) => a.fromUs - b.fromUs)) {
     if (fromUs <= faultEndUs && fromUs - quietUs > longestUs) [longestUs, endUs] = [fromUs - quietUs, fromUs];
-    // The time under a lasting fault is no baseline: several small steps could add up unnoticed.
+    // Time under a permanent fault cannot be a baseline, because several small steps could add up unnoticed.
     if (isLasting) break;
     quietUs = Math.max(quietUs, toUs);
   }
   const before = endUs === 0 ? undefined : evidenceBefore(endUs);
   const normalUs = before && normalSince(before);
   if (normalUs === undefined) return undefined;
-  // A baseline counts requests by their completion, so it must not include those that the incident delayed.
+  // A baseline counts requests by completion time, so it must exclude those that the incident delayed.
   const startUs = Math.max(normalUs, lastCompletionUs(before!.groups, normalUs));
   if (endUs - startUs <= minUs) return undefined;
   return {
@@ -130,7 +135,10 @@ function laterBaseline(
   };
 }
 
-/** Returns when the last client group of a subgraph started or stopped well before a fault, which changes the load, too. */
+/**
+ * Returns the last time that a client group of a subgraph started or stopped well before a fault. Either event changes
+ * the load.
+ */
 function settledLoadUs({ nodes }: Cluster, names: ReadonlySet<string>, faultStartUs: number): number {
   return nodesIn(nodes, names)
     .flatMap((node) => loadOf(node) ?? [])
@@ -139,8 +147,9 @@ function settledLoadUs({ nodes }: Cluster, names: ReadonlySet<string>, faultStar
 }
 
 /**
- * Returns the evidence with the time before the first fault as the baseline, and the disturbances that it covers. The `relief` is a
- * warm-up that lowers a rate. It can end an overload, so it has a recovery time, although the baseline follows it.
+ * Returns the evidence, with the time before the first fault as the baseline, and the disturbances that it covers.
+ * `relief` is a warm-up that lowers a rate. It can end an overload, so it has a recovery time even though the baseline
+ * follows it.
  */
 function collectEvidence(
   cluster: Cluster,
@@ -156,13 +165,13 @@ function collectEvidence(
   const isIgnored = ({ key }: Disturbance): boolean => ignored?.has(key) === true;
   const noted = started.filter((one) => !isIgnored(one));
   const faults = noted.filter(({ id }) => id !== undefined);
-  // Faults without an effect do not move the baseline or the observation of the others.
+  // Faults without an effect do not shift the baseline or the observation period of the others.
   const effective = noted.filter((one) => one.hadEffect);
   const applies = (one: Disturbance): boolean => appliesTo(one, cluster, names);
   const hasUnusedFault = noted.some(
     (one) => !one.hadEffect && (one.isLasting || one.toUs > toUs) && applies(one),
   );
-  // A fault that is still in force may yet have an effect, whatever happens in other subgraphs.
+  // A fault that is still active may have an effect later, regardless of other subgraphs.
   const isUntested = effective.length === 0 || (hasUnusedFault && !effective.some(applies));
   const all = isUntested ? noted.filter((one) => effective.length === 0 || applies(one)) : effective;
   const disturbances = withoutWarmUps(all.filter(applies));
@@ -177,7 +186,7 @@ function collectEvidence(
   const lowersRate = warmUps.some(({ addedRates = [] }) => addedRates.some(({ perUs }) => perUs < 0));
   const relief = lowersRate && fromUs === undefined ? warmUps : [];
   const isBystander = everywhere.size > 0 && disturbances.length === 0;
-  // Even a harmless warm-up changes what is normal.
+  // Even a harmless warm-up changes the baseline.
   const own = started.filter((one) => one.hadEffect && applies(one));
   const afterWarmUp = new Set(withoutWarmUps(own));
   const harmlessWarmUps = own.filter(
@@ -190,7 +199,7 @@ function collectEvidence(
     toUs === cluster.spec.untilUs ? scheduledFaults(cluster).find(({ id }) => !elsewhere.has(id)) : undefined;
   const delayed =
     latentCooldown(cluster, names, toUs - faultEndUs) ??
-    // The requests that a slow link has held back add to the load when they arrive.
+    // Requests that a slow link has delayed add to the load when they arrive.
     (toUs === cluster.spec.untilUs &&
     disturbances.some(({ kind, isLasting }) => kind === "slow-link" && !isLasting)
       ? delayedMessage(cluster, faultEndUs, names)
@@ -201,7 +210,7 @@ function collectEvidence(
       : undefined);
   const evidence: RecoveryEvidence = {
     names,
-    // A time span asks about the whole scenario, whatever its faults.
+    // An explicit time span applies to the whole scenario, regardless of its faults.
     isDisturbed: fromUs !== undefined || !isBystander,
     isBystander,
     baselineStartUs: Math.max(
@@ -250,7 +259,7 @@ function idsOf({ id, entries }: Disturbance): Disturbance["id"][] {
   return entries?.map(({ note }) => note.value) ?? [id];
 }
 
-/** Describes a disturbance that would keep repeating in a longer run, preferably a lasting one. */
+/** Describes a disturbance that would keep repeating in a longer run. Prefers a permanent one. */
 function repeatingFault(
   { spec, notes }: Cluster,
   disturbances: readonly Disturbance[],
@@ -278,7 +287,9 @@ function repeatingFault(
   );
 }
 
-/** Describes an entry of `faults` whose repetitions after the end of the run can undo a lasting fault of the evidence. */
+/**
+ * Describes an entry of `faults` whose repetitions after the end of the run can undo a permanent fault in the evidence.
+ */
 export function repeatingUndo(cluster: Cluster, evidence: RecoveryEvidence): string | undefined {
   const lasting = lastingIn(cluster, evidence);
   const undo = cluster.spec.faults.find(
@@ -305,7 +316,7 @@ function appliesTo({ nodes }: Disturbance, cluster: Cluster, names: ReadonlySet<
   return nodes.length === 0 || nodes.some((id) => isIn(cluster.nodes[id]!, names));
 }
 
-/** Returns when the faults of the evidence end in a continuation of its run, which can contain their undo. */
+/** Returns the time at which the evidence's faults end in a continuation of its run, which may undo them. */
 export function faultEndIn(continuation: Cluster, { names, startsUs }: RecoveryEvidence): number {
   const starts = new Set(startsUs);
   return latest(
@@ -315,7 +326,7 @@ export function faultEndIn(continuation: Cluster, { names, startsUs }: RecoveryE
   );
 }
 
-/** Describes an entry of `faults` after the end of a continuation that can undo a lasting fault of the evidence. */
+/** Describes an entry of `faults` after the end of a continuation that can undo a permanent fault in the evidence. */
 export function scheduledUndo(continuation: Cluster, evidence: RecoveryEvidence): string | undefined {
   const lasting = lastingIn(continuation, evidence);
   const undo = scheduledFaults(continuation).find(
@@ -328,7 +339,10 @@ function describeScheduled({ text, timeUs }: { text: string; timeUs: number }): 
   return `"${text}" is scheduled for ${formatDuration(timeUs)}`;
 }
 
-/** The name of the event has no parameters, so that it does not depend on the spelling of the schedule. */
+/**
+ * Converts a disturbance to an interval. The event name omits parameters, so that equivalent schedules give the same
+ * name.
+ */
 function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const { fromUs, toUs, key, kind, fault, nodes, about = [], isLasting, held } = one;
   const request = fault?.do === "admin" ? ["to", fault.request] : [];
@@ -358,12 +372,12 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   };
 }
 
-/** Returns the direction of a link fault or the sides of a partition; undefined for other faults. */
+/** Formats the direction of a link fault or the sides of a partition. Returns undefined for other faults. */
 function linkWords({ fault, entries, nodes }: Disturbance, cluster: Cluster): string[] | undefined {
   if (fault === undefined || entries === undefined) return undefined;
   const { senders, receivers, groups } = entries[0]!.note.fault!;
   const side = (ids: readonly number[]): string => {
-    // A `slow` fault can end on only some of its links.
+    // A `slow-link` fault can end on only some of its links.
     const affected = new Set(nodes);
     return namesOf(
       ids.filter((id) => affected.has(id)),
@@ -379,7 +393,7 @@ function linkWords({ fault, entries, nodes }: Disturbance, cluster: Cluster): st
   return [end(fault.from, senders), "to", end(fault.to, receivers)];
 }
 
-/** Returns the names of some nodes, or the name of their group if they are all of its several nodes. */
+/** Returns the names of the nodes, using the group name if they make up a whole group of several nodes. */
 function namesOf(ids: readonly number[], { nodes }: Cluster): string[] {
   if (ids.length <= 1) return ids.map((id) => nodes[id]!.name);
   const named = new Set(ids);
@@ -395,14 +409,14 @@ function isReconfiguration({ kind }: Disturbance): boolean {
   return kind === "reconfigure" || kind === "restart";
 }
 
-/** Returns when the first fault or load change after the warm-up starts, µs; Infinity if there is none. */
+/** Returns the start time of the first fault or load change after the warm-up, or Infinity if there is none. */
 export function endOfBaseline(cluster: Cluster): number {
   return earliest(withoutWarmUps(disturbancesOf(cluster, cluster.nowUs).filter((one) => one.hadEffect)));
 }
 
 /**
- * A load that settles well before the first fault is a warm-up, and the baseline follows it. So is the start of a spare, if that leaves
- * a longer baseline.
+ * Removes warm-ups, which precede the baseline. A load that settles well before the first fault is a warm-up. So is the
+ * start of a spare, if that leaves a longer baseline.
  */
 function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
   const otherUs = earliest(
@@ -412,7 +426,8 @@ function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
     ({ kind, fromUs }) => kind === "restart" && (otherUs === Infinity || 2 * fromUs > otherUs),
   );
   const firstUs = Math.min(otherUs, earliest(lateStarts));
-  // A reconfiguration can be the response to a surge, so only a load that changes from the start is a warm-up for it.
+  // A reconfiguration can be the response to a surge, so only a load change that starts at time 0 counts as its
+  // warm-up.
   const isFirstReconfiguration = all.some((one) => isReconfiguration(one) && one.fromUs === firstUs);
   const isWarmUp = ({ kind, fromUs, toUs }: Disturbance): boolean =>
     firstUs < Infinity &&
@@ -468,7 +483,10 @@ function latest(disturbances: readonly Disturbance[]): number {
   return disturbances.reduce((us, { toUs }) => Math.max(us, toUs), 0);
 }
 
-/** Describes requests that succeeded before the first fault and not since the last one, although their clients have not finished. */
+/**
+ * Describes an operation that succeeded before the first fault but not since the last one, although its clients are
+ * still sending.
+ */
 export function unconfirmedRequests({
   groups,
   faultStartUs,
@@ -484,7 +502,10 @@ export function unconfirmedRequests({
   return undefined;
 }
 
-/** Whether a finished run has generated load, and all of it stopped by `endUs` or used up its number of requests. */
+/**
+ * Returns whether a finished run generated load and all clients had stopped or reached their operation limit by
+ * `endUs`.
+ */
 export function hasLoadEnded({ nodes }: Cluster, endUs: number): boolean {
   return nodes.some((node) => loadOf(node) !== undefined) && !nodes.some((node) => isSending(node, endUs));
 }
@@ -495,10 +516,10 @@ function isSending(node: Node, endUs: number): boolean {
   return (node.state as ClientState | undefined)?.drawn !== (node.spec.options as ClientOptions).limit;
 }
 
-/** Whether the rate of a client has fallen to 0 by `endUs`, and no later fault can raise it. */
+/** Returns whether a client's rate has fallen to 0 by `endUs` and no later fault can raise it. */
 function hasRateEnded(node: Node, endUs: number, cluster: Cluster): boolean {
   const ramp = rampsOf(node).at(-1);
-  // A load fault replaces the curve of the workload.
+  // A `load` fault replaces the workload's rate curve.
   const last = (node.state as ClientState | undefined)?.loads?.at(-1)?.curve.at(-1);
   const isZero =
     last === undefined ? ramp?.perUs === 0 && ramp.toUs <= endUs : last[1] === 0 && last[0] <= endUs;
@@ -514,7 +535,7 @@ function isLoadEnding(node: Node, endUs: number): boolean {
   return (load.untilUs ?? 0) > endUs || hasRequestsLeft;
 }
 
-/** Returns the requests before `toUs` of each client group, or of the named ones. */
+/** Returns the requests before `toUs` for each client group, or only for those in `names`. */
 export function clientGroups(
   cluster: Cluster,
   toUs: number,
@@ -552,7 +573,7 @@ export function clientGroups(
   const stoppedUs = (name: string, operations: ClientGroupEvidence["operations"]): number => {
     const untilUs = loadEndsUs.get(name);
     if (untilUs === undefined || sending.has(name)) return Infinity;
-    // Otherwise, the clients have used up their number of requests.
+    // If `until` has not passed, the clients have reached their operation limit.
     return untilUs <= toUs
       ? untilUs
       : Math.max(...Array.from(operations.values(), ({ byStart }) => byStart.timesUs.at(-1) ?? 0));
@@ -576,7 +597,7 @@ export function clientGroups(
   }));
 }
 
-/** Whether a client has a timeout in its initial or its current options. One without a policy always does. */
+/** Returns whether a client has a timeout in its initial or current options. A client without a policy always does. */
 function canTimeOut({ spec, state }: Node): boolean {
   return [spec, state ?? spec].some((holder) => {
     const { policy } = (holder as { options: { policy?: CallPolicy } }).options;
@@ -584,36 +605,45 @@ function canTimeOut({ spec, state }: Node): boolean {
   });
 }
 
-/** Describes a backlog that grows steadily in the second half of a finished run, in any system or in the named ones; undefined if there is none. */
+/**
+ * Describes a backlog that grows steadily in the second half of a finished run, if any. If `names` is set, considers
+ * only those systems.
+ */
 export function growingBacklog(cluster: Cluster, names?: ReadonlySet<string>): string | undefined {
   const named = sampledSystems(cluster).filter(({ name }) => names?.has(name) !== false);
   return findGrowingBacklog(named, sampleTimes(cluster), cluster.spec.untilUs);
 }
 
-/** Describes requests in flight that pile up in the second half of a finished run, wherever they wait; undefined if they do not. */
+/**
+ * Describes in-flight requests that accumulate in the second half of a finished run, wherever they wait. Returns
+ * undefined if they do not accumulate.
+ */
 export function growingInFlight(cluster: Cluster): string | undefined {
   const groups = poolGroups(cluster, clientGroups(cluster, Infinity));
   return findGrowingInFlight(groups, sampleTimes(cluster), cluster.spec.untilUs);
 }
 
-/** Describes a large backlog at the end of a finished run, apart from `abandonedReplicas`; undefined if there is none. */
+/** Describes a large backlog at the end of a finished run, if any. Ignores `abandonedReplicas`. */
 export function largeBacklog(cluster: Cluster): string | undefined {
   const taken = valuesOf(cluster.samples.taken);
   if (taken.length === 0) return undefined;
   return findLargeBacklog(systems(cluster, taken, abandonedReplicas(cluster)), sampleTimes(cluster));
 }
 
-/** Describes a rate limit that is using up its burst allowance in the second half of a finished run; undefined if there is none. */
+/** Describes a rate limit that is consuming its burst allowance in the second half of a finished run, if any. */
 export function drainingBurst(cluster: Cluster): string | undefined {
   return findDrainingBurst(sampledSystems(cluster), sampleTimes(cluster), cluster.spec.untilUs);
 }
 
-/** Describes a cache that is still filling in the second half of a finished run; undefined if there is none. */
+/** Describes a cache that is still filling in the second half of a finished run, if any. */
 export function fillingCache(cluster: Cluster): string | undefined {
   return findFillingCache(sampledSystems(cluster), sampleTimes(cluster), cluster.spec.untilUs);
 }
 
-/** Returns the measures of each system, or of the named ones, over a whole run; no systems if the run took no samples. */
+/**
+ * Returns the measures over a whole run for each system, or only for those in `names`. Empty if the run took no
+ * samples.
+ */
 export function sampledSystems(cluster: Cluster, names?: ReadonlySet<string>): SystemEvidence[] {
   const taken = valuesOf(cluster.samples.taken);
   return taken.length === 0 ? [] : systems(cluster, taken, undefined, names);
@@ -623,24 +653,30 @@ function sampleTimes({ samples }: Cluster): number[] {
   return valuesOf(samples.taken).map(({ timeUs }) => timeUs);
 }
 
-/** What one queue, stream or write-behind cache has discarded or refused. See `Measure.fate`. */
+/** The messages that one queue, stream or write-behind cache has discarded or rejected. See `Measure.fate`. */
 export interface Discards {
   readonly name: string;
-  /** With several consumer groups, the count of the group that lost the most: a lower bound on the distinct messages. */
+  /**
+   * The number of discarded messages. With several consumer groups, this is the count of the group that lost the most,
+   * which is a lower bound on the distinct messages.
+   */
   readonly discarded: number;
-  /** The parts of `discarded` that are not 0. */
+  /** The nonzero components of `discarded`. */
   readonly fates: Readonly<Partial<Record<"dropped" | "lost" | "dead-lettered", number>>>;
   readonly refused: number;
   readonly unflushed: number;
   readonly unconfirmed: number;
   readonly consumerGroups: number;
-  /** Whether its consumers reach a store, which shows the updates that were lost. */
+  /** Whether the system's consumers reach a store, which reveals the updates that were lost. */
   readonly hasStore: boolean;
-  /** True for a queue or stream, false for a cache. */
+  /** Whether the system is a queue or stream rather than a cache. */
   readonly isBroker: boolean;
 }
 
-/** Returns the discards of each queue, stream and write-behind cache by the end of a run. Messages can expire after its last event. */
+/**
+ * Returns the discards of each queue, stream and write-behind cache at the end of a run. Includes messages that expire
+ * after the last event.
+ */
 export function discardsOf(view: RunView): Discards[] {
   const { cluster, untilUs } = view.whole ?? view;
   const byName = new Map<string, Discards>();
@@ -677,8 +713,9 @@ export function discardsOf(view: RunView): Discards[] {
 }
 
 /**
- * Returns, for each replica that ends the run paused while others of its system are up, the first sample of that pause. Like those
- * of a crashed replica, its requests matter only to their callers. The messages in a queue or stream have no caller that waits.
+ * Finds the replicas that end the run paused while others in their system are up, and returns the first sample of each
+ * pause. As with a crashed replica, their requests matter only to their callers. Queues and streams are excluded,
+ * because no caller waits for their messages.
  */
 function abandonedReplicas(cluster: Cluster): Map<number, number> {
   const { nodes, notes } = cluster;
@@ -766,7 +803,7 @@ function systems(
       );
     }
     const sums = system[role === "in-flight" ? "inFlight" : role];
-    // A backlog that counts the requests that a pause holds also counts those that wait for the CPU, as `queued` does.
+    // A backlog that counts requests held by a pause also counts those waiting for the CPU, as `queued` does.
     const atCpu = ({ cpuQueues }: Pick<Sample, "cpuQueues">): number =>
       role === "backlog" && whilePaused === "requests" ? (cpuQueues.get(node) ?? 0) : 0;
     const pausedRow =
@@ -786,7 +823,8 @@ function systems(
   for (const system of byName.values()) {
     const { backlog, inFlight, isAsync } = system;
     const pairs = [backlog, inFlight].map((sums) => [sums, offGridSums.get(sums) ?? sums] as const);
-    // Work moves from one level to the other, so both must come from the same times. Only an asynchronous system limits both.
+    // Work moves between the two gauges, so both must be sampled at the same times. Only an asynchronous system has
+    // limits on both.
     if (isAliased(...pairs[0]!) || (isAsync && isAliased(...pairs[1]!))) {
       for (const pair of pairs) useOffGrid(...pair);
       byName.set(system.name, { ...system, isOffGrid: true });
@@ -799,14 +837,17 @@ function systems(
   });
 }
 
-/** Replaces regular samples for the whole run, which keeps the baseline comparable. The last one stays, because verdicts quote it with its time. */
+/**
+ * Replaces the regular samples with off-grid ones for the whole run, so that the baseline stays comparable. Preserves
+ * the last sample, because verdicts quote it with its time.
+ */
 function useOffGrid(regular: number[], offGrid: readonly number[]): void {
   for (let row = 0; row < regular.length - 1; row++) regular[row] = offGrid[row]!;
 }
 
 /**
- * Returns how many updates the replica that is furthest behind lacks, and the fewest that one has applied. A replica that ends the run
- * down or paused is left out, because it serves no requests, and so is a `cutOffMinority`.
+ * Returns, over time, the most updates that any replica lacks and the fewest that any has applied. Excludes a
+ * `cutOffMinority`, and replicas that end the run down or paused, since they serve no requests.
  */
 function replicationOf(
   { nodes, network }: Pick<Cluster, "nodes" | "network">,
@@ -837,8 +878,8 @@ function replicationOf(
 }
 
 /**
- * Returns the running replicas that lack updates and are cut off from the most advanced one, if their store uses consensus
- * and they are a minority. Such a store is designed to work without them.
+ * Returns the running replicas that lack updates and are partitioned from the most up-to-date one, if their store uses
+ * consensus and they are a minority. Such a store is designed to work without them.
  */
 function cutOffMinority(
   { nodes, network }: Pick<Cluster, "nodes" | "network">,
@@ -854,7 +895,7 @@ function cutOffMinority(
   return cutOff.length * 2 < running.length ? cutOff.map(({ node }) => node) : [];
 }
 
-/** Describes the replicas whose progress no signal covers, so that a recovery does not imply that they have caught up. */
+/** Describes the replicas whose progress no signal covers. A recovery does not imply that they have caught up. */
 export function unmeasuredReplication(cluster: Cluster): string[] {
   const stores = new Map<string, Node[]>();
   for (const node of cluster.nodes) {
@@ -878,7 +919,7 @@ export function unmeasuredReplication(cluster: Cluster): string[] {
           "cut off and behind",
         ),
       ];
-    // The nodes of a store may be shards, or only forward requests.
+    // The nodes of a store may be shards or may only forward requests.
     const copies = copiesOf(cluster, new Set(replicas.map(({ id }) => id)));
     const isShared = (key: string): boolean => copiesWith(copies, key).length > 1;
     return copies.some(({ contents }) => Array.from(contents.keys()).some(isShared))
@@ -894,10 +935,10 @@ function describeRemaining(replicas: readonly Node[], state: string): string[] {
 
 type Waits = SystemEvidence["waits"][number][];
 
-/** Returns the waits over time for the resources that are busy in the last sample, or that had a long wait before. */
+/** Returns the wait times over the run for each resource that is busy in the last sample or had a long wait earlier. */
 function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<number, Waits> {
   const byNode = new Map<number, Waits>();
-  // The waiting work consists of pending events. A few slow ones are ordinary queueing.
+  // Queued work consists of pending events. A few slow ones are normal queueing.
   const last = taken.at(-1);
   const hasMany = taken.some(
     ({ pendingEvents }) => last!.pendingEvents - pendingEvents >= MIN_REPORTED_BACKLOG,
@@ -931,8 +972,8 @@ function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<numb
 }
 
 /**
- * Describes a reaction that the system began long ago and has not completed: an election timeout, an ejection, a lease, a cold
- * start, an open circuit breaker. Until it completes, the run cannot show that the system stays down.
+ * Describes a reaction that the system began long ago and has not completed, such as an election timeout, an ejection,
+ * a lease, a cold start or an open circuit breaker. Until it completes, the run cannot show that the system stays down.
  */
 export function pendingReaction(
   cluster: Cluster,
@@ -940,7 +981,8 @@ export function pendingReaction(
   names?: ReadonlySet<string>,
 ): string | undefined {
   const observedUs = cluster.spec.untilUs - faultEndUs;
-  // Cooldowns come first, because they name a cause. An old timer, such as the TTL of a waiting message, can be a mere symptom.
+  // Check cooldowns first, because they identify a cause. An old timer, such as the TTL of a queued message, may be
+  // only a symptom.
   const cooldown = pendingCooldown(cluster, observedUs, names);
   if (cooldown !== undefined) return cooldown;
   // An old timeout is normal under overload. It matters only if the fault may have lost its request.
@@ -953,8 +995,8 @@ export function pendingReaction(
 }
 
 /**
- * Describes a message that a fault delayed, or that a connection retransmits. One that waits for a CPU, or for a link whose backlog is
- * no shorter now, is part of a backlog instead.
+ * Describes a message that a fault delayed or that a connection is retransmitting. A message that waits for a CPU, or
+ * for a link whose backlog has not shrunk, counts as part of a backlog instead.
  */
 function delayedMessage(
   cluster: Cluster,
@@ -984,7 +1026,7 @@ function delayedMessage(
   return undefined;
 }
 
-/** Describes a cooldown that is in effect at the end of a run and lasts for more than a quarter of the observation. */
+/** Describes a cooldown that is active at the end of a run and lasts for more than a quarter of the observation. */
 export function pendingCooldown(
   { nodes, spec }: Cluster,
   observedUs: number,
@@ -1010,7 +1052,7 @@ function describeCooldown(node: Node, { name, durationUs }: Cooldown): string {
   return `the ${name} of ${node.name} ${durationUs === Infinity ? "has not ended" : `lasts ${formatDuration(durationUs)}`}`;
 }
 
-/** Describes a countdown that is still advancing at the end of a continuation, compared with an earlier state of it. */
+/** Describes a countdown that is still advancing at the end of a continuation, compared with an earlier state. */
 export function runningCountdown(
   earlier: Cluster,
   later: Cluster,
@@ -1020,7 +1062,7 @@ export function runningCountdown(
     const before = countdownsAt(earlier, id);
     const running = countdownsAt(later, id).find((countdown, index) => {
       if ("elapsedUs" in countdown) return countdown.elapsedUs > later.nowUs / 4;
-      // A count over a shorter window has reached its steady state, and only fluctuates.
+      // A count over a shorter window has reached its steady state and only fluctuates.
       const { remaining, windowUs = Infinity } = countdown;
       const old = before[index];
       const wasRemaining = old !== undefined && "remaining" in old ? old.remaining : 0;
@@ -1036,10 +1078,13 @@ function countdownsAt(cluster: Cluster, id: number): readonly Countdown[] {
   return state === undefined ? [] : (program.countdowns?.(state, cluster.localTime(id), cluster.nowUs) ?? []);
 }
 
-/** Qualifies timers that only their age selects. Their effect on the signals is unknown. */
+/** A caveat for timers that are selected only by age. Their effect on the signals is unknown. */
 export const MAY_BE_UNRELATED = "(which may be unrelated)";
 
-/** Describes the next pending timer of each name that matches, given the time at which it was set; undefined if there is none. */
+/**
+ * Describes, for each timer name, the next pending timer that satisfies `matches`, which receives the time at which it
+ * was set. Returns undefined if there is none.
+ */
 export function pendingTimer(
   { kernel: { queue }, nodes, tagNames }: Cluster,
   names: ReadonlySet<string> | undefined,
@@ -1058,7 +1103,7 @@ export function pendingTimer(
     const name = tagNames[queue.tag[slot]!]!;
     if (byName.has(name)) continue;
     const owner = nodes[queue.node[slot]!]!.name;
-    // Under processor sharing, one timer stands for the next completion. It corresponds to no setting.
+    // Under processor sharing, a single timer represents the next completion. It does not correspond to a setting.
     const event =
       name === "progress"
         ? `no work in progress on ${owner} is due to finish`
@@ -1068,12 +1113,12 @@ export function pendingTimer(
   return slots.length === 0 ? undefined : Array.from(byName.values()).join(" and ");
 }
 
-/** Rounds down to 100 ms, so that "not until" stays true. */
+/** Formats a time, rounded down to 100 ms so that "not until" stays true. */
 function formatEarliest(timeUs: number): string {
   return `${Math.floor(timeUs / 100_000) / 10}s`;
 }
 
-/** Describes a load that ends after the run. Closed-loop clients that are blocked never get to the end of theirs. */
+/** Describes a load that ends after the run. Blocked closed-loop clients never finish their load. */
 function endingLoad(
   { nodes, spec }: Cluster,
   names: ReadonlySet<string>,
@@ -1081,7 +1126,7 @@ function endingLoad(
   faultEndUs: number,
 ): string | undefined {
   const ending = nodesIn(nodes, names).filter((node) => isLoadEnding(node, spec.untilUs));
-  // A group has a client that can finish if more of its clients have load left than are blocked.
+  // A group has a client that can finish if more of its clients have load remaining than are blocked.
   const unblocked = new Map<string, number>();
   for (const { name, operations, closedLoopClients } of groups) {
     const blocked = Array.from(operations.values()).reduce(
@@ -1107,7 +1152,7 @@ export function laterRateChange({ nodes }: Cluster, { names, endUs }: RecoveryEv
   return undefined;
 }
 
-/** Describes a finite reserve that a node has partly used, as observed from `fromUs` to the end of a finished run. */
+/** Describes a finite reserve that a node has partly consumed between `fromUs` and the end of a finished run. */
 export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<string>): string | undefined {
   for (const { name, program, state } of nodesIn(cluster.nodes, names)) {
     const reserve = state === undefined ? undefined : program.spentReserve?.(state);
@@ -1116,7 +1161,7 @@ export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<s
   const { untilUs } = cluster.spec;
   const beforeUs = untilUs - (untilUs - fromUs) / 10;
   if (hangingCalls(cluster, fromUs, beforeUs, names) === undefined) return undefined;
-  // A call is not stuck if other requests succeed after the same time.
+  // A call is not stuck if other requests take equally long and succeed.
   return hangingCalls(
     cluster,
     fromUs,
@@ -1125,7 +1170,10 @@ export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<s
   );
 }
 
-/** Returns the greatest mean latency of any operation and client group, over the successful requests that started after `fromUs`. */
+/**
+ * Returns the highest mean latency of any operation and client group, over the successful requests that started after
+ * `fromUs`.
+ */
 function usualLatencyUs(cluster: Cluster, fromUs: number, names?: ReadonlySet<string>): number {
   return poolGroups(cluster, clientGroups(cluster, Infinity, names))
     .flatMap(({ operations }) => Array.from(operations.values()))
@@ -1133,7 +1181,7 @@ function usualLatencyUs(cluster: Cluster, fromUs: number, names?: ReadonlySet<st
     .reduce((maxUs, { latencyUs, succeeded }) => Math.max(maxUs, latencyUs / Math.max(1, succeeded)), 0);
 }
 
-/** Describes calls that started between two times and still hold capacity; undefined if there are none. */
+/** Describes a call that started between two times and still holds capacity, if any. */
 export function hangingCalls(
   { nodes, nowUs }: Cluster,
   fromUs: number,
@@ -1149,7 +1197,10 @@ export function hangingCalls(
   return undefined;
 }
 
-/** Describes the longest latent cooldown, if the effect of a fault may not pass through all of them in the first half of the observation. */
+/**
+ * Describes the longest latent cooldown if a fault's effect may not propagate through all of them within the first half
+ * of the observation.
+ */
 function latentCooldown(
   cluster: Cluster,
   names: ReadonlySet<string>,
@@ -1162,7 +1213,7 @@ function latentCooldown(
     : `${describeCooldown(longest.node, longest)}, so the run may not show the full effect of the fault`;
 }
 
-/** Returns the latent cooldowns at the end of a run, the shortest first. */
+/** Returns the latent cooldowns at the end of a run, shortest first. */
 function latentCooldowns({ nodes, spec }: Cluster, names: ReadonlySet<string>) {
   return nodesIn(nodes, names)
     .flatMap((node) => cooldownsAt(node, spec.untilUs).map((cooldown) => ({ node, ...cooldown })))
@@ -1170,13 +1221,16 @@ function latentCooldowns({ nodes, spec }: Cluster, names: ReadonlySet<string>) {
     .sort((a, b) => a.durationUs - b.durationUs);
 }
 
-/** The delays of systems in series add up. Those of the replicas of one system do not. */
+/**
+ * Returns the total delay of the cooldowns. The delays of systems in series add up, but those of replicas of one system
+ * do not.
+ */
 function totalDelayUs(latent: ReturnType<typeof latentCooldowns>): number {
   const bySystem = new Map(latent.map(({ node, durationUs }) => [node.spec.group, durationUs]));
   return Array.from(bySystem.values()).reduce((sum, us) => sum + us, 0);
 }
 
-/** Describes cached data that has not been fetched again in the second half of the observation, and that will expire. */
+/** Describes cached data that will expire and has not been refetched in the second half of the observation. */
 function unexpiredData(
   { nodes, spec }: Cluster,
   names: ReadonlySet<string>,
@@ -1205,7 +1259,10 @@ function unexpiredData(
   return undefined;
 }
 
-/** Describes a distant round of a write-behind cache or an outbox. Its writes meet a fault, or add to the load, only when they are sent. */
+/**
+ * Describes a long-pending flush of a write-behind cache or an outbox. Its writes encounter a fault or add to the load
+ * only when they are sent.
+ */
 function deferredFlush(cluster: Cluster, names: ReadonlySet<string>, faultEndUs: number): string | undefined {
   const { untilUs } = cluster.spec;
   return pendingTimer(
@@ -1220,7 +1277,7 @@ function deferredFlush(cluster: Cluster, names: ReadonlySet<string>, faultEndUs:
   );
 }
 
-/** Describes what hides a lasting fault from the clients for now: a finite reserve, or a stopped node. */
+/** Describes a finite reserve or a stopped node that is temporarily masking a permanent fault from the clients. */
 function maskOf(
   cluster: Cluster,
   names: ReadonlySet<string>,
@@ -1236,10 +1293,10 @@ function maskOf(
     return {
       description: `the client ${stopped.name} has stopped, so its requests are missing from the load`,
       isStoppedClient: true,
-      // Only a later fault can bring the client back.
+      // Only a later fault can restart the client.
       ...(scheduledFaults(cluster).length === 0 && { advice: KEEP_SENDING }),
     };
-  // No caller has a fallback, so a system that is down only goes unnoticed while it is rarely needed.
+  // No caller has a fallback, so a system that is down goes unnoticed only while it is rarely needed.
   const outages = findOutages(cluster.nodes, names, groups);
   const outageOf = (node: Node) => outages.get(node.spec.group ?? "");
   const reached = nodes.flatMap((node) => (node.isReplica ? [] : (outageOf(node) ?? [])));

@@ -1,4 +1,7 @@
-/** Measures the recovery time of a run with several faults. Control runs decide which of the faults it can count from. */
+/**
+ * Measures the recovery time of a run with several faults. Control runs determine which faults the time can be measured
+ * from.
+ */
 import { groupBy } from "../../../base/index.ts";
 import {
   analyzeRecovery,
@@ -33,19 +36,20 @@ export type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
 /** A run has no recovery time if more distinct faults than this need a control run. */
 const MAX_TESTED_FAULTS = 12;
-/** Recovery times that differ by at most this are about the same, however short they are, µs. */
+/** Recovery times that differ by at most this amount are considered equal, however short they are. */
 const RECOVERY_NOISE_US = 500_000;
 
 /**
- * Returns the evidence of a run that has recovered, without the faults that make no signal clearly worse than it is without them.
- * Such a fault would otherwise shorten the baseline, relax the limits, or decide where an incident ends. A mitigation of a degraded
- * system is kept, because it may be the only fault of its incident. Returns a `Stop` if a control run does not finish.
+ * Returns the evidence of a recovered run without the faults that make no signal significantly worse. Such a fault
+ * would otherwise shorten the baseline, relax the limits or determine where an incident ends. A mitigation of a
+ * degraded system is retained, because it may be the only fault in its incident. Returns a `Stop` if a control run does
+ * not finish.
  */
 export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { names, intervals, endUs } = evidence;
   const groups = groupRepetitions(intervals);
   if (groups.length < 2 || groups.length > MAX_TESTED_FAULTS) return evidence;
-  // Faults are removed cumulatively, because of two redundant ones only one is harmless.
+  // Remove faults cumulatively, because only one of two redundant faults is harmless.
   const harmless: FaultInterval[][] = [];
   for (const group of groups.toReversed()) {
     const first = group[0]!;
@@ -56,7 +60,7 @@ export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidenc
     if (!matters) harmless.push(group);
   }
   const keys = new Set(harmless.map(([first]) => first!.key));
-  // A setting that replaces a harmful one can seem harmless, because the harmful one stays in force in its control run.
+  // A setting that replaces a harmful one can seem harmless, because the harmful one stays active in its control run.
   const tested = new Set(groups.map(([first]) => first!.key));
   const harmfulIds = new Set<number | undefined>();
   for (const { id, key, replaces = [] } of disturbancesOf(run.cluster, endUs)) {
@@ -72,10 +76,11 @@ export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidenc
 }
 
 /**
- * Replaces the time since the last fault with the longest recovery time of the run. Returns a `Stop` if a control run does not finish.
+ * Replaces the time since the last fault with the longest recovery time of the run. Returns a `Stop` if a control run
+ * does not finish.
  *
  * @param recovery - The verdict of `analyzeRecovery` for `evidence`.
- * @param isFromLookahead - Whether its time comes from a continuation of the run instead.
+ * @param isFromLookahead - Whether the verdict's time comes from a continuation of the run instead.
  */
 export function withLongestRecovery(
   run: CheckedRun,
@@ -89,7 +94,7 @@ export function withLongestRecovery(
   const incidents = findIncidents(evidence, lastUs);
   const observeFrom = ({ stage, normalUs }: Incident, faultEndUs: number): number | undefined => {
     if (faultEndUs === evidence.faultEndUs) return lastUs;
-    // A lasting change after the incident would relax the limits for it.
+    // A permanent change after the incident would relax the incident's limits.
     const hasSameLimits =
       stage.hasLastingFault === evidence.hasLastingFault &&
       stage.isLoadChanged === evidence.isLoadChanged &&
@@ -98,7 +103,7 @@ export function withLongestRecovery(
     const since = analyzeRecovery({ ...evidence, faultEndUs });
     if (since.kind !== "recovered") return undefined;
     const us = faultEndUs + since.recoveryTimeUs;
-    // The harm after the end of a later fault is an incident of its own, such as the catch-up of a restarted replica.
+    // Degradation after the end of a later fault, such as the catch-up of a restarted replica, is a separate incident.
     const coversAnother = incidents.some(
       (one) => one.stage.faultEndUs > normalUs && one.stage.faultEndUs < Math.min(us, one.normalUs),
     );
@@ -138,7 +143,7 @@ export function withLongestRecovery(
   const normalTimesUs = [normalUs, ...incidents.map((one) => one.normalUs)];
   const silence = normalTimesUs.map((us) => findSilence(evidence, us)).find((one) => one !== undefined);
   const stragglers = worstStragglers(normalTimesUs.map((us) => findStragglers(evidence, us)));
-  // The time comes from the stage of its incident or from the whole run.
+  // The recovery time comes either from the stage of its incident or from the whole run.
   const signalIn = (observed: RecoveryEvidence): string | undefined =>
     findSignalNormalAt({ ...observed, faultEndUs: timed.faultEndUs }, normalUs);
   const lastSignal =
@@ -158,7 +163,7 @@ export function withLongestRecovery(
   };
 }
 
-/** Returns the first stragglers that are still in flight at the end, or else the first ones. */
+/** Returns the first set of stragglers that is still in flight at the end, or else the first set. */
 export function worstStragglers(all: readonly Recovered["stragglers"][]): Recovered["stragglers"] {
   return all.find((one) => one !== undefined && one.inFlight > 0) ?? all.find((one) => one !== undefined);
 }
@@ -168,9 +173,10 @@ function maxTimeUs({ faults, normalUs }: Incident): number {
 }
 
 /**
- * Returns the faults of an incident that its recovery time can count from: those that degrade the system on their own, or else those
- * without which the incident is milder, and those that sustain their outage. If it also occurs without its faults, those that
- * mitigate it count, too. Repetitions of a fault are tested together.
+ * Returns the faults of an incident that its recovery time can be measured from. These are the faults that degrade the
+ * system on their own or, if there are none, those without which the incident is milder, plus any faults that sustain
+ * their outage. If the incident also occurs without its faults, mitigating faults count too. Repetitions of a fault are
+ * tested together.
  */
 function findCauses(
   run: CheckedRun,
@@ -231,8 +237,9 @@ function findCauses(
 }
 
 /**
- * Adds the faults that outlast an outage of `causes` and clearly prolong its recovery, such as a database crash during which a cache
- * is purged. They are added in the order of their ends, each tested without the later ones, because these could stand in for it.
+ * Adds the faults that outlast an outage of `causes` and significantly prolong its recovery, such as a database crash
+ * during which a cache is purged. Faults are added in order of end time. Each is tested without the later ones, which
+ * could substitute for it.
  *
  * @param later - The faults after the incident.
  */
@@ -249,7 +256,7 @@ function withSustainingFaults(
   const pending = groupRepetitions(faults.filter(({ key }) => !keys.has(key))).sort(
     (a, b) => a.at(-1)!.toUs - b.at(-1)!.toUs,
   );
-  // A fault that is harmless or has no effect in this run may only be redundant.
+  // A fault that is harmless or has no effect in this run may merely be redundant.
   const omitted = disturbancesOf(run.cluster, evidence.endUs).filter(({ key }) =>
     evidence.intervals.every((one) => one.key !== key),
   );
@@ -296,9 +303,12 @@ function groupRepetitions(faults: readonly FaultInterval[]): FaultInterval[][] {
   return Array.from(groupBy(faults, ({ key }) => key).values());
 }
 
-/** Whether a signal is not normal after the start of the first of some faults, or after the end of the first or the last. */
+/**
+ * Returns whether any signal is abnormal after the start of the first of `faults`, or after the end of the first or the
+ * last.
+ */
 function isDegradedAfter(evidence: RecoveryEvidence, faults: readonly FaultInterval[]): boolean {
-  // The limits for a lasting fault or load change would hide a temporary degradation.
+  // The limits for a permanent fault or load change would hide a temporary degradation.
   const limits = { isLasting: false, hasLastingFault: false, isLoadChanged: false, isLoadRaised: false };
   return [faults[0]!.fromUs, faults[0]!.toUs, Math.max(...faults.map(({ toUs }) => toUs))].some(
     (faultEndUs) => normalSince({ ...evidence, ...limits, faultEndUs }) !== faultEndUs,

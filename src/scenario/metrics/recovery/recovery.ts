@@ -105,7 +105,7 @@ const common = {
     }
     if (recovery.kind !== "inconclusive") return undefined;
     if (toUs > cluster.spec.untilUs) return recovery.reason;
-    // A longer run does not extend a time span that has its own end.
+    // A longer run does not extend a time span with an explicit end.
     return recovery.reason.replace(
       RUN_LONGER_ADVICE,
       `$1 "to"${toUs < cluster.spec.untilUs ? "" : " and run.until"}`,
@@ -160,13 +160,13 @@ export const recoveryMetrics: readonly Metric[] = [
   },
 ];
 
-/** Returns the observed time if the system is known not to have recovered in it, µs. */
+/** Returns the length of the observation if the system is known not to have recovered within it. */
 function degradedForUs(recovery: Recovery | undefined): number | undefined {
   if (recovery?.kind === "inconclusive") return recovery.overloadedForUs;
   return recovery?.kind === "not-recovered" ? recovery.withinUs : undefined;
 }
 
-/** Returns the recovery time and the ends of its ranges, µs. */
+/** Returns the recovery time and the endpoints of its uncertainty ranges. */
 function possibleTimesUs({
   faultEndUs,
   busyPeriod,
@@ -183,7 +183,7 @@ function possibleTimesUs({
   return timesUs;
 }
 
-/** Returns the range of a recovery time that the verdict calls uncertain or an upper bound. */
+/** Returns the range of a recovery time that the verdict reports as uncertain or as an upper bound. */
 function boundsOfTime(recovery: Recovered): Bounds | undefined {
   const { busyPeriod, resolutionUs, lookahead } = recovery;
   if (resolutionUs === undefined && lookahead === undefined && busyPeriod === undefined) return undefined;
@@ -200,10 +200,12 @@ function boundsOfTime(recovery: Recovered): Bounds | undefined {
   };
 }
 
-/** Verdicts by the whole view of a run and the time span: the metrics, the claims and the result all need the same one. */
+/** Verdicts cached by run and time span, because the metrics, the claims and the result all need the same verdict. */
 const verdicts = new WeakMap<RunView, Map<string, Recovery | undefined>>();
 
-/** Returns the recovery verdict of a run or of a time span of it; undefined if it has no fault, no load, or no samples. */
+/**
+ * Returns the recovery verdict of a run or a time span. Returns undefined if it has no fault, no load or no samples.
+ */
 export function recoveryOfView(view: RunView): Recovery | undefined {
   const { untilUs, whole = view } = view;
   // Unlike `view.fromUs`, this distinguishes `from 0s` from no `from`.
@@ -215,9 +217,12 @@ export function recoveryOfView(view: RunView): Recovery | undefined {
   return known.get(span);
 }
 
-/** Timers, outages and requests in flight are known only at the end of a run, so a time span that ends earlier has a run of its own. */
+/**
+ * Analyzes a time span. Timers, outages and in-flight requests are known only at the end of a run, so a span that ends
+ * earlier needs a separate run.
+ */
 function analyzeSpan(whole: RunView, fromUs: number | undefined, endUs: number): Recovery | undefined {
-  // A time span excludes its end, and with it a fault that starts there.
+  // A time span excludes its end, and therefore a fault that starts at that time.
   const endsAtFault =
     endUs < whole.untilUs && disturbancesOf(whole.cluster, endUs).some((one) => one.fromUs === endUs);
   const toUs = endsAtFault ? endUs - 1 : endUs;
@@ -237,7 +242,7 @@ function analyzeSpan(whole: RunView, fromUs: number | undefined, endUs: number):
   return fromUs === undefined ? analyze(view, undefined, toUs) : analyzeFrom(view, fromUs, toUs);
 }
 
-/** Returns the verdict of a time span with `from`, with a recovery time that counts from there. */
+/** Returns the verdict of a time span with `from`. The recovery time is measured from that time. */
 function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | undefined {
   const all = disturbancesOf(view.cluster, toUs);
   const effective = all.filter((one) => one.hadEffect);
@@ -272,7 +277,7 @@ function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | un
   };
 }
 
-/** A run whose verdict is being checked, with the start of the time span, if it has one. */
+/** A run whose verdict is being checked, with the start of the time span, if any. */
 interface Analysis extends CheckedRun {
   readonly view: RunView;
   readonly fromUs: number | undefined;
@@ -284,7 +289,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   if (cluster.samples.nextUs === Infinity) return undefined;
   const run: Analysis = { view, cluster, fromUs, options: extraRuns, copies: new Map() };
   const isAffected = (one: RecoveryEvidence): boolean => one.isDisturbed && !one.isWithoutEffect;
-  // The longest observation comes first. Names break ties, so that the order in the scenario does not matter.
+  // Sort the longest observation first. Break ties by name, so that the order in the scenario does not matter.
   const firstName = ({ names }: RecoveryEvidence): string => Array.from(names).sort()[0] ?? "";
   const subgraphs = findSubgraphs(cluster.nodes)
     .flatMap((names) => recoveryEvidence(cluster, names, fromUs, toUs) ?? [])
@@ -294,7 +299,10 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
         a.faultEndUs - b.faultEndUs ||
         (firstName(a) < firstName(b) ? -1 : 1),
     );
-  /** Whether a subgraph has nothing to recover from, while another has. It adds neither a recovery time nor an impact. */
+  /**
+   * Returns whether a subgraph has nothing to recover from while another does. It contributes neither a recovery time
+   * nor an impact.
+   */
   const isExempt = (one: RecoveryEvidence): boolean =>
     !isAffected(one) && (!one.isDisturbed || isAffected(subgraphs[0]!));
   const results: Recovery[] = [];
@@ -343,7 +351,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
   const counted = subgraphs.filter((one) => !isExempt(one));
   const intervals = counted.flatMap((subgraph) => subgraph.intervals);
-  // A load change or a paused client can be what leaves the other faults untested.
+  // A load change or a paused client may be the reason why the other faults are untested.
   const withoutLoad = intervals.filter((one) => !one.isLoad);
   const faults =
     [withoutLoad.filter((one) => !one.isClientPause), withoutLoad].find(({ length }) => length > 0) ??
@@ -381,7 +389,10 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   };
 }
 
-/** Returns the longest recovery of independent subgraphs, or the latest of equal ones, with the bounds of the maximum of all their times. */
+/**
+ * Returns the longest recovery among independent subgraphs, preferring the latest on a tie. Its bounds are those of the
+ * maximum of all their times.
+ */
 function longestOf(all: readonly Recovered[]): Recovered {
   if (all.length === 1) return all[0]!;
   const longest = all.reduce((a, b) =>
@@ -404,7 +415,10 @@ function longestOf(all: readonly Recovered[]): Recovered {
   };
 }
 
-/** Whether a subgraph without a fault is clearly degraded, or still has an abnormal signal at the end of the lookahead. */
+/**
+ * Returns whether a subgraph without a fault is clearly degraded or still has an abnormal signal at the end of the
+ * lookahead.
+ */
 function staysDegraded(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): boolean {
   const abnormal = findAbnormalSignals(evidence);
   if (abnormal.some(({ state }) => state === "degraded" || state === "growing")) return true;
@@ -413,7 +427,10 @@ function staysDegraded(run: Analysis, evidence: RecoveryEvidence, signals: Recov
   return findAbnormalSignals(canContinue ? continueRun(run, evidence, signals).latest : evidence).length > 0;
 }
 
-/** Adds the bounds of a recovery time that coarse samples, busy periods or random failures make uncertain. A baseline that is too low gives no bounds. */
+/**
+ * Adds bounds to a recovery time that is uncertain because of coarse samples, busy periods or random failures. A
+ * baseline that is too low makes the verdict inconclusive instead.
+ */
 function withUncertainty(run: Analysis, evidence: RecoveryEvidence, verdict: Recovered): Recovery {
   const needsBaseline = verdict.recoveryTimeUs > 0 || verdict.slowdown !== undefined;
   const low = needsBaseline ? findLowBaseline(evidence, normalUsOf(verdict)) : undefined;
@@ -434,7 +451,10 @@ function withUncertainty(run: Analysis, evidence: RecoveryEvidence, verdict: Rec
   return "advice" in checked ? unchecked(evidence, bounded, checked) : checked;
 }
 
-/** Names the subgraph in an inconclusive reason. A statement such as "all signals are normal" may be false of the others. */
+/**
+ * Adds the subgraph's names to an inconclusive reason, since a statement such as "all signals are normal" may not hold
+ * for other subgraphs.
+ */
 function withScope(verdict: Recovery, { names }: RecoveryEvidence): Recovery {
   if (verdict.kind !== "inconclusive") return verdict;
   const quoted = Array.from(names, (name) => `"${name}"`).sort();
@@ -445,7 +465,9 @@ function normalUsOf({ faultEndUs, recoveryTimeUs }: Recovered): number {
   return faultEndUs + recoveryTimeUs;
 }
 
-/** Gives a checked verdict, and its lookahead, the longest recovery time instead of the time since the last fault. */
+/**
+ * Replaces the time since the last fault with the longest recovery time, in both a checked verdict and its lookahead.
+ */
 function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Recovery): Recovery {
   if (verdict.kind !== "recovered") return verdict;
   const { lookahead, ...recovery } = verdict;
@@ -487,7 +509,7 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
     : { ...now, lookahead: { ...lookahead, recoveryTimeUs } };
 }
 
-/** Checks the verdict of a subgraph's signals with the control run and the lookahead. */
+/** Checks the verdict from a subgraph's signals against the control run and the lookahead. */
 function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): Recovery {
   const { cluster } = run;
   const canContinue = evidence.endUs === cluster.spec.untilUs;
@@ -525,8 +547,8 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
         { text: "Remove that cause to get a healthy baseline", needsLongerRun: false },
       );
   }
-  // For a plateau, the lookahead only improves the advice. That is not worth its cost in the many runs of an experiment, unless
-  // the load has ended: only the lookahead can then tell whether more time helps.
+  // For a plateau, the lookahead only improves the advice, which is not worth the cost in an experiment with many runs.
+  // The exception is a load that has ended: only the lookahead can then determine whether a longer run helps.
   const isPlateau =
     signals.kind === "inconclusive" &&
     signals.plateau !== undefined &&
@@ -538,7 +560,9 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
   return withControlSymptom(checked, controlSymptom);
 }
 
-/** Decides a verdict that only a pending action keeps from being "no recovery", if the continuation outlasts that action. */
+/**
+ * Resolves a verdict that would be "no recovery" except for a pending action, if the continuation outlasts that action.
+ */
 function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): Recovery {
   const settled = { ...evidence, pendingAction: undefined };
   const presumed = analyzeRecovery(settled);
@@ -565,7 +589,7 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
         needsLongerRun: true,
       },
     );
-  // An action that the continuation has outlasted is not what leaves it undecided.
+  // An action that completed during the continuation is not the reason why the verdict is undecided.
   return later.needsLongerRun && latest.pendingAction !== undefined
     ? signals
     : {
@@ -575,7 +599,7 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
       };
 }
 
-/** Withdraws "no recovery" if the continuation ends in another outage, which it reaches only after a healthy period. */
+/** Withdraws "no recovery" if the continuation has a healthy period before it ends in another outage. */
 function withoutLaterRespite(
   initial: RecoveryEvidence,
   recovery: Recovery,
@@ -597,7 +621,7 @@ function withControlSymptom(recovery: Recovery, symptom: string | undefined): Re
     : recovery;
 }
 
-/** Withdraws a verdict because a check that it requires did not finish. */
+/** Withdraws a verdict because a required check did not finish. */
 function unchecked(evidence: RecoveryEvidence, recovery: Recovery, { reason, advice }: Stop): Recovery {
   const now = recovery.kind === "not-recovered" ? recovery.reason : "all signals are normal";
   return inconclusive(evidence, `${now}, but this is unconfirmed because ${reason}`, {
@@ -606,7 +630,7 @@ function unchecked(evidence: RecoveryEvidence, recovery: Recovery, { reason, adv
   });
 }
 
-/** Withdraws a verdict because a reaction that can reverse it is still ahead at the end of the lookahead. */
+/** Withdraws a verdict because a reaction that can reverse it is still pending at the end of the lookahead. */
 function stillCounting(
   evidence: RecoveryEvidence,
   recovery: Recovery,
@@ -617,7 +641,11 @@ function stillCounting(
   return inconclusive(evidence, `${now}, but if the run continues to ${horizon}, ${countdown}`);
 }
 
-/** @param context - Introduces the finding if it comes from the lookahead. */
+/**
+ * Returns an inconclusive verdict for a degradation that also occurs in the control run.
+ *
+ * @param context - A prefix for the finding if it comes from the lookahead.
+ */
 function notCausedByFault(
   evidence: RecoveryEvidence,
   reason: string,
@@ -625,7 +653,7 @@ function notCausedByFault(
   context = "",
 ): Recovery {
   const { symptom, overload, isAlwaysOverloaded = false, isOverloadedFromStart = false } = control;
-  // A growing backlog explains what the clients see, so it replaces their symptoms.
+  // A growing backlog explains the client-visible symptoms, so report it instead.
   const finding =
     overload === undefined
       ? `${reason}, but much the same happens without the fault${symptom === undefined ? "" : `: ${symptom}`}`
@@ -682,19 +710,24 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
   );
 }
 
-/** Whether a time is in or after the last quarter of the observation, whose peaks can be taken for random ones. */
+/**
+ * Returns whether a time is in or after the last quarter of the observation, where peaks can be mistaken for random
+ * ones.
+ */
 function isLate(timeUs: number, { faultEndUs, endUs }: RecoveryEvidence): boolean {
   return timeUs > endUs - (endUs - faultEndUs) / 4;
 }
 
-/** Describes calls that have held capacity for the whole second half of the observation, such as those that a crash lost. */
+/**
+ * Describes calls that have held capacity for the entire second half of the observation, such as those lost in a crash.
+ */
 function stuckCalls(cluster: Cluster, { names, faultEndUs, endUs }: RecoveryEvidence): string | undefined {
   return hangingCalls(cluster, -Infinity, (faultEndUs + endUs) / 2, names);
 }
 
 /**
- * Whether a call has lasted for a quarter of the observation. Its retries may still carry the load of the fault, even after its
- * client has timed out, and that load ends when they do.
+ * Returns whether a call has lasted for a quarter of the observation. Its retries may still carry load from the fault,
+ * even after its client has timed out, and that load ends with them.
  */
 function hasLongCalls(cluster: Cluster, { names, groups, faultEndUs, endUs }: RecoveryEvidence): boolean {
   const beforeUs = endUs - (endUs - faultEndUs) / 4;
@@ -709,7 +742,7 @@ function hasLongCalls(cluster: Cluster, { names, groups, faultEndUs, endUs }: Re
 /** A backlog that grows by less than this multiple of the square root of its throughput can be a random walk with a downward drift. */
 const MIN_GROWTH_DEVIATIONS = 10;
 
-/** Whether most recent requests have failed while a backlog keeps growing, by far more than chance explains. */
+/** Returns whether most recent requests have failed while a backlog keeps growing far faster than chance explains. */
 function isCollapsing(evidence: RecoveryEvidence): boolean {
   const { groups, systems, pendingEvents, sampleTimesUs, faultEndUs, endUs } = evidence;
   const fromUs = (faultEndUs + endUs) / 2;
@@ -729,8 +762,8 @@ function isCollapsing(evidence: RecoveryEvidence): boolean {
 }
 
 /**
- * Whether the faults are over and a continuation ends with a busy but stable queue, and with few failures or clearly fewer than the
- * run. The backlog of the faults may then have drained.
+ * Returns whether the faults are over and a continuation ends with a busy but stable queue, and with few failures or
+ * significantly fewer than the run had. The backlog from the faults may then have drained.
  */
 function mayHaveDrained(initial: RecoveryEvidence, latest: RecoveryEvidence): boolean {
   const lateFailures = (one: RecoveryEvidence): number =>
@@ -743,7 +776,7 @@ function mayHaveDrained(initial: RecoveryEvidence, latest: RecoveryEvidence): bo
   );
 }
 
-/** Returns the fraction of the requests that completed in a time span and failed; 0 if none completed. */
+/** Returns the fraction of requests completed in a time span that failed, or 0 if none completed. */
 function failureRate({ groups }: RecoveryEvidence, fromUs: number, toUs: number): number {
   const totals = groups
     .flatMap(({ operations }) => Array.from(operations.values()))
@@ -752,7 +785,10 @@ function failureRate({ groups }: RecoveryEvidence, fromUs: number, toUs: number)
   return count("failed") / Math.max(1, count("requests"));
 }
 
-/** Whether a client group has finished its load, and most of its requests in the last second of that load did not succeed. */
+/**
+ * Returns whether a client group has finished its load and most of its requests in the last second of that load did not
+ * succeed.
+ */
 function endsInFailure({ isSending, operations }: ClientGroupEvidence): boolean {
   return (
     !isSending &&
@@ -765,25 +801,34 @@ function endsInFailure({ isSending, operations }: ClientGroupEvidence): boolean 
 
 /** Multiples of a run's duration at which a continuation is analyzed. */
 const LOOKAHEAD_FACTORS = [2, 4, 10];
-/** A continuation with this multiple of the run's events, and at least `CHEAP_EVENTS` more, has a runaway rate of events. */
+/**
+ * A continuation is a runaway if it reaches this multiple of the run's events and exceeds the run by at least
+ * `CHEAP_EVENTS`.
+ */
 const RUNAWAY_FACTOR = 20;
-/** The events that a continuation may always take, even if it only improves the advice of an inconclusive verdict. */
+/**
+ * The number of events that a continuation may always execute, even if it only improves the advice of an inconclusive
+ * verdict.
+ */
 const CHEAP_EVENTS = 1_000_000;
 
-/** Two recovery times agree if the longer one is at most twice the shorter one plus this, µs. */
+/** Two recovery times agree if the longer is at most twice the shorter plus this slack. */
 const RECOVERY_TIME_SLACK_US = 1_000_000;
 
 interface Continuation {
   readonly cluster: Cluster;
   readonly latest: RecoveryEvidence;
   readonly later: Recovery;
-  /** Describes a reaction that a node is still approaching at the end. */
+  /** A description of a reaction that a node is still approaching at the end. */
   readonly countdown?: string | undefined;
-  /** Given if it ended before it could confirm or reverse the verdict. */
+  /** Set if the continuation stopped before it could confirm or reverse the verdict. */
   readonly stop?: Stop;
 }
 
-/** Continues a copy of a run until its verdict is reversed, it runs away in a collapse, or it has the last of `LOOKAHEAD_FACTORS`. */
+/**
+ * Continues a copy of a run until its verdict is reversed, it collapses into a runaway, or it reaches the last of
+ * `LOOKAHEAD_FACTORS`.
+ */
 function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recovery): Continuation {
   const { events, spec } = run.cluster;
   const isRequired = recovery.kind !== "inconclusive";
@@ -826,7 +871,10 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
   return reached;
 }
 
-/** Returns the verdict of a continuation. If it casts doubt on a recovery, peaks that its control run also has do not count. */
+/**
+ * Returns the verdict of a continuation. If it calls a recovery into question, peaks that also occur in its control run
+ * are ignored.
+ */
 function withoutRandomPeaks(
   run: Analysis,
   { cluster, latest, later, stop }: Continuation,
@@ -840,16 +888,17 @@ function withoutRandomPeaks(
 }
 
 /**
- * Checks a verdict against a continuation of the run. Slow processes, such as a leak, a pending wave of retries or a retry budget
- * that is running out, can reverse it without a trace in the signals so far. The verdict becomes inconclusive if they do.
- * An inconclusive verdict stays so, and says whether a longer run helps.
+ * Checks a verdict against a continuation of the run. Slow processes, such as a leak, a pending wave of retries or a
+ * draining retry budget, can reverse a verdict without yet showing in the signals. If they do, the verdict becomes
+ * inconclusive. An inconclusive verdict stays inconclusive and states whether a longer run helps.
  */
 function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery): Recovery {
   const continuation = continueRun(run, initial, recovery);
   const { cluster, latest, countdown, stop } = continuation;
   const later = withoutRandomPeaks(run, continuation, recovery);
   if (recovery.kind === "recovered" && initial.isLasting && run.fromUs === undefined) {
-    // A fault that is undone after the run is not lasting, and the time after its undo says nothing about the time before.
+    // A fault that is undone after the run is not permanent, and the time after the undo says nothing about the time
+    // before it.
     const faultEndUs = faultEndIn(cluster, initial);
     if (faultEndUs > initial.endUs) return analyzeRecovery({ ...initial, faultEndUs });
     const undo = scheduledUndo(cluster, initial);
@@ -857,15 +906,15 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   }
   if (stop !== undefined && later.kind === recovery.kind) return unchecked(initial, recovery, stop);
   const horizon = formatHorizon(cluster, latest.endUs);
-  // A lookahead that was cut short leaves longer runs untried.
+  // A lookahead that stopped early leaves longer runs untested.
   const isCutShort = latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * initial.endUs;
   if (recovery.kind === "recovered" && later.kind === "recovered") {
-    // Silence is no evidence of health, unless a load change explains it.
+    // The absence of successful requests is not evidence of health, unless a load change explains it.
     const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(latest);
     if (unconfirmed !== undefined && (isCutShort || latest.hasUnusedFault || latest.hasLastingFault))
       return inconclusive(initial, `${unconfirmed}, even if the run continues to ${horizon}`);
-    // A reaction to the fault that outlasts the lookahead, such as a wave of retries in its backoff, is as untested as before.
-    // So is a timeout that the fault keeps from being reset. Only timers from the start of the run are unrelated.
+    // A reaction to the fault that outlasts the lookahead, such as a wave of retries in backoff, is still untested. So
+    // is a timeout that the fault prevents from being reset. Only timers set at the start of the run are unrelated.
     const timer = pendingTimer(
       cluster,
       initial.names,
@@ -874,7 +923,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     );
     if (timer !== undefined)
       return inconclusive(initial, `all signals are normal, but ${timer} ${MAY_BE_UNRELATED}`);
-    // An overload of a few percent can outlast any lookahead, so the capacity that is left must have room to spare.
+    // An overload of a few percent can outlast any lookahead, so the remaining capacity must have headroom.
     const stuck = stuckCalls(cluster, latest);
     const standing = stuck && findStandingBacklog(latest);
     if (standing !== undefined)
@@ -914,7 +963,8 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
         initial,
         `if the run continues to ${horizon}, a signal is outside its limits until ${formatInstant(normalUsOf(later))}`,
       );
-    // With a small baseline, the continuation knows more about the normal latency, so a smaller difference counts.
+    // If the baseline is small, the continuation has a better estimate of normal latency, so a smaller difference is
+    // significant.
     const shorterUs = Math.min(nowUs, laterUs);
     const toleratedUs = hasUnclassifiedSlowRequests(initial)
       ? RECOVERY_TIME_SLACK_US / 2
@@ -930,11 +980,11 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       };
   }
   const blocked = new Set(recovery.kind === "not-recovered" ? blockedByOutage(initial) : []);
-  // Clients that fail until their load ends leave nothing to observe, which is no sign of recovery.
+  // Clients that fail until their load ends leave nothing to observe, which does not indicate recovery.
   const haveGivenUp = latest.groups.some((group) => blocked.has(group.name) && endsInFailure(group));
   if (blocked.size > 0 && (later.kind === "not-recovered" || (later.kind === "inconclusive" && haveGivenUp)))
     return recovery;
-  // A continuation that ran away did not reach the end of its spec.
+  // A runaway continuation did not reach the end of its spec.
   const unreached = laterRateChange(cluster, latest);
   if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
     return inconclusive(initial, `${recovery.reason}, but ${unreached}`);
@@ -973,20 +1023,21 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     text.includes(", but "),
   );
   const continued = `${now}${isReversal && !hasContrast ? ", but" : ";"} if the run continues to ${horizon}`;
-  // The continuation has had no lookahead of its own, so a run of that length may get another verdict. Only its signals are known.
-  // They decide the question, so more time helps even if the clients have finished.
+  // The continuation has no lookahead of its own, so a run of that length may get a different verdict. Only its signals
+  // are known. They are conclusive, so a longer run helps even if the clients have finished.
   const runLonger = { text: "Increase run.until", needsLongerRun: true };
   if (later.kind === "not-recovered")
     return inconclusive(initial, `${continued}, ${later.reason}`, runLonger);
   if (later.kind === "recovered") {
-    // A longer observation can accept a level that this one does not, or sample a rare symptom less often. The symptom need not have ended.
+    // A longer observation can accept a level that this one does not, or sample a rare symptom less often. The symptom
+    // has not necessarily ended.
     const outcome =
       normalUsOf(later) >= initial.endUs
         ? `the signals are within their limits from ${formatInstant(normalUsOf(later))} until then`
         : "the evidence of a degradation is no longer significant";
     return inconclusive(initial, `${continued}, ${outcome}`, runLonger);
   }
-  // The reason of the continuation ends in its own advice.
+  // The continuation's reason already ends with its own advice.
   if (later.plateau === undefined)
     return {
       kind: "inconclusive",

@@ -11,7 +11,7 @@ import { allDataBehind, frontsIn } from "../../topology/stores.ts";
 import { unknownIfUninspected } from "./down-stores.ts";
 import type { Metric, RunView } from "../metric.ts";
 
-/** The fate of messages and other updates behind caches, queues and services. */
+/** The delivery outcomes of messages and other updates downstream of caches, queues and services. */
 export const deliveryMetrics: readonly Metric[] = [
   {
     ...count(

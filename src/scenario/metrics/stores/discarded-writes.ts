@@ -44,7 +44,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
 
 export const discarded = unknownIfSkipped(missingUpdates);
 
-/** Whether one of the view's acknowledged updates can reach a store that has no trace. */
+/** Returns whether any of the view's acknowledged updates can reach a store that has no trace. */
 function hasUntracedUpdates({ cluster, operations }: RunView, traces: readonly StoreTrace[]): boolean {
   const traced = new Set(traces.map(({ store }) => store.spec.group));
   const fronts = new Set(
@@ -55,7 +55,10 @@ function hasUntracedUpdates({ cluster, operations }: RunView, traces: readonly S
   );
 }
 
-/** Without a log, an update that was dropped on its way to the store cannot be found. */
+/**
+ * Explains why the count may be incomplete. For example, without a log, an update that was dropped on its way to the
+ * store cannot be detected.
+ */
 function whyIncomplete(view: RunView): string | undefined {
   const { cluster } = view;
   const updated = new Set(updatedFronts(cluster).flatMap((front) => allDataBehind(front, cluster).flat()));
@@ -73,7 +76,10 @@ function keepsLatestWrite({ program, spec }: Node): boolean {
   return program.keepsLatestWrite?.(spec.options) === true;
 }
 
-/** Explains why one of the view's writes may have been discarded by a store that keeps the latest write; undefined if none. */
+/**
+ * Explains why a last-write-wins store may have discarded one of the view's writes. Returns undefined if there is no
+ * such write.
+ */
 function describeDoubtfulWrite(view: RunView, replicas: readonly Node[]): string | undefined {
   if (replicas.length === 0) return undefined;
   const whole = { ...view, ...view.whole };
@@ -102,7 +108,7 @@ function reachedStores(view: RunView): Node[] {
   return [...called, ...publishedTo(called, view.cluster).flat()];
 }
 
-/** Traces the updates to the stores that have a log or keep the latest write. */
+/** Traces the updates to the stores that have a log or use last-write-wins. */
 function traceStores({ cluster, notes, operations }: RunView): StoreTrace[] {
   return traceUpdates(cluster, notes, operations, (members, _, restarted) =>
     members.some(keepsLatestWrite)
@@ -112,8 +118,9 @@ function traceStores({ cluster, notes, operations }: RunView): StoreTrace[] {
 }
 
 /**
- * Finds writes that were dropped in favor of a write that had been acknowledged before they were invoked. A write is `doubtful` if
- * the same store gave it several timestamps, because it may have won with another one. A write that may still be redelivered is left out.
+ * Finds writes that were dropped in favor of a write that had been acknowledged before they were invoked. A write is
+ * `doubtful` if the same store gave it several timestamps, because it may have won with another one. Excludes writes
+ * that may still be redelivered.
  */
 function findLosers(
   { cluster, notes, operations }: RunView,

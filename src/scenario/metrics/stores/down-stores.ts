@@ -2,7 +2,7 @@ import type { Node } from "../../../runtime/index.ts";
 import { hasUnstoredWrites } from "../../topology/request-paths.ts";
 import type { Metric, RunView } from "../metric.ts";
 
-/** Explains that a store has no running node at the end of the run; undefined if every store among `replicas` has one. */
+/** Describes a store among `replicas` that has no running node at the end of the run, if any. */
 export function describeDownStore(replicas: readonly Node[]): string | undefined {
   const running = new Set(replicas.filter(({ status }) => status === "up").map(({ spec }) => spec.group));
   const down = replicas.find(
@@ -13,7 +13,7 @@ export function describeDownStore(replicas: readonly Node[]): string | undefined
   return `${store} is down or paused at the end, so its data cannot be inspected. End the fault before the run ends`;
 }
 
-/** Explains that a store does not expose a log of its updates; undefined if every store among `replicas` does. */
+/** Describes a store among `replicas` that does not expose a log of its updates, if any. */
 export function describeUnloggedStore(replicas: readonly Node[]): string | undefined {
   const unlogged = replicas.find(
     ({ program }) => program.contents !== undefined && program.commands === undefined,
@@ -23,7 +23,10 @@ export function describeUnloggedStore(replicas: readonly Node[]): string | undef
   return `the updates that ${spec.group === undefined ? "the store" : `"${spec.group}"`} applied cannot be listed, because the model of \`${program.name}\` exposes no log`;
 }
 
-/** Wraps a count that inspects stores, so that it is unknown instead of 0 if `whyUninspected` names a store that it misses. */
+/**
+ * Wraps a count that inspects stores, so that it is unknown instead of 0 if `whyUninspected` reports a store that it
+ * cannot inspect.
+ */
 export function unknownIfUninspected(
   whyUninspected: (view: RunView) => string | undefined,
   metric: Metric,

@@ -5,7 +5,10 @@ import { askedSuccessors, findLeaderWaits, type LeaderWait } from "./leader-wait
 import { rightCensored, type Metric, type RunView } from "../metric.ts";
 import { hasLeader, replicasBySystem, roleChanges } from "./role-history.ts";
 
-/** Elections and leaders of any program that notes `role` and `elected`, and its leader's first message (`leader-heard`). */
+/**
+ * The election and leadership metrics. They apply to any program that records `role` and `elected` notes, and
+ * `leader-heard` for a leader's first message.
+ */
 export const electionMetrics: readonly Metric[] = [
   timeToLeader(
     "time-to-leader",
@@ -91,7 +94,7 @@ export const electionMetrics: readonly Metric[] = [
   },
 ];
 
-/** Returns the number of elections in each system that held some but never had a leader. */
+/** Returns the number of elections in each system that held elections but never had a leader. */
 export function failedElections(view: RunView): (readonly [count: number, system: string | undefined])[] {
   const systems = new Map<string | undefined, { terms: Set<number>; hadLeader: boolean }>();
   for (const { node, text, value } of roleNotes(view)) {
@@ -107,8 +110,8 @@ export function failedElections(view: RunView): (readonly [count: number, system
 }
 
 /**
- * Returns the names of the nodes that were asked to take over and have not been elected since. A request does not count if its node
- * was already the leader, or if a later request in the same system has succeeded.
+ * Returns the names of the nodes that were requested to take over and have not been elected since. Ignores a request if
+ * its node was already the leader, or if a later request in the same system succeeded.
  */
 export function failedTakeovers({ cluster, notes }: RunView): string[] {
   const groupOf = (id: NodeId): string | undefined => cluster.nodes[id]!.spec.group;
@@ -149,7 +152,7 @@ function max(values: readonly number[]): number | null {
   return values.length === 0 ? null : Math.max(...values);
 }
 
-/** Defines a count that is summed over the systems that it applies to. */
+/** Defines a count that is summed over the systems to which it applies. */
 function counted(
   name: string,
   says: string,
@@ -166,7 +169,10 @@ function counted(
   };
 }
 
-/** Defines the longest time from the loss of a leader until `endUs`, among the systems that needed an election. */
+/**
+ * Defines a metric for the longest time from the loss of a leader until `endUs`, among the systems that needed an
+ * election.
+ */
 function timeToLeader(
   name: string,
   says: string,
@@ -234,7 +240,7 @@ function timeToLeader(
   };
 }
 
-/** Returns the last wait in a time span that follows a fault, or else the first one. */
+/** Returns the last wait in a time span that follows a fault, or else the first wait. */
 function lastWait(view: SystemView): LeaderWait | undefined {
   const { cluster, whole = view, replicas, fromUs, untilUs } = view;
   const notes = whole === view ? view.notes : whole.notes.filter(({ timeUs }) => timeUs < untilUs);
@@ -246,7 +252,7 @@ function lastWait(view: SystemView): LeaderWait | undefined {
   return waits.findLast(({ followsFault }) => followsFault) ?? waits[0];
 }
 
-/** Returns the nodes that record hearing from a leader: those of its system, or else the monitors that watch it. */
+/** Returns the nodes that record `leader-heard` for a node's system: its own members, or else its monitors. */
 function hearersOf({ cluster }: RunView, { spec: { group } }: Node): Node[] {
   const telling = cluster.nodes.filter(({ program }) => program.notes?.includes("leader-heard") === true);
   const own = telling.filter(({ spec }) => spec.group === group);
@@ -262,7 +268,7 @@ function heardUs(view: RunView, { timeUs: electedUs, node: leader, value: term }
   const heard = new Map<number, Set<NodeId>>();
   for (const { kind, node, value, timeUs } of view.notes) {
     if (kind !== "leader-heard" || value < term || !ids.has(node)) continue;
-    // A node that restarts hears the same leader again.
+    // A node that restarts records the same leader again.
     const nodes = (heard.get(value) ?? new Set<NodeId>()).add(node);
     if (nodes.size === others) return timeUs;
     heard.set(value, nodes);
@@ -270,7 +276,10 @@ function heardUs(view: RunView, { timeUs: electedUs, node: leader, value: term }
   return undefined;
 }
 
-/** Changes of role; in a part of a run first the role that each node had when it began. */
+/**
+ * Returns the role changes in a view. For part of a run, they are preceded by each node's role at the start of the
+ * span.
+ */
 function roleNotes({ notes, whole, fromUs, replicas }: RunView): Note[] {
   const held = new Map<NodeId, Note>();
   for (const note of whole?.notes ?? []) {
@@ -282,7 +291,10 @@ function roleNotes({ notes, whole, fromUs, replicas }: RunView): Note[] {
   return replicas === undefined ? roles : roles.filter(({ node }) => replicas.has(node));
 }
 
-/** The candidates of each term, in order of the first to stand. A node can stand for the same term repeatedly. */
+/**
+ * Returns the candidates of each term, in order of first candidacy. A node can be a candidate in the same term more
+ * than once.
+ */
 function candidatesByTerm(view: RunView): Map<number, Set<NodeId>> {
   const candidates = new Map<number, Set<NodeId>>();
   for (const { node, text, value } of roleNotes(view)) {
@@ -332,7 +344,9 @@ function termRise(view: SystemView): number | undefined {
   return first && latestTerm(view) - first.value;
 }
 
-/** Returns the total time, in ms, in which the number of running leaders of any system met a condition. */
+/**
+ * Returns the total time, in milliseconds, during which the number of running leaders of any system met a condition.
+ */
 function timeWhile(view: RunView, isMet: (leaders: number) => boolean): number | null {
   const { notes, whole, fromUs, untilUs } = view;
   const systems = replicasBySystem(view, hasLeader).map((replicas) => ({

@@ -1,4 +1,7 @@
-/** Finds the time spans in which a system waited for a new leader, from the roles of its replicas and the faults on their links. */
+/**
+ * A time span in which a system waited for a new leader, derived from the roles of its replicas and the faults on their
+ * links.
+ */
 import { isCandidateRole, isLeadingRole } from "../../../base/index.ts";
 import {
   hasLink,
@@ -15,15 +18,18 @@ import { cachedLinks, isBlocking } from "../recovery/fault-periods.ts";
 
 export interface LeaderWait {
   readonly sinceUs: number;
-  /** Given if faults had impaired the leader before `sinceUs` without disabling it: the start of the earliest one, µs. */
+  /** The start of the earliest fault that impaired the leader before `sinceUs` without disabling it, if any. */
   readonly impairedUs?: number | undefined;
-  /** The `elected` note that ends it; undefined if it has not ended. */
+  /** The `elected` note that ends the wait. Undefined if the wait has not ended. */
   readonly election?: Note;
-  /** False if the leader stepped down although no fault has begun or ended since the previous election. */
+  /**
+   * Whether the wait follows a fault. False if the leader stepped down although no fault has started or ended since the
+   * previous election.
+   */
   readonly followsFault: boolean;
 }
 
-/** The faults under which a leader keeps running, but may be too slow or too hard to reach to keep its role. */
+/** The faults under which a leader keeps running but may be too slow or unreachable to retain its role. */
 const IMPAIRING: ReadonlySet<Fault["do"]> = new Set([
   "slow-link",
   "slow-node",
@@ -36,7 +42,10 @@ const IMPAIRING: ReadonlySet<Fault["do"]> = new Set([
   "disk-stall",
 ]);
 
-/** Returns the nodes that a note asks to take over: by an admin command, or as the value of a leader's `transfer` note. */
+/**
+ * Returns the nodes that a note requests to take over, either through an admin command or as the value of a leader's
+ * `transfer` note.
+ */
 export function askedSuccessors({ nodes }: Cluster, { kind, value, fault: note }: Note): NodeId[] {
   if (kind === "transfer") return [value];
   if (note?.fault.do !== "admin") return [];
@@ -45,9 +54,9 @@ export function askedSuccessors({ nodes }: Cluster, { kind, value, fault: note }
 }
 
 /**
- * Returns the waits of one system in time order. A wait begins at the start of the run, or when the latest leader crashes, is paused,
- * steps down or loses contact with a majority, or else when its successor becomes a candidate. It does not count if that leader
- * takes over again without an election.
+ * Returns the waits of one system in time order. A wait begins at the start of the run, or when the latest leader
+ * crashes, is paused, steps down or loses contact with a majority, or else when its successor becomes a candidate. A
+ * wait does not count if that leader resumes without an election.
  *
  * @param notes - The notes from the start of the run.
  * @param monitors - Nodes outside the system that elect its leader.
@@ -60,7 +69,7 @@ export function findLeaderWaits(
 ): LeaderWait[] {
   const linksOf = cachedLinks(cluster);
   const members = Array.from(new Set([...replicas, ...monitors]));
-  /** Whether a fault applies to a replica, or to one of its links within the system. */
+  /** Returns whether a fault applies to a replica or to one of its links within the system. */
   const appliesTo = (note: Note, node: NodeId): boolean => {
     const links = linksOf(note);
     return links === undefined
@@ -69,15 +78,15 @@ export function findLeaderWaits(
   };
   const isCaller = (client: NodeId): boolean =>
     allDataBehind(cluster.nodes[client]!.spec.calls, cluster).some(([first]) => replicas.has(first!.id));
-  // More load can starve a leader of CPU. The latest change comes first.
+  // Higher load can starve a leader of CPU. The changes are sorted latest first.
   const loadChangesUs = disturbancesOf(cluster, cluster.spec.untilUs)
     .filter(({ kind, nodes }) => kind === "load" && nodes.some(isCaller))
     .map(({ fromUs }) => fromUs)
     .reverse();
   const terms = new Map<NodeId, number>();
-  /** Since when each node has been a candidate, µs. */
+  /** The time at which each node became a candidate. */
   const candidates = new Map<NodeId, number>();
-  /** The ids of the faults that had an effect on this system. */
+  /** The IDs of the faults that affected this system. */
   const ownFaults = new Set<number>();
   const stopped = new Set<NodeId>();
   const cuts = new Map<number, LinkSet>();
@@ -89,15 +98,23 @@ export function findLeaderWaits(
   let leader: NodeId | undefined;
   let sinceUs: number | undefined = 0;
   let [isContested, followsFault, electedUs] = [false, true, 0];
-  /** The faults that may cause the next election by impairing the leader, by id and in time order. */
+  /** The faults that may cause the next election by impairing the leader, by ID and in time order. */
   const impairments = new Map<number, { timeUs: number; isOver: boolean }>();
-  /** When the leader was stopped or cut off with no election in progress, µs. Earlier impairments are then not the cause. */
+  /**
+   * The time at which the leader was stopped or partitioned with no election in progress. Earlier impairments are then
+   * not the cause.
+   */
   let disabledUs: number | undefined;
   /** The leader, if it could reach a candidate when it last had a majority. */
   let challenged: NodeId | undefined;
-  /** When each node was last asked to take over, µs. If it wins, earlier impairments are not the cause either. */
+  /**
+   * The time at which each node was last requested to take over. If that node wins, earlier impairments are not the
+   * cause either.
+   */
   const askedUs = new Map<NodeId, number>();
-  /** When each leader had become a candidate, µs. Programs record `elected` before or after the new role. */
+  /**
+   * The time at which each leader had become a candidate. Programs may record `elected` before or after the new role.
+   */
   const candidacies = new Map<NodeId, number | undefined>();
   const onElected = (election: Note): void => {
     const causeUs = Math.max(disabledUs ?? 0, askedUs.get(election.node) ?? 0);
@@ -132,7 +149,7 @@ export function findLeaderWaits(
       if (sinceUs === undefined && challenged === undefined) disabledUs = timeUs;
       sinceUs ??= timeUs;
     } else {
-      // If the election began before the leader was paused or cut off, that interruption is not its start.
+      // If the election began before the leader was paused or partitioned, that interruption is not its start.
       if (leader === challenged && disabledUs === undefined) sinceUs = undefined;
       challenged = reached.some((node) => candidates.has(node)) ? leader : undefined;
       if (challenged === undefined) {
@@ -160,7 +177,7 @@ export function findLeaderWaits(
       isChanged ||= links !== undefined;
     } else if (kind === "fault-end") {
       followsFault ||= ownFaults.has(value);
-      // An election in progress outlasts its cause, unless the candidates were cut off from a working leader.
+      // An election in progress outlasts its cause, unless the candidates were partitioned from a working leader.
       if (sinceUs === undefined && (cuts.has(value) || candidates.size === 0)) impairments.delete(value);
       else if (impairments.has(value)) impairments.get(value)!.isOver = true;
       isChanged = cuts.delete(value) || isChanged;
@@ -180,7 +197,7 @@ export function findLeaderWaits(
         candidacies.set(node, standsUs);
       } else if (isCandidateRole(text)) candidates.set(node, standsUs ?? timeUs);
     }
-    // The order of the notes of one instant depends on the program.
+    // The order of simultaneous notes depends on the program, so update only after the last one.
     if (isChanged && notes[index + 1]?.timeUs !== timeUs) {
       update(timeUs);
       isChanged = false;

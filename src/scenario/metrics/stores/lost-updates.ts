@@ -13,8 +13,8 @@ import type { RunView } from "../metric.ts";
 import { findLatestLeader } from "./role-history.ts";
 
 /**
- * Acknowledged updates that are certainly lost. Every rule gives a lower bound: an update that another operation may have
- * overwritten or removed does not count.
+ * Counts acknowledged updates that are definitely lost. Every rule gives a lower bound: an update does not count if
+ * another operation may have overwritten or removed it.
  */
 const missingUpdates = unknownIfUninspected(whyIncomplete, {
   name: "lost-updates",
@@ -56,8 +56,8 @@ export const STOPPED_REPLICA =
   "the running replicas lack acknowledged updates, but one that is down or paused may hold them. End the fault before the run ends";
 
 /**
- * Finds the writes that `lost-updates` counts in registers that only the given replicas keep. They are `doubtful` if a replica that
- * is down or paused may hold them.
+ * Finds the writes that `lost-updates` counts in registers stored only on the given replicas. A write is `doubtful` if
+ * a down or paused replica may hold it.
  */
 export function findMissingWrites(
   view: RunView,
@@ -78,7 +78,10 @@ export function findMissingWrites(
   return found;
 }
 
-/** Returns the stores whose newest data may be on a replica that is down or paused: no running leader supersedes it, or the logs conflict. */
+/**
+ * Returns the stores whose newest data may be on a down or paused replica, because no running leader supersedes it or
+ * the logs conflict.
+ */
 function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | undefined> {
   const replicas = calledReplicas(cluster).filter(({ program }) => program.contents !== undefined);
   let restarted: Cluster | undefined;
@@ -94,7 +97,7 @@ function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | unde
   return new Set(stale.map(([store]) => store));
 }
 
-/** Counts the acknowledged updates that all the given copies lack; null if that is not defined. */
+/** Counts the acknowledged updates that all of the given copies lack. Returns null if the count is not defined. */
 function countGone(view: RunView, copies: readonly Copy[]): number | null {
   const counts = finalKeys(view, copies)?.map(({ updates, held, pendingEntry }) => {
     const [first] = updates as [Operation];
@@ -112,7 +115,9 @@ interface FinalKey {
   readonly pendingEntry: number;
 }
 
-/** Returns each updated key that one of the copies keeps; undefined if the copies say nothing about lost updates. */
+/**
+ * Returns each updated key that belongs to one of the copies. Returns undefined if the copies cannot show lost updates.
+ */
 function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): FinalKey[] | undefined {
   if (copies.length === 0 || operations.some(({ f }) => f === "txn")) return undefined;
   // A store that receives only reads says nothing about the writes.
@@ -123,8 +128,8 @@ function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): F
   const pending = findPending(cluster, copies, all);
   const unapplied = findUnapplied(cluster, copies);
   const isOpen = ({ index }: Operation): boolean => pending.has(index) || unapplied.has(index);
-  // An acknowledged update that the store has yet to apply is as indeterminate as one without a response.
-  // So is a compare-and-set that a queue or stream has acknowledged, because it may find another value.
+  // An acknowledged update that the store has not applied yet is indeterminate, like one without a response. So is a
+  // compare-and-set that a queue or stream has acknowledged, because its comparison may still fail.
   const [frontOf, brokered] = [frontsOf(cluster), findBrokeredFronts(cluster, copies)];
   const isIndeterminate = (one: Operation): boolean =>
     isOpen(one) || (one.f === "cas" && brokered.has(frontOf(one)));
@@ -142,7 +147,7 @@ function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): F
   });
 }
 
-/** Returns the systems that clients call and whose updates can reach one of the copies through a queue or stream. */
+/** Returns the client-facing systems whose updates can reach one of the copies through a queue or stream. */
 function findBrokeredFronts(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<string | undefined> {
   const stores = new Set(copies.map(({ id }) => cluster.nodes[id]!.spec.group));
   const brokers = new Set(
@@ -155,7 +160,10 @@ function findBrokeredFronts(cluster: Cluster, copies: readonly Copy[]): Readonly
   );
 }
 
-/** Whether `lost-updates` can count one update as more than 1: a counter increment, or an insertion of several characters. */
+/**
+ * Returns whether `lost-updates` can count a single update as more than 1, as with a counter increment or an insertion
+ * of several characters.
+ */
 export function hasSizedUpdates({ operations, kindOf }: RunView): boolean {
   return operations.some((one) =>
     one.f === "insert"
@@ -164,7 +172,7 @@ export function hasSizedUpdates({ operations, kindOf }: RunView): boolean {
   );
 }
 
-/** Returns the ids of the updates that a component in front of the replicas may still hold. */
+/** Returns the IDs of the updates that a component upstream of the replicas may still hold. */
 function findPending(
   cluster: Cluster,
   copies: readonly Copy[],
@@ -177,8 +185,8 @@ function findPending(
 }
 
 /**
- * Returns the ids of the writes that follow a running replica's current value in its log. For example, a Raft follower applies an
- * acknowledged write only when a leader tells it that the write is committed.
+ * Returns the IDs of the writes that follow a running replica's current value in its log. For example, a Raft follower
+ * applies an acknowledged write only after it learns from a leader that the write is committed.
  */
 function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<number | undefined> {
   const nameOf = keyNames(cluster);
@@ -201,13 +209,16 @@ function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<n
   return unapplied;
 }
 
-/** Number of lost updates of one key, given each copy's value and the history entry that acknowledges its last pending update: -1 without one, and Infinity before its response. */
+/**
+ * Counts the lost updates of one key, given each copy's value. `pendingEntry` is the history entry that acknowledges
+ * the key's last pending update: -1 if no update is pending, and Infinity if it has no response yet.
+ */
 type Rule = (updates: readonly Operation[], held: readonly Held[], pendingEntry: number) => number;
 
-/** A replica's value of a key; undefined if it has none. */
+/** A replica's value for a key, or undefined if it has none. */
 type Held = Value | undefined;
 
-/** By the name of a key's first update. */
+/** The rule for each key, selected by the operation type of its first update. */
 const rules: Readonly<Record<string, Rule>> = {
   write: lostWrites,
   cas: lostWrites,
@@ -223,8 +234,8 @@ function lostWrites(writes: readonly Operation[], held: readonly Held[], pending
 }
 
 /**
- * Returns the writes that are later than every replica's value. A value that several operations wrote is attributed to the last of them.
- * No write is certainly later than an indeterminate one.
+ * Returns the writes that are later than every replica's value. A value that several operations wrote is attributed to
+ * the last of them. No write is definitely later than an indeterminate one.
  */
 function findLostWrites(
   writes: readonly Operation[],
@@ -281,7 +292,7 @@ function lostCharacters(updates: readonly Operation[], held: readonly Held[]): n
   return Math.max(0, lost - doubtful);
 }
 
-/** Greatest number of times that one text has the character. */
+/** Returns the maximum number of occurrences of a character in any replica's text. */
 function mostOf(character: string, held: readonly Held[]): number {
   return held.reduce<number>((most, text) => {
     const count = charactersOf(text).filter((one) => one === character).length;

@@ -2,17 +2,17 @@ import { isLeadingRole } from "../../../base/index.ts";
 import type { Node, Note, NodeId } from "../../../runtime/index.ts";
 import type { RunView } from "../metric.ts";
 
-/** A node's role from a moment on. */
+/** A node's role from a given time on. */
 export interface RoleChange {
   readonly timeUs: number;
   readonly node: NodeId;
-  /** Empty while the node is down, or before it said anything. */
+  /** Empty while the node is down or before it has recorded a role. */
   readonly role: string;
   readonly term: number;
   readonly isUp: boolean;
 }
 
-/** Changes of role, in order, from the notes `role` and `status` of a run. */
+/** Returns the role changes of a run in order, from its `role` and `status` notes. */
 export function roleChanges(notes: readonly Note[]): RoleChange[] {
   const now = new Map<NodeId, RoleChange>();
   const changes: RoleChange[] = [];
@@ -27,12 +27,12 @@ export function roleChanges(notes: readonly Note[]): RoleChange[] {
   return changes;
 }
 
-/** A crash ends a role, a pause does not. */
+/** Applies a status change. A crash clears the role, but a pause does not. */
 function withStatus(before: RoleChange, status: string, timeUs: number): RoleChange {
   return { ...before, timeUs, isUp: status === "up", role: status === "down" ? "" : before.role };
 }
 
-/** Each node's role at a moment; nodes without a note until then are missing. */
+/** Returns each node's role at a given time. Omits nodes that have no note by then. */
 export function rolesAt(notes: readonly Note[], timeUs: number): Map<NodeId, RoleChange> {
   const roles = new Map<NodeId, RoleChange>();
   for (const change of roleChanges(notes.filter((note) => note.timeUs <= timeUs)))
@@ -40,12 +40,14 @@ export function rolesAt(notes: readonly Note[], timeUs: number): Map<NodeId, Rol
   return roles;
 }
 
-/** Whether the node's program has a leading role. */
+/** Returns whether the node's program has a leader role. */
 export function hasLeader({ program }: Node): boolean {
   return program.roles?.some(isLeadingRole) === true;
 }
 
-/** Groups the replicas that a view counts and that pass `isIncluded` by system. The terms of different systems are unrelated. */
+/**
+ * Groups the view's replicas that satisfy `isIncluded` by system, because the terms of different systems are unrelated.
+ */
 export function replicasBySystem(
   { cluster, replicas }: RunView,
   isIncluded: (node: Node) => boolean,
@@ -58,7 +60,7 @@ export function replicasBySystem(
   return Array.from(systems.values());
 }
 
-/** Of the nodes that are up and lead, the one with the highest term. */
+/** Returns the running leader with the highest term at a given time. */
 export function leaderAt(notes: readonly Note[], timeUs: number): RoleChange | undefined {
   let leader: RoleChange | undefined;
   for (const change of rolesAt(notes, timeUs).values()) {
@@ -67,12 +69,18 @@ export function leaderAt(notes: readonly Note[], timeUs: number): RoleChange | u
   return leader;
 }
 
-/** The replica of a store that has led in the highest term. It may be a backup that promoted itself, and that no other replica followed. */
+/**
+ * The replica of a store that has led in the highest term. It may be a backup that promoted itself and that no other
+ * replica followed.
+ */
 interface LatestLeader {
   readonly node: NodeId;
-  /** Whether it is up and still leads at the end. */
+  /** Whether the replica is up and still the leader at the end. */
   readonly isRunning: boolean;
-  /** Whether its data replaces that of stopped replicas: it is running, and at least half of the replicas are up. */
+  /**
+   * Whether its data supersedes that of stopped replicas, which requires that it is running and at least half of the
+   * replicas are up.
+   */
   readonly supersedesStopped: boolean;
 }
 

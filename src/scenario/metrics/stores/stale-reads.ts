@@ -40,9 +40,11 @@ export const freshReads: Metric = {
 };
 
 /**
- * A read of v is stale when some write was invoked after v's write completed, and completed before the read was
- * invoked. Of the writes completed before a moment only the latest invoked one matters, so running maxima do.
- * `operations` are of one key; with `overwrites` only those writes make a read stale.
+ * Returns the stale reads among the operations of one key. A read of v is stale if some write was invoked after v's
+ * write completed, and completed before the read was invoked. Among the writes completed by a given time, only the last
+ * one invoked matters, so a running maximum is enough.
+ *
+ * @param overwrites - Selects the writes that can make a read stale. Default: all writes.
  */
 export function findStale(
   operations: readonly Operation[],
@@ -60,7 +62,10 @@ export function findStale(
   });
 }
 
-/** The value of a set or a counter is no single operation's, so its reads are not counted. */
+/**
+ * Returns whether an operation is a register write. The value of a set or counter does not come from a single
+ * operation, so its reads are not counted.
+ */
 function isWrite({ f }: Operation): boolean {
   return f === "write" || f === "cas";
 }

@@ -9,7 +9,7 @@ import { summarize } from "../summary-statistics.ts";
 
 const SUMMARIES = ["mean", "p50", "p90", "p95", "p99", "p99.9", "max"];
 
-/** Lower bounds of the staleness of reads; fresh ones count as 0. */
+/** Lower bounds on the staleness of reads. Fresh reads count as 0. */
 export const stalenessMetrics: readonly Metric[] = SUMMARIES.flatMap((statistic) => [
   summary(
     `staleness ${statistic}`,
@@ -46,7 +46,9 @@ function summary(
   };
 }
 
-/** Measures the view's reads of registers. The values that they returned may have been written by any client, at any time. */
+/**
+ * Measures the staleness of the view's register reads. Their values may have been written by any client at any time.
+ */
 export function measureWindow(view: RunView): readonly Staleness[] {
   if (whyUnmeasured(view) !== undefined) return [];
   if (view.whole === undefined) return measureOnce(view);
@@ -61,10 +63,10 @@ export function whyUnmeasured({ cluster, operations, whole }: RunView): string |
 
 const measured = new WeakMap<readonly Operation[], readonly Staleness[]>();
 
-/** The value of a set, a counter or a text does not identify the update that produced it. */
+/** Updates to a set, counter or text, whose value does not identify the update that produced it. */
 const MERGED_UPDATES: ReadonlySet<string> = new Set(["add", "remove", "insert", "delete"]);
 
-/** All statistics of a run are taken from one measurement. */
+/** Measures staleness once per run and caches the result for all statistics. */
 function measureOnce({ cluster, operations }: RunView): readonly Staleness[] {
   const known = measured.get(operations);
   if (known !== undefined) return known;

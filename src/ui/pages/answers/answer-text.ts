@@ -3,7 +3,9 @@ import { err, ok, type Result } from "../../../base/index.ts";
 import { pack, unpack } from "../../run/link/pack.ts";
 import type { Answers } from "../../run/state/answers-store.ts";
 
-/** Answers as a short text that survives a chat, an e-mail or a QR code: a mark, then packed JSON. */
+/**
+ * Prefix of a submission code. Packed JSON follows it, so the code is short enough for a chat, an email, or a QR code.
+ */
 const MARK = "LCA1-";
 
 const word = z.string().max(1_000);
@@ -25,7 +27,7 @@ export async function toText({ id, student, group, given }: Answers): Promise<st
   return MARK + (await pack(JSON.stringify([id, student, group, answers])));
 }
 
-/** Reads one student's text; in words, what is wrong with it. */
+/** Decodes one student's submission code, or returns an error message. */
 async function fromText(text: string): Promise<Result<Answers, string>> {
   if (!text.startsWith(MARK)) return err("it does not begin as answers do");
   const json = await unpack(text.slice(MARK.length));
@@ -49,8 +51,9 @@ async function fromText(text: string): Promise<Result<Answers, string>> {
 }
 
 /**
- * Every text of answers in a longer one, such as a whole chat. A mail program may have broken it into lines, and nothing tells its last
- * line from the word after it: so each text comes in all its lengths, the shortest first.
+ * Finds every submission code in a longer text, such as a chat log. An email client may have wrapped a code, and its
+ * last line is indistinguishable from a following word, so each code is returned as a list of candidates, shortest
+ * first.
  */
 export function textsIn(text: string): readonly (readonly string[])[] {
   return Array.from(text.matchAll(/LCA1-[\w-]*(?:\s*\n[>\s]*(?!LCA1-)[\w-]+(?=\s|$))*/g), ([found]) => {

@@ -17,7 +17,7 @@ import { QrCode } from "./qr-code.tsx";
 import { inWords } from "./question-of.ts";
 import "./answers.css";
 
-/** A student's predictions, and the ways to hand them in. Nothing is sent anywhere. */
+/** Shows a student's predictions and the options for submitting them. No data leaves the browser. */
 export function AnswersPage(): ReactNode {
   const answers = useAnswers();
   const { given } = answers;

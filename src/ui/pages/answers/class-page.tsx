@@ -10,7 +10,7 @@ import { tallies, type Tally } from "./tally.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./answers.css";
 
-/** A teacher's page: what students hand in is counted here, without a server. `added` came with the address. */
+/** Lets a teacher tally student submissions without a server. `added` is a submission passed in the URL. */
 export function ClassPage({ added = "" }: { readonly added?: string }): ReactNode {
   const all = useClass((state) => state.all);
   const [taken, setTaken] = useState<Taken>();

@@ -2,17 +2,17 @@ import { createKept } from "../../shared/components/create-kept.ts";
 import { firstReadable, textsIn } from "./answer-text.ts";
 import type { Answers } from "../../run/state/answers-store.ts";
 
-/** What students have handed in, in this browser. */
+/** Student submissions, persisted in this browser. */
 export const useClass = createKept<{ readonly all: readonly Answers[] }>("lightcone-class", { all: [] });
 
-/** What became of a pasted text. */
+/** Result of importing pasted text. */
 export interface Taken {
   readonly students: number;
-  /** Texts that could not be read, each with the reason. */
+  /** One error message per submission code that could not be decoded. */
   readonly refused: readonly string[];
 }
 
-/** Takes in all answers of a text; a student's new ones replace the old ones. */
+/** Imports every submission in `text`. A student's new submission replaces the previous one. */
 export async function takeIn(text: string): Promise<Taken> {
   const refused: string[] = [];
   const taken: Answers[] = [];
@@ -29,7 +29,7 @@ export async function takeIn(text: string): Promise<Taken> {
   return { students: last.length, refused };
 }
 
-/** Several students may use one browser. */
+/** Compares names as well as IDs, because several students may use the same browser. */
 function isSameStudent(a: Answers, b: Answers): boolean {
   return a.id === b.id && a.student === b.student;
 }

@@ -6,7 +6,7 @@ const COLUMNS = ["class", "student", "lesson", "question", "answer", "right", "r
 
 type Row = Readonly<Record<(typeof COLUMNS)[number], string>>;
 
-/** One row an answer, in words. */
+/** Returns one human-readable row per answer. */
 function rowsOf(all: readonly Answers[]): Row[] {
   return all.flatMap(({ student, group, given }) =>
     given.map((answer) => {
@@ -33,7 +33,7 @@ export function toJson(all: readonly Answers[]): string {
   return `${JSON.stringify(rowsOf(all), undefined, 2)}\n`;
 }
 
-/** Spreadsheets would compute what begins like a formula. */
+/** Escapes values that a spreadsheet would evaluate as formulas. */
 function asText(value: string): string {
   return /^[=+@-]/.test(value) ? `'${value}` : value;
 }

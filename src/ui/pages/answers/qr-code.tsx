@@ -9,7 +9,7 @@ interface Props {
   readonly what: string;
 }
 
-/** A QR code, dark on light in every theme, as scanners want it. */
+/** Renders a QR code. It is dark on light in every theme because scanners expect that. */
 export function QrCode({ text, what }: Props): ReactNode {
   if (text.length > MOST_CHARACTERS) return <p className="quiet">Too much for a QR code: send the text.</p>;
   return (

@@ -5,7 +5,7 @@ import { exerciseHash } from "../../views/exercises/sealed.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import type { GivenAnswer, Question } from "../../run/state/answers-store.ts";
 
-/** An answer in words. The question is undefined where this page has no such lesson. */
+/** An answer with its display text. `question` is undefined if this build does not include the lesson. */
 export interface AnswerInWords {
   readonly title: string;
   /** The URL fragment of the lesson; undefined if the question is not in the gallery. */
@@ -16,7 +16,7 @@ export interface AnswerInWords {
 }
 
 export function inWords({ lesson, choice, question: own }: GivenAnswer): AnswerInWords {
-  // With a question of its own, `lesson` is a title, even if it equals the name of a lesson.
+  // If the answer includes its own question, `lesson` is a title, even if it equals the name of a lesson.
   const exercise = own === undefined ? findExercise(lesson.replace(/^mistake\//, "")) : undefined;
   const scenario = own === undefined ? findScenario(lesson) : undefined;
   const question = own ?? exercise?.question ?? details[lesson]?.predict;

@@ -1,15 +1,15 @@
 import { questionKey, type Answers, type Question } from "../../run/state/answers-store.ts";
 
-/** The answers of a class to one lesson's question. */
+/** A class's answers to one lesson's question. */
 export interface Tally {
   readonly lesson: string;
   readonly question?: Question;
-  /** Students by choice, counted from 0. */
+  /** Number of students per choice, indexed from 0. */
   readonly counts: readonly number[];
   readonly reasons: readonly { readonly choice: number; readonly reason: string }[];
 }
 
-/** One tally per question, in order of first appearance. */
+/** Returns one tally per question, in order of first appearance. */
 export function tallies(all: readonly Answers[]): readonly Tally[] {
   const answers = all.flatMap(({ given }) => given);
   return [...new Set(answers.map(questionKey))].map((key) => {

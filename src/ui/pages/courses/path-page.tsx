@@ -14,7 +14,7 @@ import "./path-page.css";
 
 const EMPTY: Omit<LessonPath, "name"> = { title: "My path", steps: [] };
 
-/** A path of lessons: opened from a link, changed or made here, and given on as a link or a file. */
+/** Course editor. Opens a course from a link or creates a new one, and exports it as a link or a file. */
 export function PathPage({ packed }: { readonly packed: string }): ReactNode {
   const [path, setPath] = useState(EMPTY);
   const [problem, setProblem] = useState("");
@@ -131,7 +131,7 @@ function StepEditor({ step, isFirst, onChange, onUp, onRemove }: StepProps): Rea
   );
 }
 
-/** A lesson of the gallery, or one's own by its link. */
+/** Adds a lesson from the gallery, or a custom lesson by its link. */
 function Add({ onAdd }: { readonly onAdd: (lesson: string, title?: string) => void }): ReactNode {
   const [link, setLink] = useState("");
   const [title, setTitle] = useState("");

@@ -17,7 +17,7 @@ import { Transport } from "../../views/playback/transport.tsx";
 import { talkToHost } from "./host-page.ts";
 import "./embed-page.css";
 
-/** The run alone, in a frame of another page: stage, diagram, transport, and a link to the whole page. */
+/** Renders a run inside an iframe: topology view, diagram, playback controls, and a link to the full web app. */
 export function EmbedPage(): ReactNode {
   const visit = useVisit();
   const refusal = useRefusal((state) => state.refusal);
@@ -67,7 +67,7 @@ function Run({ route, visit }: { readonly route: LabRoute; readonly visit: numbe
   );
 }
 
-/** The same run with everything around it. */
+/** Links to the same run in the full web app. */
 function LinkToPage(): ReactNode {
   const { hash } = useVisit();
   const page = location.href.replace(/[?#].*$/, "");

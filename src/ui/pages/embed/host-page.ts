@@ -5,14 +5,14 @@ import { pause, play, seek, seekEvent } from "../../run/state/player.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { PROTOCOL, readCommand, type Command, type Report } from "./protocol.ts";
 
-/** Interval between messages on the playhead to the page around the frame, while it plays, ms. */
+/** Interval between state messages to the host page during playback. */
 const STATE_EVERY_MS = 100;
 
-/** Does what the page around the frame says, and tells it what happens here. Ends with the function it returns. */
+/** Executes commands from the host page and reports state changes to it. Returns a function that disconnects. */
 export function talkToHost(): () => void {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const onMessage = ({ source, data }: MessageEvent): void => {
-    // Other frames and extensions speak to this window, too.
+    // Other frames and browser extensions also post messages to this window.
     if (source !== parent) return;
     const command = readCommand(data);
     if (command === undefined) return;
@@ -61,7 +61,7 @@ function obey(command: Command): void {
   }
 }
 
-/** Nothing here is secret, and the page around may have any origin. */
+/** Posts a message to the host page. Any origin is allowed because messages contain no secrets. */
 function report(message: Report): void {
   if (parent !== window) parent.postMessage({ lightcone: PROTOCOL, ...message }, "*");
 }

@@ -1,24 +1,24 @@
 import { err, ok, type Result } from "../../../base/index.ts";
 
 /**
- * Messages between a page and Lightcone in its frame, in both directions. docs/embedding.md explains them to authors of
- * such a page. Every message is an object with `lightcone: 1`, the protocol's version.
+ * Version of the protocol between a host page and an embedded Lightcone frame. Every message is an object with
+ * `lightcone: 1`. See docs/embedding.md.
  */
 export const PROTOCOL = 1;
 
-/** From the page around the frame. */
+/** A message from the host page. */
 export type Command =
   | { readonly type: "play" }
   | { readonly type: "pause" }
-  /** Right after an event, or at a time of the run. */
+  /** Seeks to just after an event, or to a virtual time. */
   | { readonly type: "seek"; readonly event: number }
   | { readonly type: "seek"; readonly timeUs: number }
-  /** The part of a Lightcone address after `#`. */
+  /** Opens a Lightcone URL, given its fragment. */
   | { readonly type: "open"; readonly hash: string };
 
-/** To the page around the frame. */
+/** A message to the host page. */
 export type Report =
-  /** A run is open and can be steered. */
+  /** A run is open and accepts commands. */
   | {
       readonly type: "ready";
       readonly title: string;
@@ -35,10 +35,13 @@ export type Report =
       readonly isDone: boolean;
       readonly fingerprint?: string;
     }
-  /** A message that cannot be used, or an address that opens nothing. */
+  /** A command was invalid, or a URL could not be opened. */
   | { readonly type: "error"; readonly message: string };
 
-/** Undefined for what is not meant for Lightcone: frames hear all kinds of messages. */
+/**
+ * Parses a command. Returns undefined if the message is not addressed to Lightcone, since frames also receive unrelated
+ * messages.
+ */
 export function readCommand(data: unknown): Result<Command, string> | undefined {
   if (typeof data !== "object" || data === null || !("lightcone" in data)) return undefined;
   const { lightcone, type, event, timeUs, hash } = data as Readonly<Record<string, unknown>>;

@@ -11,7 +11,7 @@ import "../../views/consistency-map/map.css";
 import "./find.css";
 import "../handout/handout.css";
 
-/** A sheet of questions on consistency models, each with another history, and its key. */
+/** Generates an exam on consistency models, with a different history per question and an optional answer key. */
 export function ExamPage(): ReactNode {
   const [count, setCount] = useState(4);
   const [hasKey, setKey] = useState(false);
@@ -49,7 +49,7 @@ export function ExamPage(): ReactNode {
           <output className="quiet">{ready < count && `Searching history ${ready + 1} of ${count}…`}</output>
         </p>
         <ol className="exam">
-          {/* One search at a time. */}
+          {/* Run one search at a time. */}
           {sheetOf(sheet, Math.min(count, ready + 1)).map((wanted, index) => (
             <li key={`${wanted.holds} ${wanted.broken}`}>
               <Question
@@ -77,7 +77,7 @@ function Question({ wanted, hasKey, onReady }: QuestionProps): ReactNode {
   const isOver = search.phase === "done" || search.phase === "failed";
   useEffect(() => {
     if (isOver) onReady();
-    // Told once, whatever the parent's function is by then.
+    // Notify the parent only once, even if `onReady` changes.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [isOver]);
   if (search.phase !== "done") return <progress aria-label="Searching" />;

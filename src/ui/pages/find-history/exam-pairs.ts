@@ -2,7 +2,7 @@ import type { Wanted } from "../../../experiments/index.ts";
 
 const pair = (family: Wanted["family"], holds: string, broken: string): Wanted => ({ family, holds, broken });
 
-/** Two models that are easily mistaken for each other. */
+/** Pairs of consistency models that are easily confused. */
 export const EXAM_PAIRS: readonly Wanted[] = [
   pair("objects", "sequential", "linearizable"),
   pair("objects", "causal-memory", "sequential"),
@@ -16,8 +16,8 @@ export const EXAM_PAIRS: readonly Wanted[] = [
   pair("objects", "causal-convergence", "sequential"),
 ];
 
-/** The questions of a sheet, by its number: others, and in another order, on the next one. */
+/** Returns the questions for the exam sheet with the given number. Consecutive sheets differ in selection and order. */
 export function sheetOf(number: number, count: number): readonly Wanted[] {
-  // Steps of 3 through 10 pairs come to each of them once.
+  // A stride of 3 visits each of the 10 pairs exactly once.
   return Array.from({ length: count }, (_, index) => EXAM_PAIRS[(number + index * 3) % EXAM_PAIRS.length]!);
 }

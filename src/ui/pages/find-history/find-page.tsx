@@ -18,7 +18,7 @@ const FAMILIES = [
   ["transactions", "transactions"],
 ] as const satisfies readonly (readonly [Family, string])[];
 
-/** The models shown unless the address names others. */
+/** The models shown if the URL specifies none. */
 const USUAL = {
   objects: { holds: "sequential", broken: "linearizable" },
   transactions: { holds: "snapshot-isolation", broken: "serializable" },
@@ -26,7 +26,7 @@ const USUAL = {
 
 const familyOf = (name: string | undefined): Family => (name === "transactions" ? "transactions" : "objects");
 
-/** The smallest history that satisfies one model and violates another: an exam question in one click. */
+/** Finds the smallest history that satisfies one model and violates another, and can present it as an exam question. */
 export function FindPage(address: FindAddress): ReactNode {
   const props = openQuestion(address);
   const isQuestion = address.question !== undefined;
@@ -123,7 +123,7 @@ interface ResultProps {
   readonly family: Family;
   readonly holds: string;
   readonly broken: string;
-  /** The answer is hidden. */
+  /** Whether to present the history as a question, with the answer hidden. */
   readonly isQuestion: boolean;
 }
 

@@ -5,7 +5,10 @@ import type { Operation } from "../../run/data/operations.ts";
 
 type FoundHistory = Extract<Found, { kind: "found" }>;
 
-/** A history without a run, in the form that witnesses are drawn from. Its processes take the place of clients. */
+/**
+ * Converts a generated history to the format used to draw witnesses. It has no run, so its processes stand in for
+ * clients.
+ */
 export function toPageWitness(found: FoundHistory, wantsArrows: boolean): PageWitness {
   const operations = found.operations.map((one): Operation => ({
     index: one.index,
@@ -36,10 +39,10 @@ export function toPageWitness(found: FoundHistory, wantsArrows: boolean): PageWi
   };
 }
 
-/** `p1`, `p2`: by order of appearance they are numbered already. */
+/** Returns a process label such as `p1`. Processes are already numbered in order of appearance. */
 export const callerOf = ({ process }: { readonly process: number }): string => `p${process + 1}`;
 
-/** As `lightcone check` reads it. */
+/** Serializes the history as JSON Lines for `lightcone check`. */
 export function historyLines({ operations }: FoundHistory): string {
   const entries = operations.flatMap((one): [number, HistoryEntry][] => {
     const shared = {
@@ -55,7 +58,7 @@ export function historyLines({ operations }: FoundHistory): string {
   return writeJsonLines(entries.sort(([a], [b]) => a - b).map(([, entry]) => entry));
 }
 
-/** `p2 reads x: 1`, one line an operation, and their order in time. */
+/** Returns one line per operation, such as `p2 reads x: 1`, followed by a line that describes their real-time order. */
 export function operationLines({ operations }: FoundHistory): string[] {
   const lines = operations.map(({ process, f, key, output }) => {
     const steps =

@@ -2,13 +2,13 @@ import { levelsOf, type Family } from "../../../checkers/index.ts";
 
 export const titleIn = (family: Family, name: string): string =>
   levelsOf(family).find((level) => level.name === name)!.title;
-/** In the middle of a sentence; PRAM stays as it is. */
+/** Returns a model's title in lowercase for use within a sentence. Acronyms such as PRAM are unchanged. */
 export const wordsIn = (family: Family, name: string): string => {
   const title = titleIn(family, name);
   return title === title.toUpperCase() ? title : title.toLowerCase();
 };
 
-/** The stronger model comes first, so that the order does not give the answer away. */
+/** Formats the exam question. The stronger model always comes first, so the order does not reveal the answer. */
 export function questionText(family: Family, holds: string, broken: string): string {
   const [first, second] = levelsOf(family)
     .map(({ name }) => name)
@@ -19,7 +19,7 @@ export function questionText(family: Family, holds: string, broken: string): str
   );
 }
 
-/** Models whose histories have an adjective of their own. */
+/** Adjectives for the models that have one. */
 const ADJECTIVES: Readonly<Record<string, string>> = {
   linearizable: "linearizable",
   sequential: "sequentially consistent",
@@ -28,7 +28,7 @@ const ADJECTIVES: Readonly<Record<string, string>> = {
   serializable: "serializable",
 };
 
-/** `Is this history linearizable?`, `Does it satisfy snapshot isolation?` */
+/** Formats a question such as `Is this history linearizable?` or `Does it satisfy snapshot isolation?` */
 function asks(subject: string, family: Family, name: string): string {
   const adjective = ADJECTIVES[name];
   return adjective === undefined

@@ -3,7 +3,6 @@ import { useEffect, useState } from "react";
 import type { Found, SearchProgress, Wanted } from "../../../experiments/index.ts";
 import { startLaboratory } from "../../run/worker-pool/laboratory-worker.ts";
 
-/** Progress of a search. */
 export type Search =
   | { readonly phase: "idle" }
   | {
@@ -18,7 +17,7 @@ const BUDGET_MS = 30_000;
 
 const begun: Search = { phase: "searching", progress: undefined, cancel: () => undefined };
 
-/** Searches in a worker, again whenever the wanted models change. */
+/** Runs the search in a worker and restarts it whenever the models change. */
 export function useSearch({ family, holds, broken }: Wanted, budgetMs = BUDGET_MS): Search {
   const [known, setKnown] = useState({ of: "", search: begun });
   const of = `${family} ${holds} ${broken}`;

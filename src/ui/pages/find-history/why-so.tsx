@@ -11,7 +11,7 @@ interface Props {
   readonly broken: string;
 }
 
-/** The answer: why the history violates one model and satisfies the other. */
+/** Explains why the history violates one model and satisfies the other. */
 export function WhySo({ found, family, holds, broken }: Props): ReactNode {
   const weaker = weakerThan(levelsOf(family), holds);
   return (

@@ -12,7 +12,7 @@ interface Props {
   readonly engine: string;
 }
 
-/** Each failure with the smallest scenario that shows it. */
+/** Lists each failure with its shrunk scenario. */
 export function FailureList({ failures, engine }: Props): ReactNode {
   return (
     <ol className="failure-list">
@@ -41,7 +41,7 @@ export function FailureList({ failures, engine }: Props): ReactNode {
   );
 }
 
-/** The laboratory's address of the run, at the moment of the violation. */
+/** Returns a URL fragment that opens the failing run at the time of the violation. */
 function failureHash({ data, atUs }: Failure, engine: string): Promise<string> {
   const { seed } = data;
   const run = {

@@ -12,7 +12,7 @@ import { SEARCH_MS, useFailures, type FailureSearch } from "./use-failures.ts";
 import "../threshold/boundary.css";
 import "./failures.css";
 
-/** A search through faults, operations and seeds for a run that breaks what a scenario demands. */
+/** Fuzzes faults, operations, and seeds to find a run that violates one of the scenario's properties. */
 export function FailuresPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
   const [address] = useState(() => readFailuresAddress(of, query));
   const search = useFailures(address);
@@ -115,7 +115,7 @@ function SearchFacts({ search, seed }: { readonly search: FailureSearch; readonl
   );
 }
 
-/** Without it, that nothing was found says nothing. */
+/** Shows the fuzzer's coverage, which is needed to interpret a search that found no failures. */
 function TriedFacts({ found: { tried, meetings, states } }: { readonly found: FuzzResult }): ReactNode {
   const faults = Object.entries(tried.faults).sort(([, one], [, other]) => other - one);
   const facts = [

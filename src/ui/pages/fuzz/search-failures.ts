@@ -1,18 +1,19 @@
 import { Fuzz, type FuzzResult, type Subject } from "../../../experiments/index.ts";
 import type { Crew } from "../../run/worker-pool/crew.ts";
 
-/** What a search demands of every run, in words. */
+/** Lists the properties that the fuzzer checks in every run, for display. */
 export function demandsOf({ demanded, workload }: Subject): readonly string[] {
   return workload === undefined
     ? demanded
     : [...demanded, "operations succeed again when all faults are over"];
 }
 
-/** How long a worker without a job waits for one, ms: a failure is made small by one of them alone. */
+/** Polling interval of an idle worker. Workers can be idle because a failure is shrunk by a single worker. */
 const IDLE_MS = 50;
 
 /**
- * Searches until `isOver`; the same campaigns as `lightcone fuzz --keep-going`. Rejects when a worker dies.
+ * Fuzzes until `isOver` returns true, running the same campaigns as `lightcone fuzz --keep-going`. Rejects if a worker
+ * dies.
  */
 export async function searchFailures(
   crew: Crew,

@@ -5,7 +5,7 @@ import { startCrew } from "../../run/worker-pool/crew.ts";
 import { runSource, type DocumentAddress, type RunSource } from "../../run/worker-pool/run-source.ts";
 import { demandsOf, searchFailures } from "./search-failures.ts";
 
-/** Wall time of a search, ms. */
+/** Wall-clock duration of a search. */
 export const SEARCH_MS = 60_000;
 
 export interface FailureSearch {
@@ -13,25 +13,25 @@ export interface FailureSearch {
   readonly from?: RunSource;
   readonly document?: SearchedDocument;
   readonly found?: FuzzResult;
-  /** Of wall time, ms. */
+  /** Elapsed wall-clock time. */
   readonly spentMs: number;
   readonly error?: string;
 }
 
 const START: FailureSearch = { phase: "running", spentMs: 0 };
 
-/** The last search that found something, for a reader who comes back from one of its failures. */
+/** The last search that found a failure, cached for when the user navigates back from that failure. */
 let last: { readonly of: string; readonly round: number; readonly search: FailureSearch } | undefined;
 
 interface Failures extends FailureSearch {
-  /** Counts the searches; each has a seed of its own. */
+  /** Sequence number of the search, also used as its seed. */
   readonly round: number;
   readonly stop: () => void;
-  /** Begins the next one. */
+  /** Starts the next search. */
   readonly again: () => void;
 }
 
-/** Searches an address's document for a minute. */
+/** Fuzzes the scenario identified by the URL for one minute. */
 export function useFailures(address: DocumentAddress): Failures {
   const of = JSON.stringify(address);
   const [known] = useState(() => (last?.of === of ? last : undefined));
@@ -81,7 +81,7 @@ export function useFailures(address: DocumentAddress): Failures {
     };
     run().catch((error: unknown) => end("failed", error instanceof Error ? error.message : String(error)));
     return () => end("done");
-    // The page is mounted anew for every address.
+    // The page is remounted whenever the URL changes.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [round]);
   const again = (): void => {

@@ -26,14 +26,14 @@ import { TopicList, topicHeading } from "./topic-list.tsx";
 import { topicText } from "../../views/scenario-list/topics.ts";
 import "./gallery.css";
 
-// Kept runs are looked up once the gallery is on screen.
+// Saved runs are loaded after the gallery has rendered.
 const KeptSection = onDemand(async () => (await import("./kept-section.tsx")).KeptSection);
 
 const SideBySide = onDemand(async () => (await import("./side-by-side.tsx")).SideBySide);
 
 const MISTAKES = "mistakes";
 
-/** All scenarios by topic. Each picture is drawn from the run itself, computed in this browser. */
+/** Lists all scenarios by topic. Each preview is drawn from a run simulated in the browser. */
 export function GalleryPage(): ReactNode {
   const [search, setSearch] = useState(place.search);
   useKeptPlace(search);
@@ -108,7 +108,7 @@ export function GalleryPage(): ReactNode {
   );
 }
 
-/** The way in, and below it what this reader has made or been given. */
+/** Shows the introductory course, followed by the courses that the user created or imported. */
 function Paths(): ReactNode {
   const own = useOwnPaths((state) => state.paths);
   return (
@@ -131,7 +131,7 @@ function Paths(): ReactNode {
   );
 }
 
-/** Coming back to the gallery leads to where the reader left it. */
+/** Search text and scroll position, restored when the user returns to the gallery. */
 const place = { search: "", top: 0 };
 
 function useKeptPlace(search: string): void {
@@ -148,7 +148,7 @@ function useKeptPlace(search: string): void {
   }, []);
 }
 
-/** Protocols with one rule broken: first to be found, and on demand or in a search by the name of the mistake. */
+/** Lists protocols with a seeded bug as exercises. The bugs are named only on request or in search results. */
 function KnownBad({ entries, isSearched }: KnownBadProps): ReactNode {
   return (
     <section className="topic" aria-label="Find the mistake">
@@ -257,13 +257,13 @@ function ReadMark(): ReactNode {
   );
 }
 
-/** `1500ms` → `1.5 s` */
+/** Formats a duration for display: `1500ms` becomes `1.5 s`. */
 function lengthText(until: string): string {
   const us = parseDuration(until);
   return us.ok ? formatTime(us.value) : until;
 }
 
-/** `5 nodes, 10 s, raft` */
+/** Formats a scenario summary such as `5 nodes, raft, 10 s, seed 1`. */
 function facts({ nodes, systems, until, program, seed }: GalleryEntry): string {
   const words = [
     nodes === undefined ? "" : counted(nodes, "node"),

@@ -14,7 +14,7 @@ interface Props {
   readonly onRename: (name: string) => void;
 }
 
-/** One run that is kept: what it is, and what can be done with it. */
+/** Renders one saved run with its actions. */
 export function KeptRow({ run, isDeleted, onDelete, onUndo, onRename }: Props): ReactNode {
   const [isNaming, setNaming] = useState(false);
   const { id, name, title } = run;
@@ -90,7 +90,7 @@ function NameForm({
         value={typed}
         maxLength={200}
         aria-label={`Name for ${name}`}
-        // The reader has just asked for this field.
+        // The user just opened this field, so it should have focus.
         // oxlint-disable-next-line jsx-a11y/no-autofocus
         autoFocus
         onFocus={(event) => event.currentTarget.select()}
@@ -107,7 +107,7 @@ function NameForm({
   );
 }
 
-/** `A first election, at 2.173 s, 3 branches, 21 Nov 2026, 13:40` */
+/** Formats a summary such as `A first election, at 2.173 s, 3 branches, 21 Nov 2026, 13:40`. */
 function facts({ name, title, timeUs, branches, savedMs }: KeptRun): string {
   const when = new Date(savedMs).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
   return [

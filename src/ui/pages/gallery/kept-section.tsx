@@ -5,7 +5,7 @@ import type { KeptRun } from "../../run/saved-runs/database.ts";
 import { KeptRow } from "./kept-row.tsx";
 import "./kept-section.css";
 
-/** Runs kept in this browser: named ones, and those of lost tabs. Hidden while there are none. */
+/** Lists the runs saved in this browser: named runs, and autosaved runs from closed tabs. Hidden if there are none. */
 export function KeptSection(): ReactNode {
   const { runs, trouble, remove, rename, restore } = useKept();
   const named = runs.filter(({ run }) => run.name !== undefined);
@@ -45,7 +45,7 @@ export function KeptSection(): ReactNode {
   );
 }
 
-/** A deleted run keeps its row for as long as the page is open: it can be put back. */
+/** A row in the list. A deleted run keeps its row while the page is open so that the deletion can be undone. */
 interface Row {
   readonly run: KeptRun;
   readonly isDeleted: boolean;
@@ -65,7 +65,7 @@ function useKept(): Kept {
   useEffect(() => {
     void listKept().then((kept) => {
       if (kept.ok) setRuns(kept.value.map((run) => ({ run, isDeleted: false })));
-      // A browser that keeps nothing has nothing to say about it before something is to be kept.
+      // Ignore storage errors here. They matter only when the user tries to save a run.
     });
   }, []);
   const change = async (

@@ -1,10 +1,13 @@
 import { ENGINE, type Change, type SavedRun, type ScenarioSource } from "../../../session/index.ts";
 import type { Pair } from "./pairs.ts";
 
-/** Where its two runs stand among the branches of {@link pairRun}. */
+/** Branch IDs of the two sides in the run returned by `pairRun`. */
 export const PAIR = { shown: 1, compared: 2 } as const;
 
-/** One run with two named branches; `second` is the text of the other side, the same one where both are of one scenario. */
+/**
+ * Builds a run with one named branch per side. `second` is the scenario text of the second side, which equals the first
+ * if both sides use the same scenario.
+ */
 export function pairRun({ sides }: Pair, { file, text }: ScenarioSource, second: string): SavedRun {
   const [a, b] = sides;
   const other: Change[] = second === text ? [] : [{ do: "text", text: second }];

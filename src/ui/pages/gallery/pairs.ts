@@ -1,19 +1,19 @@
 import { hasWords } from "../../views/scenario-list/search.ts";
 
-/** One of two runs: a scenario of the gallery, with other values where needed. */
+/** One side of a comparison: a gallery scenario with optional overrides. */
 export interface Side {
   readonly scenario: string;
-  /** What this run does, as its branch is called. */
+  /** Branch name, which describes the behavior of this side. */
   readonly name: string;
   readonly set?: readonly (readonly [path: string, value: string])[];
 }
 
-/** Two runs that say more beside each other than one after the other. */
+/** Two runs to compare side by side. */
 export interface Pair {
   readonly title: string;
   readonly says: string;
   readonly sides: readonly [Side, Side];
-  /** The moment at which their difference shows. */
+  /** Time at which the difference is visible. */
   readonly atUs: number;
 }
 

@@ -7,11 +7,11 @@ import "../../views/courses/paths.css";
 
 interface Props {
   readonly path: LessonPath;
-  /** Called before the reader goes on to a lesson. */
+  /** Called before navigating to a lesson. */
   readonly onBegin?: () => void;
 }
 
-/** A path in the gallery: its lessons by number, and the way to the first one that was not read. */
+/** Renders a course in the gallery: its numbered lessons and a link to the first unread one. */
 export function PathSection({ path, onBegin }: Props): ReactNode {
   const read = useRead((state) => state.names);
   const { name, title, says, steps } = path;

@@ -6,7 +6,7 @@ import { PAIR, pairRun } from "./pair-run.ts";
 import { findPairs, type Pair } from "./pairs.ts";
 import { scenarioFile } from "../../shared/catalog/scenarios.ts";
 
-/** Prepared comparisons: a click opens both runs, in step, where they differ. */
+/** Lists predefined comparisons. Each opens two synchronized runs at the time when they differ. */
 export function SideBySide({ search }: { readonly search: string }): ReactNode {
   const found = findPairs(search);
   if (found.length === 0) return null;
@@ -35,7 +35,7 @@ async function openPair(pair: Pair): Promise<void> {
   if (hash !== undefined) goTo(hash);
 }
 
-/** The link to both runs, as the page opens it. */
+/** Returns the URL fragment that opens both runs. */
 async function pairHash(pair: Pair): Promise<string | undefined> {
   const [first, second] = await Promise.all(pair.sides.map(({ scenario }) => scenarioFile(scenario)));
   if (first === undefined || second === undefined) return undefined;

@@ -6,7 +6,7 @@ interface Props {
 
 export const topicHeading = (id: string): string => `topic-${id}`;
 
-/** The way to each topic of a long page. */
+/** Renders a table of contents for the gallery. */
 export function TopicList({ topics }: Props): ReactNode {
   return (
     <nav className="topic-list" aria-label="Topics">
@@ -19,7 +19,7 @@ export function TopicList({ topics }: Props): ReactNode {
   );
 }
 
-/** An anchor would change the address, which is the run's. */
+/** Scrolls to a topic. An anchor link would not work because the URL fragment is used for routing. */
 function goTo(id: string): void {
   const heading = document.getElementById(topicHeading(id));
   heading?.scrollIntoView();

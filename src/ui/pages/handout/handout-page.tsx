@@ -17,11 +17,11 @@ import "../../views/lesson/lesson.css";
 import "./handout.css";
 
 interface Props {
-  /** A lesson's name, or a path's, whose lessons follow each other. */
+  /** Name of a lesson, or of a course whose lessons are printed in order. */
   readonly of: string;
 }
 
-/** Lessons on paper: text, picture of the run and question, without or with answers. */
+/** Renders printable lessons, each with its text, a preview of the run, its question, and optionally the answer. */
 export function HandoutPage({ of }: Props): ReactNode {
   const [hasAnswers, setAnswers] = useState(false);
   const [sheets] = useState(() => sheetsOf(of));
@@ -81,7 +81,10 @@ function sheetsOf(of: string): readonly { readonly name: string; readonly entry?
   });
 }
 
-/** The main result of each sheet's run, computed once answers are wanted; undefined until all are known. */
+/**
+ * Computes the main result of each sheet's run when answers are requested. Returns undefined until all results are
+ * available.
+ */
 function useSummaries(
   sheets: ReturnType<typeof sheetsOf>,
   isWanted: boolean,
@@ -106,11 +109,11 @@ interface SheetProps {
   readonly summary: Summary | undefined;
   readonly entry: GalleryEntry;
   readonly hasAnswers: boolean;
-  /** Told when its picture is there. */
+  /** Called when the preview has been drawn. */
   readonly onMade: () => void;
 }
 
-/** The summary and the lesson's text give the answer away, so they are part of the answers. */
+/** Renders one lesson. The summary and lesson text reveal the answer, so they are hidden along with it. */
 function Sheet({ entry, hasAnswers, summary, onMade }: SheetProps): ReactNode {
   const { predict } = entry;
   const showsText = hasAnswers || predict === undefined;

@@ -2,7 +2,7 @@ import { useState, type ReactNode } from "react";
 import { OpenFile } from "../../views/file-import/open-file.tsx";
 import { openHistory } from "../../views/file-import/opened-history.ts";
 
-/** Two clients of a register: the second read is stale. */
+/** A register history in which the second read is stale. */
 const EXAMPLE = [
   '{"process":"alice","type":"invoke","f":"write","value":1,"time":1000000}',
   '{"process":"alice","type":"ok","f":"write","value":1,"time":4000000}',
@@ -14,7 +14,7 @@ const EXAMPLE = [
   '{"process":"carol","type":"ok","f":"read","value":1,"time":13000000}',
 ].join("\n");
 
-/** The ways to bring a history. `problem`: why the last one did not work. */
+/** Lets the user open or paste a history. `problem` is the error from the previous attempt. */
 export function ChooseHistory({ problem }: { readonly problem: string | undefined }): ReactNode {
   const [text, setText] = useState("");
   const judge = (name: string, content: string): void => openHistory({ name, content: new Blob([content]) });

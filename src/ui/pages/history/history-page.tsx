@@ -7,13 +7,13 @@ import { JudgedPage } from "./judged-page.tsx";
 import { openedHistory } from "../../views/file-import/opened-history.ts";
 import "./history.css";
 
-/** Until the reader asks otherwise: where a violation begins is worth knowing. */
+/** Default check options. Checking all levels shows the weakest level that is violated. */
 const USUAL = { level: "all" } as const;
 
-/** After a reload: the address holds small histories only. */
+/** Shown after a reload if the history did not fit in the URL. */
 const GONE = "This history was too large for the address, so the reload has lost it. Choose the file again.";
 
-/** A recorded history from a file, a link or the clipboard, judged in this browser. */
+/** Checks a recorded history from a file, a link, or the clipboard in the browser. */
 export function HistoryPage({ packed }: { readonly packed: string }): ReactNode {
   const [opened, setOpened] = useState<LinkedHistory | string | undefined>(() => {
     if (packed !== "" || !location.hash.includes("?")) return undefined;

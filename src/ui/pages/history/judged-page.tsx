@@ -12,7 +12,7 @@ import { QuestionForm } from "./question-form.tsx";
 import { useJudgement } from "./use-judgement.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
-/** One history: the question, and the answer under it. */
+/** Shows the check options and results for one history. */
 export function JudgedPage({ opened }: { readonly opened: LinkedHistory }): ReactNode {
   const [asked, setAsked] = useState(opened);
   const { judgement, errors, phase, cancel } = useJudgement(asked);
@@ -65,7 +65,7 @@ export function JudgedPage({ opened }: { readonly opened: LinkedHistory }): Reac
   );
 }
 
-/** The address that holds all of it, which becomes the page's own: reloading keeps the history. */
+/** Encodes the history and options in the current URL so that they survive a reload. Returns the URL fragment. */
 function useHash(asked: LinkedHistory): string | undefined {
   const [hash, setHash] = useState<string>();
   useEffect(() => {

@@ -9,7 +9,7 @@ interface Props {
   readonly again: () => void;
 }
 
-/** How long it has taken, and the way out; nothing when there is an answer. */
+/** Shows the elapsed time with a button to cancel or retry. Renders nothing once the check is done. */
 export function JudgingStatus({ phase, asked, cancel, again }: Props): ReactNode {
   if (phase === "done") return null;
   if (phase === "judging")
@@ -33,7 +33,7 @@ function Judging({ asked, cancel }: Pick<Props, "asked" | "cancel">): ReactNode 
     return () => clearInterval(timer);
   }, []);
   const megabytes = asked.source.content.size / 1e6;
-  // What takes less than a second needs no word.
+  // Show no progress during the first second.
   if (seconds === 0) return <p className="judging-status" />;
   return (
     <p className="judging-status">

@@ -6,7 +6,7 @@ import { useIsPhone } from "../../shared/components/use-media.ts";
 
 interface Props {
   readonly question: Question;
-  /** The last one: which levels there are depends on its operations. */
+  /** The latest report. The history's operations determine which levels are available. */
   readonly judgement: Judgement | undefined;
   readonly onChange: (question: Question) => void;
 }
@@ -17,7 +17,7 @@ const TIMES = [
   [600_000_000, "10 min"],
 ] as const;
 
-/** What the history is held against. Each change judges it anew. */
+/** Form for the check options. Every change reruns the check. */
 export function QuestionForm({ question, judgement, onChange }: Props): ReactNode {
   const { model = "", level, initial, independent, timeUs } = question;
   const change = (more: { [K in keyof Question]?: Question[K] | undefined }): void => {

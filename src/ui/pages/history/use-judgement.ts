@@ -1,5 +1,5 @@
 import { useEffect, useState } from "react";
-// vite answers with the address of the built worker.
+// Vite resolves this import to the URL of the built worker.
 // oxlint-disable-next-line import/default
 import workerAddress from "../../../../workers/history.worker.ts?worker&url";
 import type { JudgeHistory } from "../../../../workers/history.worker.ts";
@@ -9,21 +9,24 @@ import { startRemote } from "../../run/engine/remote.ts";
 import type { LinkedHistory } from "./history-link.ts";
 
 export interface JudgementState {
-  /** Of the question that was answered last: it stays while the next one is judged. */
+  /** Report from the last completed check. It remains available while the next check runs. */
   readonly judgement: Judgement | undefined;
   readonly errors: readonly InputError[];
   readonly phase: "judging" | "done" | "cancelled" | "failed";
   readonly cancel: () => void;
 }
 
-/** Operations in the drawing of a history. */
+/** Maximum number of operations drawn for a history. */
 const MOST_DRAWN = 5_000;
 
 interface Answer extends Omit<JudgementState, "cancel"> {
   readonly asked?: LinkedHistory;
 }
 
-/** Judges a history in a thread of its own, anew for each question. Another question or leaving the page ends it at once. */
+/**
+ * Checks a history in a new worker for each request. Changing the request or leaving the page terminates the worker
+ * immediately.
+ */
 export function useJudgement(asked: LinkedHistory): JudgementState {
   const [answer, setAnswer] = useState<Answer>({ judgement: undefined, errors: [], phase: "judging" });
   const [cancelled, setCancelled] = useState<LinkedHistory>();

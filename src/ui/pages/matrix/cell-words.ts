@@ -3,11 +3,11 @@ import { metricText } from "../../shared/format/metric.ts";
 import { OBJECT_LEVELS } from "../../../checkers/index.ts";
 import type { MatrixCell } from "../../../experiments/index.ts";
 
-/** A cell's answers in the fewest words. */
+/** Short labels for the results in a cell. */
 export interface CellWords {
-  /** The strongest model that held; the first of several incomparable ones, and the number of others. */
+  /** The strongest model satisfied. For several incomparable models, the first one and the number of others. */
   readonly strongest: string;
-  /** Strength for the shading, from 0 (no model held) to 1 (linearizable); the words say the same. */
+  /** Shading intensity, from 0 (no model satisfied) to 1 (linearizable). The labels convey the same information. */
   readonly strength: number;
   readonly answered: string;
   readonly p99: string;
@@ -45,7 +45,7 @@ function titleOf(level: string): string {
   return OBJECT_LEVELS.find(({ name }) => name === level)?.title ?? level;
 }
 
-/** Several names that would be too long: both kinds of causal consistency, and session guarantees by their number. */
+/** Abbreviates a list of models that contains only causal variants or only session guarantees. */
 function shortOf(strongest: readonly string[]): string | undefined {
   if (strongest.length < 2) return undefined;
   if (strongest.every((name) => name.startsWith("causal-"))) return "Causal, both kinds";
@@ -55,7 +55,7 @@ function shortOf(strongest: readonly string[]): string | undefined {
 
 const SESSION_GUARANTEES = ["read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"];
 
-/** By the number of models that held with it. */
+/** Ranks the strongest model by how many other models it implies. */
 function strengthOf(strongest: readonly string[]): number {
   if (strongest.includes("linearizable")) return 1;
   if (strongest.includes("sequential")) return 0.8;

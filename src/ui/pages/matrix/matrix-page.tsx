@@ -7,10 +7,10 @@ import { cellHash } from "./open-cell.ts";
 import { cellId, CELLS, useMatrix, type Matrix } from "./use-matrix.ts";
 import "./matrix.css";
 
-/** The row that all others are compared with. */
+/** The baseline row for all other rows. */
 const ALONE = "single-node";
 
-/** Every store under every fault: the strongest model that held, availability and latency. */
+/** Shows the strongest model satisfied, availability, and latency for every store under every fault. */
 export function MatrixPage({ seed = "1" }: { readonly seed?: string }): ReactNode {
   const setSeed = (chosen: string): void => {
     location.hash = `#/matrix?${new URLSearchParams({ seed: chosen }).toString()}`;

@@ -2,7 +2,7 @@ import type { MatrixCell } from "../../../experiments/index.ts";
 import { usualView } from "../../run/link/link-state.ts";
 import { linkHash } from "../../run/link/write-link.ts";
 
-/** The address of a cell's run, at the moment that shows most. */
+/** Returns the URL fragment that opens a cell's run at its most informative time. */
 export function cellHash({
   store,
   fault,

@@ -2,12 +2,12 @@ import { useEffect, useRef, useState } from "react";
 import { MATRIX_FAULTS, MATRIX_STORES, type MatrixCell } from "../../../experiments/index.ts";
 import { startCrew } from "../../run/worker-pool/crew.ts";
 
-/** The computed part of the matrix. */
+/** The cells computed so far. */
 export interface Matrix {
-  /** By `cellId`. */
+  /** Keyed by `cellId`. */
   readonly cells: ReadonlyMap<string, MatrixCell>;
   readonly phase: "running" | "done" | "cancelled" | "failed";
-  /** With `failed`. */
+  /** Set if `phase` is `failed`. */
   readonly error?: string;
 }
 
@@ -18,7 +18,7 @@ export const CELLS = JOBS.length;
 
 const empty: Matrix = { cells: new Map(), phase: "running" };
 
-/** Computes the cells in workers, column by column; again when the seed changes. */
+/** Computes the cells in workers, column by column. Restarts when the seed changes. */
 export function useMatrix(
   seed: string,
 ): Matrix & { readonly cancel: () => void; readonly restart: () => void } {
@@ -52,10 +52,10 @@ export function useMatrix(
   return { ...matrix, cancel, restart: () => setRound((one) => one + 1) };
 }
 
-/** Results of this visit by seed, kept for readers who come back from a run. */
+/** Results by seed, cached for when the user navigates back from a run. */
 const computed = new Map<string, Map<string, MatrixCell>>();
 
-/** Starts the workers and returns the function that ends them. */
+/** Starts the workers and returns a function that stops them. */
 function computeAll(
   seed: string,
   onCell: (cell: MatrixCell) => void,

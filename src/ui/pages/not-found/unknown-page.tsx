@@ -8,11 +8,11 @@ import "./unknown-page.css";
 
 interface Props {
   readonly what: string;
-  /** The scenario that was asked for: the nearest one is offered. */
+  /** The requested scenario name, used to suggest the closest match. */
   readonly name?: string;
 }
 
-/** An address that leads nowhere, and the ways on. */
+/** Error page for an invalid URL. */
 export function UnknownPage({ what, name }: Props): ReactNode {
   const nearest =
     name === undefined

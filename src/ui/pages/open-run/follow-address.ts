@@ -19,15 +19,19 @@ import type { LinkState } from "../../run/link/link-state.ts";
 import { addressOf, editedNow, stateNow } from "../../run/link/state-now.ts";
 import { LONGEST_LINK } from "../../run/link/write-link.ts";
 
-/** The page must have been still for so long. Browsers allow a few changes of the address a second. */
+/** Debounce delay for URL updates. Browsers allow only a few per second. */
 const STILL_MS = 600;
-/** The least time between the addresses of two edits: who drags a slider makes many. */
+/** Minimum interval between URL updates caused by edits. Dragging a slider produces many edits. */
 const EDIT_MS = 300;
 
 /**
- * Keeps the address where the reader is, so that reloading, coming back and copying it lead there; and keeps what was
- * edited in the browser. An edit is written at once, the place in the run when the page is still. While the run plays,
- * only the time and the answer are noted. Ends with the function that it returns.
+ * Keeps the URL in sync with the UI so that reloading, navigating back, or copying the URL restores the current state.
+ * Also autosaves edits in the browser.
+ *
+ * Edits are written immediately, and the position in the run once the UI is idle. During playback, only the time and
+ * the user's prediction are recorded.
+ *
+ * @returns A function that stops syncing.
  */
 export function followAddress(): () => void {
   const visit = visitNow();
@@ -40,7 +44,7 @@ export function followAddress(): () => void {
 
   const write = async (isEdit: boolean): Promise<void> => {
     const { phase, info } = runNow();
-    // An opening begins anew with a reload.
+    // The lesson's intro restarts on reload, so there is no state to save.
     const isOpening = useLesson.getState().opening !== undefined;
     const isMoving = playheadNow().isPlaying && !isEdit;
     if (isEnded || isMoving || isOpening || phase !== "ready" || info === undefined) return;
@@ -48,17 +52,17 @@ export function followAddress(): () => void {
     const written = state && (await whereIs(state, treeNow() !== treeAsOpened));
     if (isEnded || visitNow() !== visit || !isAtOwnAddress()) return;
     if (written === undefined) return schedule();
-    // An address that was typed or clicked, and still leads here, stays as it is.
+    // Preserve a typed or clicked URL if it is equivalent to the current state.
     const hash = written.hash === asWritten(visit.hash) ? visit.hash : written.hash;
     replaceAddress(hash, written.note);
   };
-  /** One after the other: an older state must not come after a newer one. */
+  /** Serializes writes so that an older state never overwrites a newer one. */
   let last = Promise.resolve();
   const writeNext = (isEdit: boolean): void => {
-    // A browser that cannot write a link leaves the address as it is.
+    // If the browser cannot encode a link, leave the URL unchanged.
     last = last.then(() => write(isEdit)).catch(() => undefined);
   };
-  // Beforehand: once the reader has left, the entry of the browser's history is another one.
+  // Record the position during playback. After the user navigates away, the current history entry is a different one.
   const noteWhilePlaying = (): void => {
     const { isPlaying, timeUs } = playheadNow();
     const { opening, answer, reason } = useLesson.getState();
@@ -84,7 +88,7 @@ export function followAddress(): () => void {
     );
   };
   const stores = [usePlayhead, useSelection, useView, useFilter, useMarks, useLesson];
-  // What is only computed further leads nowhere else.
+  // Simulation progress alone does not change the URL.
   const onRun = (now: RunState, before: RunState): void => {
     const isNews = now.info !== before.info || now.phase !== before.phase;
     if (isNews || now.fingerprint !== before.fingerprint) schedule();
@@ -92,11 +96,11 @@ export function followAddress(): () => void {
   const stops = [
     ...stores.map((store) => store.subscribe(schedule)),
     useRun.subscribe(onRun),
-    // The engine tells of a run anew when it was changed, or another branch is shown.
+    // The engine sends new run info after an edit or a branch switch.
     useRun.subscribe((now, before) => now.info !== before.info && onEdit()),
     useCompared.subscribe(onRun),
   ];
-  // The address of a file does not survive a reload, so it cannot wait until playback stops.
+  // The URL of an opened file does not survive a reload, so replace it without waiting for playback to stop.
   if (parseRoute(visit.hash, "").page === "file") writeNext(true);
   schedule();
   return () => {
@@ -107,7 +111,10 @@ export function followAddress(): () => void {
   };
 }
 
-/** What was edited is kept in the browser as well; what is too long for an address is only there, and named in it. */
+/**
+ * Returns the URL fragment and history state for `state`. Edited runs are also autosaved in the browser. If the link
+ * would be too long, the fragment refers to the autosaved run instead.
+ */
 async function whereIs(
   state: LinkState,
   isEdited: boolean,
@@ -126,13 +133,13 @@ async function whereIs(
   return { hash: isLong && unsaved !== undefined ? keptHash(unsaved) : link, note };
 }
 
-/** As the page itself would write an address that names a run. */
+/** Returns the canonical form of a URL fragment that names a run. */
 function asWritten(hash: string): string {
   const route = parseRoute(hash, firstScenario?.name ?? "");
   return route.page === "lab" ? runHash(route) : hash;
 }
 
-/** Another text when something was edited. */
+/** Serializes the branch tree so that edits can be detected by comparison. */
 function treeNow(): string {
   return JSON.stringify(
     runNow().info?.branches.map(({ name, parent, what, seed }) => [name, parent, what, seed]),

@@ -19,12 +19,15 @@ import { refuse } from "../../shared/navigation/refusal-store.ts";
 import type { LabRoute } from "../../shared/navigation/route.ts";
 
 /**
- * Opens what the address says, at the place that it says; without a place it plays from where the document wants, unless
- * the reader wants no motion or has to predict first. A document that cannot be used leaves the run before it on the page. False when nothing was
- * opened, or when the reader went elsewhere.
+ * Opens the run that a route names, at the position in the URL. If the URL has no position, playback starts where the
+ * scenario specifies, unless the user prefers reduced motion or must make a prediction first. If the scenario is
+ * invalid, the previous run stays open.
+ *
+ * @returns False if no run was opened or the user navigated away.
  */
 export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise<boolean> {
-  // The engine is fetched while the document is, and with it the parser that only the gallery's documents do without.
+  // Load the engine in parallel with the scenario. Also load the parser, which only unmodified gallery scenarios do not
+  // need.
   void send((api) => (route.page === "lab" && route.set === undefined ? Promise.resolve() : api.prepare()));
   const found = await openingOf(route);
   if (isLeft()) return false;
@@ -34,13 +37,13 @@ export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise
     return false;
   }
   const { lesson } = found.value;
-  // A run that has a lesson of its own is no longer the gallery's.
+  // A run with its own lesson is not treated as a gallery run.
   const opening = lesson === undefined ? found.value : { ...found.value, entry: undefined };
   const { run, entry } = opening;
   const view = { ...usualView, isBuilding: route.page === "build", ...prepared(opening.address ?? {}) };
   const hide = opening.place?.view.hide ?? view.hide;
   const hidesLesson = hide?.includes("lesson") === true;
-  // Before the run is: nothing of it may be seen that a question comes before.
+  // Load the question before the run so that the run cannot reveal the answer.
   const isOwnMain = entry !== undefined && !isEmbedded && hasOwnSettings(run, entry);
   const isOwn = isOwnMain && !("saved" in run && run.saved.branches.length > 0);
   const predict = isOwn ? await readPrediction(entry).catch(() => undefined) : undefined;
@@ -61,11 +64,11 @@ export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise
   if (!isOpen || isLeft()) return false;
   setOpening(opening);
   const { info } = runNow();
-  // A frame has no room for a lesson, and a question nobody sees must not stop the run.
+  // An embedded frame shows no lesson, and an invisible question must not pause the run.
   if (isEmbedded) beginLesson(undefined, undefined, undefined);
   else if (info?.hasOwnQuestion === true)
     openLesson(info.isLessonDetached === true ? { ...opening, entry: undefined } : opening, info.predict);
-  // A class link asks the gallery's question in a changed run too.
+  // A class link shows the gallery's question even if the run was modified.
   else if (!isEarly)
     openLesson(opening, entry === undefined || (isOwnMain && hide !== undefined) ? info?.predict : predict);
   const { atUs } = entryNote();
@@ -79,7 +82,7 @@ export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise
   const needsPlace = place !== undefined || "saved" in run;
   const places = needsPlace ? await import("../../run/link/place.ts").catch(placeNotLoaded) : undefined;
   if (isLeft()) return false;
-  // The place and the fingerprint belong to the run that was opened, which the reader can change before it is computed.
+  // The position and fingerprint apply only to the run as opened. The user may edit it before the simulation finishes.
   const isReplaced = (): boolean => isLeft() || runNow().info?.branch !== info?.branch;
   if (place !== undefined) await places?.goToPlace(place, isReplaced);
   else if (predict === undefined && "saved" in run && run.saved.fingerprint !== undefined)
@@ -89,26 +92,32 @@ export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise
   return !isLeft();
 }
 
-/** The lesson, with the answer that the reader gave to its question before. */
+/** Opens the lesson and restores the user's previous answer, if any. */
 function openLesson({ entry, lesson }: Opening, predict: Prediction | undefined): void {
   beginLesson(entry, lesson, predict);
   const { answer, reason = "" } = entryNote();
   if (answer !== undefined) commitPrediction(answer, reason);
 }
 
-/** Whether the address or the link says where in the run to begin. */
+/** Returns whether the URL or history entry specifies a starting position in the run. */
 function isPlaced({ place, address }: Opening): boolean {
   return (
     place !== undefined || entryNote().atUs !== undefined || (address !== undefined && namesPlace(address))
   );
 }
 
-/** Without motion, what is to be built further is shown at work. */
+/**
+ * Returns the default start position. With reduced motion, the builder opens mid-run so that the system is shown under
+ * load.
+ */
 function usualBeginning({ page }: LabRoute): GalleryHead["view"] {
   return page === "build" && prefersReducedMotion() ? { from: "5s" } : undefined;
 }
 
-/** Whether the main branch is the run that the lesson was written for. Another seed or value may have another answer. */
+/**
+ * Returns whether the main branch has the settings that the lesson was written for. A different seed or value may
+ * change the answer.
+ */
 function hasOwnSettings(run: Opening["run"], { seed }: GalleryHead): boolean {
   const { set = [], ...source } = "saved" in run ? run.saved : run.source;
   return set.length === 0 && (source.seed === undefined || source.seed === seed);
@@ -121,7 +130,7 @@ function placeNotLoaded(): undefined {
   });
 }
 
-/** A run that played when the reader left it has gone on from the place in its address. */
+/** Overrides the position in the URL with `atUs`, the time that playback had reached when the user left. */
 function placeAt(place: Place | undefined, atUs: number | undefined, view: Place["view"]): Place | undefined {
   if (atUs === undefined) return place;
   const { event: _, stateHash: __, ...rest } = place ?? { selection: usualSelection(), view };
@@ -137,7 +146,7 @@ function placeOf({ place, address }: Opening): Place | undefined {
   return place;
 }
 
-/** Notices on how this run was opened; those of an earlier run are dismissed. */
+/** Shows the notices from opening this run and dismisses those from the previous run. */
 function tell({ notice, address }: Opening): void {
   for (const subject of ["link", "engine", "result"]) dismiss(subject);
   const { info } = runNow();

@@ -7,8 +7,8 @@ import type { LabRoute, RunAddress } from "../../shared/navigation/route.ts";
 import type { Opening } from "../../run/link/opened.ts";
 
 /**
- * Finds what an address names. A sentence when there is no such thing, or when the address cannot be read; errors with
- * their places when a file cannot.
+ * Resolves a route to the run to open. The error is a message if the run does not exist or the URL is malformed, or a
+ * list of errors with source locations if a file is invalid.
  */
 export async function openingOf(route: LabRoute): Promise<Result<Opening, string | readonly InputError[]>> {
   switch (route.page) {

@@ -6,8 +6,8 @@ import { openRoute } from "./open-route.ts";
 import type { LabRoute } from "../../shared/navigation/route.ts";
 
 /**
- * Opens what is visited and keeps the address where the reader is, unless it is a frame's, which somebody else chose;
- * leaving the run ends the engine.
+ * Opens the run for a route and keeps the URL in sync, except in an embedded frame, whose URL belongs to the host page.
+ * Stops the engine on unmount.
  */
 export function useOpened(route: LabRoute, visit: number): void {
   useEffect(() => {
@@ -15,7 +15,7 @@ export function useOpened(route: LabRoute, visit: number): void {
     let unfollow = (): void => {};
     void openRoute(route, () => isLeft).then(async (isOpen) => {
       if (!isOpen || isEmbedded) return;
-      // Without it the page works as before: the address stays behind.
+      // If this module fails to load, the UI still works but the URL is not updated.
       const follow = await import("./follow-address.ts").catch(() => undefined);
       if (!isLeft && follow !== undefined) unfollow = follow.followAddress();
       if (route.page === "lab" && route.isFirst) void offerUnsaved();
@@ -25,13 +25,13 @@ export function useOpened(route: LabRoute, visit: number): void {
       unfollow();
       pause();
     };
-    // The route is that of the visit.
+    // The route changes only with the visit.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [visit]);
   useEffect(() => closeRun, []);
 }
 
-/** Without an address the reader may have lost a tab: offers its run. */
+/** Offers to restore an autosaved run. A user who arrives without a run URL may have closed a tab by accident. */
 async function offerUnsaved(): Promise<void> {
   const offer = await import("../../run/saved-runs/offer-unsaved.ts").catch(() => undefined);
   await offer?.offerUnsaved();

@@ -7,7 +7,7 @@ import { Hatches } from "../../shared/components/hatches.tsx";
 import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
 import "./report.css";
 
-/** A report: one history, or a list of them with the first violation open. */
+/** Renders a report for one or more histories. The first invalid history is selected initially. */
 export function ReportPage({ judgements }: { readonly judgements: readonly Judgement[] }): ReactNode {
   const worst = judgements.findIndex(({ verdict }) => verdict === "invalid");
   const [place, setPlace] = useState(Math.max(0, worst));
@@ -20,7 +20,7 @@ export function ReportPage({ judgements }: { readonly judgements: readonly Judge
         <nav className="report-files" aria-label="Histories">
           {judgements.map(({ file, verdict }, index) => (
             <button
-              // The same file may be judged twice.
+              // File names are not unique, because the same file may be checked twice.
               // oxlint-disable-next-line react/no-array-index-key
               key={index}
               type="button"
@@ -45,7 +45,7 @@ export function ReportPage({ judgements }: { readonly judgements: readonly Judge
   );
 }
 
-/** The folders with which all paths begin: they tell no file from another. */
+/** Returns the longest directory prefix common to all paths. */
 function commonFolder([first = "", ...others]: readonly string[]): string {
   let folder = first.replace(/[^/\\]*$/, "");
   while (!others.every((path) => path.startsWith(folder))) folder = folder.replace(/[^/\\]*[/\\]$/, "");

@@ -3,7 +3,7 @@ import { momentText, secondsText } from "../../shared/format/time.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 
-/** Over diagram, charts and tables, as long as the run is not computed up to the playhead: nothing can be drawn yet. */
+/** Shows a placeholder over the diagram, charts, and tables until the simulation reaches the playhead. */
 export function Computing(): ReactNode {
   const wantedUs = usePlayhead((state) => (state.isUnsettled ? state.timeUs : undefined));
   const computedUs = useRun((state) => (wantedUs === undefined ? 0 : state.computedUs));

@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { edit } from "../../run/engine/run-controller.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
 
-/** In place of the views of single events, where a run keeps none. */
+/** Replaces the per-event views when the run does not record individual events. */
 export function CountedView(): ReactNode {
   const isReadOnly = useIsHidden("changes");
   return (

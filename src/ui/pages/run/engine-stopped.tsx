@@ -5,7 +5,7 @@ import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import "./trouble.css";
 
-/** A bug in Lightcone ended the run: its message, its place, and the command that repeats it. */
+/** Reports an internal error with its message, the event at which it occurred, and a command that reproduces it. */
 export function EngineStopped(): ReactNode {
   const bug = useRun((state) => state.bug);
   const info = useRun((state) => state.info);

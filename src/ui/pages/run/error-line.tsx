@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import type { InputError } from "../../../base/index.ts";
 
-/** One mistake in a file, as an item of a list: its place, what is wrong, and what is accepted. */
+/** Renders one input error as a list item with its source location, message, and accepted values. */
 export function ErrorLine({ error }: { readonly error: InputError }): ReactNode {
   const { file, line, column, problem, accepted, nearest, found } = error;
   const isNew = found !== undefined && !problem.includes(found);

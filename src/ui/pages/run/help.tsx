@@ -6,7 +6,7 @@ import { KEY_LINES } from "../../views/playback/key-lines.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./help.css";
 
-/** Keys, and the assumptions of the run. */
+/** Shows the keyboard shortcuts and the run's modeling assumptions. */
 export function Help(): ReactNode {
   return (
     <Dialog title="Keys and assumptions" className="help" onClose={() => setView({ isHelpOpen: false })}>

@@ -4,7 +4,7 @@ import { useRun } from "../../run/state/run-store.ts";
 
 const Listed = onDemand(async () => (await import("./input-errors.tsx")).InputErrors);
 
-/** Most documents are valid, so the list of errors is loaded with the first invalid one. */
+/** Loads the error list on first use, since most scenarios are valid. */
 export function InputErrors(): ReactNode {
   const hasErrors = useRun((state) => state.errors.length > 0);
   return <Suspense fallback={null}>{hasErrors && <Listed />}</Suspense>;

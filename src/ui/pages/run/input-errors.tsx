@@ -8,7 +8,7 @@ import { ErrorLine } from "./error-line.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./trouble.css";
 
-/** The errors of an invalid document: position, text found, text accepted; and its text, to be corrected. The previous run stays open. */
+/** Lists the errors in an invalid scenario and lets the user correct its text. The previous run stays open. */
 export function InputErrors(): ReactNode {
   const errors = useRun((state) => state.errors);
   const hasRun = useRun((state) => state.info !== undefined);
@@ -49,7 +49,7 @@ export function InputErrors(): ReactNode {
   );
 }
 
-/** Opens the text under the stage, where the run stays in sight. */
+/** Opens the editor below the topology view so that the run stays visible. */
 function correctBeside(): void {
   setView({ tab: "scenario" });
   correctRefused();

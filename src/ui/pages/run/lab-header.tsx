@@ -27,14 +27,14 @@ import { setView, useView } from "../../run/state/view-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { OpenFile } from "../../views/file-import/open-file.tsx";
 
-// The first verdict comes with the end of the run.
+// Not needed until the run ends and has a verdict.
 const RunResult = onDemand(async () => (await import("../../views/common/run-result.tsx")).RunResult);
 
 const PreparedTools = onDemand(
   async () => (await import("../../views/share/prepared-tools.tsx")).PreparedTools,
 );
 
-/** The run's identity and verdict, the ways on from it, and the page's own tools behind one word. */
+/** Renders the run's title, verdict, seed, and fingerprint, along with navigation and a menu of app tools. */
 export function LabHeader(): ReactNode {
   const title = useRun((state) => state.info?.title ?? (state.errors.length > 0 ? "Not opened" : "Opening…"));
   // Until the link is read, it is unknown whether it was prepared for a class.
@@ -70,7 +70,7 @@ export function LabHeader(): ReactNode {
   );
 }
 
-/** Tools of the page, not of the run. Projected, they have a header to themselves. */
+/** Renders the app-level tools in a menu, or directly in the header in projector mode. */
 function PageTools(): ReactNode {
   const isProjector = useTheme((state) => state.isProjector);
   const isNarrow = useIsNarrow();
@@ -96,7 +96,9 @@ function PageTools(): ReactNode {
   );
 }
 
-/** Opens the components beside a run of services, and the smallest such run where there is another. */
+/**
+ * Toggles the component panel if the run has services. Otherwise, opens the builder with a minimal service scenario.
+ */
 function BuildButton(): ReactNode {
   const isOpen = useRun((state) => state.info !== undefined);
   const hasServices = useRun((state) => state.data?.samples !== undefined);
@@ -114,7 +116,7 @@ function BuildButton(): ReactNode {
   );
 }
 
-/** To many runs with other settings. */
+/** Opens a parameter sweep of the current run. */
 function SweepButton(): ReactNode {
   const isOpen = useRun((state) => state.info !== undefined);
   return (
@@ -125,7 +127,7 @@ function SweepButton(): ReactNode {
   );
 }
 
-/** The main result. It links to the inspector where there is one. */
+/** Shows the run's main result, with a link to the inspector if it is visible. */
 function Result(): ReactNode {
   const isJudged = useRun((state) => state.judgement !== undefined);
   const isCompared = useCompared((state) => state.info !== undefined);
@@ -140,7 +142,7 @@ function Result(): ReactNode {
   );
 }
 
-/** Seed and fingerprint: the same two mean the same run. */
+/** Shows the seed and fingerprint, which together identify a run. */
 function Identity(): ReactNode {
   const seed = useRun((state) => state.info?.seed);
   const fingerprint = useFingerprint();
@@ -160,13 +162,13 @@ function Identity(): ReactNode {
   );
 }
 
-/** For a class: the way back to the start, and out of the preparation. */
+/** For a class link, shows the controls to restart the run and to leave class mode. */
 function Prepared(): ReactNode {
   const isPrepared = useView((state) => state.hide !== undefined);
   return <Suspense fallback={null}>{isPrepared && <PreparedTools />}</Suspense>;
 }
 
-/** Brings a hidden lesson back; the lesson itself has the button that hides it. */
+/** Reopens a hidden lesson. The button that hides it is in the lesson panel. */
 function LessonToggle(): ReactNode {
   const isOpen = useView((state) => state.isLessonOpen);
   const isLesson = useLesson((state) => hasLesson(state) && state.opening === undefined);
@@ -180,7 +182,7 @@ function LessonToggle(): ReactNode {
   );
 }
 
-/** Opens the map of consistency models, which takes the laboratory's place. */
+/** Toggles the map of consistency models, which replaces the run view. */
 function ModelsButton({ className = "" }: { readonly className?: string }): ReactNode {
   const isOpen = useView((state) => state.models !== undefined);
   const hasRun = useRun((state) => state.info !== undefined);
@@ -198,7 +200,7 @@ function ModelsButton({ className = "" }: { readonly className?: string }): Reac
   );
 }
 
-/** Projected, the stage takes all of the room; this brings the diagram back. */
+/** Toggles the diagram in projector mode, where the topology view otherwise fills the screen. */
 function DiagramToggle(): ReactNode {
   const isProjector = useTheme((state) => state.isProjector);
   const isOpen = useIsDiagramOpen();

@@ -31,11 +31,11 @@ import "./lab.css";
 
 interface Props {
   readonly route: LabRoute;
-  /** Coming to the same address again is another visit. */
+  /** Navigation counter. It also increments when the user navigates to the same URL again. */
   readonly visit: number;
 }
 
-/** The laboratory: one run, its lesson, its stage and its diagram. */
+/** Renders a run with its lesson, topology view, and diagram. */
 export function LabPage({ route, visit }: Props): ReactNode {
   const isPhone = useIsPhone();
   useKeys(isPhone);
@@ -132,8 +132,8 @@ const loadPalette = (): Promise<typeof import("./palette/palette.tsx")> => impor
 const Palette = onDemand(async () => (await loadPalette()).Palette);
 
 /**
- * Menus and palette are fetched while the page is idle, so that keys typed right after opening one are not lost; so is what the
- * engine needs for the first edit.
+ * Prefetches the menus and command palette while the UI is idle, so that keys typed right after opening one are not
+ * lost. Also prepares the engine for the first edit.
  */
 function loadTheRest(): void {
   if (runNow().info !== undefined) void send((api) => api.prepare());
@@ -144,12 +144,12 @@ function loadTheRest(): void {
 }
 const ShareDialog = onDemand(async () => (await import("../../views/share/share-dialog.tsx")).ShareDialog);
 
-/** Dialogs that many readers never open are not part of the first load. */
+/** Renders the dialogs that are excluded from the initial bundle because many users never open them. */
 function OnDemand(): ReactNode {
   const hasMenu = useFaultMenu((state) => state.target !== undefined || state.form !== undefined);
   const isParting = usePartitioning((state) => state.by === "list");
   const isHelpOpen = useView((state) => state.isHelpOpen);
-  // It leads everywhere, also to what a teacher has hidden.
+  // The palette is disabled in class mode because it can reach views that the teacher has hidden.
   const isPaletteOpen = useView((state) => state.isPaletteOpen && state.hide === undefined);
   const isShareOpen = useShare((state) => state.isOpen);
   useEffect(() => {
@@ -167,10 +167,11 @@ function OnDemand(): ReactNode {
   );
 }
 
-/** True while the run waits for an answer; brings the question into sight. */
+/** Returns whether playback is waiting for the user's prediction, and shows the question if so. */
 function useQuestion(): boolean {
   const isProjector = useTheme((state) => state.isProjector);
-  // Projected, the lesson comes only with its question: one that is asked at the start must not wait for an event.
+  // In projector mode, the lesson appears only with its question, so a question at the start must not wait for the
+  // first event.
   const isAsked = usePlayhead((state) => state.timeUs === state.gateUs && (state.event >= 0 || isProjector));
   useEffect(() => {
     if (!isAsked) return;

@@ -9,7 +9,7 @@ import { setView } from "../../run/state/view-store.ts";
 import { OpenFile } from "../../views/file-import/open-file.tsx";
 import { useFingerprint } from "./use-fingerprint.ts";
 
-/** On a phone: parameters, and what the header has no room for. */
+/** Phone-only panel with the parameters and the controls that do not fit in the header. */
 export function RunPanel(): ReactNode {
   const seed = useRun((state) => state.info?.seed);
   const fingerprint = useFingerprint();

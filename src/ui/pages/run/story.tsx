@@ -4,7 +4,7 @@ import { tellStory } from "./tell-story.ts";
 
 const MOST_LINES = 20;
 
-/** The story of the run while it plays, for screen readers: they read each line that is added. */
+/** Narrates the run during playback in a live region, so that screen readers announce each new line. */
 export function Story(): ReactNode {
   const [lines, setLines] = useState<readonly { readonly id: number; readonly text: string }[]>([]);
   useEffect(

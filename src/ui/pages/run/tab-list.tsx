@@ -9,7 +9,7 @@ interface Props {
   readonly label: string;
   readonly tabs: readonly Tab[];
   readonly chosen: string;
-  /** Prefix of the ids of tabs and panels. */
+  /** Prefix of the tab and panel IDs. */
   readonly idBase: string;
   readonly onChoose: (id: string) => void;
 }
@@ -17,7 +17,7 @@ interface Props {
 export const tabId = (idBase: string, tab: string): string => `${idBase}-tab-${tab}`;
 export const panelId = (idBase: string, tab: string): string => `${idBase}-panel-${tab}`;
 
-/** One stop for the Tab key; arrow keys move among the tabs and choose at once. */
+/** A tab list with a single tab stop. The arrow keys move between tabs and activate them immediately. */
 export function TabList({ label, tabs, chosen, idBase, onChoose }: Props): ReactNode {
   const onKeyDown = (event: KeyboardEvent): void => {
     const to = targetOf(event, tabs, chosen);

@@ -3,12 +3,14 @@ import { newest, storyKinds } from "../../run/data/story-so-far.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 
-/** Time for a line to be spoken, ms: what happens meanwhile is told together. */
+/** Minimum interval between lines, to allow time for speech. Events in between are combined into one line. */
 const APART_MS = 3_000;
 
 /**
- * Tells what happened while the run plays, in order, and at the latest when it stops. Whoever steps or jumps is told of
- * that by itself. Answers with what ends it.
+ * Calls `onLine` with the key events passed during playback, in order, and flushes when playback stops. Stepping and
+ * seeking have their own announcements.
+ *
+ * @returns A function that unsubscribes.
  */
 export function tellStory(tell: (line: string) => void): () => void {
   let toldEvent = playheadNow().event;

@@ -1,6 +1,6 @@
 import { useRun } from "../../run/state/run-store.ts";
 
-/** The run's fingerprint, or the reason why there is none. */
+/** Returns the run's fingerprint, or the reason it is unavailable. */
 export function useFingerprint(): { readonly text: string; readonly isKnown: boolean } {
   const fingerprint = useRun((state) => state.fingerprint);
   const isStopped = useRun((state) => state.budget !== undefined);

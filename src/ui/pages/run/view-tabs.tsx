@@ -12,15 +12,15 @@ import { VIEWS } from "./views.ts";
 
 const CountedView = onDemand(async () => (await import("./counted-view.tsx")).CountedView);
 
-/** Views that are empty where the run is not computed. */
+/** Views that are empty until the simulation reaches the playhead. */
 const OF_RUN: readonly string[] = ["space-time", "events", "history", "charts"];
 
-/** The views under the stage. */
+/** Renders the tabbed views below the topology view. */
 export function ViewTabs(): ReactNode {
   return <Panels isNarrow={false} />;
 }
 
-/** In a narrow window everything but the stage is a tab under it. */
+/** Renders the tabs for a narrow window, where every panel except the topology view is a tab. */
 export function NarrowPanels(): ReactNode {
   return <Panels isNarrow />;
 }
@@ -85,7 +85,7 @@ function Panels({ isNarrow }: { readonly isNarrow: boolean }): ReactNode {
   );
 }
 
-/** The stage steps aside for a long text or table, and comes back. */
+/** Hides or shows the topology view, to make space for a long text or table. */
 function TallToggle(): ReactNode {
   const isTall = useView((state) => state.isViewTall);
   return (

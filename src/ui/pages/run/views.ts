@@ -6,7 +6,7 @@ import { LessonPanel } from "../../views/lesson/on-demand.tsx";
 import type { HiddenPart } from "../../run/state/view-store.ts";
 import { onDemand, soonOnDemand } from "../../shared/components/on-demand.tsx";
 
-// Views other than the first are loaded when they are chosen.
+// Views other than the first load when they are selected.
 const EventsTable = onDemand(async () => (await import("../../views/tables/events-table.tsx")).EventsTable);
 const HistoryTable = onDemand(
   async () => (await import("../../views/tables/history-table.tsx")).HistoryTable,
@@ -20,18 +20,18 @@ const VerdictsPanel = onDemand(
 const RunPanel = onDemand(async () => (await import("./run-panel.tsx")).RunPanel);
 const Charts = soonOnDemand(async () => (await import("../../views/charts/charts.tsx")).Charts);
 
-/** One view of the run. To add one: a component in a folder of its own, and a line here. */
+/** A view of the run. To add one, create a component in its own folder and add an entry to `VIEWS`. */
 export interface View {
   readonly id: string;
   readonly title: string;
-  /** With what a teacher hides it from a class. */
+  /** The UI section that a teacher can hide to remove this view from a class link. */
   readonly part: HiddenPart;
   readonly Component: ComponentType | LazyExoticComponent<ComponentType>;
-  /** In a narrow window the panels beside the stage are views as well. */
+  /** Whether the view is a tab only in narrow windows. In wide windows it is a side panel. */
   readonly narrowOnly?: boolean;
-  /** A phone has no room for its tab: a button in another view leads to it. */
+  /** Whether the tab is omitted in narrow windows, where a button in another view opens it instead. */
   readonly noNarrowTab?: boolean;
-  /** It has nothing to show of a run that only counts. */
+  /** Whether the view requires a run that records individual events. */
   readonly showsEvents?: boolean;
 }
 

@@ -16,12 +16,12 @@ import type { Sweep } from "./use-sweep.ts";
 interface Props {
   readonly document: SweptDocument;
   readonly sweep: Sweep;
-  /** Makes the same rows. */
+  /** The command line that produces the same rows. */
   readonly command: string;
   readonly record: ResultRecord;
 }
 
-/** One row a run, as far as they are done. */
+/** Offers the results for download, with one row per completed run. */
 export function Downloads({ document, sweep, command, record }: Props): ReactNode {
   const { runs, prepared } = sweep;
   if (runs === undefined || prepared === undefined) return null;

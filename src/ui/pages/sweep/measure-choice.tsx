@@ -6,12 +6,12 @@ interface Props {
   readonly results: readonly Measure[];
   readonly measure: Measure;
   readonly against: Measure | undefined;
-  /** There is more than one combination to be compared. */
+  /** Whether there is more than one combination to compare. */
   readonly hasSeveral: boolean;
   readonly onLook: (news: Pick<SweepAddress, "show" | "against">) => void;
 }
 
-/** What the pictures show, and what else it is weighed against. */
+/** Selects the measure to plot and, optionally, a second measure for a trade-off chart. */
 export function MeasureChoice({ results, measure, against, hasSeveral, onLook }: Props): ReactNode {
   const id = useId();
   const others = results.filter(({ name }) => name !== measure.name);

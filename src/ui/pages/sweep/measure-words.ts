@@ -6,12 +6,12 @@ import type { Measure, Told } from "./measure.ts";
 
 type Units = PreparedSweep["units"];
 
-/** True where the number of a combination is a share of its runs. */
+/** Returns whether the measure is a proportion of runs. */
 export function isShare({ kind, name }: Measure, units: Units): boolean {
   return kind !== "metric" || units[name] === "1 or 0";
 }
 
-/** The measure as a heading, with the unit of its figures. */
+/** Formats the measure as a heading, including its unit. */
 export function measureTitle(measure: Measure, units: Units): string {
   const { kind, name } = measure;
   if (kind === "check") return `${name}: runs in which it holds, %`;
@@ -21,10 +21,10 @@ export function measureTitle(measure: Measure, units: Units): string {
   return `${name}: average of runs${unit === "" ? "" : `, ${unit}`}`;
 }
 
-/** A number without its unit, short enough for a cell: `189`, `1.25`, `12,400`. */
+/** Formats a value compactly and without its unit: `189`, `1.25`, `12,400`. */
 export function figureText(value: number, measure: Measure, units: Units): string {
   if (isShare(measure, units)) {
-    // 100 and 0 mean all runs and none.
+    // Reserve 100 and 0 for exactly all runs and no runs.
     if (value >= 0.995 && value < 1) return ">99";
     return value > 0 && value < 0.005 ? "<1" : String(toPercent(value, 0));
   }
@@ -39,7 +39,11 @@ export function valueText(value: number, measure: Measure, units: Units): string
   return `${figureText(value, measure, units)} ${unit}`.trim();
 }
 
-/** A combination's number with its interval, as a sentence without its end. `all`: its runs so far. */
+/**
+ * Formats a combination's estimate and confidence interval as a sentence without a final period.
+ *
+ * @param all - Number of completed runs of the combination.
+ */
 export function toldText(told: Told, measure: Measure, units: Units, all: number): string {
   const { value, low, high, runs = 0, tooFew } = told;
   if (tooFew !== undefined) return formatTooFew(tooFew, told.coverage);
@@ -66,7 +70,7 @@ function intervalText(
 ): string {
   const words = valueText(value, measure, units);
   if (low === undefined || high === undefined) return words;
-  // Times are never negative; an interval from few runs does not know that.
+  // With few runs, the lower bound can be negative, but a duration cannot.
   const least = units[measure.name] === "ms" ? Math.max(0, low) : low;
   if (least === high) return words;
   const [from, to] = formatEnds(least, high, measure, units);
@@ -97,7 +101,7 @@ export function axisTitle(name: string, isLogarithmic: boolean): string {
   return isLogarithmic ? `${name} (log scale)` : name;
 }
 
-/** Paths without what stands before the last point, unless two of them would be the same then. */
+/** Shortens each path to its last segment, unless that would be ambiguous. */
 export function shortPaths(paths: readonly string[]): string[] {
   const short = paths.map((path) => path.slice(path.lastIndexOf(".") + 1));
   return short.map((name, index) =>
@@ -105,12 +109,12 @@ export function shortPaths(paths: readonly string[]): string[] {
   );
 }
 
-/** Without the digits that nobody reads: `0.165517241379` → `0.1655`. */
+/** Rounds long decimals to four significant digits: `0.165517241379` becomes `0.1655`. */
 export function shortValue(value: string): string {
   return value.replace(/\d+\.\d{4,}/g, (number) => String(Number(Number(number).toPrecision(4))));
 }
 
-/** `loss 0.1, heartbeat 50ms`. */
+/** Formats a combination, such as `loss 0.1, heartbeat 50ms`. */
 export function setText(set: readonly (readonly [path: string, value: string])[]): string {
   const names = shortPaths(set.map(([path]) => path));
   return set.map(([, value], index) => `${names[index]!} ${shortValue(value)}`).join(", ");

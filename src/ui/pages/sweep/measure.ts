@@ -7,15 +7,18 @@ import {
 } from "../../../experiments/index.ts";
 import type { Coverage } from "../../../metrics/index.ts";
 
-/** A column of results: a metric, or the share of runs in which a check or a claim holds. */
+/** A result column: a metric, or the fraction of runs in which a check or claim holds. */
 export type Measure = SweepColumns["results"][number];
 
-/** A measure of one combination; without `value` where its runs gave none, without an interval where one run did. */
+/**
+ * Estimate of a measure for one combination. `value` is absent if no run produced one, and the interval is absent if
+ * only one run did.
+ */
 export interface Told {
   readonly value?: number;
   readonly low?: number;
   readonly high?: number;
-  /** Runs that it is made of; the others have no number, or cannot decide. */
+  /** Number of runs in the estimate. The other runs had no value or were inconclusive. */
   readonly runs?: number;
   readonly tooFew?: TooFew;
   readonly coverage?: Coverage;
@@ -31,13 +34,16 @@ export function tellCell(summary: CellSummary, { kind, name }: Measure): Told {
   return summary[GROUPS[kind]][name] ?? {};
 }
 
-/** Whether some runs of the combination have no number: its mean is silent about them. */
+/** Returns whether the mean omits some runs because they produced no value. */
 export function isPartial(summary: CellSummary, measure: Measure): boolean {
   const { value, runs = 0 } = tellCell(summary, measure);
   return value !== undefined && runs < summary.runs;
 }
 
-/** How bad the runs of a combination are: first how many have no number, as in `worstFirst`, then their mean. */
+/**
+ * Returns a sort key for finding the worst combination: the fraction of runs without a value (as in `worstFirst`), then
+ * the mean.
+ */
 function badnessOf(summary: CellSummary, measure: Measure): readonly [without: number, mean: number] {
   const { value, runs = 0, tooFew } = tellCell(summary, measure);
   if (summary.runs === 0 || tooFew !== undefined) return [-1, 0];
@@ -45,7 +51,7 @@ function badnessOf(summary: CellSummary, measure: Measure): readonly [without: n
   return [measure.kind === "metric" ? 1 - runs / summary.runs : 0, sign * (value ?? -Infinity)];
 }
 
-/** The index of the worst combination. */
+/** Returns the index of the worst combination. */
 export function worstCell(summaries: readonly CellSummary[], measure: Measure): number {
   const badness = summaries.map((summary) => badnessOf(summary, measure));
   return badness.reduce(
@@ -57,7 +63,7 @@ export function worstCell(summaries: readonly CellSummary[], measure: Measure): 
   );
 }
 
-/** Metrics of which more is better. */
+/** Metrics for which higher values are better. */
 const MORE_IS_BETTER =
   /^(goodput|availability|recovered|fresh-reads|hit-ratio|cache-hits|requests-served|messages-processed|network-delivered|error-budget|(operations|reads|writes|cas)(-ok)?)( of | from | to | number |$)/;
 
@@ -65,7 +71,10 @@ export function isMoreBetter({ kind, name }: Measure): boolean {
   return kind !== "metric" || MORE_IS_BETTER.test(name);
 }
 
-/** The worst run first. A run without a number had the worst of ends: no leader, no answer. */
+/**
+ * Sorts runs from worst to best. A missing value ranks worst, since it means, for example, that no leader was elected
+ * or no response arrived.
+ */
 export function worstFirst(rows: readonly SweepRow[], measure: Measure): SweepRow[] {
   const sign = isMoreBetter(measure) ? 1 : -1;
   const badness = (row: SweepRow): number => {
@@ -75,10 +84,13 @@ export function worstFirst(rows: readonly SweepRow[], measure: Measure): SweepRo
   return rows.toSorted((a, b) => compare(badness(a), badness(b)) || a.index - b.index);
 }
 
-/** Fewer runs say nothing about the worst tenth of them. */
+/** Minimum number of runs needed to estimate the worst decile. */
 const LEAST_FOR_TENTH = 10;
 
-/** The number that at most one complete run in ten is worse than; undefined where few runs or the measure cannot tell. */
+/**
+ * Returns the value that at most 10% of complete runs are worse than. Returns undefined if there are too few runs or
+ * the measure is not a metric.
+ */
 export function worstTenth(all: readonly SweepRow[], measure: Measure): number | undefined {
   const rows = all.filter(({ budget }) => budget === undefined);
   if (measure.kind !== "metric" || rows.length < LEAST_FOR_TENTH) return undefined;

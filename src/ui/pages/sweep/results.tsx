@@ -33,7 +33,7 @@ interface Props {
   readonly onLook: (news: Pick<SweepAddress, "show" | "cell" | "against">) => void;
 }
 
-/** The results of a sweep, by the number of parameters that vary, and the runs of the selected combination. */
+/** Shows the charts that suit the number of varied parameters, and the runs of the selected combination. */
 export function Results({ document, vary, runs, prepared, isStill, address, onLook }: Props): ReactNode {
   const select = useCallback((cell: number) => onLook({ cell }), [onLook]);
   const { units } = prepared;

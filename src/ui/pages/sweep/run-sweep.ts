@@ -2,10 +2,10 @@ import type { SweepRow, SweepSource } from "../../../experiments/index.ts";
 import type { Crew } from "../../run/worker-pool/crew.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
 
-/** Wall time after which a worker reports what it has, ms. */
+/** Wall-clock interval at which a worker reports its results. */
 const REPORT_MS = 100;
 
-/** Has all runs made that are missing. `onRows` is told of them after `runs` has them. */
+/** Executes all missing runs. `onRows` is called with each batch after it has been added to `runs`. */
 export async function runSweep(
   crew: Crew,
   source: SweepSource,
@@ -22,11 +22,15 @@ export async function runSweep(
   });
 }
 
-/** Wall time for trying out how long runs take, ms, twice for each of two combinations, and the runs that are enough for it. */
+/**
+ * Limits on the wall-clock time and number of runs in a timing trial. Each of two combinations gets up to two trials.
+ */
 const TRY_MS = 250;
 const TRIED = 50;
 
-/** Wall time of a run in one worker, ms: the mean of the first and the last combination's. */
+/**
+ * Estimates the wall-clock time per run on one worker, in milliseconds, as the mean of the first and last combinations.
+ */
 export async function timeRuns(crew: Crew, source: SweepSource, runs: SweepRuns): Promise<number> {
   const ends = [runs.points[0]!, runs.points.at(-1)!];
   const times = await crew.doAll(ends, async (api, set) => {
@@ -36,7 +40,7 @@ export async function timeRuns(crew: Crew, source: SweepSource, runs: SweepRuns)
       const rows = await api.rows(source, jobs, TRY_MS);
       return (performance.now() - startMs) / rows.length;
     };
-    // The first ones also read the document, and are slow as all new code is.
+    // The first trial includes parsing the scenario and JIT warm-up.
     const firstMs = await time();
     return firstMs > 4 * TRY_MS ? firstMs : time();
   });

@@ -17,20 +17,20 @@ import { useMoments, type Opener } from "./use-moments.ts";
 
 interface Props extends Opener {
   readonly runs: SweepRuns;
-  /** The measures on offer. The first checks among them get a column. */
+  /** The available measures. The first few checks get their own columns. */
   readonly results: readonly Measure[];
   readonly measure: Measure;
   readonly units: PreparedSweep["units"];
   readonly selected: number;
-  /** No run of it is still to come. */
+  /** Whether the sweep has stopped producing runs. */
   readonly isStill: boolean;
 }
 
-/** Runs that are named at first, and columns of checks. */
+/** Number of runs shown initially. */
 const FEW = 7;
 const MOST_CHECKS = 2;
 
-/** The runs of the selected combination, worst first. Each opens at the moment that its number is about. */
+/** Lists the runs of the selected combination, worst first. Each opens at the time most relevant to its value. */
 export function RunTable(props: Props): ReactNode {
   const { runs, results, measure, units, selected, isStill, document, source } = props;
   const [isLong, setLong] = useState(false);
@@ -140,7 +140,7 @@ export function RunTable(props: Props): ReactNode {
   );
 }
 
-/** A run that stopped early can show a violation, but not its absence. */
+/** Shows a check's verdict. A run that stopped early can prove a violation, but not its absence. */
 function CheckVerdict({ row, name }: { readonly row: SweepRow; readonly name: string }): ReactNode {
   const verdict = row.verdicts[name] as CheckResult["verdict"] | undefined;
   if (verdict === undefined) return "–";
@@ -164,7 +164,8 @@ function RunValue({
   if (measure.kind === "claim") {
     const verdict = row.claims[measure.name] as CheckResult["verdict"] | undefined;
     if (verdict === undefined) return "–";
-    // A sweep varies the settings that the claim's sentence was written for, so it tests only the condition.
+    // A claim's description assumes the original settings, which a sweep varies, so report only whether its condition
+    // is met.
     const word = { valid: "met", invalid: "not met" }[verdict as string];
     return <VerdictMark verdict={verdict} {...(word === undefined ? {} : { word })} />;
   }

@@ -11,7 +11,7 @@ import type { SweepAddress } from "../../views/experiments/sweep-address.ts";
 
 type SweepInput = Pick<SweepAddress, "vary" | "sample" | "metrics" | "seeds">;
 
-/** The command that makes the same runs; `vary` holds the values as they were typed. */
+/** Returns the command line that produces the same runs. `vary` contains the values as typed. */
 export function sweepCommand(
   { file, set }: Pick<SweepSource, "file" | "set">,
   input: SweepInput,

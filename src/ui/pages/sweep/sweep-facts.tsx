@@ -21,7 +21,7 @@ interface Props {
   readonly onChange: () => void;
 }
 
-/** What was run, how far it is, and how to get the same elsewhere. */
+/** Shows a sweep's configuration, its progress, and how to reproduce it. */
 export function SweepFacts({ document, address, sweep, onChange }: Props): ReactNode {
   const { vary, sample, seeds = 1 } = address;
   const plan = readSample(sample ?? "");
@@ -31,7 +31,7 @@ export function SweepFacts({ document, address, sweep, onChange }: Props): React
   const held = params
     .filter(({ name, path }) => !isVaried(name) && !isVaried(path))
     .map(({ name, value }) => [name, value] as const);
-  // They are other ones in each combination where their settings vary.
+  // If a fault setting is varied, the faults differ between combinations.
   const areFaultsHeld = vary.every(([name]) => !pathOf(name).startsWith("faults"));
   const allHeld: Settings =
     faults.length === 0 || !areFaultsHeld ? held : [...held, ["fault", faults.join(", ")]];
@@ -130,13 +130,13 @@ function Progress({ sweep }: Pick<Props, "sweep">): ReactNode {
   );
 }
 
-/** Of a sweep that was computed in one go. */
+/** Formats the elapsed time if the sweep ran without interruption. */
 function tookWords({ runs, since, workers }: Sweep): string {
   if (since.runs < (runs?.total ?? Infinity)) return "";
   return ` in ${formatTime(since.ms * 1_000)} on ${workers} ${workers === 1 ? "core" : "cores"}`;
 }
 
-/** Estimated from what was computed since it went on last. */
+/** Formats the remaining time, estimated from the rate since the sweep last started or resumed. */
 function leftWords({ phase, runs, since }: Sweep): string {
   if (phase === "paused") return ", paused";
   if (phase !== "running" || runs === undefined || since.runs === 0) return "";

@@ -22,7 +22,7 @@ import { useSweep } from "./use-sweep.ts";
 import { firstValues } from "./form/values-form.ts";
 import "./sweep.css";
 
-/** How settings change a run: every combination of their values, each with many seeds. */
+/** Runs a parameter sweep: every combination of values, each with many seeds. */
 export function SweepPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
   const [address] = useState(() => readSweepAddress(of, query));
   const document = useDocument(address);
@@ -45,7 +45,7 @@ export function SweepPage({ of, query }: { readonly of: string; readonly query: 
   );
 }
 
-/** Seeds of each combination to begin with. */
+/** Default number of seeds per combination. */
 const USUAL_SEEDS = 20;
 
 interface ExperimentProps {
@@ -55,7 +55,7 @@ interface ExperimentProps {
 
 function Experiment({ document, first }: ExperimentProps): ReactNode {
   const [address, setAddress] = useState(first);
-  /** The last question for the cheapest combination, to be changed. */
+  /** The previous optimization constraint and cost, used to prefill the form. */
   const [asked, setAsked] = useState<Question>({});
   useEffect(() => replaceAddress(sweepHash(address), entryNote()), [address]);
   const { seeds: _, matter, keep, cost, ...rest } = address;
@@ -176,7 +176,7 @@ function SweepOf({ document, address, asked, setAddress }: SweepProps): ReactNod
   );
 }
 
-/** What the address says, or else the document's first parameter. */
+/** Initializes the form from the URL, or from the scenario's first parameter if the URL varies none. */
 function firstDraft({ params }: SweptDocument, address: SweepAddress): Draft {
   const { vary, seeds = USUAL_SEEDS, metrics = [], sample } = address;
   const rest = { seeds, metrics: metrics.join(", "), ...(sample === undefined ? {} : { sample }) };
@@ -184,7 +184,7 @@ function firstDraft({ params }: SweptDocument, address: SweepAddress): Draft {
   if (vary.length > 0 || param === undefined) return { vary: vary.map(withValues), ...rest };
   return { vary: [[param.name, firstValues(param)]], ...rest };
 
-  /** A link from a slider names the parameter only. */
+  /** Fills in default values, since a link from a slider specifies only the parameter name. */
   function withValues([name, text]: Draft["vary"][number]): Draft["vary"][number] {
     const own = params.find((one) => one.name === name);
     return [name, text === "" && own !== undefined ? firstValues(own) : text];

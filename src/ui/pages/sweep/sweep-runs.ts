@@ -12,26 +12,28 @@ import {
   type Variations,
 } from "../../../experiments/index.ts";
 
-/** Every combination of values with the seeds 1, 2, 3, …, as `lightcone sweep` has it. */
+/** Every combination of values, run with seeds 1, 2, 3, and so on, as in `lightcone sweep`. */
 export interface SweepPlan {
   readonly vary: Variations;
   readonly seeds: number;
-  /** Measured beside those that the document names. */
+  /** Metrics to measure in addition to the scenario's own. */
   readonly metrics?: readonly string[];
 }
 
-/** Where the runs of a combination are interrupted for those of the next: the picture is rough first, then gets finer. */
+/**
+ * Seed counts at which to move on to the next combination, so that the charts start coarse and refine progressively.
+ */
 const ROUNDS = [2, 16, 256, Infinity];
 
 const CONFIDENCE = 0.95;
 
-/** The runs of a sweep as far as they are done. Their order does not matter. */
+/** The completed runs of a sweep. Runs may be added in any order. */
 export class SweepRuns {
   readonly points: readonly SweepSet[];
   readonly seeds: number;
   readonly columns: SweepColumns;
   readonly found = new RunWarnings();
-  /** By combination, then by seed. */
+  /** Indexed by combination, then by seed. */
   readonly #rows: SweepRow[][];
   readonly #summaries: (CellSummary | undefined)[] = [];
   #done = 0;
@@ -51,7 +53,7 @@ export class SweepRuns {
     return this.points.length * this.seeds;
   }
 
-  /** The runs that are missing, in parts of one combination each. */
+  /** Returns the remaining jobs in batches of one combination each. */
   missing(): SweepJob[][] {
     return ROUNDS.flatMap((end, round) =>
       this.points.flatMap((set, cell) => {
@@ -64,14 +66,14 @@ export class SweepRuns {
     );
   }
 
-  /** Rows of its runs; one that is there already changes nothing. */
+  /** Adds result rows, ignoring duplicates. */
   take(rows: readonly SweepRow[]): void {
     for (const row of rows) {
       const cell = Math.floor(row.index / this.seeds);
       const own = this.#rows[cell]!;
       const seed = row.index % this.seeds;
       if (own[seed] !== undefined) continue;
-      // Rows of a worker each have a copy of their settings.
+      // Each row from a worker has its own copy of the settings. Reuse a single object instead.
       own[seed] = { ...row, set: this.points[cell]! };
       this.#summaries[cell] = undefined;
       this.found.take([row]);
@@ -79,12 +81,12 @@ export class SweepRuns {
     }
   }
 
-  /** The runs of a combination that are done, by seed. */
+  /** Returns the completed runs of a combination, ordered by seed. */
   rowsOf(cell: number): SweepRow[] {
     return this.#rows[cell]!.filter((row) => row !== undefined);
   }
 
-  /** All runs that are done, in the order of the command line's table. */
+  /** All completed runs, in the same order as the command-line output. */
   get rows(): SweepRow[] {
     return this.points.flatMap((_, cell) => this.rowsOf(cell));
   }

@@ -1,10 +1,10 @@
 import { openDB, type DBSchema, type IDBPDatabase } from "idb";
 import type { SweepRow } from "../../../experiments/index.ts";
 
-/** Runs of a sweep that were computed together. */
+/** A batch of cached sweep results. */
 interface KeptRows {
   readonly sweep: string;
-  /** Runs of each combination, from which the rows' indexes follow. */
+  /** Number of seeds per combination, which determines the row indices. */
   readonly seeds: number;
   readonly rows: readonly SweepRow[];
 }
@@ -13,19 +13,19 @@ interface Schema extends DBSchema {
   readonly rows: { readonly key: number; readonly value: KeptRows; readonly indexes: { sweep: string } };
 }
 
-/** Sweeps that a browser keeps; the oldest make room. */
+/** Maximum number of sweeps cached in the browser. The oldest are evicted first. */
 const MOST_SWEEPS = 5;
 
 /**
- * What was computed outlives a reload. `sweep` names all that the rows follow from but their number: with other `seeds` they count again.
- * A browser that keeps nothing has them computed again: that is no error.
+ * Loads cached results, so that they survive a reload. `sweep` identifies all inputs except the number of seeds, so
+ * rows are reused when `seeds` changes. Returns no rows if storage is unavailable.
  */
 export async function keptRows(sweep: string, seeds: number): Promise<readonly SweepRow[]> {
   const kept = await withStore([], (store) => store.getAllFromIndex("rows", "sweep", sweep));
   return kept.flatMap((part) => part.rows.flatMap((row) => withSeeds(row, part.seeds, seeds)));
 }
 
-/** The row among so many runs of each combination; none for a seed that is not among them. */
+/** Reindexes a row from `before` to `now` seeds per combination. Returns an empty array if its seed is out of range. */
 export function withSeeds(row: SweepRow, before: number, now: number): SweepRow[] {
   const seed = row.index % before;
   return seed < now ? [{ ...row, index: Math.floor(row.index / before) * now + seed }] : [];
@@ -35,7 +35,7 @@ export async function keepRows(sweep: string, seeds: number, rows: readonly Swee
   await withStore(undefined, async (store) => void (await store.add("rows", { sweep, seeds, rows })));
 }
 
-/** Forgets all but the newest sweeps. */
+/** Evicts all but the newest sweeps. */
 export async function forgetOldRows(): Promise<void> {
   await withStore(undefined, async (store) => {
     const transaction = store.transaction("rows", "readwrite");

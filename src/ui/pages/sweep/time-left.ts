@@ -1,4 +1,4 @@
-/** An estimate of wall time in round numbers: `about 12 s`, `about 3 min`, `about 2 hours`. */
+/** Formats a wall-clock estimate in round numbers: `about 12 s`, `about 3 min`, `about 2 hours`. */
 export function forecastText(ms: number): string {
   const seconds = ms / 1_000;
   if (seconds < 1) return "less than 1 s";

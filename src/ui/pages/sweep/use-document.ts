@@ -4,19 +4,19 @@ import type { Sweepable } from "../../../experiments/index.ts";
 import { startCrew } from "../../run/worker-pool/crew.ts";
 import { runSource, type DocumentAddress, type RunSource } from "../../run/worker-pool/run-source.ts";
 
-/** A document that can be swept. */
+/** A scenario loaded for a sweep. */
 export interface SweptDocument extends Sweepable {
   readonly from: RunSource;
 }
 
-/** Reads the document of an address; a sentence where that cannot be done, undefined before it is. */
+/** Loads the scenario identified by a URL. Returns undefined while loading and an error message on failure. */
 export function useDocument(address: DocumentAddress): SweptDocument | string | undefined {
   const [document, setDocument] = useState<SweptDocument | string>();
   useEffect(() => {
     const crew = startCrew(1);
     readDocument(crew, address).then(setDocument, (error: unknown) => setDocument(String(error)));
     return () => crew.stop();
-    // The page is mounted anew for every address.
+    // The page is remounted whenever the URL changes.
     // oxlint-disable-next-line react/exhaustive-deps
   }, []);
   return document;

@@ -5,23 +5,27 @@ import { startCrew } from "../../run/worker-pool/crew.ts";
 import { goTo } from "../../shared/navigation/address.ts";
 import type { SweptDocument } from "./use-document.ts";
 
-/** What a run of a sweep is opened from. */
+/** The inputs needed to open one run of a sweep. */
 export interface Opener {
   readonly document: SweptDocument;
-  /** The document with all that the sweep measures. */
+  /** The scenario, extended with everything that the sweep measures. */
   readonly source: SweepSource;
 }
 
 interface Moments {
-  /** By the index of a run. */
+  /** Keyed by run index. */
   readonly moments: ReadonlyMap<number, RunMoment>;
   readonly open: (row: SweepRow) => void;
 }
 
-/** The pointer may pass over several combinations, ms. */
+/** Debounce delay, since the user may move through several combinations quickly. */
 const QUIET_MS = 200;
 
-/** Finds out at which moment each of these runs is to be opened. `about`: what the reader looks at. */
+/**
+ * Computes the time at which to open each run.
+ *
+ * @param measureName - Name of the displayed measure.
+ */
 export function useMoments({ document, source }: Opener, rows: readonly SweepRow[], about: string): Moments {
   const [found, setFound] = useState<{ of: string; moments: Moments["moments"] }>({
     of: "",
@@ -47,7 +51,7 @@ export function useMoments({ document, source }: Opener, rows: readonly SweepRow
       clearTimeout(timer);
       crew?.stop();
     };
-    // The runs themselves, and not the list that holds them.
+    // Depend on the contents of the array instead of its identity.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [of, source]);
   const moments = found.of === of ? found.moments : new Map<number, RunMoment>();

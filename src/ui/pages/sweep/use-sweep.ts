@@ -7,16 +7,19 @@ import { forgetOldRows, keepRows, keptRows } from "./sweep-store.ts";
 import { SweepRuns, type SweepPlan } from "./sweep-runs.ts";
 import type { SweptDocument } from "./use-document.ts";
 
-/** A sweep that was begun. */
+/** State of a sweep that has started. */
 export interface Sweep {
-  /** `refused`: some combinations cannot be run, and the form says why. */
+  /** `refused` means that some combinations are invalid. The form shows the reason. */
   readonly phase: "running" | "done" | "paused" | "refused" | "failed";
   readonly prepared?: PreparedSweep;
-  /** The same object all the time; its content grows. */
+  /** Mutated as runs complete. The object's identity does not change. */
   readonly runs?: SweepRuns;
-  /** With `failed`. */
+  /** Set if `phase` is `failed`. */
   readonly error?: string;
-  /** Runs and wall time since it went on last, from which the time left follows. */
+  /**
+   * Runs completed and wall-clock time elapsed since the sweep last started or resumed. Used to estimate the remaining
+   * time.
+   */
   readonly since: { readonly runs: number; readonly ms: number };
   readonly workers: number;
   readonly pause: () => void;
@@ -24,17 +27,17 @@ export interface Sweep {
 }
 
 interface State extends Omit<Sweep, "pause" | "goOn"> {
-  /** What `runs` are of. */
+  /** The plan that `runs` belongs to. */
   readonly plan?: SweepPlan;
 }
 
-/** Between two looks at the results, ms; more for each combination, which takes its time to be drawn. */
+/** Interval between UI updates. It grows with the number of combinations, since each takes time to draw. */
 const SHOW_MS = 150;
 const SHOW_EACH_MS = 0.5;
-/** Between two times at which they are kept, ms. */
+/** Interval between writes to the result cache. */
 const KEEP_MS = 1_000;
 
-/** Runs a plan in workers, and keeps what is computed. Nothing without a plan. */
+/** Runs a plan in workers and caches the results. Returns undefined if there is no plan. */
 export function useSweep(
   document: SweptDocument | undefined,
   plan: SweepPlan | undefined,
@@ -44,12 +47,12 @@ export function useSweep(
   const stop = useRef<(phase: State["phase"], error?: string) => void>(() => undefined);
   useEffect(() => {
     if (document === undefined || plan === undefined) return;
-    // One that goes on has its results already.
+    // A resumed sweep reuses its results.
     const known = state.plan === plan ? state : undefined;
     const work = startWork(document, plan, setState, known);
     stop.current = work.stop;
     return () => work.stop("paused");
-    // Another round goes on with the same, and news of its results begin none.
+    // Incrementing `round` resumes the sweep. State updates must not restart it.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [document, plan, round]);
   if (plan === undefined) return undefined;
@@ -63,7 +66,7 @@ export function useSweep(
 const BEFORE: State = { phase: "running", since: { runs: 0, ms: 0 }, workers: 0 };
 
 interface Work {
-  /** Ends the workers at once; what they are in the middle of is lost. */
+  /** Terminates the workers immediately, discarding runs in progress. */
   stop(phase: State["phase"], error?: string): void;
 }
 

@@ -2,18 +2,21 @@ import { useEffect, useRef, useState } from "react";
 import type { SweepJob, SweepRow, SweepSource } from "../../../experiments/index.ts";
 import { startCrew, type Crew } from "../../run/worker-pool/crew.ts";
 
-/** An experiment that a page carries out once, from when it is shown. */
+/** State of an experiment that runs once, starting on mount. */
 export interface Work<Found> {
   readonly phase: "running" | "done" | "cancelled" | "failed";
   readonly found: Found;
-  /** Wall time until this was found, ms. */
+  /** Wall-clock time at which `found` was last updated. */
   readonly spentMs: number;
-  /** With `failed`. */
+  /** Set if `phase` is `failed`. */
   readonly error?: string;
   readonly cancel: () => void;
 }
 
-/** `work` tells what it finds as it goes; it ends with a sentence where it cannot be done. */
+/**
+ * Runs `work` on a worker pool. `work` reports partial results through its callback and resolves to an error message on
+ * failure.
+ */
 export function useWork<Found>(
   before: Found,
   work: (crew: Crew, tell: (news: Partial<Found>) => void) => Promise<string | undefined>,
@@ -43,17 +46,17 @@ export function useWork<Found>(
       (error: unknown) => end.current("failed", error instanceof Error ? error.message : String(error)),
     );
     return () => end.current("cancelled");
-    // The view is mounted anew for another question.
+    // The view is remounted when its inputs change.
     // oxlint-disable-next-line react/exhaustive-deps
   }, []);
   return { ...state, cancel: () => end.current("cancelled") };
 }
 
-/** Jobs that a worker is given at once, and the wall time after which it reports, ms. */
+/** Number of jobs per batch, and the wall-clock interval at which a worker reports its results. */
 const PART = 16;
 const REPORT_MS = 100;
 
-/** The rows of all jobs, in their order. `onDone`: how many there are so far. */
+/** Runs all jobs and returns their rows in job order. `onDone` receives the number of jobs completed so far. */
 export async function runAll(
   crew: Crew,
   source: SweepSource,

@@ -7,7 +7,7 @@ interface Props {
   readonly work: Work<{ readonly runs: number; readonly expected: number }>;
 }
 
-/** How far an experiment is whose end is not known beforehand. */
+/** Shows the progress of an experiment whose total number of runs is only an estimate. */
 export function WorkProgress({ work }: Props): ReactNode {
   const { phase, found, spentMs, error, cancel } = work;
   const { runs, expected } = found;

@@ -12,7 +12,7 @@ import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { MOST_RUNS, PRECISION } from "./search-boundary.ts";
 import type { Boundary } from "./use-boundary.ts";
 
-/** What was run, how often, and how to get the same elsewhere. */
+/** Shows the search configuration, the number of runs, and how to reproduce the result. */
 export function BoundaryFacts({ boundary }: { readonly boundary: Boundary }): ReactNode {
   const { from, question, soFar, tookMs, workers } = boundary;
   if (question === undefined || from === undefined) return null;
@@ -83,7 +83,7 @@ function Facts({ facts }: { readonly facts: LoadQuestion["held"] }): ReactNode {
   );
 }
 
-/** The result with all that it follows from. */
+/** Serializes the result together with all of its inputs. */
 function jsonOf({ from, question, soFar }: Boundary): string {
   const { title, engine, vary } = question!;
   const [parameter, range] = vary;

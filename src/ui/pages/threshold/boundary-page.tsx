@@ -17,7 +17,10 @@ import type { TriedRun } from "./search-boundary.ts";
 import { useBoundary } from "./use-boundary.ts";
 import "./boundary.css";
 
-/** Up to which load a system with a fault comes back by itself: many runs, computed here, most of them near the point. */
+/**
+ * Finds the highest load at which a system recovers from a fault on its own. Runs execute in the browser and
+ * concentrate near the threshold.
+ */
 export function BoundaryPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
   const address = readBoundaryAddress(of, query);
   const boundary = useBoundary(address);
@@ -72,7 +75,7 @@ function Found({ address, boundary }: FoundProps): ReactNode {
   if (from === undefined || question === undefined || soFar === undefined)
     return <p className="boundary-answer">Up to which load?</p>;
   const { says, more, caveat, next } = answerOf(question, soFar.result, soFar.isSettled);
-  // A later end does not help runs that exceed their budget.
+  // A longer duration does not help runs that exceed their budget.
   const isOverBudget = soFar.result?.kind === "undecided" && soFar.runs.some((run) => run.hasStoppedEarly);
   const [parameter, range] = question.vary;
   const open = ({ at, seed, extendedTo }: TriedRun): void =>

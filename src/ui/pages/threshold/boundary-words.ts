@@ -11,16 +11,16 @@ import { countText } from "../../shared/format/time.ts";
 import type { BoundaryAddress } from "../../views/experiments/boundary-address.ts";
 import type { Capacity } from "./capacity.ts";
 
-/** The answer as a sentence, what makes it exact, and a better question where there is one. */
+/** A threshold result for display: a headline, details, and an optional follow-up search. */
 export interface Answer {
   readonly says: string;
   readonly more: string;
-  /** What the answer leaves out. */
+  /** Limitations of the result. */
   readonly caveat?: string;
   readonly next?: { readonly words: string; readonly change: Pick<BoundaryAddress, "set" | "range"> };
 }
 
-/** Requests a second: whole ones, unless there are few. */
+/** Formats a rate in requests per second: as an integer from 20 up, and otherwise with two significant digits. */
 export function rateText(value: number): string {
   return value >= 20 ? countText(value) : String(Number(value.toPrecision(2)));
 }
@@ -31,12 +31,17 @@ export function boundText(value: number, round: (value: number) => number): stri
   return rateText(round(Number((value / step).toPrecision(12))) * step);
 }
 
-/** A load that was tried, so exactly that no two look alike. */
+/** Formats a tested load with enough digits to distinguish it from the others. */
 export function triedText(load: number): string {
   return load >= 100 ? countText(load) : String(Number(load.toPrecision(3)));
 }
 
-/** `result` is undefined before the first look is over. `isSettled`: no more runs will come. */
+/**
+ * Summarizes a threshold search for display.
+ *
+ * @param result - Undefined until the first round of runs is complete.
+ * @param isSettled - Whether the search has finished.
+ */
 export function answerOf(
   question: Pick<LoadQuestion, "vary" | "untilUs">,
   result: BoundaryResult | undefined,

@@ -11,9 +11,9 @@ import {
 
 /** Bounds on the load that a system sustains without faults, in requests per second. */
 export interface Capacity {
-  /** A load that the measured goodput supports; 0 if there is none. */
+  /** A load that the measured goodput supports, or 0 if there is none. */
   readonly low: number;
-  /** The lowest load at which a run failed; Infinity if none did. */
+  /** The lowest load at which a run failed, or Infinity if none did. */
   readonly high: number;
 }
 
@@ -25,8 +25,9 @@ const MAX_ROUNDS = 6;
 const RESOLUTION = 0.05;
 
 /**
- * Searches from the load `from` up to twice the question's range, with one fault-free run per load. A short run can pass under slight
- * overload, so the lower bound comes from the measured goodput, not from the load that passed.
+ * Estimates the capacity with one fault-free run per load, searching from `from` up to twice the top of the search
+ * range. A short run can pass under slight overload, so the lower bound comes from the measured goodput, not from the
+ * load that passed.
  */
 export async function findCapacity(
   source: SweepSource,
@@ -56,7 +57,7 @@ export async function findCapacity(
       const load = loads[index]!;
       baseline ??= row.metrics["availability"] ?? 0;
       const hasFailed = hasHeld(condition, row) === false || isShedding(row, baseline);
-      // The recovery search has already placed `from`; its run only contributes goodput.
+      // The recovery search has already classified `from`, so its run only contributes goodput.
       if (load > from * 1.01 && hasFailed) {
         high = load;
         break;
@@ -70,15 +71,19 @@ export async function findCapacity(
 }
 
 /**
- * Returns whether availability is more than three standard errors below `baseline`, that of the lowest load, and by more than the
- * resolution. A system that rejects its excess load is steady, so it passes the recovery check.
+ * Returns whether availability is below `baseline` (the availability at the lowest load) by more than three standard
+ * errors and more than the resolution. A system that sheds its excess load is stable, so the recovery check alone would
+ * pass it.
  */
 function isShedding({ metrics, coverage }: SweepRow, baseline: number): boolean {
   const completed = coverage?.["availability"]?.covered ?? 0;
   return baseline - (metrics["availability"] ?? 0) > Math.max(RESOLUTION, 3 / Math.sqrt(completed));
 }
 
-/** Returns `load` less the rate of requests of any client that failed or were left in flight, less three standard errors. */
+/**
+ * Returns a conservative estimate of the load sustained: `load` minus the rate of failed or unfinished requests across
+ * all clients, minus three standard errors.
+ */
 function sustainedLoad(load: number, { metrics, coverage, budget }: SweepRow): number {
   const goodput = metrics["goodput"] ?? 0;
   const counts = coverage?.["availability"];

@@ -7,15 +7,15 @@ import { UNKNOWN_CAPACITY, type Capacity } from "./capacity.ts";
 import { loadZones } from "./load-zones.ts";
 import type { BoundarySoFar } from "./search-boundary.ts";
 
-/** The height of the band with its words. */
+/** Height of the band, including its labels. */
 export const BAND_HEIGHT = 72;
-/** Room on both sides of a zone's words. */
+/** Horizontal padding of a zone's label. */
 const ZONE_GAP = 8;
-/** Approximate width of a character of a label, px. */
+/** Approximate width of a label character, in pixels. */
 const CHARACTER = 6;
 const PROJECTOR_CHARACTER = 10;
 
-/** Words for each zone, the longest first: those that find room in it are shown. */
+/** Candidate labels for each zone, longest first. The first one that fits is shown. */
 const ZONES = {
   unknown: [],
   back: ["comes back by itself", "comes back"],
@@ -33,7 +33,7 @@ interface Props {
   readonly top: number;
 }
 
-/** The highest load of the band. */
+/** Returns the highest load shown on the band. */
 export function topOfBand(
   { vary: [, range], load }: LoadQuestion,
   { capacity: { high } = UNKNOWN_CAPACITY }: BoundarySoFar,
@@ -42,7 +42,7 @@ export function topOfBand(
   return Number(most.toPrecision(2));
 }
 
-/** All loads from nothing on: where it comes back, where it works until something happens, and where it never works. */
+/** Draws the load axis, divided into zones where the system recovers, is metastable, or is overloaded. */
 export function LoadBand({ question, soFar, scale, top }: Props): ReactNode {
   const { result, capacity = UNKNOWN_CAPACITY } = soFar;
   const character = useTheme((state) => state.isProjector) ? PROJECTOR_CHARACTER : CHARACTER;
@@ -72,7 +72,7 @@ interface MarksProps extends Pick<Props, "question" | "scale" | "top"> {
   readonly capacity: Capacity;
 }
 
-/** Numbers nearer to each other than this would touch; one of them has words beside it. */
+/** Minimum distance between axis labels, with allowance for a short caption on one of them. */
 const NUMBER_WIDTH = 64;
 
 function Marks({ question: { load }, point, scale, top, capacity }: MarksProps): ReactNode {
@@ -118,7 +118,7 @@ function Marks({ question: { load }, point, scale, top, capacity }: MarksProps):
   );
 }
 
-/** What the band's looks mean, where its words find no room in it. */
+/** Renders the legend for the band, for when the zone labels do not fit. */
 export function BandLegend({ load }: Pick<LoadQuestion, "load">): ReactNode {
   return (
     <ul className="band-legend">

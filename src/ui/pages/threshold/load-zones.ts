@@ -2,21 +2,33 @@ import type { LoadQuestion } from "../../../experiments/index.ts";
 import { UNKNOWN_CAPACITY } from "./capacity.ts";
 import type { BoundarySoFar } from "./search-boundary.ts";
 
-/** Loads with one fate. `unconfirmed`: most runs recover, and no safe load is known yet. `risky`: most runs recover, but the load is not confirmed to be safe. `fragile`: it works until something happens, and then stays down. `nearCapacity`: it stays down, and may not work even without a fault. `tooMuch`: it never works. */
+/**
+ * A range of loads with the same outcome.
+ *
+ * - `back`: the load is confirmed to be safe.
+ * - `unconfirmed`: most runs recover, but no safe load is known yet.
+ * - `risky`: most runs recover, but the load is not confirmed to be safe.
+ * - `fragile`: the system works until a fault occurs and then does not recover.
+ * - `nearCapacity`: the system does not recover and may fail even without a fault.
+ * - `tooMuch`: the load exceeds the system's capacity.
+ */
 export interface LoadZone {
   readonly id: "unknown" | "back" | "unconfirmed" | "risky" | "fragile" | "nearCapacity" | "tooMuch";
   readonly from: number;
   readonly to: number;
 }
 
-/** What is known of all loads from 0 up to `top`, ascending. Nothing is said of loads beyond those that were tried, but that more load does not help. */
+/**
+ * Divides the loads from 0 to `top` into ascending zones. The only assumption about untested loads is that more load
+ * does not help.
+ */
 export function loadZones(
   { vary: [, range] }: Pick<LoadQuestion, "vary">,
   { result, capacity = UNKNOWN_CAPACITY }: Pick<BoundarySoFar, "result" | "capacity">,
   top: number,
 ): readonly LoadZone[] {
   const end = Math.min(top, capacity.high);
-  /** Splits loads at which most runs do not recover at the bounds of the capacity. */
+  /** Splits the non-recovering range at the capacity bounds. */
   const failing = (from: number): readonly LoadZone[] => {
     const sustained = Math.max(from, Math.min(end, capacity.low));
     return [
@@ -26,7 +38,7 @@ export function loadZones(
     ];
   };
   const safe = result?.safe?.value;
-  /** Splits loads at which most runs recover at the safe load. */
+  /** Splits the recovering range at the safe load. */
   const recovering = (from: number, to: number): readonly LoadZone[] => {
     if (safe === undefined) return [{ id: "unconfirmed", from, to }];
     const isRising = result?.holds === "from";

@@ -8,7 +8,7 @@ import { rateText } from "./boundary-words.ts";
 import { RemedyChart } from "./remedy-chart.tsx";
 import { ALONE, type Tried } from "./try-remedies.ts";
 
-/** One small picture for each remedy: whether the run comes back with it, how soon, and what it costs until then. */
+/** Shows a small chart per mitigation, with whether the system recovers, how quickly, and at what cost. */
 export function RemedyList({ tried }: { readonly tried: Tried }): ReactNode {
   const { remedies, runs } = tried;
   const { list, load } = remedies;
@@ -79,7 +79,7 @@ function Outcome({ tried: { from, remedies, seed }, remedy, run }: OutcomeProps)
   );
 }
 
-/** Without the number that it has in its lesson. */
+/** Returns the mitigation's title without its list number from the lesson. */
 function titleOf({ description }: Remedy): string {
   return description.replace(/^\d+\.\s+/, "").replace(/\.$/, "");
 }

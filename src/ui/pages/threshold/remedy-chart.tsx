@@ -5,23 +5,23 @@ import { linearScale } from "../../shared/components/linear-scale.ts";
 import { useSize } from "../../shared/components/use-size.ts";
 import { rateText } from "./boundary-words.ts";
 
-/** The height of the curve, and of all with the bracket under it. */
+/** Height of the plot, and total height including the bracket below it. */
 const HEIGHT = 56;
 const WHOLE = 78;
-/** One step of the curve, and how much is shown from before the remedy, µs. */
+/** Width of one chart step, and the duration shown before the mitigation starts. */
 const STEP_US = 500_000;
 const BEFORE_US = 4_000_000;
-/** Above the load that is asked: chance. */
+/** Top of the y-axis relative to the request rate, with headroom for random variation. */
 const OVER = 1.35;
 
 interface Props {
   readonly run: RemedyRun;
   readonly remedy: Remedy;
-  /** Requests a second. */
+  /** Request rate, per second. */
   readonly load: number;
 }
 
-/** Of the requests that begin at each moment, those that are answered in time; and how long it takes until all are. */
+/** Plots goodput by request start time and marks the recovery time. */
 export function RemedyChart(props: Props): ReactNode {
   const frame = useRef<SVGSVGElement>(null);
   const { width } = useSize(frame);

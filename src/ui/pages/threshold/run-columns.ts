@@ -1,15 +1,15 @@
 import type { TriedRun } from "./search-boundary.ts";
 
-/** The runs at one load: those that came back first, then those that stayed down, then those that cannot tell. */
+/** The runs at one load, ordered as recovered, not recovered, and inconclusive. */
 export interface RunColumn {
   readonly at: number;
   readonly runs: readonly TriedRun[];
-  /** Runs that came back, and those that could tell. 0 ≤ held ≤ decided. */
+  /** Number of recovered runs (`held`) and conclusive runs (`decided`). 0 ≤ held ≤ decided. */
   readonly held: number;
   readonly decided: number;
 }
 
-/** All loads that were tried, ascending. */
+/** Groups the runs by load, in ascending order. */
 export function runColumns(runs: readonly TriedRun[]): RunColumn[] {
   const byLoad = new Map<number, TriedRun[]>();
   for (const run of runs) {
@@ -25,10 +25,12 @@ export function runColumns(runs: readonly TriedRun[]): RunColumn[] {
   })).sort((a, b) => a.at - b.at);
 }
 
-/** Neighbours on each side in which all runs agree: more of them say nothing new. */
+/** Number of unanimous columns to show on each side of the threshold. More would add no information. */
 const AGREEING = 3;
 
-/** The columns around the breaking point, at most `most`; before it is known, the first ones. */
+/**
+ * Returns at most `maxColumns` columns around the threshold, or the first columns if the threshold is not yet known.
+ */
 export function columnsNear(
   columns: readonly RunColumn[],
   point: number | undefined,
@@ -53,7 +55,10 @@ function rank({ didHold, seed }: TriedRun): number {
   return kind * 1e9 + Number(seed);
 }
 
-/** Where a load lies among columns that stand side by side, 0 for the middle of the first; undefined beyond them. */
+/**
+ * Interpolates the position of a load among evenly spaced columns, where 0 is the center of the first. Returns
+ * undefined if the load is out of range.
+ */
 export function placeAmong(columns: readonly Pick<RunColumn, "at">[], load: number): number | undefined {
   const next = columns.findIndex(({ at }) => at >= load);
   if (next < 0 || (next === 0 && columns[0]!.at > load)) return undefined;

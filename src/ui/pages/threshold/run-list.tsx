@@ -8,7 +8,7 @@ interface Props {
   readonly onOpen: (run: TriedRun) => void;
 }
 
-/** Every run by its seed, for whoever does not point at squares. */
+/** Lists every run by seed, as an accessible alternative to the chart. */
 export function RunList({ runs, onOpen }: Props): ReactNode {
   const [isOpen, setOpen] = useState(false);
   return (

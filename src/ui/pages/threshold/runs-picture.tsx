@@ -9,15 +9,15 @@ import { columnsNear, placeAmong, runColumns, type RunColumn } from "./run-colum
 import type { BoundarySoFar, TriedRun } from "./search-boundary.ts";
 
 const LEAST_COLUMN = 60;
-/** A run's mark with the gap beside it. */
+/** Size of a run's marker, including the gap next to it. */
 const CELL = 9;
 const MARK = 6;
-/** Top of the columns. */
+/** Y coordinate of the top of the columns. */
 const TOP = 124;
 /** The preferred maximum height of a column, in rows. A column exceeds it only if there is no space to widen it. */
 const MOST_ROWS = 10;
 const LEAST_ACROSS = 4;
-/** Of the number under the band. */
+/** Width of the threshold label below the band. */
 const POINT_WIDTH = 56;
 
 interface Props {
@@ -26,7 +26,7 @@ interface Props {
   readonly onOpen: (run: TriedRun) => void;
 }
 
-/** All loads in one band, and under it the runs at those near the breaking point. */
+/** Draws the load band and, below it, the individual runs near the threshold. */
 export function RunsPicture({ question, soFar, onOpen }: Props): ReactNode {
   const frame = useRef<HTMLDivElement>(null);
   const { width } = useSize(frame);
@@ -36,7 +36,7 @@ export function RunsPicture({ question, soFar, onOpen }: Props): ReactNode {
   const columns = columnsNear(runColumns(soFar.runs), soFar.result?.point, most);
   const longest = Math.max(1, ...columns.map(({ runs }) => runs.length));
   const columnWidth = width / Math.max(1, columns.length);
-  // One cell stays free between neighboring columns.
+  // Leave one empty cell between adjacent columns.
   const fitting = Math.floor(columnWidth / CELL) - 1;
   const across = Math.max(LEAST_ACROSS, Math.min(fitting, Math.ceil(longest / MOST_ROWS)));
   const rows = Math.max(LEAST_ACROSS, Math.ceil(longest / across));
@@ -146,7 +146,7 @@ interface IntervalProps {
   readonly floor: number;
 }
 
-/** The point among the columns, and the interval as a bracket over them. */
+/** Marks the threshold among the columns and draws its confidence interval as a bracket. */
 function Interval({ columns, soFar: { result }, columnWidth, floor }: IntervalProps): ReactNode {
   if (result?.kind !== "found") return null;
   const placeOf = (load: number | undefined): number | undefined => {

@@ -19,33 +19,33 @@ import { findCapacity, type Capacity } from "./capacity.ts";
 export interface TriedRun {
   readonly at: number;
   readonly seed: string;
-  /** Whether it came back; undefined where it was too short to tell. */
+  /** Whether the system recovered. Undefined if the run was too short to decide. */
   readonly didHold: boolean | undefined;
-  /** True if the run exceeded `run.budget`. */
+  /** Whether the run exceeded `run.budget`. */
   readonly hasStoppedEarly?: true;
   /** The value of `run.until` if the run had to be extended. */
   readonly extendedTo?: string;
 }
 
 export interface BoundarySoFar {
-  /** In the order in which they ended. */
+  /** In order of completion. */
   readonly runs: readonly TriedRun[];
   readonly expected: number;
   /** Accounts for all of `runs`. Undefined until the first batch has covered the range. */
   readonly result?: BoundaryResult;
-  /** There are no more runs to come for it. */
+  /** Whether the search has finished. */
   readonly isSettled: boolean;
-  /** Present once the search is settled. */
+  /** Present once the search has finished. */
   readonly warnings?: readonly string[];
   readonly missedFaultRuns?: MissedFaultRuns | undefined;
   /** Measured last, and only if the system does not recover at high loads. */
   readonly capacity?: Capacity;
 }
 
-/** The rows of runs that were computed before, by `keyOf`. */
+/** Cached run results, keyed by settings and seed. */
 export type KnownRows = Map<string, SweepRow>;
 
-/** Wider than the command line's: somebody waits for the answer. */
+/** Coarser than the command-line default, to keep the UI interactive. */
 export const PRECISION = 0.05;
 export const MOST_RUNS = 600;
 

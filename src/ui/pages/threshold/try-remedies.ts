@@ -4,21 +4,21 @@ import type { Crew } from "../../run/worker-pool/crew.ts";
 import type { BoundaryAddress } from "../../views/experiments/boundary-address.ts";
 import { runSource, type RunSource } from "../../run/worker-pool/run-source.ts";
 
-/** What was tried on the run, all with the same seed. */
+/** Results of the mitigation runs, which all use the same seed. */
 export interface Tried {
   readonly remedies: Remedies;
   readonly seed: string;
   readonly from: RunSource;
-  /** By `Remedy.say`, as far as they are computed; the run without any remedy is that of `ALONE`. */
+  /** Completed runs, keyed by `Remedy.say`. The baseline run without a mitigation has the key `NO_MITIGATION`. */
   readonly runs: ReadonlyMap<string, RemedyRun>;
 }
 
 export const ALONE = "";
 
-/** Runs that were computed before, by their settings. */
+/** Cached mitigation runs, keyed by settings and seed. */
 export type KnownRuns = Map<string, RemedyRun>;
 
-/** Has one run made for each remedy that the document's lesson, or the next one, speaks of. */
+/** Runs each mitigation that the scenario's lesson or the following lesson describes. */
 export async function tryRemedies(
   crew: Crew,
   own: RunSource,

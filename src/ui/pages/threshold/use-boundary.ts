@@ -7,29 +7,29 @@ import { runSource, type RunSource } from "../../run/worker-pool/run-source.ts";
 import { searchBoundary, type BoundarySoFar, type KnownRows } from "./search-boundary.ts";
 import { tryRemedies, type KnownRuns, type Tried } from "./try-remedies.ts";
 
-/** What the page knows. */
+/** State of the threshold page. */
 export interface Boundary {
   readonly phase: "running" | "done" | "cancelled" | "failed";
   readonly from?: RunSource;
   readonly question?: LoadQuestion;
   readonly soFar?: BoundarySoFar;
-  /** Absent where no lesson speaks of any remedy. */
+  /** Absent if no lesson describes a mitigation. */
   readonly tried?: Tried;
-  /** With `failed`: why there is no answer. */
+  /** Set if `phase` is `failed`. */
   readonly error?: string;
-  /** Wall time of all runs, and the workers that shared it. */
+  /** Total wall-clock time of the runs, and the number of workers used. */
   readonly tookMs: number;
   readonly workers: number;
 }
 
-/** What was computed last in this visit, for readers who come back from a run or go on after they cancelled. */
+/** Results of the last search, cached for when the user navigates back from a run or resumes after canceling. */
 let kept = keepNothing("");
 
 function keepNothing(of: string): { of: string; rows: KnownRows; runs: KnownRuns; tookMs: number } {
   return { of, rows: new Map(), runs: new Map(), tookMs: 0 };
 }
 
-/** Searches in workers for the breaking point of an address's document. */
+/** Searches in workers for the recovery threshold of the scenario identified by the URL. */
 export function useBoundary(
   address: BoundaryAddress,
 ): Boundary & { readonly cancel: () => void; readonly goOn: () => void } {
@@ -75,7 +75,7 @@ export function useBoundary(
       (error: unknown) => end.current("failed", error instanceof Error ? error.message : String(error)),
     );
     return () => end.current("cancelled");
-    // The page is mounted anew for every address.
+    // The page is remounted whenever the URL changes.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [round]);
   return { ...boundary, cancel: () => end.current("cancelled"), goOn: () => setRound((one) => one + 1) };

@@ -2,8 +2,8 @@ import { countLeading } from "../../../base/index.ts";
 import type { TraceColumns } from "./progress.ts";
 
 /**
- * The page's copy of the trace: the same columns, growing at their end. Readers may keep the object; the arrays
- * are replaced when they grow, so they are read through it every time.
+ * The UI's append-only copy of the trace, in columnar form. Callers may hold this object, but not its arrays, which are
+ * reallocated as they grow.
  */
 export class Columns {
   length = 0;
@@ -15,7 +15,11 @@ export class Columns {
   cause = new Uint32Array(1024);
   waitUs = new Float64Array(1024);
 
-  /** Adds records that follow those already here; `chunk.from` must be the length. */
+  /**
+   * Appends records.
+   *
+   * @throws Error if `chunk` is not empty and `chunk.from` differs from `length`.
+   */
   append(chunk: TraceColumns): void {
     if (chunk.count === 0) return;
     if (chunk.from !== this.length) {
@@ -32,7 +36,7 @@ export class Columns {
     this.length += chunk.count;
   }
 
-  /** The records `from` ≤ index < `end`: views, good until the next append. */
+  /** Returns views of the records in [from, end). They are valid until the next append. */
   slice(from: number, end: number): TraceColumns {
     return {
       from,
@@ -47,7 +51,7 @@ export class Columns {
     };
   }
 
-  /** The last record at or before `us`, by binary search; −1 when there is none. */
+  /** Returns the index of the last record at or before `us`, or −1 if there is none. */
   lastAt(us: number): number {
     return countLeading(this.length, (index) => this.timeUs[index]! <= us) - 1;
   }
@@ -65,7 +69,7 @@ export class Columns {
   }
 }
 
-/** A longer array that begins like a shorter one. */
+/** Copies `from` to the start of the larger array `to` and returns `to`. */
 export function grown<T extends { set(from: T): void }>(from: T, to: T): T {
   to.set(from);
   return to;

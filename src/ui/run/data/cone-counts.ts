@@ -4,8 +4,8 @@ import type { LightCone } from "./light-cone.ts";
 import type { RunData } from "./run-data.ts";
 
 /**
- * Number of events in a cone and beside it, of those of nodes up to `seenEvent`, without a walk. What was dropped
- * is no event of its receiver, and the cone's own event is none of the three.
+ * Counts the node events up to `seenEvent` that are in the past of, in the future of, or concurrent with the cone's
+ * event, without scanning the trace. Dropped messages and the event itself are excluded.
  */
 export function coneCounts(
   cone: LightCone,

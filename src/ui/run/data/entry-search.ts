@@ -1,20 +1,22 @@
 import type { Frame } from "../../../session/index.ts";
 import type { RunData } from "./run-data.ts";
 
-/** A line in the log of a node. */
+/** An entry in a node's replicated log. */
 export interface LogEntry {
   readonly node: number;
   readonly index: number;
   readonly term: number;
 }
 
-/** The question about an entry: whether the node holds it, or knows that it is committed. */
+/** The state to search for: the node stores the entry, or knows that it is committed. */
 export type EntryState = "held" | "committed";
 
 /**
- * The record at which an entry of a node's log, as it stands after record `event`, came to be in a state. Programs
- * tell nobody what they append, so states are asked for by bisection: about twenty whatever the length of the run.
- * An entry that went and came back has several such records; this gives one of them. −1: it is not in that state.
+ * Finds the record at which a log entry reached `state`, looking back from record `event`. Programs do not report
+ * appends, so this bisects over frames, which takes about 20 queries even for a long run. If the entry was removed and
+ * appended again, any one of the transitions may be returned.
+ *
+ * @returns -1 if the entry is not in that state after `event`.
  */
 export async function whenEntry(
   data: RunData,
@@ -29,7 +31,7 @@ export async function whenEntry(
   let having = event;
   while (having - without > 1) {
     const middle = (without + having) >>> 1;
-    // Only its own records change a node.
+    // A node's state changes only at its own records.
     const at = data.lanes.previous(entry.node, middle + 1);
     if (at <= without) {
       without = middle;
@@ -42,7 +44,7 @@ export async function whenEntry(
   return having;
 }
 
-/** A node that is down shows no log: what counts is what it held when it crashed. */
+/** Returns `event`, or the last event before the crash if the node is down, since a crashed node exposes no log. */
 function upBefore(data: RunData, node: number, event: number): number {
   const phase = data.nodes.at(node, event);
   return phase.status === "down" ? phase.event - 1 : event;
@@ -52,7 +54,7 @@ function isSo(frame: Frame | undefined, { node, index, term }: LogEntry, state: 
   const log = frame?.nodes[node]?.log ?? [];
   const cell = log.find((one) => one.index === index);
   if (cell !== undefined) return cell.term === term && (state === "held" || cell.committed);
-  // Only the newest entries are shown: whoever holds later ones holds this one.
+  // A frame contains only the newest entries. A node that has later entries also has this one.
   const first = log[0];
   return first !== undefined && first.index > index && (state === "held" || first.committed);
 }

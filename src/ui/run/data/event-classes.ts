@@ -2,31 +2,34 @@ import { countLeading } from "../../../base/index.ts";
 import type { Columns } from "./columns.ts";
 import { EventKind } from "./kinds.ts";
 
-/** All properties of a record but its time and cause: records alike in these are counted together. */
+/** An equivalence class of records with the same kind, node, peer, and tag. Records are counted per class. */
 export interface EventClass {
   readonly kind: number;
   readonly node: number;
   readonly peer: number;
   readonly tag: number;
-  /** The first record of the class: it stands for all of them where a test reads records. */
+  /** The first record in the class. It represents the class for predicates that take a record. */
   readonly first: number;
 }
 
-/** Records between two rows of counts, at least; and this many times the classes, so that rows stay small beside records. */
+/**
+ * Minimum number of records per block. A block also spans at least `RECORDS_PER_COUNT` records per class, which keeps
+ * the index small relative to the trace.
+ */
 const SHORTEST_BLOCK = 256;
 const RECORDS_PER_COUNT = 2;
 const RECENT = 4_096;
 
 /**
- * Number of records of each class before any record, exactly, in a walk of bounded length: rows of counts stand
- * every few hundred records, and the rest of the way is walked. Whatever is a sum over classes (a lane's activity,
- * the traffic between two lanes, the matches of a search) is known for any stretch of time from two such looks.
+ * Exact prefix counts of records by class. A row of cumulative counts is stored every few hundred records, and a query
+ * scans forward from the nearest row. Any sum over classes, such as a node's activity, the traffic on a link, or the
+ * matches of a search, takes two queries for any time range.
  */
 export class EventClasses {
-  /** In the order of their first records. */
+  /** In order of first appearance. */
   readonly list: EventClass[] = [];
   readonly #ids = new Map<number, number>();
-  /** The keys that were asked for last, by their last bits: a run has some hundred classes, and most records a known one. */
+  /** Direct-mapped cache of class lookups. A run has a few hundred classes, and most records belong to a known one. */
   readonly #recentKeys = new Float64Array(RECENT).fill(-1);
   readonly #recentIds = new Uint32Array(RECENT);
   readonly #nodes: number;
@@ -35,7 +38,9 @@ export class EventClasses {
   #length = 0;
   #counts = new Uint32Array(64);
   #rows = new Uint32Array(1024);
-  /** Per row: the record before which it counts, and where it begins in `#rows`; it ends where the next begins. */
+  /**
+   * For each row, the record before which it counts and its offset in `#rows`. A row ends where the next one starts.
+   */
   readonly #rowRecord: number[] = [0];
   readonly #rowStart: number[] = [0, 0];
 
@@ -44,7 +49,7 @@ export class EventClasses {
     this.#tags = tags + 1;
   }
 
-  /** Takes in the records that were added since the last call. */
+  /** Indexes the records appended since the last call. */
   extend(columns: Columns): void {
     this.#reserve(columns.length);
     for (let record = this.#length; record < columns.length; record++) {
@@ -60,7 +65,10 @@ export class EventClasses {
     return this.#classOf[record]!;
   }
 
-  /** Sets `counts[id]` to the number of records of each class before record `end`. It is as long as `list`, or longer. */
+  /**
+   * Sets `counts[id]` to the number of records of each class before record `end`. `counts` must be at least as long as
+   * `list`.
+   */
   countsBefore(end: number, counts: Uint32Array): void {
     const row = this.#rowBefore(end);
     counts.fill(0);
@@ -68,20 +76,20 @@ export class EventClasses {
     this.#walk(counts, this.#rowRecord[row]!, end);
   }
 
-  /** Makes the counts before record `from` those before record `end`, where `from ≤ end`. */
+  /** Advances prefix counts from record `from` to record `end`. Requires `from ≤ end`. */
   moveCounts(counts: Uint32Array, from: number, end: number): void {
     if (this.#rowRecord[this.#rowBefore(end)]! <= from) this.#walk(counts, from, end);
     else this.countsBefore(end, counts);
   }
 
-  /** Number of records before record `end` that are of a class in `isWanted`. */
+  /** Counts the records before `end` whose class is selected in `isWanted`. */
   countWanted(isWanted: Uint8Array, end: number): number {
     const counts = new Uint32Array(this.list.length);
     this.countsBefore(Math.min(end, this.#length), counts);
     return counts.reduce((sum, count, id) => sum + (isWanted[id] === 1 ? count : 0), 0);
   }
 
-  /** The first wanted record at `from` or later and before `end`, or −1. Blocks without one are passed over. */
+  /** Returns the first record in [from, end) with a selected class, or −1. Skips blocks that have none. */
   nextWanted(isWanted: Uint8Array, from: number, end: number): number {
     const limit = Math.min(end, this.#length);
     for (let record = Math.max(0, from); record < limit;) {
@@ -95,7 +103,7 @@ export class EventClasses {
     return -1;
   }
 
-  /** The last wanted record before `end`, or −1. */
+  /** Returns the last record before `end` with a selected class, or −1. */
   previousWanted(isWanted: Uint8Array, end: number): number {
     for (let limit = Math.min(end, this.#length); limit > 0;) {
       const row = this.#rowBefore(limit - 1);
@@ -109,7 +117,10 @@ export class EventClasses {
     return -1;
   }
 
-  /** Whether the records from a row to the next have a wanted one; the last row's are not known. */
+  /**
+   * Returns whether the block that starts at `row` may contain a selected class. Always true for the last block, which
+   * has no end counts yet.
+   */
   #hasWanted(row: number, isWanted: Uint8Array): boolean {
     if (row + 1 >= this.#rowRecord.length) return true;
     const [start, next, end] = [
@@ -125,7 +136,7 @@ export class EventClasses {
     return false;
   }
 
-  /** The last row at or before a record. */
+  /** Returns the last row at or before a record. */
   #rowBefore(record: number): number {
     return Math.max(0, countLeading(this.#rowRecord.length, (row) => this.#rowRecord[row]! <= record) - 1);
   }
@@ -174,7 +185,7 @@ export class EventClasses {
     return id;
   }
 
-  /** One number for each class; a node that is none of the run's is like any other that is none. */
+  /** Packs a class into a number. All out-of-range node IDs map to the same value. */
   #keyOf(kind: number, node: number, peer: number, tag: number): number {
     const nodes = this.#nodes;
     const place = Math.min(node, nodes - 1) * nodes + Math.min(peer, nodes - 1);
@@ -187,12 +198,12 @@ export class EventClasses {
   }
 }
 
-/** Only messages, timers and ends of connections are distinguished by their names. */
+/** Returns the record's tag, or 0 if its kind has no tag. */
 function tagOf(columns: Columns, record: number): number {
   return hasTag(columns.kind[record]!) ? columns.tag[record]! : 0;
 }
 
-/** True of the kinds whose records name a message, a timer or the end of a connection. */
+/** Returns whether records of this kind name a message, a timer, or a disconnection. */
 function hasTag(kind: number): boolean {
   return kind !== EventKind.start && kind !== EventKind.disk && kind !== EventKind.fault;
 }

@@ -3,7 +3,7 @@ import type { RunInfo } from "../../../session/index.ts";
 import { dropText, EventKind, isDrop } from "./kinds.ts";
 import type { RunData } from "./run-data.ts";
 
-/** An event in a few words, from what the page knows: the engine has a longer sentence. */
+/** Formats a short event description from the UI's copy of the trace. The engine provides a longer one. */
 export function eventWords(info: RunInfo, { columns, faults }: RunData, event: number): string {
   const kind = columns.kind[event]!;
   const node = info.nodes[columns.node[event]!]?.name ?? "";
@@ -18,10 +18,10 @@ export function eventWords(info: RunInfo, { columns, faults }: RunData, event: n
   return faultWords(faults.texts.get(event) ?? "a fault").replace(OPERATION, "operation by hand: ");
 }
 
-/** Prefix of notes on operations in the fault plan: they stand among faults and are none. */
+/** Prefix of the notes for operations in the fault plan. They are recorded as faults but are not faults. */
 const OPERATION = /^operation /;
 
-/** The kind in one word, for the table and its filter; `text` is the record's note, if there is one. */
+/** Returns a one-word label of the event kind for the table and its filter. `text` is the record's note, if any. */
 export function kindWord(kind: number, text = ""): string {
   if (kind === EventKind.start) return "start";
   if (kind === EventKind.deliver) return "message";

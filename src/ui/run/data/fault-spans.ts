@@ -4,13 +4,13 @@ export type { FaultSpan };
 
 /** The faults of a run so far. */
 export interface FaultSpans {
-  /** Their texts lack the planned duration, which a repair can cut short. */
+  /** The descriptions omit the planned duration because a repair can end a fault early. */
   spans: readonly FaultSpan[];
-  /** Description of a fault's event, by event. */
+  /** Fault descriptions, keyed by event. */
   readonly texts: Map<number, string>;
 }
 
-/** Whether a fault has no duration, like a repair or a load that stays. */
+/** Returns whether a fault has no duration, such as a repair or a permanent load change. */
 export function isInstant({ startUs, endUs }: FaultSpan): boolean {
   return endUs === startUs;
 }

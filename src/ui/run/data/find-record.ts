@@ -2,7 +2,7 @@ import type { InFlight } from "../../../session/index.ts";
 import type { Columns } from "./columns.ts";
 import { EventKind, isMessage } from "./kinds.ts";
 
-/** The record that ends the flight of a message; −1 as long as it is not computed. */
+/** Returns the record at which a message is delivered or dropped, or −1 if it has not been simulated yet. */
 export function recordOfFlight(columns: Columns, { from, to, cause, tag, arrivesUs }: InFlight): number {
   return findAt(
     columns,
@@ -16,7 +16,7 @@ export function recordOfFlight(columns: Columns, { from, to, cause, tag, arrives
   );
 }
 
-/** The record at which a timer fires that is due at `dueUs`; −1 when it does not: it was set anew, or stopped. */
+/** Returns the record at which a timer due at `dueUs` fires, or −1 if it was reset or canceled. */
 export function recordOfTimer(columns: Columns, node: number, tag: number, dueUs: number): number {
   return findAt(
     columns,
@@ -28,7 +28,7 @@ export function recordOfTimer(columns: Columns, node: number, tag: number, dueUs
   );
 }
 
-/** The first fault of an instant, −1 where none strikes then. */
+/** Returns the first fault record at time `us`, or −1 if there is none. */
 export function recordOfFault(columns: Columns, us: number): number {
   let first = -1;
   for (let record = columns.lastAt(us); record >= 0 && columns.timeUs[record] === us; record--) {
@@ -37,7 +37,7 @@ export function recordOfFault(columns: Columns, us: number): number {
   return first;
 }
 
-/** Among the records of one instant. */
+/** Returns the last record at time `us` that satisfies the predicate, or −1. */
 function findAt(columns: Columns, us: number, isWanted: (record: number) => boolean): number {
   for (let record = columns.lastAt(us); record >= 0 && columns.timeUs[record] === us; record--) {
     if (isWanted(record)) return record;

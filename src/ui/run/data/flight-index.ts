@@ -5,18 +5,19 @@ import { isMessage, NO_CAUSE } from "./kinds.ts";
 const BLOCK = 10;
 
 /**
- * Finds the messages in flight at any record: those sent at or before it that arrive, or are dropped, after it.
+ * Finds the messages in flight at any record: those sent at or before it and delivered or dropped after it.
  *
- * An interval tree over blocks of records. A flight that crosses a block's end is kept once, in the smallest aligned
- * group of blocks that holds all of it: level 1 has groups of two, level 2 of four. A query reads the rest of its own
- * block and one list a level, so it costs as much as messages are in flight, not as much as the run is long.
+ * The index is an interval tree over blocks of records. A message that crosses a block boundary is stored once, in the
+ * smallest aligned group of blocks that contains its whole flight. Level 1 has groups of two blocks, level 2 groups of
+ * four, and so on. A query scans the rest of its own block and one list per level, so its cost depends on the number of
+ * messages in flight, not on the length of the run.
  */
 export class FlightIndex {
-  /** By level − 1, then by group: records that end a flight, ascending. */
+  /** Delivery and drop records in ascending order, indexed by level − 1 and then by group. */
   readonly #levels: number[][][] = [];
   #indexed = 0;
 
-  /** Takes in the records that were added since the last call. */
+  /** Indexes the records appended since the last call. */
   extend(columns: Columns): void {
     for (let record = this.#indexed; record < columns.length; record++) {
       const cause = columns.cause[record]!;
@@ -28,7 +29,7 @@ export class FlightIndex {
     this.#indexed = columns.length;
   }
 
-  /** Records that end the flights open right after record `event`, in no particular order. */
+  /** Returns the delivery or drop records of the messages in flight just after `event`, in no particular order. */
   at(columns: Columns, event: number): number[] {
     if (event < 0) return [];
     const found: number[] = [];

@@ -1,7 +1,7 @@
 import type { Frame, NodeFrame } from "../../../session/index.ts";
 import { secondsText } from "../../shared/format/time.ts";
 
-/** One thing of a node that an event changed, in words. Empty: it was not there. */
+/** A node property that an event changed, formatted for display. An empty string means that the property was absent. */
 export interface Change {
   readonly what: string;
   readonly before: string;
@@ -13,7 +13,7 @@ export interface NodeChanges {
   readonly changes: readonly Change[];
 }
 
-/** Differences between the states right before and right after an event, node by node. */
+/** Returns the per-node differences between the states before and after an event. */
 export function frameChanges(
   before: Frame,
   after: Frame,
@@ -38,7 +38,7 @@ function nodeChanges(before: NodeFrame, after: NodeFrame, termWord = "term"): Ch
   })).filter((change) => change.before !== change.after);
 }
 
-/** Everything that can be said of a node, each under a name of its own. Its clock runs anyway. */
+/** Returns a node's properties by unique label. The clock is omitted because it always changes. */
 function factsOf(
   { status, role, term, rows, log, disk, timers }: NodeFrame,
   termWord: string,

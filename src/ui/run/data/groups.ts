@@ -1,15 +1,15 @@
 import type { NodeInfo } from "../../../session/index.ts";
 
-/** A system, or a group of clients, in a run of several systems. */
+/** A system or a client group in a run with multiple systems. */
 export interface NodeGroup {
   readonly name: string;
-  /** Ids, ascending. */
+  /** Node IDs in ascending order. */
   readonly nodes: readonly number[];
-  /** Of clients: the system that they call. */
+  /** For a client group, the system that it calls. */
   readonly calls: string | undefined;
 }
 
-/** All groups, systems first. None where a run has a single system: its nodes need no further name. */
+/** Returns all groups, systems first. Returns none if the run has a single system, whose nodes need no grouping. */
 export function groupsOf(nodes: readonly NodeInfo[]): readonly NodeGroup[] {
   const groups = new Map<string, { name: string; nodes: number[]; calls: string | undefined }>();
   for (const [id, { group, calls }] of nodes.entries()) {
@@ -24,16 +24,18 @@ export function groupsOf(nodes: readonly NodeInfo[]): readonly NodeGroup[] {
 
 export const isSystem = ({ calls }: NodeGroup): boolean => calls === undefined;
 
-/** A node's name where its group's stands beside it: the number of a numbered node, `store2` → `2`. */
+/** Returns a node's short name for display next to its group name: `store2` becomes `2`. */
 export function nameInGroup({ name, group }: Pick<NodeInfo, "name" | "group">): string {
   const number = group !== undefined && name.startsWith(group) ? name.slice(group.length) : "";
   return /^\d+$/.test(number) ? number : name;
 }
 
-/** A name for the ear and for whoever speaks to the page: `store 2`, where only the `2` is to be seen. */
+/** Returns the accessible name for screen readers and voice control, such as `store 2` when only `2` is visible. */
 export const spokenName = (name: string, shown: string): string =>
   shown === name ? name : `${name.slice(0, name.length - shown.length)} ${shown}`;
 
-/** Whether the clients call more than one system: their history is then no single object's. */
+/**
+ * Returns whether the clients call more than one system, in which case the history does not describe a single object.
+ */
 export const callsSeveral = (nodes: readonly NodeInfo[]): boolean =>
   new Set(nodes.flatMap(({ calls }) => calls ?? [])).size > 1;

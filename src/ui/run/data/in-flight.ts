@@ -2,7 +2,7 @@ import type { Columns } from "./columns.ts";
 import { EventKind, NO_CAUSE } from "./kinds.ts";
 import type { RunData } from "./run-data.ts";
 
-/** A message on its way at some moment. `record` is where its flight ends; negative if the run stops before that. */
+/** A message in flight. `record` is its delivery or drop record, or negative if the run ends before that. */
 export interface Flight {
   readonly record: number;
   /** The record that sent it. */
@@ -11,22 +11,25 @@ export interface Flight {
   readonly to: number;
   readonly tag: number;
   readonly sentUs: number;
-  /** When it reaches its receiver. From then until `endUs` it waits there, because the node is busy or paused. */
+  /** Arrival time at the receiver. The message is then queued until `endUs` if the node is busy or paused. */
   readonly arrivalUs: number;
   readonly endUs: number;
-  /** The kind of the record that ends it: delivered, or how it is dropped. */
+  /** Kind of the final record: a delivery or a type of drop. */
   readonly endKind: number;
 }
 
-/** Messages in flight or waiting at their receiver, `all` of them counted; `newest` are those sent last, in the order of their sending. */
+/**
+ * Messages in flight or queued at their receiver. `all` is the total count, and `newest` has the most recently sent
+ * ones in send order.
+ */
 export interface Flights {
   readonly all: number;
   readonly newest: readonly Flight[];
 }
 
 /**
- * The messages in flight right after record `event`, from the trace and the messages pending at its end: exact at every instant between two events,
- * without asking the engine. At most `most` are returned; of some only, where `isWanted` says which.
+ * Returns the messages in flight just after record `event`. They are derived exactly from the trace and the messages
+ * pending at its end, without querying the engine. At most `limit` of those that satisfy `isWanted` are listed.
  */
 export function flightsAt(
   { columns, flights, pending }: RunData,
@@ -56,7 +59,7 @@ export function flightsAt(
   return { all: wanted.length, newest: wanted.slice(-most) };
 }
 
-/** Share of its way that a message has gone: 0 … 1. */
+/** Returns the fraction of its transit time that a message has completed, in [0, 1]. */
 export function progressOf(flight: Flight, timeUs: number): number {
   const lengthUs = flight.arrivalUs - flight.sentUs;
   return lengthUs <= 0 ? 1 : Math.min(1, Math.max(0, (timeUs - flight.sentUs) / lengthUs));

@@ -1,7 +1,6 @@
 /**
- * Kinds of records in the trace. The numbers are the engine's (`src/runtime/event-kind.ts`), which never change
- * once they stood in a fingerprint; written out here, for importing them would load the engine into the page. A
- * test holds both equal.
+ * Trace record kinds, duplicated from `src/runtime/event-kind.ts` because importing them would pull the engine into the
+ * UI bundle. The values are part of fingerprints and never change. A test checks that both copies match.
  */
 export const EventKind = {
   start: 1,
@@ -19,21 +18,21 @@ export const EventKind = {
   moment: 13,
 } as const;
 
-/** In place of a cause: it came from outside the run. */
+/** Sentinel cause of an event that originates outside the run. */
 export const NO_CAUSE = 0xffffffff;
-/** In place of a node: it concerns none in particular. */
+/** Sentinel node ID of an event that is not specific to a node. */
 export const NO_NODE = 0xffff;
 
 export function isDrop(kind: number): boolean {
   return kind >= EventKind.dropLoss && kind <= EventKind.dropClosed;
 }
 
-/** True of records that end a message's flight: it arrived, or it was dropped where it would have arrived. */
+/** Returns whether the kind is a message delivery or drop. Drops are recorded at the receiver. */
 export function isMessage(kind: number): boolean {
   return kind === EventKind.deliver || isDrop(kind);
 }
 
-/** The reason for which a message was dropped, in words. */
+/** Formats the reason a message was dropped. */
 export function dropText(kind: number): string {
   if (kind === EventKind.dropCut) return "no link";
   if (kind === EventKind.dropDown) return "node is down";

@@ -2,8 +2,8 @@ import { countLeading } from "../../../base/index.ts";
 import type { Columns } from "./columns.ts";
 
 /**
- * For each node the records that happened at it, ascending: next and previous event of a node, and how many
- * fall into a stretch of time, without a walk over the run.
+ * Indexes records by node, to find a node's next or previous event and count its events in a range without scanning the
+ * trace.
  */
 export class LaneIndex {
   readonly #lanes: Uint32Array[];
@@ -15,7 +15,7 @@ export class LaneIndex {
     this.#lengths = new Array<number>(nodes).fill(0);
   }
 
-  /** Takes in the records that were added since the last call. */
+  /** Indexes the records appended since the last call. */
   extend(columns: Columns): void {
     for (let index = this.#indexed; index < columns.length; index++) {
       const node = columns.node[index]!;
@@ -33,24 +33,24 @@ export class LaneIndex {
     this.#indexed = columns.length;
   }
 
-  /** The first record of the node after `index`, or −1. */
+  /** Returns the node's first record after `index`, or −1. */
   next(node: number, index: number): number {
     const rank = this.#rank(node, index + 1);
     return rank < (this.#lengths[node] ?? 0) ? this.#lanes[node]![rank]! : -1;
   }
 
-  /** The last record of the node before `index`, or −1. */
+  /** Returns the node's last record before `index`, or −1. */
   previous(node: number, index: number): number {
     const rank = this.#rank(node, index);
     return rank > 0 ? this.#lanes[node]![rank - 1]! : -1;
   }
 
-  /** Number of the node's records with `from ≤ index < to`. */
+  /** Counts the node's records in [from, to). */
   count(node: number, from: number, to: number): number {
     return Math.max(0, this.#rank(node, to) - this.#rank(node, from));
   }
 
-  /** Number of the node's records before record `index`. */
+  /** Counts the node's records before record `index`. */
   #rank(node: number, index: number): number {
     const lane = this.#lanes[node];
     if (lane === undefined) return 0;

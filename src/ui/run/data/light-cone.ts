@@ -2,31 +2,35 @@ import type { Columns } from "./columns.ts";
 import { isDrop, NO_CAUSE } from "./kinds.ts";
 
 /**
- * The light cone of an event: what could have caused it and what it could have caused. Happens-before is the
- * order of events at one node plus the way from a message's sending to its arrival (Lamport 1978), so the cone is
- * known from one bound a node: the past is everything at the node up to `past[node]`, the future everything
- * from `future[node]` on. A dropped message tells its receiver nothing and bounds nothing.
+ * The light cone of an event: its causal past and future.
+ *
+ * Happens-before is the order of events on each node plus the edges from send to delivery (Lamport 1978), so one bound
+ * per node defines each half of the cone. The past is every event on a node up to `past[node]`, and the future is every
+ * event from `future[node]` on. A dropped message creates no edge.
  */
 export interface LightCone {
   readonly event: number;
-  /** Last record of the node in the past; −1 when none is. */
+  /** Each node's last record in the causal past, or −1 if there is none. */
   readonly past: Int32Array;
-  /** First record of the node in the future; `NEVER` as long as none is. */
+  /** Each node's first record in the causal future, or `NEVER` if none has been found yet. */
   readonly future: Float64Array;
-  /** Records from here on were looked at for the past; nothing before it can add to it once it is 0. */
+  /** Lowest record scanned for the past. The past is complete when this is 0. */
   reached: number;
-  /** Records up to here were looked at for the future. */
+  /** Highest record scanned for the future. */
   scanned: number;
 }
 
 const NEVER = Infinity;
 
-/** The cone of record `event`; its future is found by `extendCone`, and by `extendPast` what `most` records left of its past. */
+/**
+ * Creates the light cone of record `event`, scanning at most `maxRecords` records of its past. Call `extendPast` to
+ * finish the past and `extendCone` to compute the future.
+ */
 export function coneOf(columns: Columns, event: number, nodes: number, most = Infinity): LightCone {
   const past = new Int32Array(nodes).fill(-1);
   const future = new Float64Array(nodes).fill(NEVER);
   const node = columns.node[event]!;
-  // A dropped message never happened at its receiver: only its sender's past counts.
+  // A dropped message is not an event at its receiver, so only the sender's past counts.
   if (node < nodes && !isDrop(columns.kind[event]!)) {
     past[node] = event;
     future[node] = event;
@@ -38,14 +42,14 @@ export function coneOf(columns: Columns, event: number, nodes: number, most = In
   return cone;
 }
 
-/** Goes on looking for the past over at most `most` records; true when all of it is known. */
+/** Scans up to `maxRecords` more records for the causal past. Returns true when the past is complete. */
 export function extendPast(cone: LightCone, columns: Columns, most: number): boolean {
   const { past } = cone;
   const end = Math.max(0, cone.reached - most);
   let floor = lowest(past);
   let record = cone.reached - 1;
   for (; record >= end; record--) {
-    // A cause is earlier than what it causes: from here on no bound can be raised.
+    // Causes precede their effects, so no earlier record can raise a bound.
     if (record <= floor) return finishPast(cone);
     if (record > (past[columns.node[record]!] ?? -1) || isDrop(columns.kind[record]!)) continue;
     const cause = columns.cause[record]!;
@@ -60,10 +64,10 @@ function finishPast(cone: LightCone): true {
   return true;
 }
 
-/** Follows the future up to record `end`, going on from where the last call stopped. */
+/** Extends the causal future up to record `end`, resuming where the last call stopped. */
 export function extendCone(cone: LightCone, columns: Columns, end: number): void {
   const { future } = cone;
-  // Once every node is reached nothing more can be found.
+  // Once every node is in the future, further records cannot change the bounds.
   const isEverywhere = future.every((first) => first <= cone.scanned);
   for (
     let record = isEverywhere ? end + 1 : cone.scanned + 1;
@@ -95,14 +99,14 @@ export function isInFuture(cone: LightCone, columns: Columns, record: number): b
   return (cone.future[columns.node[record]!] ?? NEVER) <= record;
 }
 
-/** A message belongs to the cone when both its ends do. */
+/** Returns whether both the send and the delivery of a message are in the cone. */
 export function isFlightInCone(cone: LightCone, columns: Columns, record: number): boolean {
   if (isInPast(cone, columns, record)) return true;
   const cause = columns.cause[record]!;
   return cause !== NO_CAUSE && isInFuture(cone, columns, record) && isInFuture(cone, columns, cause);
 }
 
-/** Raises a node's bound to a record; false when it is as high already. */
+/** Raises a node's bound to `record`. Returns false if the bound is unchanged. */
 function raise(past: Int32Array, node: number, record: number): boolean {
   if (node >= past.length || past[node]! >= record) return false;
   past[node] = record;

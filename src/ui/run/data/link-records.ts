@@ -3,23 +3,23 @@ import type { Columns } from "./columns.ts";
 import { isDrop, isMessage, NO_CAUSE } from "./kinds.ts";
 import { rank } from "./rank.ts";
 
-/** Counts of the messages of one directed link up to some event, by their fate. */
+/** Message counts by outcome on one directed link, up to a given event. */
 export interface LinkCounts {
   readonly arrived: number;
   readonly dropped: number;
-  /** The last record that ended a message's flight; −1: none. */
+  /** The last delivery or drop record, or −1 if there is none. */
   readonly last: number;
 }
 
-/** Delays that are looked at to say how long messages take. */
+/** Number of recent messages sampled for the latency distribution. */
 const SAMPLE = 500;
 
-/** The records that end the flight of a message from one node to another, ascending. */
+/** The delivery and drop records of one directed link, in ascending order. */
 export class LinkRecords {
   readonly #from: number;
   readonly #to: number;
   readonly #records: number[] = [];
-  /** Of the first n records, how many were dropped. */
+  /** Prefix sums: element n is the number of drops among the first n records. */
   readonly #dropped: number[] = [0];
   #indexed = 0;
 
@@ -28,7 +28,7 @@ export class LinkRecords {
     this.#to = to;
   }
 
-  /** Takes in what came since the last call: two comparisons a record. */
+  /** Indexes the records appended since the last call. Most records cost at most two comparisons. */
   extend(columns: Columns): void {
     const { node, peer, kind, length } = columns;
     for (let record = this.#indexed; record < length; record++) {
@@ -45,7 +45,10 @@ export class LinkRecords {
     return { arrived: count - dropped, dropped, last: this.#records[count - 1] ?? -1 };
   }
 
-  /** Delays of the newest messages that arrived at or before record `event`, µs, ascending. */
+  /**
+   * Returns the network delays of the newest messages delivered at or before record `event`, in microseconds, sorted in
+   * ascending order.
+   */
   delaysUntil(event: number, columns: Columns): number[] {
     const delays: number[] = [];
     for (let at = rank(this.#records, event + 1) - 1; at >= 0 && delays.length < SAMPLE; at--) {

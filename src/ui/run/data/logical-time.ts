@@ -3,22 +3,22 @@ import { isDrop, NO_CAUSE } from "./kinds.ts";
 import { coneOf, extendPast } from "./light-cone.ts";
 import type { RunData } from "./run-data.ts";
 
-/** Vectors that are remembered at once. */
+/** Maximum number of cached vectors. */
 const MOST_VECTORS = 20_000;
 
 /**
- * Lamport and vector time of the events of nodes (Lamport 1978; Mattern 1988, Fidge 1988): a happens before b if and
- * only if a's vector is less than b's, and then a's Lamport time is less too. A dropped message is no event of its
- * receiver, and a fault comes from outside: neither has a time, both numbers of it are 0.
+ * Lamport timestamps and vector clocks of node events (Lamport 1978; Mattern 1988; Fidge 1988). Event a happens before
+ * b if and only if a's vector is less than b's, which implies that a's Lamport timestamp is also less. Dropped messages
+ * and external faults are not node events and have no timestamps.
  *
- * Lamport times are counted once, as the run goes; a vector follows from the bounds of the past at each node, which
- * are found for the events that are asked for and remembered.
+ * Lamport timestamps are computed incrementally as the trace grows. Vectors are derived on demand from the per-node
+ * bounds of the causal past, which are cached.
  */
 export class LogicalTime {
   readonly #nodes: number;
   readonly #data: Pick<RunData, "columns" | "lanes">;
   #lamport = new Uint32Array(1024);
-  /** The event's place among those of its node, from 1. */
+  /** Position of each event among its node's events, starting at 1. */
   #ordinal = new Uint32Array(1024);
   #length = 0;
   readonly #lastLamport: Uint32Array;
@@ -32,7 +32,7 @@ export class LogicalTime {
     this.#lastOrdinal = new Uint32Array(nodes);
   }
 
-  /** Counts on over at most `most` records; true when it has come to the end of what is there. */
+  /** Processes up to `maxRecords` more records. Returns true when it reaches the end of the trace. */
   extend(most = Infinity): boolean {
     const { columns } = this.#data;
     const end = Math.min(columns.length, this.#length + most);
@@ -49,18 +49,21 @@ export class LogicalTime {
     return end === columns.length;
   }
 
-  /** 0 for what is no event of a node, or not counted yet. */
+  /** Returns the Lamport timestamp, or 0 if the record is not a node event or has not been processed yet. */
   lamport(event: number): number {
     return event < this.#length ? this.#lamport[event]! : 0;
   }
 
-  /** By node, how many of its events happen before `event` or are it; undefined for what is no event of a node. */
+  /**
+   * Returns the vector clock of `event`: per node, the number of events in its causal past, including itself. Returns
+   * undefined if the record is not a node event.
+   */
   vector(event: number): number[] | undefined {
     if (event >= this.#length || !isEvent(this.#data.columns, event, this.#nodes)) return undefined;
     return Array.from(this.#past(event), (bound) => (bound < 0 ? 0 : this.#ordinal[bound]!));
   }
 
-  /** The last record at each node that happens before an event or is it. */
+  /** Returns each node's last record in the causal past of `event`, including `event` itself. */
   #past(event: number): Int32Array {
     const known = this.#pasts.get(event);
     if (known !== undefined) return known;
@@ -70,7 +73,7 @@ export class LogicalTime {
     return past;
   }
 
-  /** From what comes right before it, if that is known: the node's last event and the cause. */
+  /** Merges the pasts of the node's previous event and of the cause. Returns undefined if the former is not cached. */
   #joined(event: number): Int32Array | undefined {
     const { columns } = this.#data;
     const node = columns.node[event]!;
@@ -111,7 +114,7 @@ export class LogicalTime {
   }
 }
 
-/** True of what happened at a node: not of messages that never came, nor of what was done to the run from outside. */
+/** Returns whether a record is a node event, as opposed to a dropped message or an external action. */
 function isEvent(columns: Columns, record: number, nodes: number): boolean {
   return columns.node[record]! < nodes && !isDrop(columns.kind[record]!);
 }

@@ -2,8 +2,8 @@ import { countLeading } from "../../../base/index.ts";
 import { grown } from "./columns.ts";
 
 /**
- * The moments of one kind, ascending by event, in typed arrays: a run of a million events has hundreds of thousands
- * of them. `value` is what the kind makes of it.
+ * Key events of one kind, ordered by event. Uses typed arrays because a run with a million events has hundreds of
+ * thousands of key events. The meaning of `value` depends on the kind.
  */
 export class MomentLane {
   length = 0;
@@ -15,7 +15,7 @@ export class MomentLane {
   add(event: number, timeUs: number, node: number, value: number): void {
     this.#reserve(this.length + 1);
     let at = this.length++;
-    // They come in order; a violation may arrive a little late.
+    // Entries normally arrive in order, but a violation may be reported slightly late.
     for (; at > 0 && this.event[at - 1]! > event; at--) this.#move(at - 1, at);
     this.event[at] = event;
     this.timeUs[at] = timeUs;
@@ -23,12 +23,12 @@ export class MomentLane {
     this.value[at] = value;
   }
 
-  /** Number of moments before record `event`. */
+  /** Counts the key events before record `event`. */
   before(event: number): number {
     return rank(this.event, this.length, event, false);
   }
 
-  /** Number of moments at or before `us`. */
+  /** Counts the key events at or before `us`. */
   until(us: number): number {
     return rank(this.timeUs, this.length, us, true);
   }
@@ -50,7 +50,9 @@ export class MomentLane {
   }
 }
 
-/** Number of the first `length` values, which ascend, that are below `bound`; or equal to it, where that counts. */
+/**
+ * Counts how many of the first `length` sorted values are less than `bound`, or also equal to it if `orEqual` is set.
+ */
 function rank(values: ArrayLike<number>, length: number, bound: number, orEqual: boolean): number {
   return countLeading(length, (at) => (orEqual ? values[at]! <= bound : values[at]! < bound));
 }

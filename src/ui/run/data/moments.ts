@@ -4,7 +4,10 @@ import { MomentLane } from "./moment-lane.ts";
 import { operationText, type Operation } from "./operations.ts";
 import type { Note } from "./progress.ts";
 
-/** A moment worth stopping at. `role`: any change of role but a new leader; `told`: an event that a program announces. */
+/**
+ * A key event at which playback can stop. Kind `role` is any role change other than becoming leader. Kind `told` is an
+ * event that a program announces.
+ */
 export interface Moment {
   readonly event: number;
   readonly timeUs: number;
@@ -16,15 +19,19 @@ export interface Moment {
 export const MOMENT_KINDS = ["leader", "role", "told", "fault", "violation", "commit", "operation"] as const;
 export type MomentKind = (typeof MOMENT_KINDS)[number];
 
-/** Moments that are announced. Commits and completions are too frequent for that: playing can stop at them. */
+/**
+ * Kinds of key events that are narrated. Commits and completions are too frequent to narrate, but playback can stop at
+ * them.
+ */
 export const STORY_KINDS: readonly MomentKind[] = ["leader", "role", "told", "fault", "violation"];
 
-/** Moments at which playing slows down: those that a program announces may be frequent, too. */
+/**
+ * Kinds of key events at which playback slows down. Program announcements are excluded because they may be frequent.
+ */
 export const TURNING_KINDS: readonly MomentKind[] = ["leader", "role", "fault", "violation"];
 
 /**
- * The moments of a run by kind. Every question costs a binary search a kind, whatever the length of the run; words
- * are made when they are read.
+ * Indexes the key events of a run by kind. A query costs one binary search per kind. Descriptions are formatted lazily.
  */
 export class Moments {
   readonly #lanes: Readonly<Record<MomentKind, MomentLane>> = {
@@ -36,14 +43,14 @@ export class Moments {
     commit: new MomentLane(),
     operation: new MomentLane(),
   };
-  /** Texts that notes and violations brought, each once: `value` of a lane is an index. */
+  /** Interned texts of notes and violations. A lane's `value` is an index into this array. */
   readonly #texts: string[] = [];
   readonly #textIds = new Map<string, number>();
   readonly #nameOf: (node: number) => string;
   readonly #operationAt: (index: number) => Operation | undefined;
   readonly #toldKinds: readonly string[];
 
-  /** `toldKinds`: the kinds of notes that the run's programs announce. */
+  /** @param announcedKinds - The note kinds that the run's programs announce. */
   constructor(
     nameOf: (node: number) => string,
     operationAt: (index: number) => Operation | undefined,
@@ -62,7 +69,7 @@ export class Moments {
       const role = text.split(/[\s,;:]/, 1)[0] ?? "";
       const leads = isLeadingRole(role);
       const told = BALLOT_WORDS[role];
-      // Everybody begins as something: that is no moment.
+      // A node's initial role is not a key event.
       if (!leads && timeUs === 0) return;
       const words = told === undefined ? becomes(role, leads) : `${told} ballot ${value}`;
       this.#lanes[leads ? "leader" : "role"].add(event, timeUs, node, this.#textId(words));
@@ -79,18 +86,21 @@ export class Moments {
     this.#lanes.operation.add(completeEvent, completeUs, node, index);
   }
 
-  /** Number of moments of a kind with `from ≤ event < to`. */
+  /** Counts the key events of a kind with `from ≤ event < to`. */
   count(kind: MomentKind, from = 0, to = Infinity): number {
     const lane = this.#lanes[kind];
     return Math.max(0, lane.before(to) - lane.before(from));
   }
 
-  /** Number of moments of some kinds at or before record `event`: it changes with the latest moment. */
+  /**
+   * Counts the key events of the given kinds at or before record `event`. The count changes whenever the latest key
+   * event does.
+   */
   countUntil(event: number, kinds: readonly MomentKind[]): number {
     return kinds.reduce((sum, kind) => sum + this.#lanes[kind].before(event + 1), 0);
   }
 
-  /** The `rank`th of a kind in the run, counted from 0. */
+  /** Returns the key event of a kind with the given zero-based rank. */
   at(kind: MomentKind, rank: number): Moment | undefined {
     const lane = this.#lanes[kind];
     if (rank < 0 || rank >= lane.length) return undefined;
@@ -99,37 +109,40 @@ export class Moments {
     return { event: lane.event[rank]!, timeUs: lane.timeUs[rank]!, node, kind, text };
   }
 
-  /** The index behind the `rank`th moment: of the entry that is committed, of the operation that is completed. */
+  /** Returns the index of the committed entry or completed operation for the key event with the given rank. */
   valueAt(kind: "commit" | "operation", rank: number): number {
     return this.#lanes[kind].value[rank]!;
   }
 
-  /** Of a kind, the first at record `event` or later. */
+  /** Returns the rank of the first key event of a kind at or after record `event`. */
   rankFrom(kind: MomentKind, event: number): number {
     return this.#lanes[kind].before(event);
   }
 
-  /** Of a kind, the first later than `us`. */
+  /** Returns the rank of the first key event of a kind after time `us`. */
   rankAfter(kind: MomentKind, us: number): number {
     return this.#lanes[kind].until(us);
   }
 
-  /** The first of some kinds after record `event`. */
+  /** Returns the first key event of the given kinds after record `event`. */
   next(event: number, kinds: readonly MomentKind[]): Moment | undefined {
     return this.#nearest(kinds, (lane) => lane.before(event + 1), 1);
   }
 
-  /** The last of some kinds before record `event`. */
+  /** Returns the last key event of the given kinds before record `event`. */
   previous(event: number, kinds: readonly MomentKind[]): Moment | undefined {
     return this.#nearest(kinds, (lane) => lane.before(event) - 1, -1);
   }
 
-  /** The last of some kinds at or before record `event`. */
+  /** Returns the last key event of the given kinds at or before record `event`. */
   last(event: number, kinds: readonly MomentKind[]): Moment | undefined {
     return this.previous(event + 1, kinds);
   }
 
-  /** When the last of some kinds at or before `us` and the first later one were; ±Infinity where there is none. */
+  /**
+   * Returns the times of the last key event at or before `us` and the first one after it, or ±Infinity if there is
+   * none.
+   */
   around(us: number, kinds: readonly MomentKind[]): { readonly lastUs: number; readonly nextUs: number } {
     let lastUs = -Infinity;
     let nextUs = Infinity;
@@ -181,10 +194,10 @@ function becomes(role: string, leads: boolean): string {
   return `becomes ${/^[aeiou]/.test(role) ? "an" : "a"} ${role}`;
 }
 
-/** Roles that say how far a node has come, not what it is: those of a resource manager in a two-phase commit. */
+/** Roles that are really states of a resource manager in two-phase commit, so they take no article. */
 const CONDITIONS: readonly string[] = ["working", "prepared", "committed", "aborted"];
 
-/** Actions of one of many proposers: it is no leader that could be elected. */
+/** Verb phrases for Paxos proposers, which are not elected leaders. */
 const BALLOT_WORDS: Readonly<Record<string, string>> = {
   preparing: "prepares",
   proposer: "passes phase 1 with",

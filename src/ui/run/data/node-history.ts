@@ -3,20 +3,20 @@ import type { Note } from "./progress.ts";
 
 export type NodeStatus = "up" | "down" | "paused";
 
-/** A node's role, term and status from one event on: read from the run's notes. */
+/** A node's role, term, and status from a given event onward, derived from the run's notes. */
 export interface NodePhase {
   readonly event: number;
   readonly timeUs: number;
   readonly role: string;
   readonly term: number;
   readonly status: NodeStatus;
-  /** The program's own word for its term; "term" when undefined. */
+  /** The protocol's name for a term. Default: "term". */
   readonly termWord?: string | undefined;
 }
 
 const UNKNOWN: NodePhase = { event: -1, timeUs: 0, role: "", term: 0, status: "up" };
 
-/** The phases of every node in order, from notes of kind `role` (its value is the term) and `status`. */
+/** The sequence of phases of every node, built from `role` notes (whose value is the term) and `status` notes. */
 export class NodeHistory {
   readonly #phases: NodePhase[][];
   readonly #termWords: readonly (string | undefined)[];
@@ -36,7 +36,7 @@ export class NodeHistory {
     else phases.push({ ...at, status: note.text as NodeStatus });
   }
 
-  /** The node's phase right after record `event`. */
+  /** Returns the node's phase just after record `event`. */
   at(node: number, event: number): NodePhase {
     const phases = this.#phases[node];
     if (phases === undefined) return UNKNOWN;
@@ -47,7 +47,7 @@ export class NodeHistory {
     return this.#phases[node] ?? [];
   }
 
-  /** Index of the phase in force after record `event`; −1 before the first. */
+  /** Returns the index of the phase in effect after record `event`, or −1 before the first phase. */
   indexAt(node: number, event: number): number {
     const phases = this.#phases[node] ?? [];
     return countLeading(phases.length, (index) => phases[index]!.event <= event) - 1;

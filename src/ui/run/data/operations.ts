@@ -5,11 +5,13 @@ import type { RecordedEntry } from "./progress.ts";
 
 export type Outcome = "open" | "ok" | "fail" | "info";
 
-/** One call of a client. Entries are indexes into the run's history; −1 where the completion is not known yet. */
+/**
+ * A client operation. The `Entry` fields index the run's history. `completeEntry` is −1 until the operation completes.
+ */
 export interface Operation {
   readonly index: number;
   readonly process: number;
-  /** The client that made it. */
+  /** The client node that invoked the operation. */
   readonly node: number;
   readonly f: string;
   readonly key: string;
@@ -25,18 +27,18 @@ export interface Operation {
   completeEntry: number;
 }
 
-/** Joins invocations with their completions as they come in, and indexes them by client. */
+/** Pairs invocations with their completions incrementally, and indexes the operations by client. */
 export class Operations {
   readonly all: Operation[] = [];
   readonly #byNode = new Map<number, Operation[]>();
-  /** Clients that are several processes. */
+  /** Clients with more than one process. */
   readonly #several = new Set<number>();
   readonly #open = new Map<number, Operation>();
-  /** By history entry; undefined where an entry completes nothing that is known. */
+  /** Indexed by history entry. Undefined for a completion without a matching invocation. */
   readonly #byEntry: (Operation | undefined)[] = [];
   readonly #outcomes = new Map<number, OutcomeCounts>();
 
-  /** Takes in the next entry; gives the operation that it completes, if it does. */
+  /** Adds the next history entry. Returns the operation that it completes, if any. */
   add(entry: RecordedEntry): Operation | undefined {
     const at = this.#byEntry.length;
     const isInvocation = entry.type === "invoke";
@@ -49,22 +51,22 @@ export class Operations {
     return this.#byNode.get(node) ?? [];
   }
 
-  /** A client that has one call after the other is one process. */
+  /** Returns whether a client has more than one process. A sequential client has only one. */
   hasSeveral(node: number): boolean {
     return this.#several.has(node);
   }
 
-  /** Outcomes of a client's operations, and their times; undefined when none has ended. */
+  /** Returns a client's outcome counts, or undefined if none of its operations has completed. */
   outcomesOf(node: number): OutcomeCounts | undefined {
     return this.#outcomes.get(node);
   }
 
-  /** The operation that a history entry begins or ends. */
+  /** Returns the operation that a history entry invokes or completes. */
   ofEntry(entry: number): Operation | undefined {
     return this.#byEntry[entry];
   }
 
-  /** Number of operations of the list invoked at or before record `event`: the list is in that order. */
+  /** Counts the operations invoked at or before record `event`. `list` must be in invocation order. */
   static countUntil(list: readonly Operation[], event: number): number {
     return countLeading(list.length, (index) => list[index]!.invokeEvent <= event);
   }
@@ -115,12 +117,15 @@ export class Operations {
   }
 }
 
-/** The outcome of an operation as known after record `event`: it may lie ahead. */
+/** Returns an operation's outcome as of record `event`, which is `open` if it completes later. */
 export function outcomeAt(operation: Operation, event: number): Outcome {
   return operation.completeEvent <= event ? operation.outcome : "open";
 }
 
-/** `write x 7`, `delete x`, `read x = 3`, `cas x 3 to 4`, `insert x "ab" at 0`, `r x = 1 2, append y 3`. */
+/**
+ * Formats an operation, such as `write x 7`, `delete x`, `read x = 3`, `cas x 3 to 4`, `insert x "ab" at 0`, or
+ * `r x = 1 2, append y 3`.
+ */
 export function operationText(operation: Operation, outcome: Outcome): string {
   const { f, key, input, output } = operation;
   if (f === TRANSACTION)
@@ -139,13 +144,13 @@ function inputText(f: string, input: unknown): string {
     : valueText(input);
 }
 
-/** The information in an answer: a read's value, a deletion's characters. Other updates return nothing new. */
+/** Formats the result of a read or the characters that a delete removed. Other operations return no new information. */
 function answerText(f: string, output: unknown): string {
   if (f === "read") return ` = ${readText(output) || "null"}`;
   return f === "delete" ? ` = "${valueText(output)}"` : "";
 }
 
-/** A set is its elements. */
+/** Formats the value of a read. A set is shown as a list of its elements. */
 function readText(output: unknown): string {
   return Array.isArray(output) ? output.map(valueText).join(", ") || "[]" : valueText(output);
 }

@@ -3,16 +3,16 @@ import { rank } from "./rank.ts";
 /** Outcomes of finished operations. */
 export type Ended = "ok" | "fail" | "info";
 
-/** The events at which operations of one client ended, ascending, by how they did: counts without a walk. */
+/** Indexes one client's completion events by outcome, so that they can be counted without scanning. */
 export class OutcomeCounts {
   readonly #events: Readonly<Record<Ended, number[]>> = { ok: [], fail: [], info: [] };
 
-  /** Events come in order. */
+  /** Records a completion. Events must be added in ascending order. */
   add(outcome: Ended, event: number): void {
     this.#events[outcome].push(event);
   }
 
-  /** Number of operations that ended so at a record with `from ≤ record < end`. */
+  /** Counts the operations that completed with `outcome` at a record in [from, end). */
   count(outcome: Ended, from: number, end: number): number {
     const events = this.#events[outcome];
     return Math.max(0, rank(events, end) - rank(events, from));

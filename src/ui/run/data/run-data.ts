@@ -13,19 +13,18 @@ import type { Note, RecordedEntry } from "./progress.ts";
 import { Samples } from "./samples.ts";
 import { TakenOut } from "./taken-out.ts";
 
-/** Content of one answer of the engine. */
+/** The trace data in one engine response. */
 export type Known = Pick<Progress, "columns" | "notes" | "history" | "violations" | "faults" | "pending">;
 
-/** Records that are taken over at once: a few milliseconds of work. */
+/** Number of records copied per chunk, which takes a few milliseconds. */
 const PORTION = 20_000;
 
-/** Flights that are looked at to learn how long messages usually travel. */
+/** Number of messages sampled to estimate the median latency. */
 const SAMPLE = 512;
 
 /**
- * All that the page knows of one run, in indexes that grow with it: appending costs in proportion to what is new,
- * reading never in proportion to the run. One object for as long as the run is open; `version` of the run
- * store says that it changed.
+ * The UI's data for one run, with incrementally maintained indexes. Appending costs time proportional to the new data,
+ * and no query scans the whole run. The object is mutated in place, and `version` in the run store signals changes.
  */
 export class RunData {
   readonly columns = new Columns();
@@ -38,20 +37,20 @@ export class RunData {
   readonly operations = new Operations();
   readonly moments: Moments;
   readonly violations: ViolationInfo[] = [];
-  /** Undefined in a run without services: nothing is measured there. */
+  /** Time series samples. Undefined if the run has no services. */
   readonly samples: Samples | undefined;
-  /** The stamps that nodes themselves gave to events, by event; empty unless the program is about clocks. */
+  /** Timestamps that the nodes assigned to events, keyed by event. Empty unless the program demonstrates clocks. */
   readonly stamps = new Map<number, string>();
-  /** As they came: what a branch that begins like this run takes over. */
+  /** Raw notes and history entries, retained so that a branch with a common prefix can copy them. */
   readonly #notes: Note[] = [];
   readonly #history: RecordedEntry[] = [];
-  /** Messages that were neither handled nor dropped when the run stopped; empty until then. */
+  /** Messages that were neither handled nor dropped when the run stopped. Empty until then. */
   pending: NonNullable<Known["pending"]> = [];
-  /** The longest time a message was under way. */
+  /** The longest time that any message was in flight. */
   longestFlightUs = 0;
-  /** Median flight time of messages: the scale of everything that is drawn over time. */
+  /** Median message latency, which sets the time scale of all views. */
   usualFlightUs = 5_000;
-  /** The nodes that form a system on their own, so that their role is not the result of an election. */
+  /** Nodes that are the only replica of their system, whose role is therefore not the result of an election. */
   readonly #soleReplicas: ReadonlySet<number>;
   #measured = 0;
   readonly #sample: number[] = [];
@@ -77,7 +76,7 @@ export class RunData {
     );
   }
 
-  /** The clients' history, as it was recorded; grows in place. */
+  /** The recorded client history. The array grows in place. */
   get history(): readonly RecordedEntry[] {
     return this.#history;
   }
@@ -111,8 +110,8 @@ export class RunData {
   }
 
   /**
-   * The first records of this run in portions, to be appended to another that begins alike. The other run's engine
-   * sends its violations again.
+   * Yields a prefix of this run in chunks, to be appended to a run with the same prefix. Violations are omitted because
+   * the engine resends them for that run.
    */
   *beginning(records: number, notes: number, history: number): Generator<Known> {
     let noted = 0;
@@ -166,7 +165,7 @@ function middleOf(values: readonly number[]): number | undefined {
   return values.slice().sort((a, b) => a - b)[values.length >> 1];
 }
 
-/** Number of entries before record `event`, in a list ordered by event. */
+/** Counts the entries before record `event` in a list sorted by event. */
 function countBefore(list: readonly { readonly event: number }[], event: number): number {
   return countLeading(list.length, (index) => list[index]!.event < event);
 }

@@ -1,13 +1,12 @@
 import type { SampleRows } from "../../../session/index.ts";
 import { grown } from "./columns.ts";
 
-/** The nodes' numbers over time as far as they are computed: a row a sample, a column for each of the run's measures. */
+/** Time series of node metrics computed so far, with one row per sample and one column per measure. */
 export class Samples {
   length = 0;
   timesUs = new Float64Array(0);
   values = new Float64Array(0);
 
-  /** Adds rows that follow those already here. */
   append({ timesUs, values }: SampleRows): void {
     if (timesUs.length === 0) return;
     const width = values.length / timesUs.length;

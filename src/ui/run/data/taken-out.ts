@@ -6,12 +6,14 @@ interface Change {
   readonly isOut: boolean;
 }
 
-/** Notes of a balancer on the nodes behind it: out, ejected or draining ones get no new requests. */
+/**
+ * Matches a load balancer's notes about its backends. A backend that is out, ejected, or draining gets no new requests.
+ */
 const HEALTH = /^(.+) (is out|is ejected|drains|is back)$/;
 
-/** When a balancer gave nodes no requests, from its notes of kind `health`. */
+/** Tracks when backends were out of a load balancer's rotation, based on its `health` notes. */
 export class TakenOut {
-  /** By the name of the node, and then by balancer. */
+  /** Keyed by backend name, then by load balancer. */
   readonly #changes = new Map<string, Map<number, Change[]>>();
 
   add({ kind, text, node, timeUs }: Note): void {
@@ -24,7 +26,7 @@ export class TakenOut {
     changes.push({ timeUs, isOut: what !== "is back" });
   }
 
-  /** Whether a balancer gives a node no requests at a time. */
+  /** Returns whether any load balancer has the backend out of rotation at the given time. */
   isOut(name: string, atUs: number): boolean {
     return Array.from(this.#changes.get(name)?.values() ?? []).some((changes) => {
       const count = countLeading(changes.length, (index) => changes[index]!.timeUs <= atUs);

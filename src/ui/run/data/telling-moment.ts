@@ -3,8 +3,8 @@ import { TURNING_KINDS } from "./moments.ts";
 import type { RunData } from "./run-data.ts";
 
 /**
- * The event to show first of a finished run: what shows that a check is violated; otherwise the last moment at which
- * roles changed or something broke. −1 where nothing of that kind happened.
+ * Returns the event at which to open a finished run: the first violation, or else the last role change or fault.
+ * Returns −1 if there is none.
  */
 export function tellingEvent({ moments, columns }: RunData, judgement: Judgement | undefined): number {
   const violated = judgement?.checks.flatMap(({ verdict, event }) =>

@@ -1,11 +1,14 @@
-/** Answers awaited from a worker. A terminated worker never answers, so ending them settles all that are open. */
+/** Tracks pending requests to a worker. A terminated worker never responds, so `end` settles them all. */
 export interface Answers {
-  /** The answer, or undefined once `end` was called. Rejects as the answer does. */
+  /** Resolves to the response, or to undefined once `end` is called. Rejects if the request fails. */
   await<T>(answer: Promise<T>): Promise<T | undefined>;
   end(): void;
 }
 
-/** Not `Promise.race` with one promise for the whole life of the worker: that would retain every answer until then. */
+/**
+ * Creates a request tracker. Using `Promise.race` with one long-lived promise would retain every response for the
+ * worker's lifetime.
+ */
 export function createAnswers(): Answers {
   const open = new Set<() => void>();
   let isOver = false;

@@ -1,12 +1,12 @@
 import type { Judgement, Progress, RunInfo } from "../../../session/index.ts";
 import { RunData } from "../data/run-data.ts";
 
-/** The page's knowledge of one branch, kept while another is shown, so that coming back takes no time. */
+/** The UI's data for one branch, cached so that switching back to the branch is instant. */
 export interface BranchRun extends Known {
   readonly branch: number;
 }
 
-/** The part of it that a run store shows. */
+/** The part of a branch's data that a run store exposes. */
 export interface Known {
   readonly data: RunData;
   readonly computedUs: number;
@@ -16,7 +16,10 @@ export interface Known {
   readonly judgement: Judgement | undefined;
 }
 
-/** Records of all branches together: 19 bytes each in columns, and about as much again in indexes. */
+/**
+ * Maximum number of records across all cached branches. Each takes 19 bytes in the columns and about as much in the
+ * indexes.
+ */
 const MOST_RECORDS = 4_000_000;
 
 const runs = new Map<number, BranchRun>();
@@ -25,7 +28,7 @@ export function runOf(branch: number): BranchRun | undefined {
   return runs.get(branch);
 }
 
-/** Keeps what is known; those longest out of use go when there is no more room. */
+/** Caches a branch and evicts the least recently used ones if the cache is over capacity. */
 export function keepRun(run: BranchRun, inUse: readonly number[]): void {
   runs.delete(run.branch);
   runs.set(run.branch, run);
@@ -55,7 +58,7 @@ export function newRun(info: RunInfo): BranchRun {
   };
 }
 
-/** After an answer of the engine. The data grows in place. */
+/** Applies an engine response to a branch. `run.data` is mutated in place. */
 export function grown(run: BranchRun, progress: Progress): BranchRun {
   run.data.append(progress);
   return {
@@ -71,7 +74,7 @@ export function isOver(run: BranchRun): boolean {
   return run.done || run.budget !== undefined;
 }
 
-/** Appends the beginning that a new branch shares with one that is known; pauses between portions of a long one. */
+/** Copies the prefix that a new branch has in common with a cached one, yielding to the event loop between chunks. */
 export async function takeBeginning(run: BranchRun, info: RunInfo): Promise<BranchRun> {
   const from = runs.get(info.keepFrom);
   if (from === undefined || info.keepRecords === 0) return run;

@@ -1,5 +1,5 @@
 import { wrap } from "comlink";
-// vite answers with the address of the built worker.
+// Vite resolves this import to the URL of the built worker.
 // oxlint-disable-next-line import/default
 import workerAddress from "../../../../workers/session.worker.ts?worker&url";
 import type { SessionApi } from "../../../session/index.ts";
@@ -7,21 +7,21 @@ import { createAnswers } from "./answers.ts";
 import { startWorker } from "./start-worker.ts";
 
 /**
- * One worker and its proxy, held together: a proxy that is collected would close its worker's port.
+ * A worker and its proxy. They are held together because garbage-collecting the proxy would close the worker's port.
  *
  *   run-controller ──▶ comlink ── postMessage ──▶ workers/session.worker.ts ──▶ createSession
  */
 export interface Engine {
-  /** The answer; undefined if the engine is stopped or dies first. Rejects with an error that the engine throws. */
+  /** Sends a request. Resolves to undefined if the engine stops or dies first, and rejects if the engine throws. */
   ask<T>(question: (api: SessionApi) => Promise<T>): Promise<T | undefined>;
-  /** Ends the worker at once, whatever it is doing, and settles every open question. */
+  /** Terminates the worker immediately and settles every pending request. */
   stop(): void;
 }
 
-/** `onCrash` is called when the worker dies by itself; the engine is stopped by then. */
+/** Starts the engine's worker. If it crashes, the engine is stopped and then `onCrash` is called. */
 export function startEngine(onCrash: (message: string) => void): Engine {
   const worker = startWorker(workerAddress, "lightcone engine");
-  // Every method of the session answers with a promise already, so its proxy has the very same type.
+  // Every session method already returns a promise, so the proxy has the same type.
   const api = wrap(worker) as unknown as SessionApi;
   const answers = createAnswers();
   const stop = (): void => {

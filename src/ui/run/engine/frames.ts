@@ -3,9 +3,9 @@ import { playheadNow } from "../state/playhead-store.ts";
 import type { RunState } from "../state/run-store.ts";
 import { ask, hasEngine } from "./link.ts";
 
-/** While playing, a frame is asked for at most this often, ms. */
+/** Minimum interval between frame requests during playback. */
 const FRAME_EVERY_MS = 70;
-/** A frame is marked as stale after waiting this long for its replacement, ms. Normal playback stays below it. */
+/** A frame is marked stale if its replacement takes longer than this. Normal playback stays below the limit. */
 const STALE_AFTER_MS = 250;
 
 interface Store {
@@ -14,8 +14,10 @@ interface Store {
 }
 
 /**
- * Asks for the exact state at the playhead for one run store, one question at a time: a newer wish replaces one that
- * waits. `eventOf` finds the event of this run that belongs to the playhead; undefined when there is none yet.
+ * Returns a function that fetches the frame at the playhead for one run store. Only one request is in flight at a time,
+ * and further calls are coalesced.
+ *
+ * @param eventOf - Returns this run's event at the playhead, or undefined if there is none yet.
  */
 export function frameLoop(store: Store, eventOf: () => number | undefined): () => void {
   let isAsking = false;
@@ -47,7 +49,7 @@ export function frameLoop(store: Store, eventOf: () => number | undefined): () =
   return () => void loop();
 }
 
-/** Asks once. True when the store shows another run or moment by now. */
+/** Fetches one frame. Returns true if the run or playhead changed in the meantime, so that another fetch is needed. */
 async function updateFrame(
   store: Store,
   eventOf: () => number | undefined,
@@ -55,15 +57,16 @@ async function updateFrame(
 ): Promise<boolean> {
   const { info } = store.getState();
   const event = eventOf();
-  // The state of a run is nothing to start an engine for: without one there is no run.
+  // Do not start an engine just to fetch a frame. Without an engine there is no run.
   if (info === undefined || event === undefined || !hasEngine()) return false;
   const askedMs = performance.now();
   const frame = await ask((api) => api.frame({ event, branch: info.branch }));
-  // The run was changed or left meanwhile: the answer is of no use, and a question about the next run may be waiting.
+  // The run was changed or closed. Discard the response and retry, since a request for the next run may be waiting.
   if (store.getState().info !== info) return true;
   if (frame === undefined) return false;
   const isCurrent = eventOf() === event;
-  // A late response for an earlier position keeps the mark, so that it does not blink while the worker is slow.
+  // A late response for an earlier position is still marked stale, so that the indicator does not flicker while the
+  // worker is slow.
   show(frame, !isCurrent && performance.now() - askedMs >= STALE_AFTER_MS);
   if (isCurrent) return false;
   const waitMs = playheadNow().isPlaying ? FRAME_EVERY_MS - (performance.now() - askedMs) : 0;

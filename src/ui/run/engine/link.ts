@@ -1,40 +1,40 @@
 import type { SessionApi } from "../../../session/index.ts";
 import { startEngine, type Engine } from "./engine.ts";
 
-/** The one engine of the page: started with the first question, ended when the run is left. */
+/** The UI's single engine. It starts with the first request and stops when the run is closed. */
 let engine: Engine | undefined;
-/** After a failure nothing is asked, and no engine started, until `stopEngine` clears it. */
+/** After a failure, no requests are sent and no engine is started until `stopEngine` clears this flag. */
 let hasFailed = false;
 let onFailure: (message: string) => void = () => {};
 let turn = 0;
-/** Settles when the page has handled the last request to open a document; undefined if none is pending. */
+/** Settles when the UI has handled the last request to open a scenario. Undefined if none is pending. */
 let opening: Promise<unknown> | undefined;
 
 type Question<T> = (api: SessionApi) => Promise<T>;
 
-/** Sets the listener that is called after the engine threw or died. The engine is gone by then. */
+/** Sets the listener that is called if the engine throws or dies. The engine has already been stopped by then. */
 export function onEngineFailure(listener: (message: string) => void): void {
   onFailure = listener;
 }
 
-/** Invalidates pending requests to the engine. Called when a document is opened or closed. */
+/** Invalidates pending requests to the engine. Called when a scenario is opened or closed. */
 export function newTurn(): void {
   turn++;
 }
 
-/** Identifies the open document; `isCurrent` tells later whether it still is open. */
+/** Returns a token for the open scenario. Pass it to `isCurrent` to check whether that scenario is still open. */
 export function currentTurn(): number {
   return turn;
 }
 
-/** False once another document was opened, or this one was left. */
+/** Returns false once the scenario has been closed or replaced. */
 export function isCurrent(mine: number): boolean {
   return mine === turn;
 }
 
 /**
- * Runs `open`, which may replace the engine's document and then calls `newTurn`. Until it finishes, the page and the engine
- * can have different documents, so `ask` waits.
+ * Runs `open`, which may replace the engine's scenario and then calls `newTurn`. Until it finishes, the UI and the
+ * engine can have different scenarios, so `queryEngine` waits.
  */
 export function whileOpening<T>(open: () => Promise<T>): Promise<T> {
   const mine = open().finally(() => {
@@ -44,7 +44,10 @@ export function whileOpening<T>(open: () => Promise<T>): Promise<T> {
   return mine;
 }
 
-/** Like `send`, for a question about the document on the page. Returns undefined if another document replaces it first. */
+/**
+ * Like `sendToEngine`, but for a request about the open scenario. Returns undefined if another scenario replaces it
+ * first.
+ */
 export async function ask<T>(question: Question<T>): Promise<T | undefined> {
   const mine = turn;
   // oxlint-disable-next-line no-unmodified-loop-condition -- `whileOpening` changes it.
@@ -53,8 +56,8 @@ export async function ask<T>(question: Question<T>): Promise<T | undefined> {
 }
 
 /**
- * Asks the engine, whichever document it has. Always settles: undefined if the engine cannot be started, is stopped, throws or dies before it has
- * answered. All but the second end the run on the page.
+ * Sends a request to the engine regardless of which scenario is open. Always settles. Resolves to undefined if the
+ * engine fails to start, is stopped, throws, or dies. Every case except a deliberate stop also ends the run in the UI.
  */
 export async function send<T>(question: Question<T>): Promise<T | undefined> {
   if (hasFailed) return undefined;
@@ -68,7 +71,7 @@ export async function send<T>(question: Question<T>): Promise<T | undefined> {
   }
 }
 
-/** False before the first question, and after the run was left. */
+/** Returns false before the first request and after the run is closed. */
 export const hasEngine = (): boolean => engine !== undefined;
 
 export function stopEngine(): void {

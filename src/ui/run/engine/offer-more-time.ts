@@ -4,7 +4,9 @@ import { notify } from "../../shared/notice/notice-store.ts";
 
 type Edit = (change: Change) => Promise<readonly unknown[]>;
 
-/** Nothing follows a fault at the end of a run. Offers a run that is twice as long, with the fault in it. */
+/**
+ * Offers to double the run's duration and then inject the fault, since a fault at the very end would have no effect.
+ */
 export function offerMoreTime(untilUs: number, fault: Change, edit: Edit): void {
   const longerUs = 2 * untilUs;
   notify({

@@ -8,23 +8,26 @@ import { frameLoop } from "./frames.ts";
 import { ask, currentTurn, isCurrent } from "./link.ts";
 
 /**
- * Keeps the engine running ahead until the shown run is over, and then the one it is compared with, and asks for frames
- * at the playhead. An answer about a branch is kept with that branch, whether it is still shown or not; what an earlier
- * document's engine still had to say is dropped by `isCurrent`.
+ * Advances the engine until the displayed run and then the compared run are complete, and fetches frames at the
+ * playhead. Each response is stored with its branch, even if that branch is no longer displayed. Responses for a
+ * previous scenario are discarded using `isCurrent`.
  */
 
-/** Time the engine computes before it looks for other questions, ms. */
+/** Time slice for which the engine simulates before handling other requests. */
 const ADVANCE_MS = 30;
-/** As long as the playhead is further than the engine: somebody waits to see it. */
+/** Shorter time slice, used while the playhead is ahead of the engine and the user is waiting. */
 const SHORT_ADVANCE_MS = 5;
 
-/** The turn whose pump is under way; −1 for none. */
+/** The generation for which the pump is running, or −1 if it is idle. */
 let pumping = -1;
-/** Questions under way that open or change a document: nothing is computed, the answer might belong to either run. */
+/**
+ * Number of in-flight requests that open or edit a scenario. Simulation pauses meanwhile, because a response could
+ * belong to either run.
+ */
 let changing = 0;
 
 export const askFrame = frameLoop(useRun, () => {
-  // The shown frame stays until the engine reaches the playhead: the moments on the way are not worth a question.
+  // Keep the current frame until the engine reaches the playhead. Intermediate frames are not worth fetching.
   const { info, frame } = useRun.getState();
   const waits = frame !== undefined && isAwaited(info?.branch ?? -1);
   return waits ? undefined : playheadNow().event;
@@ -36,7 +39,7 @@ usePlayhead.subscribe((now, before) => {
   if (now.event !== before.event || now.timeUs !== before.timeUs) followCompared();
 });
 
-/** Asks for a change of what is open; nothing is computed meanwhile. Then `pump` again. */
+/** Pauses simulation while `change` opens or edits a scenario. The caller must call `pump` afterward. */
 export async function whileChanging<T>(change: () => Promise<T>): Promise<T> {
   changing++;
   try {
@@ -59,7 +62,7 @@ export async function pump(): Promise<void> {
 
 async function compute(branch: number, mine: number): Promise<void> {
   const samples = runOf(branch)?.data.samples;
-  // Both are asked at once: nothing that changes the document can come between them.
+  // Send both requests together so that no edit can come between them.
   const answers = await ask((api) =>
     Promise.all([
       api.advance(isAwaited(branch) ? SHORT_ADVANCE_MS : ADVANCE_MS, branch),
@@ -74,13 +77,13 @@ async function compute(branch: number, mine: number): Promise<void> {
   if (run !== undefined && isOver(run)) await judgeRun(run, mine);
 }
 
-/** Whether the playhead stands where the shown branch is still to be computed. */
+/** Returns whether the playhead is waiting for this branch to be simulated further. */
 function isAwaited(branch: number): boolean {
   const run = runOf(branch);
   return playheadNow().isUnsettled && branch === runNow().info?.branch && run !== undefined && !isOver(run);
 }
 
-/** The branch to compute next: the shown one first. */
+/** Returns the next branch to simulate. The displayed branch has priority. */
 function unfinished(): number | undefined {
   if (changing > 0) return undefined;
   return inUse().find((branch) => {
@@ -105,7 +108,7 @@ async function judgeRun(run: BranchRun, mine: number): Promise<void> {
   publish({ ...run, judgement });
 }
 
-/** Keeps what is known of a branch now, and shows it where the branch is shown. */
+/** Caches a branch's data and updates every store that displays it. */
 function publish(run: BranchRun): void {
   keepRun(run, inUse());
   for (const store of [useRun, useCompared]) {
@@ -114,7 +117,7 @@ function publish(run: BranchRun): void {
   }
 }
 
-/** Branches that are on the page. */
+/** Returns the IDs of the displayed and compared branches. */
 export function inUse(): number[] {
   return [runNow().info?.branch ?? -1, useCompared.getState().info?.branch ?? -1];
 }

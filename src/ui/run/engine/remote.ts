@@ -1,16 +1,16 @@
 import { wrap, type Remote as Proxy } from "comlink";
 import { startWorker } from "./start-worker.ts";
 
-/** A worker for work that takes its time, and the proxy of what it offers. */
+/** A worker for long-running tasks and a proxy for its API. */
 export interface Remote<T> {
   readonly api: Proxy<T>;
-  /** Rejects when the worker dies: what was asked of it is never answered then. */
+  /** Rejects when the worker dies. Its pending requests never settle in that case. */
   readonly death: Promise<never>;
-  /** Ends it at once, whatever it is doing. */
+  /** Terminates the worker immediately. */
   stop(): void;
 }
 
-/** Starts the worker at the address that the build gave it. `name`: what it is called when it cannot be loaded. */
+/** Starts a worker from its build URL. `name` identifies it in error messages. */
 export function startRemote<T>(address: string, name: string): Remote<T> {
   const worker = startWorker(address, `lightcone ${name}`);
   const death = new Promise<never>((_, reject) => {
@@ -19,7 +19,7 @@ export function startRemote<T>(address: string, name: string): Remote<T> {
       reject(new Error(event.message || `the ${name}'s worker could not be loaded`));
     });
   });
-  // Nobody may be waiting when it dies.
+  // Avoid an unhandled rejection if no caller is waiting when the worker dies.
   death.catch(() => undefined);
   return { api: wrap<T>(worker), death, stop: () => worker.terminate() };
 }

@@ -35,7 +35,7 @@ import {
 import { offerMoreTime } from "./offer-more-time.ts";
 import { askComparedFrame, askFrame, inUse, pump, whileChanging } from "./pump.ts";
 
-/** The page's side of the session: opens documents, edits them, turns from branch to branch, and writes the run stores. */
+/** The UI side of the session. Opens and edits scenarios, switches branches, and updates the run stores. */
 
 onEngineFailure((message) => {
   newTurn();
@@ -45,18 +45,18 @@ onEngineFailure((message) => {
   useRun.setState({ phase: "bug", bug: { message, event } });
 });
 
-/** Opens a document. When it cannot be used the run before it stays, and the errors are in the store. */
+/** Opens a scenario. If it is invalid, the previous run stays open and the errors are put in the store. */
 export async function openRun(source: ScenarioSource, atUs = 0): Promise<boolean> {
   return whileOpening(() => begin(source, atUs, (api) => api.open(source)));
 }
 
-/** Opens what was saved, with its branches, and goes to `atUs`. */
+/** Opens a saved run with its branches and seeks to `atUs`. */
 export async function openSaved(saved: SavedRun, atUs = 0): Promise<boolean> {
   const { file, text, seed, set } = saved;
   return whileOpening(() => begin({ file, text, seed, set }, atUs, (api) => api.restore(saved)));
 }
 
-/** All that is open, as data; undefined when nothing is. */
+/** Serializes the open run and its branches. Returns undefined if no run is open. */
 export function saveRun(): Promise<SavedRun | undefined> {
   if (runNow().info === undefined) return Promise.resolve(undefined);
   return ask((api) => api.save());
@@ -86,7 +86,7 @@ async function begin(source: ScenarioSource, atUs: number, opening: Opening): Pr
   return opened.ok;
 }
 
-/** Leaves the run: nothing is computed for a page that is not shown. */
+/** Closes the run and stops the engine, so that no simulation continues in the background. */
 export function closeRun(): void {
   newTurn();
   pause();
@@ -96,14 +96,14 @@ export function closeRun(): void {
   useCompared.setState(emptyRun);
 }
 
-/** Adds a fault at the playhead. Resolves to the errors when the engine does not accept it. */
+/** Injects a fault at the playhead. Resolves to the errors if the engine rejects it. */
 export function inject(faultYaml: string): Promise<readonly InputError[]> {
   return edit({ do: "inject", atUs: Math.ceil(playheadNow().timeUs), yaml: faultYaml });
 }
 
 /**
- * Changes the scenario of the shown run; the playhead stays at its time. Resolves to the errors when the engine does not
- * accept it: they are on the page then, unless the caller shows them itself.
+ * Edits the scenario of the displayed run without moving the playhead. Resolves to the errors if the engine rejects the
+ * edit. They are also displayed unless `showsErrors` is false.
  */
 export async function edit(change: Change, showsErrors = true): Promise<readonly InputError[]> {
   if (isHidden("changes")) {
@@ -121,7 +121,7 @@ export async function edit(change: Change, showsErrors = true): Promise<readonly
     return [];
   }
   const { timeUs } = playheadNow();
-  // A fault injected between two microseconds happens at the next one: the playhead stands after it.
+  // A fault injected between two microseconds occurs at the later one, so move the playhead past it.
   const atUs = change.do === "inject" && change.atUs === Math.ceil(timeUs) ? change.atUs : timeUs;
   if (answer.ok) await turnTo(answer.value, atUs);
   else if (showsErrors) useRun.setState({ errors: answer.error });
@@ -137,7 +137,7 @@ export function redo(): Promise<void> {
   return goTo((api) => api.redo());
 }
 
-/** Shows another branch at the same time of its run. */
+/** Switches to another branch at the same virtual time. */
 export function showBranch(branch: number): Promise<void> {
   if (branch === runNow().info?.branch) return Promise.resolve();
   return goTo((api) => api.show(branch, runOf(branch) === undefined));
@@ -148,8 +148,8 @@ export function renameBranch(branch: number, name: string): Promise<void> {
 }
 
 /**
- * Forgets a branch and those that sprang from it. What is on the page leaves it first: nothing may be asked of a branch
- * that is no more.
+ * Removes a branch and its descendants. They are first removed from the UI so that no request refers to a deleted
+ * branch.
  */
 export async function removeBranch(branch: number): Promise<void> {
   const { info } = runNow();
@@ -157,14 +157,14 @@ export async function removeBranch(branch: number): Promise<void> {
   if (info === undefined || parent === undefined) return;
   const gone = withThoseOf(branch, info.branches);
   const compared = useCompared.getState().info?.branch ?? -1;
-  // A branch whose parent stands beside it leaves nothing to compare.
+  // If the UI falls back to the parent and the parent is the compared branch, there is nothing left to compare.
   if (gone.has(compared) || (gone.has(info.branch) && compared === parent)) compareWith(undefined);
   const mine = currentTurn();
   if (gone.has(info.branch)) await showBranch(parent);
   if (isCurrent(mine)) await goTo((api) => api.remove(branch));
 }
 
-/** A branch and all that sprang from it; parents come first. */
+/** Returns a branch and all of its descendants. Requires that parents precede their children in `branches`. */
 function withThoseOf(branch: number, branches: RunInfo["branches"]): Set<number> {
   const found = new Set([branch]);
   for (const { id, parent } of branches) if (parent !== undefined && found.has(parent)) found.add(id);
@@ -181,7 +181,7 @@ async function goTo(question: Parameters<typeof ask<RunInfo>>[0]): Promise<void>
   void pump();
 }
 
-/** Runs a second branch beside the shown one, under the same playhead; undefined ends it. */
+/** Shows a second branch next to the current one, with the same playhead. Pass undefined to end the comparison. */
 export function compareWith(branch: number | undefined): void {
   const { info } = runNow();
   if (info === undefined || branch === undefined) {
@@ -202,7 +202,7 @@ async function beginComparison(branch: number): Promise<void> {
   void pump();
 }
 
-/** The first event at which two branches differ, as far as both are computed. */
+/** Returns the first event at which two branches differ, within the part simulated for both. */
 export function divergence(a: number, b: number): Promise<Divergence | undefined> {
   return ask((api) => api.divergence(a, b));
 }
@@ -211,7 +211,7 @@ export function eventDetail(index: number): Promise<EventDetail | undefined> {
   return ask((api) => api.event(index));
 }
 
-/** The causes of a violation, in order of time. */
+/** Returns the causes of a violation in chronological order. */
 export async function storyOf({ event, witness }: CheckView): Promise<readonly StoryLine[]> {
   const told = await ask((api) =>
     api.story({
@@ -226,12 +226,12 @@ export async function attemptsOf(of: AttemptsOf): Promise<readonly AttemptInfo[]
   return (await ask((api) => api.attempts(of))) ?? [];
 }
 
-/** Undefined when the engine could not answer. */
+/** Traces an update, or all requests for a key, across nodes. Returns undefined if the engine did not respond. */
 export function followed(of: FollowOf): Promise<Followed | undefined> {
   return ask((api) => api.follow(of));
 }
 
-/** Errors of a document; undefined when the engine could not answer. */
+/** Validates a scenario text and returns its errors, or undefined if the engine did not respond. */
 export function checkText(text: string): Promise<readonly InputError[] | undefined> {
   return send((api) => api.check(text));
 }
@@ -240,13 +240,13 @@ export function exportRun(format: ExportFormat): Promise<ExportedFile | undefine
   return ask((api) => api.exportRun(format));
 }
 
-/** The digest of the exact state after an event of the shown run. */
+/** Returns the hash of the exact state after an event in the displayed run. */
 export async function stateHash(event: number): Promise<string | undefined> {
   const frame = await ask((api) => api.frame({ event, hash: true }));
   return frame?.stateHash;
 }
 
-/** Shows the errors of something that could not be opened; the open run stays. */
+/** Shows the errors from a failed attempt to open a run. The current run stays open. */
 export function showErrors(errors: readonly InputError[]): void {
   useRun.setState({ errors, refused: undefined, phase: "ready" });
 }
@@ -255,12 +255,12 @@ export function dismissErrors(): void {
   useRun.setState({ errors: [], refused: undefined });
 }
 
-/** Closes the list of mistakes; the refused document stays in the editor. */
+/** Closes the error list but leaves the rejected scenario in the editor. */
 export function correctRefused(): void {
   useRun.setState({ errors: [] });
 }
 
-/** Switches the page to the run that the engine has made current. */
+/** Switches the UI to the engine's current branch. */
 async function turnTo(info: RunInfo, atUs: number): Promise<void> {
   const mine = currentTurn();
   if (info.branch === runNow().info?.branch) {
@@ -278,7 +278,7 @@ async function turnTo(info: RunInfo, atUs: number): Promise<void> {
   askFrame();
 }
 
-/** Number of records that the next run surely shares with the shown one. */
+/** Returns the number of leading records that the next run is guaranteed to have in common with the displayed one. */
 function sharedRecords(info: RunInfo, kept: BranchRun | undefined): number {
   const before = runNow().data?.columns;
   if (kept === undefined || before === undefined) return info.keepRecords;

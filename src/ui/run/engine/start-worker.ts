@@ -1,4 +1,4 @@
-/** A worker of the page from the address that the build gave it; a page of one file has a constructor in its place. */
+/** Starts a worker from its build URL. The single-file build passes a constructor instead. */
 export function startWorker(
   address: string | (new (options: WorkerOptions) => Worker),
   name: string,
@@ -7,8 +7,8 @@ export function startWorker(
   const options = { type: "module", name } as const;
   const { href } = new URL(address, import.meta.url);
   if (globalThis.origin !== "null") return new Worker(href, options);
-  // A sandboxed frame has no origin, and may not start a worker from any: it starts one of its own, which imports it.
-  // Not from a blob: Chromium refuses modules there.
+  // A sandboxed frame has an opaque origin and cannot load a worker script from any origin, so start a `data:` worker
+  // that imports it. A blob URL does not work because Chromium rejects modules there.
   const source = `import ${JSON.stringify(href)};`;
   return new Worker(`data:text/javascript,${encodeURIComponent(source)}`, options);
 }

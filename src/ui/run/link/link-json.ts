@@ -3,8 +3,8 @@ import type { SavedRun } from "../../../session/index.ts";
 import type { LinkState, Place } from "./link-state.ts";
 
 /**
- * The JSON inside a link. A document of the gallery is named and not repeated: `text` is left out, and its hash tells
- * whether the gallery still has the same one. `read-link.ts` is the way back.
+ * The JSON payload of a link. A gallery scenario is referenced by name: `text` is omitted, and its hash detects whether
+ * the gallery's copy has changed. See `read-link.ts` for decoding.
  */
 export interface LinkJson {
   readonly link: typeof LINK_VERSION;
@@ -13,10 +13,10 @@ export interface LinkJson {
   readonly lesson?: string;
 }
 
-/** Raised when the shape changes; then `migrations.ts` learns to read the shape before. */
+/** Increment this when the format changes, and add a migration to `migrations.ts`. */
 export const LINK_VERSION = 1;
 
-/** `galleryText` is what the gallery has under the run's name, if anything. */
+/** Builds a link payload. `galleryText` is the text of the gallery scenario with the run's file name, if any. */
 export function toLinkJson({ run, ...rest }: LinkState, galleryText: string | undefined): LinkJson {
   const { text, ...named } = run;
   const isKnown = text === galleryText;
@@ -27,7 +27,7 @@ export function toLinkJson({ run, ...rest }: LinkState, galleryText: string | un
   };
 }
 
-/** Enough to notice that a document is not the same any more; nobody is kept from forging it. */
+/** Returns a hash that detects accidental changes to a scenario. It does not protect against forgery. */
 export function shortHash(text: string): string {
   return hashValue(text).slice(0, 8);
 }

@@ -4,34 +4,37 @@ import type { DiagramFilter } from "../state/filter-store.ts";
 import type { Selection } from "../state/selection-store.ts";
 import type { ViewState } from "../state/view-store.ts";
 
-/** Content of a link, a run file and the browser's storage: a tree of branches, and the reader's place in it. */
+/** The state stored in a link, a run file, or browser storage: a tree of branches and the user's position in it. */
 export interface LinkState {
   readonly run: SavedRun;
   readonly place: Place;
-  /** The text of a lesson that came with a document from outside of the gallery. */
+  /** The lesson text for a scenario from outside the gallery. */
   readonly lesson?: string;
 }
 
-/** The reader's place in the shown branch, and the arrangement of the page. */
+/** The user's position in the displayed branch, and the view state. */
 export interface Place {
-  /** −1: before the first event; left out: the last one at `timeUs`. */
+  /** −1 means before the first event. If omitted, the last event at `timeUs`. */
   readonly event?: number;
   readonly timeUs: number;
-  /** Furthest time played, if the reader went back since: it stays shown. */
+  /** The furthest time played, if the user has rewound since. The run stays visible up to this time. */
   readonly seenUs?: number;
   readonly selection: Selection;
   readonly view: KeptView;
-  /** The diagram's filters and search; none when left out. */
+  /** The diagram's filters and search. Default: none. */
   readonly filter?: DiagramFilter;
-  /** Moments that the reader named. */
+  /** The user's bookmarks. */
   readonly marks?: readonly Mark[];
-  /** The branch beside the shown one, counted as `run.shown` is. */
+  /** The compared branch, indexed like `run.shown`. */
   readonly compared?: number;
-  /** Of all nodes after `event`, 16 hexadecimal digits: whoever opens the place computes it again and compares. */
+  /**
+   * Hash of all node states after `event`, as 16 hexadecimal digits. It is recomputed and compared when the link is
+   * opened.
+   */
   readonly stateHash?: string;
 }
 
-/** The part of the page's arrangement that belongs to what is shown, not to the reader's taste. */
+/** The view state that is saved with a run, as opposed to user preferences. */
 export type KeptView = Pick<
   ViewState,
   | "tab"

@@ -1,9 +1,9 @@
-/** Conversions of older links: `migrations[v]` makes of version v what version v + 1 would have been. */
+/** Link format migrations. `migrations[v]` converts version v to version v + 1. */
 export const migrations: readonly ((json: JsonObject) => JsonObject)[] = [treeFromList];
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
-/** Version 0 had no branches: a list of changes, one after another, and a moment without an event. */
+/** Migrates version 0, which had a linear list of changes instead of branches, and a time without an event. */
 function treeFromList(json: JsonObject): JsonObject {
   const { run, timeUs } = json;
   const { changes, ...rest } = asObject(run);

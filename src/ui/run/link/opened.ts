@@ -15,11 +15,11 @@ export interface Opening {
   readonly entry: GalleryHead | undefined;
   readonly lesson: string | undefined;
   readonly notice?: string;
-  /** The run's ID in the browser's storage. */
+  /** The run's ID in browser storage. */
   readonly keptId?: string;
 }
 
-/** The source of the run on the page. */
+/** The origin of the open run. */
 type Opened = Pick<Opening, "entry" | "lesson" | "keptId">;
 
 let opening: Opened = { entry: undefined, lesson: undefined };
@@ -30,7 +30,7 @@ export function setOpening(opened: Opened): void {
   opening = opened;
 }
 
-/** The scenario's own first selection. */
+/** Returns the initial selection that the scenario specifies. */
 export function usualSelection(): Selection {
   const wanted = opening.entry?.view?.selected;
   const node = runNow().info?.nodes.findIndex(({ name }) => name === wanted) ?? -1;

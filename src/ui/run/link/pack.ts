@@ -1,8 +1,8 @@
 import { err, ok, type Result } from "../../../base/index.ts";
 
-/** Text in an address: deflated without a header, then base64 in the alphabet that addresses leave alone. */
+/** Encodes text for use in a URL: raw deflate, then base64url. */
 
-/** The largest text that is unpacked, bytes: a few characters can hold gigabytes of it. */
+/** Maximum decompressed size, as a guard against decompression bombs. */
 const MOST_BYTES = 4_000_000;
 
 export async function pack(text: string): Promise<string> {
@@ -10,7 +10,7 @@ export async function pack(text: string): Promise<string> {
   return toBase64Url(new Uint8Array(await new Response(deflated).arrayBuffer()));
 }
 
-/** The text, or what is wrong with the packed one, in words. */
+/** Decodes packed text, or returns an error message. */
 export async function unpack(packed: string): Promise<Result<string, string>> {
   if (!/^[\w-]*$/.test(packed)) return err("it has characters that no link has");
   try {
@@ -44,7 +44,7 @@ function toBase64Url(bytes: Uint8Array): string {
   return btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "");
 }
 
-/** Throws when the number of characters gives no whole bytes: the rest is missing. */
+/** Decodes base64url. Throws if the input is truncated to an invalid length. */
 function fromBase64Url(text: string): Uint8Array<ArrayBuffer> {
   const binary = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
   return Uint8Array.from(binary, (char) => char.charCodeAt(0));

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { usualView } from "./link-state.ts";
 
-// A place as JSON. What is left out is as usual: nothing of it is needed to open a run.
+// JSON schema of a position in a run. No field is required to open a run, so omitted fields get defaults.
 
 const name = z.string().max(1_000);
 const names = z.array(name).max(1_000);

@@ -11,12 +11,12 @@ import { select, selectionNow, type Selection } from "../state/selection-store.t
 import { setView, useView } from "../state/view-store.ts";
 import type { KeptView, Place } from "./link-state.ts";
 
-/** The reader's place in the run on the page. */
+/** Captures the user's position in the open run. */
 export function placeNow(): Place {
   const { event, timeUs, seenUs } = playheadNow();
   const { tab, isLessonOpen, isFollowing, fromUs, spanUs, models, isBuilding, path, hide, group } =
     useView.getState();
-  // While it follows, the diagram's beginning is the playhead's business.
+  // While the diagram follows the playhead, its start time is derived and need not be saved.
   const view: KeptView = {
     tab,
     isLessonOpen,
@@ -44,13 +44,13 @@ export function placeNow(): Place {
   };
 }
 
-/** Brings the reader to a place once the engine has come there. Nothing happens when the run is left before. */
+/** Restores a position once the simulation has reached it. Stops early if the run is closed first. */
 export async function goToPlace(place: Place, isLeft: () => boolean): Promise<void> {
   const { selection, timeUs, seenUs = timeUs, event = -1, compared } = place;
   setView(place.view);
   setFilter(place.filter ?? noFilter);
   setMarks(place.marks ?? []);
-  // The way there can take seconds: the page says where it leads.
+  // Simulating up to the position can take seconds, so show the target time meanwhile.
   if (runNow().computedUs < timeUs) resetPlayhead(timeUs);
   await computed(seenUs, selection.kind === "event" ? Math.max(event, selection.event) : event, isLeft);
   const { data, info } = runNow();
@@ -64,7 +64,7 @@ export async function goToPlace(place: Place, isLeft: () => boolean): Promise<vo
   if (place.stateHash !== undefined) await compareState(place.stateHash, isLeft);
 }
 
-/** Goes to the telling event of a finished run once it is judged, unless the reader has moved meanwhile. */
+/** Seeks to the most relevant event once the run has been checked, unless the user has moved the playhead. */
 export function goToTellingMoment(isLeft: () => boolean): Promise<void> {
   return new Promise((resolve) => {
     const go = (): void => {
@@ -82,7 +82,7 @@ export function goToTellingMoment(isLeft: () => boolean): Promise<void> {
   });
 }
 
-/** Compares the run computed here with the one that the link was made from. */
+/** Warns if the locally computed state differs from the state that the link was created from. */
 async function compareState(expected: string, isLeft: () => boolean): Promise<void> {
   const found = await stateHash(playheadNow().event);
   if (found === undefined || isLeft()) return;
@@ -93,7 +93,7 @@ async function compareState(expected: string, isLeft: () => boolean): Promise<vo
     });
 }
 
-/** Compares the fingerprints of the whole run, once it is computed to its end. */
+/** Warns if the run's fingerprint differs from `expected` once the simulation is complete. */
 export function compareFingerprint(expected: string | undefined): void {
   const branch = runNow().info?.branch;
   if (expected === undefined) return;
@@ -152,7 +152,7 @@ function isUsual(filter: DiagramFilter): boolean {
   return JSON.stringify(filter) === JSON.stringify(noFilter);
 }
 
-/** Counted as a saved run counts its branches. */
+/** Returns the index of the compared branch, as numbered in a saved run. */
 function comparedNow(): number | undefined {
   const compared = useCompared.getState().info?.branch;
   const index = runNow().info?.branches.findIndex(({ id }) => id === compared) ?? -1;

@@ -7,15 +7,15 @@ import { migrations, type JsonObject } from "./migrations.ts";
 import { unpack } from "./pack.ts";
 import { placeShape } from "./place-shape.ts";
 
-/** Reads what came from outside: whatever it is, the answer is a state that can be opened or a sentence. */
+/** Decodes untrusted input. The result is always either a valid state or an error message. */
 
-/** The link's content, and a notice for the reader of the page. */
+/** A decoded link, with an optional notice for the user. */
 export interface ReadLink {
   readonly state: LinkState;
   readonly notice?: string;
 }
 
-/** Finds a document of the gallery by the name that a run carries: `scenarios/consensus/split-vote.yaml`. */
+/** Looks up the text of a gallery scenario by a run's file name, such as `scenarios/consensus/split-vote.yaml`. */
 export type FindText = (file: string) => Promise<string | undefined>;
 
 export async function readLink(packed: string, findText: FindText): Promise<Result<ReadLink, string>> {
@@ -30,7 +30,7 @@ export async function readLink(packed: string, findText: FindText): Promise<Resu
   return readState(json, "This link", findText);
 }
 
-/** `what` begins the sentences about errors: `This link`. */
+/** Migrates and validates a link payload. `what` is the subject of error messages, such as `This link`. */
 export async function readState(
   json: unknown,
   what: string,
@@ -63,7 +63,7 @@ function migrated(json: unknown): Result<JsonObject, string> {
   return ok(migrations.slice(version).reduce((older, step) => step(older), json));
 }
 
-/** Puts the gallery's text where it was left out. */
+/** Fills in the scenario text from the gallery if the link omits it. */
 async function withText(
   json: JsonObject,
   findText: FindText,
@@ -79,7 +79,7 @@ async function withText(
   });
 }
 
-/** The place may be left out, the run may not. */
+/** `place` is optional, but `run` is required. */
 const linkShape = z.object({
   link: z.literal(LINK_VERSION),
   run: savedRunShape,

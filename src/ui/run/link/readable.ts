@@ -4,33 +4,33 @@ import type { Selection } from "../state/selection-store.ts";
 import { usualView, type KeptView, type Place } from "./link-state.ts";
 
 /**
- * Addresses that people can read and write: a scenario of the gallery, values of its parameters, and a moment. What has
- * branches or marks, or shows more than one tab in its usual arrangement, needs a packed link.
+ * Human-readable URLs, which encode a gallery scenario, its parameter values, and a position. A state with branches,
+ * bookmarks, or a customized view requires a packed link.
  */
 
-/** The gallery's words about the scenario, and the names of its nodes. */
+/** Gallery metadata for the scenario, and the names of its nodes. */
 export interface Known {
   readonly name: string;
-  /** The document's own seed. */
+  /** The scenario's own seed. */
   readonly seed: string | undefined;
-  /** The selection that a reader starts with. */
+  /** The initial selection. */
   readonly selection: Selection;
   readonly nodes: readonly string[];
-  /** The run is opened at its start unless an address says otherwise. */
+  /** Whether the run opens at its start when the URL has no position. */
   readonly beginsAtStart?: boolean;
 }
 
-/** What a link says beyond the run and the place in it: for a path of lessons, or a class. */
+/** Extracts the course and class options from a URL. */
 export function prepared(address: Partial<RunAddress>): Pick<KeptView, "path" | "hide" | "group"> {
   return { path: address.path, hide: address.hide, group: address.class };
 }
 
-/** Whether the address says more than which run to open. */
+/** Returns whether the URL specifies a position or view in addition to the run. */
 export function namesPlace({ at, event, seen, select, tab, models }: RunAddress): boolean {
   return [at, event, seen, select, tab, models].some((word) => word !== undefined);
 }
 
-/** `usual`: what is selected when the address does not say. */
+/** Parses the position in a human-readable URL. `selection` is the default if the URL has none. */
 export function fromReadable(
   { at, event, seen, select, tab = usualView.tab, models, ...rest }: RunAddress,
   { selection, nodes }: Pick<Known, "selection" | "nodes">,
@@ -52,7 +52,7 @@ export function fromReadable(
   });
 }
 
-/** `lightcone/0.1.0` → `0.1.0`. */
+/** Extracts the version from an engine ID: `lightcone/0.1.0` becomes `0.1.0`. */
 export function versionOf(engine: string): string {
   return engine.replace(/^lightcone\//, "");
 }

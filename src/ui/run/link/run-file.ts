@@ -13,25 +13,25 @@ import { toLinkJson } from "./link-json.ts";
 import type { LinkState } from "./link-state.ts";
 import { placeShape } from "./place-shape.ts";
 
-/** A saved run as the command line and the session read it; where the reader was stands beside it, under `page`. */
+/** Serializes a run in the format that the command line and the session read. The UI state is stored under `page`. */
 export function runFileText(state: LinkState): string {
   const { run, link: _, ...page } = toLinkJson(state, undefined);
   return `${JSON.stringify({ ...run, page }, undefined, 1)}\n`;
 }
 
-/** `first-election.seed-42.run.json` */
+/** Returns a file name such as `first-election.seed-42.run.json`. */
 export function runFileName({ fileName, seed }: Pick<RunInfo, "fileName" | "seed">): string {
   return `${runName(fileName, seed)}.run.json`;
 }
 
-/** The same of a run that is not open, as far as it was saved: with the branch that was shown, and main's seed. */
+/** Returns the file name for a saved run that is not open, based on its displayed branch and the main branch's seed. */
 export function savedFileName({ file, set, branches, shown, seed }: SavedRun): string {
   const named = branches.map(({ name }, index) => ({ id: index + 1, name }));
   const fileName = shown === 0 && set.length === 0 ? file : editedFileName(file, shown, named);
   return runFileName({ fileName, seed });
 }
 
-/** The run of a run file or of a trace that Lightcone exported; undefined for what may be a scenario. */
+/** Parses a run file or a trace exported by Lightcone. Returns undefined for other text, which may be a scenario. */
 export function readFile(
   text: string,
   name: string,
@@ -46,7 +46,7 @@ export function readFile(
 
 const pageShape = z.object({ page: z.object({ place: placeShape, lesson: z.string().exactOptional() }) });
 
-/** The reader's place: without it, or with one that cannot be read, the run opens at its start. */
+/** Parses the UI state in a run file. If it is missing or invalid, the run opens at its start. */
 function pageOf(text: string): Partial<Omit<LinkState, "run">> {
   const read = pageShape.safeParse(JSON.parse(text.replace(/^\ufeff/, "")));
   return read.success ? read.data.page : {};

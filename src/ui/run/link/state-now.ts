@@ -9,7 +9,9 @@ import { placeNow } from "./place.ts";
 import { toReadable } from "./to-readable.ts";
 import { linkHash } from "./write-link.ts";
 
-/** All that is open and where the reader is in it; undefined when nothing is, or while the page still moves. */
+/**
+ * Captures the open run and the user's position. Returns undefined if no run is open or the playhead is still moving.
+ */
 export async function stateNow(): Promise<LinkState | undefined> {
   const { entry, lesson } = openingNow();
   const { info, phase } = runNow();
@@ -23,8 +25,8 @@ export async function stateNow(): Promise<LinkState | undefined> {
 }
 
 /**
- * The same right after an edit, when the page may still have to find the event at the playhead's time: the state says that
- * time alone then, and no digest.
+ * Like `stateNow`, but for use right after an edit, when the event at the playhead may not be known yet. The state then
+ * has only the time. It never has a state hash.
  */
 export async function editedNow(): Promise<LinkState | undefined> {
   const { entry, lesson } = openingNow();
@@ -35,7 +37,7 @@ export async function editedNow(): Promise<LinkState | undefined> {
   return { run, place, ...(entry !== undefined || lesson === undefined ? {} : { lesson }) };
 }
 
-/** The shortest address that opens a state: one that can be read, or a packed one. */
+/** Returns the shortest URL fragment for a state: human-readable if possible, and packed otherwise. */
 export async function addressOf(state: LinkState): Promise<string> {
   const { entry } = openingNow();
   const known = await galleryText(state.run.file);

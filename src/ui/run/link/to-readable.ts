@@ -1,13 +1,13 @@
-/** Formats the state of a run as a readable address. `readable.ts` parses it. */
+/** Formats the state of a run as a human-readable URL. `readable.ts` parses it. */
 import type { RunAddress } from "../../shared/navigation/route.ts";
 import type { Selection } from "../state/selection-store.ts";
 import { usualView, type KeptView, type LinkState } from "./link-state.ts";
 import { prepared, versionOf, type Known } from "./readable.ts";
 
 /**
- * Returns the readable address of a state, or undefined if the state needs a packed link.
+ * Returns the human-readable URL parameters for a state, or undefined if the state requires a packed link.
  *
- * @param isLast - Whether the event is the last one at its time. The address then omits the event number.
+ * @param isLast - Whether the event is the last one at its time. If so, the URL omits the event number.
  */
 export function toReadable({ run, place }: LinkState, known: Known, isLast: boolean): RunAddress | undefined {
   const { view, selection } = place;
@@ -34,7 +34,7 @@ export function toReadable({ run, place }: LinkState, known: Known, isLast: bool
   };
 }
 
-/** Returns the part of a view that a readable address cannot express. */
+/** Returns the part of a view that a human-readable URL cannot express. */
 function restOf(view: KeptView): string {
   return JSON.stringify({ ...view, tab: "", models: undefined, ...prepared({}) });
 }

@@ -1,7 +1,7 @@
 import { usualSelection } from "./opened.ts";
 import { usualView, type LinkState } from "./link-state.ts";
 
-/** The same run from its start, as on a first visit. */
+/** Returns the same state with its position and view reset to the start. */
 export function linkWithoutPlace(state: LinkState): LinkState {
   return {
     ...state,

@@ -2,10 +2,10 @@ import { toLinkJson } from "./link-json.ts";
 import type { LinkState } from "./link-state.ts";
 import { pack } from "./pack.ts";
 
-/** Beyond this, mail programs and chats cut a link: a file is the better way. */
+/** Maximum link length. Email and chat clients truncate longer links, so a file is used instead. */
 export const LONGEST_LINK = 8_000;
 
-/** The part of the address after `#`: the whole state, however long it becomes. */
+/** Packs the whole state into a URL fragment, without a length limit. */
 export async function linkHash(state: LinkState, galleryText: string | undefined): Promise<string> {
   return `#/x/${await pack(JSON.stringify(toLinkJson(state, galleryText)))}`;
 }

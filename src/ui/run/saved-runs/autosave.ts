@@ -6,7 +6,10 @@ import { keepWithoutName } from "./library.ts";
 
 let hasTold = false;
 
-/** Keeps edited work in case the tab is lost. Resolves to its id; undefined where storage fails, which is reported once. */
+/**
+ * Autosaves edits in case the tab is closed. Resolves to the run's ID, or to undefined if storage fails. Only the first
+ * failure is reported.
+ */
 export async function keepUnsaved(state: LinkState): Promise<string | undefined> {
   const kept = await keepWithoutName(state, entryNote().unsaved ?? openingNow().keptId);
   if (kept.ok) return kept.value;

@@ -2,12 +2,12 @@ import { openDB, type DBSchema, type IDBPDatabase, type IDBPTransaction } from "
 import { err, ok, type Result } from "../../../base/index.ts";
 import type { LinkJson } from "../link/link-json.ts";
 
-/** A run in the browser's storage. Without a name it was kept by the page itself, in case the tab is lost. */
+/** A run in browser storage. A run without a name is an autosave. */
 export interface KeptRun {
   readonly id: string;
   readonly name?: string;
   readonly title: string;
-  /** Wall-clock time, ms since 1970. */
+  /** Wall-clock time of the save, in milliseconds since the Unix epoch. */
   readonly savedMs: number;
   readonly branches: number;
   readonly timeUs: number;
@@ -22,7 +22,10 @@ type Library = IDBPDatabase<Schema>;
 
 let opened: Promise<Library> | undefined;
 
-/** Does something with the library. A browser that keeps nothing is no bug of ours: the error is a sentence. */
+/**
+ * Runs `work` against the database. Storage failures are expected, so they are returned as user-facing messages instead
+ * of being thrown.
+ */
 export async function withLibrary<T>(work: (library: Library) => Promise<T>): Promise<Result<T, string>> {
   try {
     opened ??= openLibrary();
@@ -33,7 +36,7 @@ export async function withLibrary<T>(work: (library: Library) => Promise<T>): Pr
   }
 }
 
-/** Several reads and writes of which all happen or none. */
+/** Begins a read-write transaction. */
 export function beginChange(library: Library): IDBPTransaction<Schema, ["runs"], "readwrite"> {
   const transaction = library.transaction("runs", "readwrite");
   // A failed request reports its own error.
@@ -46,7 +49,7 @@ function openLibrary(): Promise<Library> {
     openDB<Schema>("lightcone", 1, {
       upgrade: (library) => void library.createObjectStore("runs", { keyPath: "id" }),
       blocked: () => reject(new Error("another tab has an older Lightcone open: close it")),
-      // A newer page wants to change the layout: it must not wait for this one.
+      // Another tab needs to upgrade the schema. Close this connection so that it does not block the upgrade.
       blocking: (_, __, event) => {
         (event.target as IDBDatabase).close();
         opened = undefined;

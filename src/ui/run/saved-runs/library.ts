@@ -4,12 +4,12 @@ import type { LinkState } from "../link/link-state.ts";
 import { runNow } from "../state/run-store.ts";
 import { beginChange, withLibrary, type KeptRun } from "./database.ts";
 
-/** Runs that are kept in this browser, with names; and the newest ones that have none. */
+/** Runs saved in this browser: all named runs and the most recent autosaves. */
 
-/** Number of unnamed runs kept: one for each lost tab. */
+/** Maximum number of autosaves. Each closed tab leaves one. */
 const MOST_UNSAVED = 3;
 
-/** Newest first. */
+/** Lists the saved runs, newest first. */
 export function listKept(): Promise<Result<readonly KeptRun[], string>> {
   return withLibrary(async (library) => {
     const runs = await library.getAll("runs");
@@ -17,7 +17,7 @@ export function listKept(): Promise<Result<readonly KeptRun[], string>> {
   });
 }
 
-/** Keeps what is open under a name; a run that has this name already is replaced. Resolves to its id. */
+/** Saves a run under a name, replacing any run with that name. Resolves to its ID. */
 export function keepAs(name: string, state: LinkState, unsaved?: string): Promise<Result<string, string>> {
   return withLibrary(async (library) => {
     const transaction = beginChange(library);
@@ -30,7 +30,7 @@ export function keepAs(name: string, state: LinkState, unsaved?: string): Promis
   });
 }
 
-/** Keeps what is open without a name, in the place of what it was before if that had none either. Resolves to the id. */
+/** Autosaves a run, overwriting the run with ID `before` unless that run has a name. Resolves to the ID. */
 export function keepWithoutName(state: LinkState, before?: string): Promise<Result<string, string>> {
   return withLibrary(async (library) => {
     const transaction = beginChange(library);
@@ -47,7 +47,7 @@ export function keepWithoutName(state: LinkState, before?: string): Promise<Resu
   });
 }
 
-/** Puts a run back as it was, or with another name. */
+/** Writes a run record, to restore or rename it. */
 export function putKept(run: KeptRun): Promise<Result<string, string>> {
   return withLibrary((library) => library.put("runs", run));
 }
@@ -56,12 +56,12 @@ export function deleteKept(id: string): Promise<Result<void, string>> {
   return withLibrary((library) => library.delete("runs", id));
 }
 
-/** Undefined when it is not on this device any more. */
+/** Looks up a saved run. The value is undefined if the run no longer exists on this device. */
 export function findKept(id: string): Promise<Result<KeptRun | undefined, string>> {
   return withLibrary((library) => library.get("runs", id));
 }
 
-/** A name that is not taken: the title, or the title with a number. */
+/** Returns an unused name: the title, with a number appended if necessary. */
 export function freeName(title: string, taken: readonly (string | undefined)[]): string {
   let name = title;
   for (let count = 2; taken.includes(name); count++) name = `${title} ${count}`;
@@ -76,7 +76,7 @@ function recordOf(id: string, state: LinkState): KeptRun {
     savedMs: Date.now(),
     branches: run.branches.length + 1,
     timeUs: place.timeUs,
-    // With its text, whatever the gallery has: what is kept must not change with the gallery.
+    // Always embed the scenario text so that a saved run is unaffected by changes to the gallery.
     state: toLinkJson(state, undefined),
   };
 }

@@ -4,10 +4,10 @@ import { entryNote, goTo } from "../../shared/navigation/address.ts";
 import { keptHash } from "../../shared/navigation/route.ts";
 import { listKept } from "./library.ts";
 
-/** Older work is in the gallery. */
+/** Maximum age of an autosave that is offered. Older ones appear only in the gallery. */
 const RECENT_MS = 7 * 24 * 3_600_000;
 
-/** Offers the way back to edited work that was left without a name, once: from then on the gallery has it. */
+/** Offers once to restore the latest autosave. After that, it is available from the gallery. */
 export async function offerUnsaved(): Promise<void> {
   const kept = await listKept();
   const last = kept.ok ? kept.value.find((run) => run.name === undefined) : undefined;

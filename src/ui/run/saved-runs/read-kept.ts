@@ -3,7 +3,7 @@ import { galleryText } from "../../shared/catalog/scenarios.ts";
 import { readState, type ReadLink } from "../link/read-link.ts";
 import { findKept } from "./library.ts";
 
-/** Reads the run kept under an id and checks it like a link: an older version of the page may have written it. */
+/** Loads a saved run and validates it like a link, since an older version of the app may have written it. */
 export async function readKept(id: string): Promise<Result<ReadLink, string>> {
   const found = await findKept(id);
   if (!found.ok) return found;

@@ -1,26 +1,26 @@
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { createKept } from "../../shared/components/create-kept.ts";
 
-/** The part of a question that is needed to count its answers. */
+/** The part of a question that is needed to tally its answers. */
 export type Question = Pick<Prediction, "question" | "choices" | "answer">;
 
-/** A prediction that was committed in a lesson. */
+/** A prediction that the user submitted in a lesson. */
 export interface GivenAnswer {
   /** The name of a gallery lesson, or the title of the scenario if `question` is present. */
   readonly lesson: string;
-  /** A question from outside the gallery, which the page that counts the answers cannot look up. */
+  /** A question from outside the gallery. It is included because the teacher's page cannot look it up. */
   readonly question?: Question;
-  /** Counted from 1. */
+  /** Index of the choice, starting at 1. */
   readonly choice: number;
   readonly reason: string;
 }
 
-/** What a student hands in; it stays in this browser until then. */
+/** A student's submission. It stays in this browser until the student exports it. */
 export interface Answers {
-  /** Drawn once, so that answers handed in again replace the former ones. */
+  /** Random ID, generated once, so that a resubmission replaces the previous one. */
   readonly id: string;
   readonly student: string;
-  /** The code of the class that the answers are for. */
+  /** The class code. */
   readonly group: string;
   readonly given: readonly GivenAnswer[];
 }
@@ -34,7 +34,10 @@ export const useAnswers = createKept<Answers>("lightcone-answers", {
 
 export const setAnswers = (change: Partial<Answers>): void => useAnswers.setState(change);
 
-/** The first answer to a question counts: later ones know the explanation. */
+/**
+ * Records an answer. Only the first answer to a question counts, because the student has seen the explanation
+ * afterward.
+ */
 export function keepAnswer(answer: GivenAnswer): void {
   const { given } = useAnswers.getState();
   if (given.every((other) => questionKey(other) !== questionKey(answer)))

@@ -3,13 +3,13 @@ import type { Divergence } from "../../../session/index.ts";
 import { playheadNow } from "./playhead-store.ts";
 import { useCompared } from "./run-store.ts";
 
-/** The difference between the run on the page and the one beside it, as far as both are computed. */
+/** The difference between the main run and the compared run, within the part simulated for both. */
 export interface Difference {
-  /** The first difference; undefined while none is found. */
+  /** The first divergence, or undefined if none has been found. */
   readonly at: Divergence | undefined;
-  /** Both are over and are one run. */
+  /** Whether both runs are complete and identical. */
   readonly isSame: boolean;
-  /** By node, from when on what happens at it differs, µs; Infinity where it does not. */
+  /** Time from which each node's events differ, or Infinity if they do not. */
   readonly lanesFromUs: readonly number[];
   /** Nodes whose state differs at the playhead. */
   readonly nodes: readonly number[];
@@ -17,22 +17,25 @@ export interface Difference {
 
 export const noDifference: Difference = { at: undefined, isSame: false, lanesFromUs: [], nodes: [] };
 
-/** Written by `compare/follow-difference.ts` while two runs stand beside each other. */
+/** Updated by `compare/follow-difference.ts` during a comparison. */
 export const useDifference = create<Difference>(() => noDifference);
 
-/** The number of events that both runs share; Infinity while no difference is found. */
+/** Returns the length of the runs' common prefix in events, or Infinity if no divergence has been found. */
 export function sharedEvents(): number {
   return useDifference.getState().at?.event ?? Infinity;
 }
 
-/** The compared run's event for a moment of the run on the page: the same one as long as the two are one run. */
+/**
+ * Maps a position in the main run to an event in the compared run: by index within their common prefix, and by time
+ * after it.
+ */
 export function comparedEventAt(event: number, timeUs: number): number {
   const columns = useCompared.getState().data?.columns;
   if (columns === undefined || event < 0) return -1;
   return event < Math.min(sharedEvents(), columns.length) ? event : columns.lastAt(timeUs);
 }
 
-/** The compared run's event at the playhead. */
+/** Returns the compared run's event at the playhead. */
 export function comparedEvent(): number {
   const { event, timeUs } = playheadNow();
   return comparedEventAt(event, timeUs);

@@ -1,16 +1,16 @@
 import { create } from "zustand";
 
-/** Filter of the diagram: plain data with names instead of ids, so that a link can carry it to the same scenario. */
+/** Diagram filter. It is plain data with names instead of IDs, so that it can be stored in a link. */
 export interface DiagramFilter {
   /** Names of messages that are not drawn. */
   readonly hiddenTags: readonly string[];
-  /** Names of nodes without a lane. */
+  /** Names of nodes whose lanes are hidden. */
   readonly hiddenNodes: readonly string[];
-  /** Names of nodes whose lane is thin and has no words. */
+  /** Names of nodes whose lanes are collapsed and unlabeled. */
   readonly thinNodes: readonly string[];
   /** The search text. */
   readonly search: string;
-  /** The time written at each event. `own`: the node's own stamp, where its program makes any. */
+  /** The timestamp shown at each event. `own` is the timestamp assigned by the node's program, if any. */
   readonly timestamps: "own" | "none" | "lamport" | "vector";
 }
 
@@ -30,14 +30,14 @@ export function setFilter(change: Partial<DiagramFilter>): void {
   useFilter.setState(change);
 }
 
-/** Whether the bar with all this is shown over the diagram. */
+/** Whether the filter bar is shown above the diagram. */
 export const useFilterBar = create<{ readonly isOpen: boolean }>(() => ({ isOpen: false }));
 
 export function toggleFilterBar(): void {
   useFilterBar.setState(({ isOpen }) => ({ isOpen: !isOpen }));
 }
 
-/** The list with a name added, or without it if it was there. */
+/** Returns the list with `name` removed if it is present, and added otherwise. */
 export function toggled(names: readonly string[], name: string): readonly string[] {
   return names.includes(name) ? names.filter((one) => one !== name) : [...names, name];
 }

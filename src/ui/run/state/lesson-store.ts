@@ -8,18 +8,24 @@ interface LessonState {
   readonly status: "none" | "loading" | "ready";
   readonly text: string;
   readonly predict: Prediction | undefined;
-  /** Index of the committed choice, `skipped`, or undefined as long as the question stands. */
+  /** Index of the submitted choice, `skipped`, or undefined while the question is unanswered. */
   readonly answer: number | "skipped" | undefined;
   readonly reason: string;
-  /** The answer is about a run with other settings than the question's. Undoing the change does not make it gradable. */
+  /**
+   * Whether the answer was given for a run with different settings than the question assumes. Undoing the change does
+   * not make it gradable.
+   */
   readonly isUngraded: boolean;
-  /** One line over the stage, which is shown alone until the question is answered or passed over. */
+  /** Introductory line above the topology view. Both are shown alone until the question is answered or skipped. */
   readonly opening: string | undefined;
-  /** Its author works on it. */
+  /** Whether the lesson editor is open. */
   readonly isWriting: boolean;
-  /** The reader wants the explanation before the run has shown the answer. */
+  /** Whether the user requested the explanation before the run revealed the answer. */
   readonly isImpatient: boolean;
-  /** The scenario no longer refers to this lesson. The lesson and its question are hidden but kept, so undo restores them. */
+  /**
+   * Whether the scenario no longer refers to this lesson. The lesson and its question are hidden but retained so that
+   * undo can restore them.
+   */
   readonly isDetached: boolean;
 }
 
@@ -36,7 +42,7 @@ const none: LessonState = {
   isDetached: false,
 };
 
-/** The lesson beside the run. A prediction is committed before its answer is shown. */
+/** The lesson for the open run. The user must submit a prediction before the answer is shown. */
 export const useLesson = create<LessonState>(() => none);
 
 useRun.subscribe(({ info }, before) => {
@@ -54,17 +60,20 @@ export function startWriting(): void {
   useLesson.setState({ status: "ready", isWriting: true, isDetached: false, predict: undefined });
 }
 
-/** True while results would give the answer away. */
+/** Returns whether results must be hidden because they would reveal the answer. */
 export function isWithheld({ predict, answer, isDetached }: LessonState): boolean {
   return !isDetached && predict !== undefined && answer === undefined;
 }
 
-/** The time at which the run stops to ask, µs; its start unless the question names one. */
+/** Returns the time at which playback pauses for the question. Default: the start of the run. */
 export function askedAtUs({ at }: Prediction): number {
   return timeUsOf(at) ?? 0;
 }
 
-/** True once the answer may be explained: the reader has answered, and has seen it happen or asked for it before. */
+/**
+ * Returns whether the explanation may be shown: the user has answered and has either seen the outcome or requested the
+ * explanation early.
+ */
 export function isExplained(
   { predict, answer, isImpatient, isDetached }: LessonState,
   seenUs: number,
@@ -73,12 +82,12 @@ export function isExplained(
   return answer !== undefined && (isImpatient || seenUs >= (timeUsOf(predict.revealAt) ?? 0));
 }
 
-/** True when there is something to read or to answer. */
+/** Returns whether there is a lesson text or a question to show. */
 export function hasLesson({ status, predict, isDetached }: LessonState): boolean {
   return !isDetached && (status !== "none" || predict !== undefined);
 }
 
-/** A run was opened: what it asks, and its gallery entry or the text of a lesson that came with a file. */
+/** Initializes the lesson for a newly opened run, from its gallery entry or from lesson text supplied with a file. */
 export function beginLesson(
   entry: GalleryHead | undefined,
   text: string | undefined,
@@ -92,7 +101,7 @@ export function beginLesson(
   else if (entry !== undefined) void fetchLesson(entry);
 }
 
-/** The reader committed to a choice, or would rather not choose: the run may pass the question. */
+/** Records the user's choice or skip, and lets playback continue past the question. */
 export function commitPrediction(answer: number | "skipped", reason: string): void {
   const isUngraded = runNow().info?.questionWrittenFor !== undefined;
   useLesson.setState({ answer, reason, isUngraded, opening: undefined });

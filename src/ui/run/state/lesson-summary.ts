@@ -3,7 +3,7 @@ import { listed } from "../../shared/format/listed.ts";
 import { scenarioFile, type GalleryHead } from "../../shared/catalog/scenarios.ts";
 import { expectedViolations } from "./expected-violations.ts";
 
-/** For a scenario without a lesson: its summary, and the properties that it violates. */
+/** Returns a fallback lesson text: the scenario's summary and the properties that it violates. */
 export async function readSummary({ name }: GalleryHead): Promise<string | undefined> {
   const summary = details[name]?.summary;
   const violated = expectedViolations((await scenarioFile(name))?.text ?? "");

@@ -4,27 +4,27 @@ import { playheadNow } from "./playhead-store.ts";
 import { runNow, useRun } from "./run-store.ts";
 import { momentText } from "../../shared/format/time.ts";
 
-/** A moment that the reader named. Plain data: a link may carry it. */
+/** A named position in the run. It is plain data so that it can be stored in a link. */
 export interface Mark {
-  /** The last event that had happened; −1 before the first. */
+  /** The last event at this position, or −1 before the first event. */
   readonly event: number;
   readonly timeUs: number;
   readonly name: string;
 }
 
 interface MarksState {
-  /** In order of time, at most one an event. */
+  /** In chronological order, with at most one per event. */
   readonly marks: readonly Mark[];
 }
 
 export const useMarks = create<MarksState>(() => ({ marks: [] }));
 
-/** Marks belong to what was opened; an edit of it keeps them. */
+/** Bookmarks are cleared when another run is opened, but survive edits. */
 useRun.subscribe((now, before) => {
   if (now.source !== before.source) setMarks([]);
 });
 
-/** Marks the moment at the playhead; gives what stands there now, new or not. */
+/** Bookmarks the playhead position. Returns the new bookmark, or the existing one at that event. */
 export function markHere(): Mark | undefined {
   const { event, timeUs } = playheadNow();
   const { marks } = useMarks.getState();
@@ -36,7 +36,7 @@ export function markHere(): Mark | undefined {
   return mark;
 }
 
-/** All marks at once: what a link or a file held. */
+/** Replaces all bookmarks, for example with those from a link or a file. */
 export function setMarks(marks: readonly Mark[]): void {
   useMarks.setState({ marks: marks.toSorted((a, b) => a.event - b.event) });
 }
@@ -50,7 +50,7 @@ export function deleteMark(event: number): void {
   setMarks(useMarks.getState().marks.filter((mark) => mark.event !== event));
 }
 
-/** The event's own words, until the reader gives the mark a name. */
+/** Returns the default name of a bookmark, which describes its event. */
 function nameAt(event: number, timeUs: number): string {
   const { info, data } = runNow();
   if (info === undefined || data === undefined || event < 0) return `at ${momentText(timeUs)}`;

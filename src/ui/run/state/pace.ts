@@ -1,30 +1,34 @@
 /**
- * The speed at which a run can be followed: a message on its way takes about a third of a second near a moment, and
- * quiet stretches pass in a few seconds, whatever their length. Distances near a moment count in usual flights, so every
- * scenario has its own scale. Where moments are many, each gets less of the reader's time.
+ * Wall-clock duration of a typical message's transit during playback near a key event.
+ *
+ * Automatic pacing slows down near key events and passes idle periods in a few seconds, regardless of their length.
+ * Distances are measured in median message latencies, so each scenario has its own time scale. The more key events a
+ * run has, the less time each one gets.
  */
 const FLIGHT_SECONDS = 0.33;
-/** In usual flights: how far before and after a moment it goes slowly. */
+/** Length of the slow zones before and after a key event, in median message latencies. */
 const LEAD = 6;
 const TRAIL = 12;
-/** The reader's seconds for the quiet part of a stretch between two moments, and for all of a stretch at most. */
+/**
+ * Wall-clock seconds for the idle part of the interval between two key events, and the maximum for the whole interval.
+ */
 const QUIET_SECONDS = 3;
 const STRETCH_SECONDS = 15;
-/** Near a moment the speed changes by a factor e in this time. */
+/** Time in which the speed changes by a factor of e near a key event. */
 const RAMP_SECONDS = 0.4;
 const LEAST_QUIET_FACTOR = 16;
 
-/** The turning points beside a time; ±Infinity where there is none. */
+/** Times of the previous and next slowdown points, or ±Infinity if there is none. */
 export interface Around {
   readonly lastUs: number;
   readonly nextUs: number;
 }
 
-/** The way from the run's start to a question or to the run's end. */
+/** The segment from the start of the run to a question or to the end. */
 interface Way {
   readonly toUs: number;
   readonly moments: number;
-  /** The reader's time for it. */
+  /** Target wall-clock duration of the segment. */
   readonly seconds: number;
 }
 
@@ -33,7 +37,7 @@ export function paceAt({ lastUs, nextUs }: Around, timeUs: number, usualFlightUs
   const isShort = way.toUs / 1e6 / slow <= way.seconds;
   const share = isShort ? 1 : Math.min(1, way.seconds / STRETCH_SECONDS / (way.moments + 1));
   const untilNext = nextUs - timeUs - LEAD * share * usualFlightUs;
-  // The initial state is no moment to slow down for.
+  // Do not slow down for the initial state.
   const sinceLast = lastUs > 0 ? timeUs - lastUs - TRAIL * share * usualFlightUs : Infinity;
   const distanceUs = Math.max(0, Math.min(untilNext, sinceLast));
   const stretchUs = Math.min(nextUs, way.toUs) - Math.max(0, lastUs);

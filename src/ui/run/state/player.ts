@@ -6,15 +6,17 @@ import { playheadNow, startOfRun, usePlayhead, type Direction, type Playhead } f
 import { runNow } from "./run-store.ts";
 import { useView } from "./view-store.ts";
 
-/** Moves the playhead. Playing walks over what is computed; it waits where the engine has not been yet. */
+/**
+ * Playback control. Playback advances over the simulated part of the run and waits for the engine when it catches up.
+ */
 
-/** A tab that slept must not jump. */
+/** Caps the time step so that playback does not jump after the tab was suspended. */
 const LONGEST_TICK_MS = 100;
 
 let frameRequest = 0;
 let lastTickMs = 0;
 
-/** Plays on or back from where the playhead is; on from the end begins again. */
+/** Plays forward or backward from the playhead. Playing forward from the end restarts the run. */
 export function play(direction: Direction = 1): void {
   if (runNow().info === undefined) return;
   if (isPlayingTo(direction)) return;
@@ -35,17 +37,17 @@ export function isPlayingTo(direction: Direction): boolean {
   return playheadNow().isPlaying && playheadNow().direction === direction;
 }
 
-/** To a moment: after everything that happened at that time. */
+/** Seeks to a time, after all events at that time. */
 export function seek(timeUs: number): void {
   const { data, info, computedUs } = runNow();
   if (data === undefined || info === undefined) return;
   const at = Math.min(Math.max(0, timeUs), info.untilUs);
-  // The state before the first event is a moment too: Home goes there.
+  // Time 0 maps to the state before the first event, which is where Home goes.
   const event = timeUs <= 0 ? -1 : data.columns.lastAt(at);
   moveTo({ timeUs: at, event, isUnsettled: at > computedUs && !runNow().done });
 }
 
-/** To right after an event. */
+/** Seeks to just after an event. */
 export function seekEvent(event: number): void {
   const { data } = runNow();
   if (data === undefined) return;
@@ -53,7 +55,7 @@ export function seekEvent(event: number): void {
   moveTo({ event: at, timeUs: at < 0 ? 0 : data.columns.timeUs[at]!, isUnsettled: false });
 }
 
-/** One event on or back; `node` narrows it to the events of one node. */
+/** Steps one event forward or backward. If `node` is given, only that node's events are considered. */
 export function step(direction: Direction, node?: number): void {
   pause();
   const { data } = runNow();
@@ -64,7 +66,10 @@ export function step(direction: Direction, node?: number): void {
   if (next >= 0) seekEvent(next);
 }
 
-/** Goes to the next or the previous moment of the chosen kinds, and returns it if there is one. An open question is not passed. */
+/**
+ * Seeks to the next or previous key event of the selected kinds and returns it, if any. Stops at an unanswered
+ * question.
+ */
 export function stepMoment(direction: Direction): Moment | undefined {
   pause();
   const { event, timeUs, gateUs } = playheadNow();
@@ -91,7 +96,7 @@ export function setSpeed(speed: number): void {
   usePlayhead.setState({ speed, pace: "fixed" });
 }
 
-/** Playing will stop at this moment; Infinity lets it pass. */
+/** Sets the time at which playback must pause. Infinity removes the gate. */
 export function setGate(gateUs: number): void {
   usePlayhead.setState({ gateUs });
 }
@@ -100,7 +105,7 @@ export function setPace(pace: Playhead["pace"]): void {
   usePlayhead.setState({ pace });
 }
 
-/** A run was opened: to its start, or to the time at which the reader was. */
+/** Resets the playhead for a newly opened run, to its start or to `wantedUs`. */
 export function resetPlayhead(wantedUs = 0): void {
   const timeUs = withinRun(wantedUs);
   const { isPlaying, pace, speed, gateUs } = playheadNow();
@@ -118,7 +123,10 @@ export function resetPlayhead(wantedUs = 0): void {
   });
 }
 
-/** The run was changed from `keepRecords` on; the playhead stays at its time, or at the end of a run that is shorter. */
+/**
+ * Invalidates the playhead's event after the records from `keepRecords` onward have changed. The time is preserved, but
+ * clamped to the run's duration.
+ */
 export function unsettle(keepRecords: number, wantedUs: number): void {
   const timeUs = withinRun(wantedUs);
   const { event, seenEvent } = playheadNow();
@@ -131,7 +139,7 @@ export function unsettle(keepRecords: number, wantedUs: number): void {
   });
 }
 
-/** The engine came further: finds the event that belongs to the playhead's time. */
+/** Resolves the event at the playhead's time after the simulation has advanced. */
 export function settle(): void {
   const { data, computedUs, done } = runNow();
   const { isUnsettled, timeUs } = playheadNow();
@@ -150,7 +158,7 @@ function onFrame(nowMs: number): void {
   frameRequest = requestAnimationFrame(onFrame);
 }
 
-/** Moves the playhead by what `elapsedMs` of the reader's time are in the run. */
+/** Advances the playhead by the virtual time that corresponds to `elapsedMs` of wall-clock time. */
 function tick(elapsedMs: number): void {
   const { data } = runNow();
   if (data === undefined) return;
@@ -165,13 +173,16 @@ function tick(elapsedMs: number): void {
     seekEvent(stop.event);
     return;
   }
-  // The state before the first event is a moment too: playing back ends there.
+  // Reverse playback ends at the state before the first event.
   const reached = at <= 0 && direction < 0 ? -1 : data.columns.lastAt(at);
   moveTo({ timeUs: at, event: reached, isUnsettled: false });
   if (direction < 0 ? at <= 0 : isAtGate() || (runNow().done && wanted >= runNow().computedUs)) pause();
 }
 
-/** Requests to services are followed in their rates, not one by one: nothing is gained by going slowly. */
+/**
+ * Returns the automatic playback speed. Runs with services never slow down, because they show rates instead of
+ * individual requests.
+ */
 function paceOf({ moments, samples, usualFlightUs }: RunData, timeUs: number): number {
   const { toUs, seconds } = wayNow();
   if (samples !== undefined) return Math.max(1, toUs / 1e6 / seconds);
@@ -181,21 +192,27 @@ function paceOf({ moments, samples, usualFlightUs }: RunData, timeUs: number): n
   return paceAt({ lastUs, nextUs }, timeUs, usualFlightUs, { toUs, seconds, moments: points.length });
 }
 
-/** The way that the reader is on: a question is soon reached, and a whole run takes about a minute. */
+/**
+ * Returns the current playback segment and its target duration: 15 seconds to a question, or a minute for the whole
+ * run.
+ */
 function wayNow(): { readonly toUs: number; readonly seconds: number } {
   const { timeUs, gateUs } = playheadNow();
   const isAsked = timeUs <= gateUs && gateUs < Infinity;
   return { toUs: isAsked ? gateUs : runNow().info!.untilUs, seconds: isAsked ? 15 : 60 };
 }
 
-/** The limit of playing: the end of what is computed, or an unanswered question. */
+/** Returns how far playback may advance: to the end of the simulated part or to an unanswered question. */
 function limitUs(): number {
   const { computedUs } = runNow();
   const { timeUs, gateUs } = playheadNow();
   return timeUs <= gateUs ? Math.min(gateUs, computedUs) : computedUs;
 }
 
-/** The moment at which the reader wants playing to stop, on the way from record `event` to the time `atUs`. */
+/**
+ * Returns the first key event between record `event` and time `atUs` at which playback should pause, if that option is
+ * enabled.
+ */
 function stopBefore(event: number, atUs: number, direction: Direction): Moment | undefined {
   const { stopsAtMoments, momentKinds } = useView.getState();
   const moments = runNow().data?.moments;
@@ -213,7 +230,7 @@ function moveTo(to: Pick<Playhead, "timeUs" | "event" | "isUnsettled">): void {
   });
 }
 
-/** At the moment of a question that is not answered yet. */
+/** Returns whether the playhead is at an unanswered question. */
 export function isAtGate(): boolean {
   const { timeUs, gateUs } = playheadNow();
   return timeUs === gateUs;

@@ -3,9 +3,9 @@ import { createSided } from "./sided-store.ts";
 export type Direction = 1 | -1;
 
 /**
- * The reader's position. `event` is the last event that has happened; `timeUs` lies between it and the next one (events
- * of one instant are stepped one by one, so `event` says more than `timeUs`). Results after `seenUs` are not played yet
- * and not shown.
+ * The playback position. `event` is the last event that has occurred, and `timeUs` lies between it and the next one.
+ * Simultaneous events are stepped individually, so `event` is more precise than `timeUs`. Results after `seenUs` have
+ * not been played yet and are hidden.
  */
 export interface Playhead {
   readonly timeUs: number;
@@ -13,15 +13,15 @@ export interface Playhead {
   readonly seenUs: number;
   readonly seenEvent: number;
   readonly isPlaying: boolean;
-  /** −1: playing goes back in time. */
+  /** −1 for reverse playback. */
   readonly direction: Direction;
-  /** Virtual seconds per second. */
+  /** Virtual seconds per wall-clock second. */
   readonly speed: number;
   /** `auto` slows playback around notable events; `fixed` keeps a constant speed. */
   readonly pace: "auto" | "fixed";
-  /** The run changed under the playhead: `event` is found again once the engine has come this far. */
+  /** Whether `event` is provisional. It is resolved again once the simulation reaches `timeUs`. */
   readonly isUnsettled: boolean;
-  /** Playing stops here: a question is to be answered first. Infinity when nothing is asked. */
+  /** Time at which playback pauses for an unanswered question, or Infinity if there is none. */
   readonly gateUs: number;
 }
 
@@ -38,7 +38,7 @@ export const startOfRun: Playhead = {
   gateUs: Infinity,
 };
 
-/** Only `state/player.ts` writes it. */
+/** Written only by `state/player.ts`. */
 export const usePlayhead = createSided<Playhead>(startOfRun);
 
 export const playheadNow = (): Playhead => usePlayhead.getState();

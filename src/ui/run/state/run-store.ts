@@ -4,10 +4,10 @@ import type { Frame, Judgement, RunInfo, ScenarioSource } from "../../../session
 import type { RunData } from "../data/run-data.ts";
 import { createSided } from "./sided-store.ts";
 
-/** The state of the run on the page. An invalid document leaves the previous run in place. */
+/** The state of the open run. An invalid scenario leaves the previous run open. */
 export type Phase = "opening" | "ready" | "bug";
 
-/** The cause of the engine's end: a failed assertion in Lightcone, or the end of its worker. */
+/** The reason the engine stopped: a failed internal assertion or a dead worker. */
 export interface Bug {
   readonly message: string;
   readonly event: number;
@@ -19,7 +19,7 @@ export interface RunState {
   readonly info: RunInfo | undefined;
   /** `info` as it was when the run was opened. */
   readonly opened: RunInfo | undefined;
-  /** Grows in place: read `version` to learn that it did. */
+  /** Mutated in place. Subscribe to `version` to detect changes. */
   readonly data: RunData | undefined;
   readonly version: number;
   readonly computedUs: number;
@@ -27,12 +27,15 @@ export interface RunState {
   readonly budget: string | undefined;
   readonly fingerprint: string | undefined;
   readonly judgement: Judgement | undefined;
-  /** The newest exact state that the engine answered with. */
+  /** The latest exact state received from the engine. */
   readonly frame: Frame | undefined;
-  /** True while `frame` belongs to another time than the playhead and its replacement is late. Views hide or mark its values. */
+  /**
+   * Whether `frame` is for a different time than the playhead and its replacement is overdue. Views hide or flag its
+   * values.
+   */
   readonly isFrameStale: boolean;
   readonly errors: readonly InputError[];
-  /** The document that could not be opened because of `errors`: the editor shows it until another one opens. */
+  /** The scenario that failed to open with `errors`. The editor shows it until another scenario opens. */
   readonly refused: ScenarioSource | undefined;
   readonly bug: Bug | undefined;
 }
@@ -56,10 +59,10 @@ export const emptyRun: RunState = {
   bug: undefined,
 };
 
-/** The run on the page. Only `engine/run-controller.ts` writes it. */
+/** The open run. Updated by the modules in `engine/`; the editor also sets `errors`. */
 export const useRun = createSided<RunState>(emptyRun);
 
-/** The branch that it is compared with; empty when none is. Written there as well. */
+/** The compared branch, or `emptyRun` if there is none. Written only by the modules in `engine/`. */
 export const useCompared = create<RunState>(() => emptyRun);
 
 export const runNow = (): RunState => useRun.getState();

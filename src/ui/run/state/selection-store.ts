@@ -1,6 +1,6 @@
 import { createSided } from "./sided-store.ts";
 
-/** The one thing that is selected, everywhere: stage, diagram, tables and inspector. */
+/** The single selection that applies to the topology view, diagram, tables, and inspector. */
 export type Selection =
   | { readonly kind: "none" }
   | { readonly kind: "node"; readonly node: number }
@@ -12,7 +12,7 @@ export type Selection =
 
 export interface SelectionState {
   readonly selection: Selection;
-  /** The event under the pointer in the diagram; −1 for none. */
+  /** The event under the pointer in the diagram, or −1 if there is none. */
   readonly hovered: number;
 }
 

@@ -2,13 +2,13 @@ import { createContext, useContext, type Context } from "react";
 import { createStore, useStore, type StoreApi } from "zustand";
 
 /**
- * A store of the run on the page, whose hook reads another run's store where a part of the page says so: two stages
- * beside each other are the same component under two stores. What is called outside of a component (`getState`,
- * `setState`, `subscribe`) is always the page's.
+ * A store for the main run whose hook can be redirected to another run's store through React context. This lets the
+ * same component render both sides of a comparison. `getState`, `setState`, and `subscribe` always refer to the main
+ * run.
  */
 export interface SidedStore<T> extends StoreApi<T> {
   <U>(selector: (state: T) => U): U;
-  /** Provides the store that components below it read. */
+  /** Context that provides the store to descendant components. */
   readonly Side: Context<StoreApi<T>>;
 }
 

@@ -4,16 +4,16 @@ import { usePlayhead, type Playhead } from "./playhead-store.ts";
 import { useRun, type RunState } from "./run-store.ts";
 import { useSelection, type Selection, type SelectionState } from "./selection-store.ts";
 
-/** The stores of one run, for code that reads or listens to them outside of a render. */
+/** The stores of one run, for code that reads or subscribes to them outside of rendering. */
 export interface Side {
   readonly run: StoreApi<RunState>;
   readonly playhead: StoreApi<Playhead>;
   readonly selection: StoreApi<SelectionState>;
-  /** The run on the page, which can be edited; another run stands beside it to be compared. */
+  /** Whether this is the main, editable run instead of the compared run. */
   readonly isPage: boolean;
 }
 
-/** The stores that the component's hooks read. */
+/** Returns the stores that the calling component's hooks read. */
 export function useSide(): Side {
   const run = useContext(useRun.Side);
   const playhead = useContext(usePlayhead.Side);
@@ -24,12 +24,12 @@ export function useSide(): Side {
   );
 }
 
-/** Selects something of this side's run; what both runs have is selected on both. */
+/** Sets the selection in this side's run. An item that exists in both runs is selected in both. */
 export function selectOn({ selection: store }: Side, selection: Selection): void {
   store.setState({ selection });
 }
 
-/** Sets the event under the pointer in this side's diagram; −1 for none. */
+/** Sets the hovered event in this side's diagram. Pass −1 to clear it. */
 export function hoverOn({ selection: store }: Side, event: number): void {
   if (store.getState().hovered !== event) store.setState({ hovered: event });
 }

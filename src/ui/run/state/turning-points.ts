@@ -1,13 +1,13 @@
 import { TURNING_KINDS, type Moments } from "../data/moments.ts";
 
-/** Each has a place of its own in a minute of watching; with more, none could be seen. */
+/** Maximum number of slowdown points that a viewer can follow in a minute of playback. */
 const MOST = 12;
-/** In usual flights: what follows so soon is seen together. */
+/** Key events closer than this many median message latencies are merged into one point. */
 const TOGETHER = 12;
 
 /**
- * The times at which playing slows down until `toUs`. Where there are too many, as in a partition whose smaller side
- * tries to elect a leader again and again, changes of role pass quickly, and then what follows soon on another.
+ * Returns the times up to `toUs` at which playback slows down. If there are too many, as when a minority partition
+ * repeatedly starts elections, role changes are dropped first and then nearby points are merged.
  */
 export function turningPoints(
   moments: Pick<Moments, "around">,
@@ -21,7 +21,10 @@ export function turningPoints(
   return points;
 }
 
-/** Moments that are further apart than `apartUs`, one more than can be shown at most. */
+/**
+ * Returns key event times that are more than `apartUs` apart. Stops after exceeding the maximum number of points by
+ * one.
+ */
 function pointsOf(
   moments: Pick<Moments, "around">,
   kinds: typeof TURNING_KINDS,

@@ -1,7 +1,10 @@
 import { useEffect, useState } from "react";
 import { playheadNow, usePlayhead } from "./playhead-store.ts";
 
-/** The last played event. While the run plays it is updated at most four times a second, as fast as one can read. */
+/**
+ * Returns the furthest event played. During playback, updates are throttled to four per second so that text stays
+ * readable.
+ */
 export function useSeenEvent(): number {
   const [seen, setSeen] = useState(() => playheadNow().seenEvent);
   useEffect(() => {

@@ -1,36 +1,38 @@
 import { create } from "zustand";
 import { MOMENT_KINDS, type MomentKind } from "../data/moments.ts";
 
-/** The arrangement of the page. No run depends on it. */
+/** UI layout state. It does not affect the simulation. */
 export interface ViewState {
   readonly isLessonOpen: boolean;
-  /** In front of a class: undefined leaves it to the screen's height. */
+  /** Whether the diagram is shown in projector mode. If undefined, the window height decides. */
   readonly isDiagramOpen: boolean | undefined;
-  /** The view under the stage, "" for the usual one of the run; on a phone also the panels are such views. */
+  /**
+   * The selected tab below the topology view, or "" for the run's default. On a phone, the side panels are tabs too.
+   */
   readonly tab: string;
-  /** The view has the stage's room as well: for a text or a table. */
+  /** Whether the selected tab also takes the topology view's space, for a long text or table. */
   readonly isViewTall: boolean;
-  /** The stretch of time that the diagram shows, µs. `isFollowing`: it ends at the playhead. */
+  /** The time range that the diagram shows. If `isFollowing` is set, the range ends at the playhead. */
   readonly spanUs: number;
   readonly fromUs: number;
   readonly isFollowing: boolean;
   /**
-   * The map of consistency models stands in the laboratory's place: the model that is chosen on it, "" for the one that
-   * tells most. Undefined: it does not.
+   * The selected model if the consistency map replaces the run view, or "" to select the most informative model.
+   * Undefined if the map is closed.
    */
   readonly models?: string | undefined;
-  /** The scenario is built by hand: its components stand where the lesson would. */
+  /** Whether the builder is open. Its component panel replaces the lesson. */
   readonly isBuilding?: boolean | undefined;
-  /** The path of lessons that the reader is on. */
+  /** The course that the user is following. */
   readonly path?: string | undefined;
-  /** A teacher has prepared the run for a class: what is hidden, as words with spaces between. */
+  /** Space-separated names of the UI sections that a teacher has hidden. Defined only for a class link. */
   readonly hide?: string | undefined;
-  /** The code of the class that answers are for. */
+  /** The class code for submitted answers. */
   readonly group?: string | undefined;
   readonly isHelpOpen: boolean;
   readonly isPaletteOpen: boolean;
   readonly singleKeys: boolean;
-  /** The moments that stepping goes to, and that playing stops at when it is to stop. */
+  /** The kinds of key events that stepping visits and, if `stopsAtMoments` is set, that pause playback. */
   readonly momentKinds: readonly MomentKind[];
   readonly stopsAtMoments: boolean;
 }
@@ -53,15 +55,15 @@ export const useView = create<ViewState>(() => ({
 
 export const setView = (change: Partial<ViewState>): void => useView.setState(change);
 
-/** Parts of the page that a teacher can hide from a class. */
+/** UI sections that a teacher can hide from a class. */
 export type HiddenPart = "changes" | "details" | "views" | "lesson";
 
-/** Whether a teacher has hidden a part of the page from this class. */
+/** Returns whether a teacher has hidden a UI section from this class. */
 export function isHidden(part: HiddenPart): boolean {
   return hides(useView.getState(), part);
 }
 
-/** Like `isHidden`, for a component. */
+/** Hook version of `isHidden`. */
 export function useIsHidden(part: HiddenPart): boolean {
   return useView((state) => hides(state, part));
 }

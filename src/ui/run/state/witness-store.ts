@@ -2,7 +2,7 @@ import { create } from "zustand";
 import type { RunData } from "../data/run-data.ts";
 import { runNow } from "./run-store.ts";
 
-/** The operations that the reader came from the map to look at: marked wherever operations are drawn or listed. */
+/** The witness operations selected on the consistency map. They are highlighted in every view that shows operations. */
 interface ShownWitness {
   readonly data: RunData | undefined;
   readonly operations: ReadonlySet<number>;
@@ -16,7 +16,10 @@ export function showWitness(operations: readonly number[]): void {
   useShownWitness.setState({ data: runNow().data, operations: new Set(operations) });
 }
 
-/** Of a run; another run's operations have the same indexes and are none. */
+/**
+ * Returns the witness operations if they belong to `run`, and an empty set otherwise, since operation indices are
+ * specific to a run.
+ */
 export function witnessIn({ data, operations }: ShownWitness, run: RunData | undefined): ReadonlySet<number> {
   return data === run ? operations : none;
 }

@@ -2,26 +2,26 @@ import type { Remote } from "../engine/remote.ts";
 import type { Laboratory } from "../../../experiments/index.ts";
 import { startLaboratory } from "./laboratory-worker.ts";
 
-/** Most threads to start, whatever the machine has. */
+/** Maximum number of workers, regardless of the CPU count. */
 const MOST_WORKERS = 4;
 
-/** Workers that share out the jobs of an experiment. */
+/** A pool of workers that runs the jobs of an experiment. */
 export interface Crew {
   readonly size: number;
   /**
-   * Has all jobs done, begun in their order. Answers come in that order at the end, and each to `onAnswer` when it is there. Rejects
-   * when a job fails or a worker dies.
+   * Runs all jobs, starting them in order, and resolves to their results in that order. Each result is also passed to
+   * the callback as it arrives. Rejects if a job fails or a worker dies.
    */
   doAll<Job, Answer>(
     jobs: readonly Job[],
     ask: (api: Remote<Laboratory>["api"], job: Job) => Promise<Answer>,
     onAnswer?: (answer: Answer, job: Job) => void,
   ): Promise<Answer[]>;
-  /** Ends the workers at once. What was still asked is never answered. */
+  /** Terminates the workers immediately. Pending jobs never settle. */
   stop(): void;
 }
 
-/** One processor is left to the page. */
+/** Returns the number of workers to start, leaving one CPU for the UI. */
 export function crewSize(mostJobs = MOST_WORKERS): number {
   return Math.max(1, Math.min(MOST_WORKERS, navigator.hardwareConcurrency - 1, mostJobs));
 }

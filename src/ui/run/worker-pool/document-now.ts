@@ -5,7 +5,7 @@ import { linkHash } from "../link/write-link.ts";
 import { runNow } from "../state/run-store.ts";
 import type { DocumentAddress } from "./run-source.ts";
 
-/** The run on the page as it is now, for an experiment on it; undefined when there is none. */
+/** Returns a reference to the open run's current scenario for use in an experiment, or undefined if no run is open. */
 export async function documentNow(): Promise<DocumentAddress | undefined> {
   const { info } = runNow();
   const saved = await saveRun();

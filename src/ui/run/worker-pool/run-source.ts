@@ -7,20 +7,23 @@ import { readLink } from "../link/read-link.ts";
 import { linkHash } from "../link/write-link.ts";
 import { runHash, type Settings } from "../../shared/navigation/route.ts";
 
-/** The document of an experiment's address. */
+/** The scenario reference in an experiment's URL. */
 export interface DocumentAddress {
-  /** A scenario of the gallery, or `x/` and a document as links hold it. */
+  /** The name of a gallery scenario, or `x/` followed by a packed link. */
   readonly of: string;
   readonly seed?: string;
   readonly set?: Settings;
 }
 
-/** The document of an address, and the way back to single runs of it. */
+/** An experiment's scenario, with a way to link to its individual runs. */
 export interface RunSource {
   readonly source: SweepSource;
-  /** It is a scenario of the gallery, as that has it: whoever has the project has its text. */
+  /** Whether the scenario is in the gallery, so its text ships with Lightcone. */
   readonly isKnown: boolean;
-  /** The laboratory's address of a run with further settings; with the reader's seed unless one is given, from its start unless at a moment. */
+  /**
+   * Returns the URL fragment of a single run with additional settings. By default, the run uses the source's seed and
+   * opens at its start.
+   */
   hashOf(set: SweepSet, seed?: string, moment?: RunMoment): Promise<string>;
 }
 

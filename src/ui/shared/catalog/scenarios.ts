@@ -4,18 +4,18 @@ import type { Prediction } from "virtual:gallery-details";
 export type { GalleryHead } from "virtual:gallery";
 export type { Prediction } from "virtual:gallery-details";
 
-/** A document's text, ready to be opened. */
+/** A loaded scenario file. */
 interface ScenarioFile {
-  /** As in a checkout, for messages and commands: `scenarios/consensus/split-vote.yaml`. */
+  /** Repository-relative path for messages and commands, such as `scenarios/consensus/split-vote.yaml`. */
   readonly file: string;
   readonly text: string;
   readonly data: unknown;
 }
 
-/** Scenarios with a lesson, which the gallery shows with a picture. */
+/** Scenarios that have a lesson. The gallery shows these with a preview. */
 export const shownScenarios: readonly GalleryHead[] = gallery.filter((entry) => entry.lesson !== undefined);
 
-/** The scenario that opens for a visitor without an address. */
+/** The scenario that opens if the URL has no route. */
 export const firstScenario: GalleryHead | undefined =
   gallery.find(
     (entry) => entry.name.startsWith("consensus/") && /cut[- ]off/i.test(`${entry.name} ${entry.title}`),
@@ -34,12 +34,15 @@ export async function scenarioFile(name: string): Promise<ScenarioFile | undefin
   return document && { file: `scenarios/${name}.yaml`, text: document.text, data: document.data };
 }
 
-/** `scenarios/consensus/split-vote.yaml` → `consensus/split-vote`; undefined for a file from elsewhere. */
+/**
+ * Converts `scenarios/consensus/split-vote.yaml` to `consensus/split-vote`. Returns undefined for a file outside the
+ * gallery.
+ */
 export function scenarioName(file: string): string | undefined {
   return /^scenarios\/(.+)\.yaml$/.exec(file)?.[1];
 }
 
-/** The text that the gallery has for a run's file now; undefined when it has none. */
+/** Returns the gallery's current text for a run's file, or undefined if the file is not in the gallery. */
 export async function galleryText(file: string): Promise<string | undefined> {
   return (await scenarioFile(scenarioName(file) ?? ""))?.text;
 }
@@ -50,18 +53,18 @@ export async function readLesson({ file, lesson = "" }: GalleryHead): Promise<st
   return readGalleryLesson(folder + lesson.replace(/^\.\//, ""));
 }
 
-/** The lesson's question, needed before the run is shown. */
+/** Loads the lesson's question, which is needed before the run is shown. */
 export async function readPrediction({ name }: GalleryHead): Promise<Prediction | undefined> {
   return (await import("virtual:gallery-details")).details[name]?.predict;
 }
 
-/** The lesson to read after this one. */
+/** Returns the lesson that follows this one. */
 export async function readNext({ name }: GalleryHead): Promise<GalleryHead | undefined> {
   const next = (await import("virtual:gallery-details")).details[name]?.next;
   return next === undefined ? undefined : findScenario(next);
 }
 
-/** The scenario with a title, as lessons name each other. */
+/** Finds a scenario by title, which is how lessons refer to each other. */
 export function scenarioTitled(title: string): GalleryHead | undefined {
   return gallery.find((entry) => entry.title === title);
 }

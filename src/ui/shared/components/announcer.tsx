@@ -3,12 +3,12 @@ import { create } from "zustand";
 
 const useAnnouncement = create<{ text: string }>(() => ({ text: "" }));
 
-/** Says something to screen readers. Steps are announced, playing is not. */
+/** Announces text to screen readers. Used for stepping, but not during playback. */
 export function announce(text: string): void {
   useAnnouncement.setState({ text });
 }
 
-/** Takes back what is no longer so, unless something else was said since. */
+/** Clears an outdated announcement, unless a newer one has replaced it. */
 export function withdraw(text: string): void {
   if (useAnnouncement.getState().text === text) announce("");
 }

@@ -4,7 +4,7 @@ import { VerdictMark } from "./verdict-mark.tsx";
 
 type Marked = Pick<CheckView, "verdict" | "expected">;
 
-/** A check's verdict on the run, whether or not the scenario expects it: an expected violation is still a violation. */
+/** Shows a check's verdict. An expected violation is still displayed as a violation. */
 export function CheckMark({ check }: { readonly check: Marked }): ReactNode {
   const { verdict, expected } = check;
   const word = verdict === "inapplicable" ? "not checked" : verdict;

@@ -4,15 +4,15 @@ import { CopyIcon, DoneIcon } from "./icons.tsx";
 
 interface Props {
   readonly text: string;
-  /** The name of what is copied: `fingerprint`. */
+  /** Name of the copied item, such as `fingerprint`. */
   readonly what: string;
-  /** The visible word; an icon alone when left out. */
+  /** Visible label. If omitted, the button shows only an icon. */
   readonly children?: ReactNode;
-  /** Class of a button with a word. */
+  /** CSS class of a labeled button. */
   readonly className?: string;
 }
 
-/** Copies a text and says so on itself for a moment. */
+/** Copies text to the clipboard and briefly shows a confirmation. */
 export function CopyButton({ text, what, children, className = "textual" }: Props): ReactNode {
   const [isCopied, setCopied] = useState(false);
   useEffect(() => {

@@ -3,7 +3,7 @@ import { useRefusedCopy } from "./copy-text.ts";
 import { Dialog } from "./dialog.tsx";
 import "./copy-by-hand.css";
 
-/** The text that the page may not copy, selected and focused. */
+/** Shows text for the user to copy manually when clipboard access is denied. */
 export function CopyByHand(): ReactNode {
   const refused = useRefusedCopy((state) => state.refused);
   if (refused === undefined) return null;

@@ -1,9 +1,9 @@
 import { create } from "zustand";
 
-/** A text that the browser did not let the page copy: the reader copies it by hand. */
+/** Text that could not be written to the clipboard and must be copied manually. */
 interface Refused {
   readonly text: string;
-  /** Its name in a sentence: `the link`. */
+  /** Name of the text for use in a sentence, such as `the link`. */
   readonly what: string;
 }
 
@@ -12,8 +12,8 @@ export const useRefusedCopy = create<{ readonly refused: Refused | undefined }>(
 }));
 
 /**
- * Copies a text; true when it is copied. Without permission, or on a page that came over plain http, browsers refuse: then
- * the text is shown, selected.
+ * Copies text to the clipboard and returns whether it succeeded. Browsers deny access without permission or over plain
+ * HTTP, in which case the text is shown for manual copying.
  */
 export async function copyText(text: string, what: string): Promise<boolean> {
   try {

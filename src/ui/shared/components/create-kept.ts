@@ -1,6 +1,9 @@
 import { create, type StoreApi, type UseBoundStore } from "zustand";
 
-/** A store whose state stays in this browser, the same in all its tabs. Without storage it lasts until the page is left. */
+/**
+ * Creates a store that persists in `localStorage` and syncs across tabs. If storage is unavailable, the state lasts
+ * until the page unloads.
+ */
 export function createKept<T extends object>(key: string, initial: T): UseBoundStore<StoreApi<T>> {
   const stored = (): Partial<T> => {
     try {
@@ -15,7 +18,7 @@ export function createKept<T extends object>(key: string, initial: T): UseBoundS
     try {
       localStorage.setItem(key, JSON.stringify(state));
     } catch {
-      // See above.
+      // Storage is unavailable, so the state stays in memory only.
     }
   });
   if ("addEventListener" in globalThis)

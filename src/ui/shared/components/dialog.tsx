@@ -10,7 +10,7 @@ interface Props {
   readonly children: ReactNode;
 }
 
-/** Something over the page that holds the focus and gives it back. It exists as long as it is open. */
+/** A modal dialog that traps focus and restores it on close. Mount it only while it is open. */
 export function Dialog({ title, className, onClose, children }: Props): ReactNode {
   const [opener] = useState(() => document.activeElement);
   const giveFocusBack = (event: Event): void => {

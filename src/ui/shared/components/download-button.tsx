@@ -8,7 +8,7 @@ interface Props {
   readonly className?: string;
 }
 
-/** Saves a text as a file, from the page's own memory: nothing is sent anywhere. */
+/** Saves text as a local file without any network request. */
 export function DownloadButton({ text, fileName, children, className = "textual" }: Props): ReactNode {
   const save = (): void => saveFile(fileName, new Blob([text], { type: "text/yaml" }));
   return (

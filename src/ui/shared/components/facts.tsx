@@ -4,11 +4,11 @@ import { createUniqueKeys } from "./unique-keys.ts";
 export interface Fact {
   readonly label: string;
   readonly value: ReactNode;
-  /** A value in a line of its own. Left out: where it is too long to share one. */
+  /** Whether the value gets its own row. Default: true if it is too long for one column. */
   readonly isLong?: boolean;
 }
 
-/** Short values share a line in two columns, long ones have one of their own. */
+/** Renders label-value pairs in two columns. Long values span both. */
 export function Facts({ facts }: { readonly facts: readonly Fact[] }): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
@@ -23,7 +23,7 @@ export function Facts({ facts }: { readonly facts: readonly Fact[] }): ReactNode
   );
 }
 
-/** Rows as programs describe themselves. */
+/** Renders the rows with which a program describes its state. */
 export function RowFacts({ rows }: { readonly rows: readonly (readonly [string, string])[] }): ReactNode {
   return <Facts facts={rows.map(([label, value]) => ({ label, value }))} />;
 }

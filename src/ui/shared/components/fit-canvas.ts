@@ -1,4 +1,4 @@
-/** Gives a canvas the screen's own pixels; its drawing counts in CSS pixels. */
+/** Sizes a canvas for the device pixel ratio and scales its context so that drawing uses CSS pixels. */
 export function fitCanvas(context: CanvasRenderingContext2D, width: number, height: number): void {
   const ratio = Math.min(3, devicePixelRatio);
   context.canvas.width = Math.round(width * ratio);

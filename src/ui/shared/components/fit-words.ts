@@ -1,4 +1,4 @@
-/** Breaks words into lines of limited length; the last line ends in an ellipsis where more would follow. */
+/** Wraps text to a maximum line length and line count, and adds an ellipsis if it is truncated. */
 export function wrapWords(text: string, letters: number, most: number): string[] {
   const lines: string[] = [];
   for (const word of text.split(" ")) {
@@ -15,9 +15,9 @@ export function wrapWords(text: string, letters: number, most: number): string[]
   });
 }
 
-/** The number of whole names that fit into the lines, with room for a word that counts the others. */
+/** Returns how many whole names fit in the available lines, leaving space for a "+N more" suffix. */
 export function fitNames(names: readonly string[], letters: number, most: number): number {
-  // Each name takes at least one letter, so longer lists need not be tried.
+  // Each name has at least one character, so longer lists cannot fit.
   for (let shown = Math.min(names.length, Math.ceil(letters * most)); shown > 0; shown--) {
     const rest = names.length - shown;
     const words = [...names.slice(0, shown), ...(rest === 0 ? [] : [`+${rest} more`])];
@@ -37,5 +37,5 @@ export function fitNames(names: readonly string[], letters: number, most: number
   return 0;
 }
 
-/** ` · ` */
+/** Length of the ` · ` separator. */
 const SEPARATOR = 3;

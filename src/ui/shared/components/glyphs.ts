@@ -2,7 +2,9 @@ import type { TagInfo } from "../../../session/index.ts";
 
 export type Family = TagInfo["family"];
 
-/** The glyph of each family of messages; its size in radii, so that all look equally large. */
+/**
+ * The glyph of each message family. `half` is its half-width in radii, chosen so that all glyphs appear the same size.
+ */
 const shapes: Record<Family, { readonly path: (half: number) => string; readonly half: number }> = {
   append: { path: circlePath, half: 1 },
   vote: { path: diamondPath, half: 1.138 },
@@ -13,7 +15,7 @@ const shapes: Record<Family, { readonly path: (half: number) => string; readonly
 
 const paths = new Map<string, string>();
 
-/** The glyph around the origin as an SVG path, about `radius` in size. */
+/** Returns the SVG path of a glyph centered on the origin, with approximately the given radius. */
 export function glyphPath(family: Family, radius: number): string {
   const key = `${family} ${radius}`;
   const known = paths.get(key);

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 
-/** The hatches that every drawing of the page refers to: `hatch` for faults, `hatch-candidate` for candidates. */
+/** Defines the SVG patterns used by all drawings: `hatch` for faults and `hatch-candidate` for candidates. */
 export function Hatches(): ReactNode {
   return (
     <svg width="0" height="0" style={{ position: "absolute" }} aria-hidden="true">

@@ -1,4 +1,4 @@
-/** A drag that means something else selects no text: until the pointer is let go. */
+/** Prevents text selection during a drag, until the pointer is released. */
 export function holdText(): void {
   const refuse = (event: Event): void => event.preventDefault();
   document.addEventListener("selectstart", refuse);
@@ -9,6 +9,6 @@ export function holdText(): void {
   };
   addEventListener("pointerup", release);
   addEventListener("pointercancel", release);
-  // With Shift a press extends what was selected before.
+  // Clear the selection, which a Shift-click would otherwise extend.
   getSelection()?.removeAllRanges();
 }

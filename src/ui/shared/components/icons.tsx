@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 
-/** Line drawings on a 16 px grid. All are decoration: the word or the accessible name stands on the control. */
+/** Line icon on a 16 px grid. Icons are decorative: the control provides the label or accessible name. */
 
 function Icon({ children }: { children: ReactNode }): ReactNode {
   return (
@@ -69,7 +69,7 @@ export const ToEndIcon = (): ReactNode => (
     <path d="M14 3v10" strokeWidth="1.5" />
   </Icon>
 );
-/** An arrow between an old and a new value, within a line of text. */
+/** Inline arrow between an old and a new value. */
 export const BecomesIcon = (): ReactNode => (
   <svg
     className="becomes"
@@ -99,13 +99,13 @@ export const FileIcon = (): ReactNode => (
     <path d="M1.5 13V3h4.5l1.5 2h7v8zM1.5 7.5h13" />
   </Icon>
 );
-/** Two parts and the wire between them. */
+/** Two connected components. */
 export const BuildIcon = (): ReactNode => (
   <Icon>
     <path d="M1.5 2.5h5v5h-5zM9.5 8.5h5v5h-5zM4 7.5V11h5.5" />
   </Icon>
 );
-/** A result for every combination of values. */
+/** A grid of parameter combinations. */
 export const SweepIcon = (): ReactNode => (
   <Icon>
     <path d="M1.5 1.5h13v13h-13zM1.5 5.8h13M1.5 10.2h13M5.8 1.5v13M10.2 1.5v13" />
@@ -116,7 +116,7 @@ export const DiagramIcon = (): ReactNode => (
     <path d="M1.5 3.5h13M1.5 8h13M1.5 12.5h13M4 3.5l3 4.5 4 4.5" />
   </Icon>
 );
-/** A model and two weaker ones. */
+/** A consistency model and two weaker ones. */
 export const ModelsIcon = (): ReactNode => (
   <Icon>
     <path d="M8 5v2.5M8 7.5c0 2-4.5 1-4.5 3M8 7.5c0 2 4.5 1 4.5 3" />
@@ -177,7 +177,7 @@ export const PanelIcon = (): ReactNode => (
   </Icon>
 );
 
-/** The mark: two light cones that meet in an event. */
+/** The logo: two light cones that meet at an event. */
 export const Logo = (): ReactNode => (
   <svg
     viewBox="0 0 20 20"
@@ -192,7 +192,7 @@ export const Logo = (): ReactNode => (
     <circle cx="10" cy="10" r="2.5" fill="var(--accent)" stroke="none" />
   </svg>
 );
-/** A list opens. */
+/** Indicates a drop-down list. */
 export const MoreIcon = (): ReactNode => (
   <Icon>
     <path d="M3 6l5 5 5-5" strokeWidth="1.75" />

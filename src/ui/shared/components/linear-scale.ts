@@ -1,13 +1,13 @@
 import { ticks } from "d3";
 
 /**
- * Numbers of one span as places in another, and back. The same numbers as d3's `scaleLinear`, which also knows colours,
- * text and formats: more code than all that draws the diagram.
+ * An invertible linear map from a domain to a range. It matches d3's `scaleLinear`, which is not used because its
+ * color, string, and format support is larger than all of the diagram code.
  */
 export interface LinearScale {
   (value: number): number;
   invert(place: number): number;
-  /** Round values within the domain, about `count` of them. */
+  /** Returns about `count` round values within the domain. */
   ticks(count: number): number[];
   readonly domain: Span;
   readonly range: Span;
@@ -24,7 +24,7 @@ export function linearScale(domain: Span, range: Span): LinearScale {
   });
 }
 
-/** Values outside of the domain give its ends. */
+/** Returns a linear scale that clamps its input to the domain. */
 export function clampedScale(domain: Span, range: Span): LinearScale {
   const scale = linearScale(domain, range);
   return Object.assign((value: number) => scale(within(domain, value)), {
@@ -33,7 +33,7 @@ export function clampedScale(domain: Span, range: Span): LinearScale {
   });
 }
 
-/** In a span without length everything is in the middle. */
+/** Returns the fractional position of a value in a span, or 0.5 if the span has zero length. */
 function shareIn([from, to]: Span, value: number): number {
   return to === from ? 0.5 : (value - from) / (to - from);
 }

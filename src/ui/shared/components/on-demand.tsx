@@ -8,8 +8,8 @@ import {
 } from "react";
 
 /**
- * A part of the page that is loaded when it is first shown. Without a network it says so in its place: it must not
- * take the rest of the page with it.
+ * Returns a component that loads on first render. If loading fails, it shows an inline error so that the rest of the UI
+ * keeps working.
  */
 export function onDemand<P extends object>(
   load: () => Promise<ComponentType<P>>,
@@ -18,8 +18,8 @@ export function onDemand<P extends object>(
 }
 
 /**
- * The same for what the page is about. While a run plays, React puts off again and again what Suspense waits for; this is drawn as soon
- * as it is there, and `before` until then.
+ * Like `onDemand`, but without Suspense, for primary content. During playback, constant updates make React defer
+ * suspended content indefinitely. This component renders as soon as it loads, and shows `before` until then.
  */
 export function soonOnDemand<P extends object>(
   load: () => Promise<ComponentType<P>>,

@@ -2,21 +2,21 @@ import { useRef, type ReactNode } from "react";
 
 interface Props {
   readonly id: string;
-  /** The words on the button. */
+  /** The button's label. */
   readonly words: ReactNode;
   readonly label?: string | undefined;
   readonly className?: string;
   readonly panelClass?: string;
-  /** For lists of commands: choosing one closes it. */
+  /** Whether a click inside closes the popover, as in a menu. */
   readonly closesOnClick?: boolean;
   readonly children: ReactNode;
 }
 
-/** Distance from the button to the panel, and from the panel to the window's edge, px. */
+/** Gap between the button and the panel, and minimum margin to the window edge, in pixels. */
 const GAP = 6;
 const EDGE = 8;
 
-/** Puts a panel that is about to open below or above its button, on the side with more room. */
+/** Positions a panel above or below its button, on the side with more space. Call it before the panel opens. */
 export function placeBeside(button: HTMLElement | null, panel: HTMLElement | null): void {
   const at = button?.getBoundingClientRect();
   const style = panel?.style;
@@ -29,7 +29,7 @@ export function placeBeside(button: HTMLElement | null, panel: HTMLElement | nul
   style.left = isRight ? "auto" : `${Math.max(EDGE, at.left)}px`;
 }
 
-/** Called after layout, when the panel has its width. */
+/** Shifts a panel horizontally to stay within the window. Call it after layout, when its width is known. */
 export function keepInside(element: HTMLElement | null): void {
   if (element === null) return;
   const { left, right } = element.getBoundingClientRect();
@@ -37,7 +37,7 @@ export function keepInside(element: HTMLElement | null): void {
   else if (right > innerWidth - EDGE) Object.assign(element.style, { left: "auto", right: `${EDGE}px` });
 }
 
-/** The browser's own popover beside its button: it closes with Escape and gives the focus back. */
+/** A native popover anchored to its button. It closes on Escape and restores focus. */
 export function Popover(props: Props): ReactNode {
   const { id, words, label, className, panelClass = "", closesOnClick = false, children } = props;
   const button = useRef<HTMLButtonElement>(null);
@@ -54,7 +54,7 @@ export function Popover(props: Props): ReactNode {
       >
         {words}
       </button>
-      {/* A click is what its buttons make of it, by pointer or key; the panel only goes away with it. */}
+      {/* The buttons inside handle pointer and keyboard activation. This handler only closes the panel. */}
       {/* oxlint-disable-next-line jsx-a11y/click-events-have-key-events, jsx-a11y/no-static-element-interactions */}
       <div
         ref={panel}

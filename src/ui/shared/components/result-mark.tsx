@@ -4,7 +4,7 @@ import { VerdictMark } from "./verdict-mark.tsx";
 
 const MARKS = { ok: "valid", degraded: "inapplicable", failed: "invalid", unknown: "unknown" } as const;
 
-/** A conclusion about a run, as an icon and a title that is true without it. */
+/** Shows a run's conclusion as an icon and a title. The title is meaningful without the icon. */
 export function ResultMark({ conclusion }: { readonly conclusion: Conclusion }): ReactNode {
   return <VerdictMark verdict={MARKS[conclusion.status]} word={conclusion.title} />;
 }

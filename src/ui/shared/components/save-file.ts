@@ -1,7 +1,7 @@
-/** Saves a file from the page's own memory: nothing is sent anywhere. */
+/** Saves a blob as a local file without any network request. */
 export function saveFile(name: string, content: Blob): void {
   const url = URL.createObjectURL(content);
   Object.assign(document.createElement("a"), { href: url, download: name }).click();
-  // The browser reads it after the click returns.
+  // Revoke the URL later, because the browser reads it asynchronously after the click.
   setTimeout(() => URL.revokeObjectURL(url), 10_000);
 }

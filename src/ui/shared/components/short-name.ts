@@ -1,6 +1,6 @@
 /**
- * A name in at most so many letters, shortened in the middle: names of one system often begin alike and differ at the
- * end, `postgres-replica-1` → `postgr…lica-1`.
+ * Truncates a name in the middle, because names within a system often differ only at the end: `postgres-replica-1`
+ * becomes `postgr…lica-1`.
  */
 export function shortName(name: string, letters: number): string {
   const most = Math.max(3, Math.floor(letters));
@@ -9,5 +9,5 @@ export function shortName(name: string, letters: number): string {
   return `${name.slice(0, most - 1 - end)}…${name.slice(name.length - end)}`;
 }
 
-/** Width of a letter of a strong name, in sizes of its text. */
+/** Approximate character width of a bold label, in ems. */
 export const LETTER = 0.6;

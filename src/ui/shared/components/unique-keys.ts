@@ -1,6 +1,7 @@
 /**
- * Returns a function that makes React keys unique by numbering their occurrences. Create one per render. Use it for items
- * that can be equal, such as timers with one due time: React leaves stale rows behind when siblings share a key.
+ * Returns a function that makes React keys unique by numbering their occurrences. Create one per render. Use it for
+ * items that can be equal, such as timers with the same due time, because React leaves stale rows behind when siblings
+ * have the same key.
  */
 export function createUniqueKeys(): (key: string | number) => string {
   const counts = new Map<string, number>();

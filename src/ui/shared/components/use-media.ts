@@ -1,6 +1,6 @@
 import { useSyncExternalStore } from "react";
 
-/** Whether a media query holds. */
+/** Returns whether a media query matches. */
 function useMedia(query: string): boolean {
   return useSyncExternalStore(
     (notify) => {
@@ -12,11 +12,14 @@ function useMedia(query: string): boolean {
   );
 }
 
-/** Phones have drawings of their own, with fewer words. */
+/** Returns whether to use the phone layout, whose drawings have fewer labels. */
 export const useIsPhone = (): boolean => useMedia("(max-width: 719px)");
 
-/** No room for panels beside the stage: they are tabs under it. Tablets, and zoomed pages. */
+/**
+ * Returns whether the window is too narrow for side panels, as on tablets and zoomed pages. The panels then become
+ * tabs.
+ */
 export const useIsNarrow = (): boolean => useMedia("(max-width: 999px)");
 
-/** Room for stage and diagram at a projector's sizes. */
+/** Returns whether the window is tall enough for both the topology view and the diagram in projector mode. */
 export const useIsTall = (): boolean => useMedia("(min-height: 900px)");

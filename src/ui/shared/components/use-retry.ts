@@ -1,6 +1,9 @@
 import { useEffect, useState } from "react";
 
-/** Renders again after a moment while `isWanted`: for results that are computed in portions. */
+/**
+ * Schedules another render shortly after each render while `isWanted` is true. Used for results that are computed
+ * incrementally.
+ */
 export function useRetry(isWanted: boolean): void {
   const [, renderAgain] = useState(0);
   useEffect(() => {

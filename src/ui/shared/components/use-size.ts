@@ -5,7 +5,7 @@ export interface Size {
   readonly height: number;
 }
 
-/** The content size of an element in CSS pixels, kept up to date; 0 × 0 until it is laid out. */
+/** Tracks the size of an element in CSS pixels. The size is 0 × 0 until the element is laid out. */
 export function useSize(ref: RefObject<Element | null>): Size {
   const [size, setSize] = useState<Size>({ width: 0, height: 0 });
   useLayoutEffect(() => {
@@ -16,7 +16,7 @@ export function useSize(ref: RefObject<Element | null>): Size {
       setSize((before) => (before.width === width && before.height === height ? before : { width, height }));
     };
     measure();
-    // In the next frame: a layout that changes while it is being reported is an error to WebKit.
+    // Measure in the next frame. WebKit reports an error if the layout changes during a ResizeObserver callback.
     let frame = 0;
     const observer = new ResizeObserver(() => {
       cancelAnimationFrame(frame);

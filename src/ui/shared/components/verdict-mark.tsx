@@ -6,11 +6,14 @@ type Marked = Verdict | "inapplicable";
 
 interface Props {
   readonly verdict: Marked;
-  /** Replaces the verdict's word: a sentence is true or false, not valid or invalid. */
+  /** Overrides the verdict's label. For example, a claim is true or false instead of valid or invalid. */
   readonly word?: string;
 }
 
-/** A verdict as shape, colour and word: tick in a ring, cross in a disc, "?" in a dashed ring, a dash where none applies. */
+/**
+ * Shows a verdict by shape, color, and label: a check in a ring, a cross in a disk, "?" in a dashed ring, or a dash if
+ * not applicable.
+ */
 export function VerdictMark({ verdict, word = verdict }: Props): ReactNode {
   return (
     <span className={`verdict verdict-${verdict}`}>
@@ -20,7 +23,7 @@ export function VerdictMark({ verdict, word = verdict }: Props): ReactNode {
   );
 }
 
-/** The shape alone, for places that have the word already. */
+/** Shows only the verdict's icon, for use next to an existing label. */
 export function VerdictShape({ verdict }: { readonly verdict: Marked }): ReactNode {
   return (
     <svg viewBox="0 0 16 16" width="16" height="16" aria-hidden="true" fill="none">

@@ -1,21 +1,21 @@
-/** Speed is virtual seconds per second of the reader's. Its control is logarithmic, from 1/1000× to 1000×. */
+/** Playback speed is in virtual seconds per wall-clock second. The slider is logarithmic, from 1/1000× to 1000×. */
 export const SLOWEST = 0.001;
 export const FASTEST = 1000;
 
 const STEPS = [1, 2, 5];
 
-/** `0.01` → `1/100×`, `2.5` → `2.5×`. */
+/** Formats a speed: `0.01` becomes `1/100×`, and `2.5` becomes `2.5×`. */
 export function speedText(speed: number): string {
   if (speed >= 1) return `${figure(speed)}×`;
   return `1/${figure(1 / speed)}×`;
 }
 
-/** A speed's position on its control: −3 … 3. */
+/** Returns the slider position of a speed, in [−3, 3]. */
 export function speedToSlider(speed: number): number {
   return Math.log10(Math.min(FASTEST, Math.max(SLOWEST, speed)));
 }
 
-/** The round speed nearest to a place on the control: 1, 2 or 5 of each decade, so that it can be said aloud. */
+/** Returns the round speed nearest to a slider position: a factor of 1, 2, or 5 times a power of ten. */
 export function sliderToSpeed(value: number): number {
   const sign = value < 0 ? -1 : 1;
   const factor = nearestRound(10 ** Math.abs(value));

@@ -1,6 +1,6 @@
 import { useSyncExternalStore } from "react";
 
-/** One coming to an address: going to the same address again is another visit. */
+/** One navigation to a URL. Navigating to the same URL again counts as a new visit. */
 export interface Visit {
   readonly hash: string;
   readonly count: number;
@@ -10,13 +10,13 @@ const NOTE_KEY = "lightcone-note";
 
 let visit: Visit | undefined;
 const listeners = new Set<() => void>();
-/** The address that the page wrote last, or found at its start. */
+/** The fragment that the app last wrote or navigated to. */
 let ownHash = "";
 const entryListeners = new Set<(note: EntryNote) => void>();
 
-/** Visits by the reader; addresses that the page wrote since are none. */
+/** Returns the current visit. URL updates made by the app itself do not count as visits. */
 export function visitNow(): Visit {
-  // Listens from the first look on: the reader may go elsewhere before anything on the page does.
+  // Attach the listeners on first use, since the user may navigate before any component subscribes.
   if (visit === undefined) {
     ownHash = location.hash;
     addEventListener("popstate", onPopState);
@@ -30,22 +30,22 @@ export function useVisit(): Visit {
   return useSyncExternalStore(onVisit, visitNow);
 }
 
-/** Data of this entry of the browser's history besides the address: it survives a reload, and is in no link. */
+/** State attached to the current browser history entry. It survives a reload but is never part of a link. */
 export interface EntryNote {
-  /** Under which the work is kept as long as it has no name. */
+  /** ID of the autosave for this entry. */
   readonly unsaved?: string;
-  /** The class link that was opened. The address also follows the student's changes. */
+  /** The class link that was originally opened. The URL itself tracks the student's changes. */
   readonly classHash?: string;
-  /** The reader's prediction. */
+  /** The user's prediction. */
   readonly answer?: number | "skipped";
   readonly reason?: string;
-  /** The playhead of a run that played when the reader left it; the address of one that stands still says its place. */
+  /** The playhead time if the run was playing when the user left. The position of a paused run is in the URL. */
   readonly atUs?: number;
-  /** The visit that it belongs to: between entries of one visit the run stays open. */
+  /** The visit that this entry belongs to. The run stays open when navigating between entries of the same visit. */
   readonly visit?: string;
-  /** The page shown in place of the laboratory: see `ViewState.models`. */
+  /** The consistency map shown instead of the run view. See `ViewState.models`. */
   readonly models?: string | undefined;
-  /** The entry below it shows the same run without that. */
+  /** Whether the previous history entry shows the same run without the map. */
   readonly isAbove?: boolean;
 }
 
@@ -54,10 +54,7 @@ export function entryNote(): EntryNote {
   return typeof state === "object" && state !== null ? state : {};
 }
 
-/**
- * Writes where the reader is now, if that is news: reloading and coming back lead there, nothing is opened, no history
- * grows.
- */
+/** Replaces the current URL and history state if they changed. Does not trigger navigation or add a history entry. */
 export function replaceAddress(hash: string, note: EntryNote): void {
   const whole = { ...note, visit: visitName() };
   if (hash === location.hash && JSON.stringify(whole) === JSON.stringify(history.state)) return;
@@ -66,26 +63,28 @@ export function replaceAddress(hash: string, note: EntryNote): void {
 }
 
 /**
- * Another entry of the browser's history for the open run; the address follows. Going back from it opens nothing. `here`
- * is what the entry that is left has to remember, which may not be written yet.
+ * Pushes a history entry for the open run. Navigating back from it does not reopen the run.
+ *
+ * @param here - State for the entry being left, which may not have been written yet.
+ * @param there - State for the new entry.
  */
 export function pushEntry(here: EntryNote, there: EntryNote): void {
   replaceAddress(location.hash, { ...entryNote(), ...here });
   history.pushState({ ...entryNote(), ...there }, "", location.hash);
 }
 
-/** False when the reader is on the way to another address. */
+/** Returns false if the user has started navigating to another URL. */
 export function isAtOwnAddress(): boolean {
   return location.hash === ownHash;
 }
 
-/** Calls when the reader goes back or on to another entry of the open run. Ends with the function that it returns. */
+/** Subscribes to back and forward navigation between entries of the open run. Returns a function that unsubscribes. */
 export function onEntry(listener: (note: EntryNote) => void): () => void {
   entryListeners.add(listener);
   return () => entryListeners.delete(listener);
 }
 
-/** To an address from code, as a click on a link would. */
+/** Navigates to a URL fragment, like a click on a link. */
 export function goTo(hash: string): void {
   location.hash = hash;
 }
@@ -104,16 +103,16 @@ function preserveNoteAcrossReload(): void {
       history.replaceState(history.state ?? JSON.parse(saved), "");
     addEventListener("pagehide", () => sessionStorage.setItem(NOTE_KEY, JSON.stringify(history.state)));
   } catch {
-    // Storage is blocked, so only `history.state` holds the note.
+    // Storage is blocked, so rely on `history.state` alone.
   }
 }
 
-/** No other page load has the same. */
+/** Returns an ID for the current visit that is unique across page loads. */
 function visitName(): string {
   return `${performance.timeOrigin} ${visitNow().count}`;
 }
 
-/** Comes before `hashchange`, and also where the address stays the same. */
+/** Handles `popstate`, which fires before `hashchange` and also when the URL is unchanged. */
 function onPopState(): void {
   if (entryNote().visit !== visitName()) return;
   ownHash = location.hash;

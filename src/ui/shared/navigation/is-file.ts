@@ -1,2 +1,2 @@
-/** Whether the page is a file on this device: a link to it opens nothing on another. */
+/** Returns whether the app was loaded from a local file, in which case its links do not work on other devices. */
 export const isFile = (): boolean => location.protocol === "file:";

@@ -1,7 +1,7 @@
 import { create } from "zustand";
 import { visitNow } from "./address.ts";
 
-/** Why the address that was visited opens nothing: shown in place of the page it would have opened. */
+/** The reason a visited URL could not be opened. It is shown instead of the requested page. */
 interface Refusal {
   readonly visit: number;
   readonly why: string;
@@ -9,7 +9,7 @@ interface Refusal {
 
 export const useRefusal = create<{ readonly refusal: Refusal | undefined }>(() => ({ refusal: undefined }));
 
-/** About the visit under way. */
+/** Records that the current visit's URL could not be opened. */
 export function refuse(why: string): void {
   useRefusal.setState({ refusal: { visit: visitNow().count, why } });
 }

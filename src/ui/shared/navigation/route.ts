@@ -1,4 +1,4 @@
-/** The reader's place on the page: the part of the address after `#`. */
+/** A route, parsed from the URL fragment. */
 export type Route =
   | { readonly page: "gallery" }
   | { readonly page: "matrix"; readonly seed?: string }
@@ -30,26 +30,29 @@ export function isLabRoute(route: Route): route is LabRoute {
 
 export type Settings = readonly (readonly [path: string, value: string])[];
 
-/** A scenario of the gallery, and where in its run: what people can read and write. */
+/** The parameters of a human-readable URL: a gallery scenario and a position in its run. */
 export interface RunAddress {
   readonly name: string;
   readonly seed?: string;
   readonly set?: Settings;
-  /** `2.173s`; `event` when several share the moment. */
+  /** A time such as `2.173s`. `event` disambiguates simultaneous events. */
   readonly at?: string;
   readonly event?: string;
-  /** Furthest time played, if the reader went back since. */
+  /** The furthest time played, if the user has rewound since. */
   readonly seen?: string;
-  /** `n4`, `link.n1.n2`, `event.812`, `operation.5`. */
+  /** The selection, such as `n4`, `link.n1.n2`, `event.812`, or `operation.5`. */
   readonly select?: string;
   readonly tab?: string;
-  /** The map of consistency models is shown, and on it this one: `linearizable`; empty for the one that tells most. */
+  /**
+   * Opens the consistency map with this model selected, such as `linearizable`. An empty string selects the most
+   * informative model.
+   */
   readonly models?: string;
-  /** The path of lessons that the reader is on: `start-here`. */
+  /** The course that the user is following, such as `start-here`. */
   readonly path?: string;
-  /** Parts of the page that a teacher has hidden from a class: `changes details`. */
+  /** UI sections that a teacher has hidden from a class, such as `changes details`. */
   readonly hide?: string;
-  /** The code of the class that answers are for. */
+  /** The class code for submitted answers. */
   readonly class?: string;
   /** The engine's version. */
   readonly v?: string;
@@ -69,7 +72,10 @@ const WORDS = [
   "v",
 ] as const;
 
-/** `#/run/consensus/split-vote?seed=42&set=loss=0.1&at=2.1s` → the route; no path at all is `first`. */
+/**
+ * Parses a URL fragment such as
+ * `#/run/consensus/split-vote?seed=42&set=loss=0.1&at=2.1s`. An empty path opens the scenario `first`.
+ */
 export function parseRoute(hash: string, first: string): Route {
   const text = hash.replace(/^#\/?/, "");
   const mark = text.indexOf("?");
@@ -107,23 +113,26 @@ export function runHash({ name, set = [], ...words }: RunAddress): string {
   return `#/run/${name}${text === "" ? "" : `?${text}`}`;
 }
 
-/** The models that a history is to tell apart; the usual choice replaces invalid ones. */
+/** The two models that a history must distinguish. Invalid names fall back to the defaults. */
 export interface FindAddress {
   readonly family?: string;
   readonly holds?: string;
   readonly broken?: string;
-  /** The same three, so written that a class does not read the answer off the address: `packQuestion`. */
+  /** The other three fields, encoded by `questionHash` so that students cannot read the answer from the URL. */
   readonly question?: string;
 }
 
 export const findHash = (address: Required<Omit<FindAddress, "question">>): string =>
   `#/find?${new URLSearchParams({ ...address }).toString()}`;
 
-/** An exam question's address. No secret, only not in plain sight. */
+/** Returns the URL fragment of an exam question. The answer is obfuscated, not encrypted. */
 export const questionHash = (address: Required<Omit<FindAddress, "question">>): string =>
   `#/find?question=${btoa(`${address.family} ${address.holds} ${address.broken}`).replace(/=+$/, "")}`;
 
-/** Reads the text hidden by `questionHash`; undefined when it is invalid. */
+/**
+ * Decodes the models encoded by `questionHash`. Falls back to the plain fields if `question` is absent or has
+ * characters outside base64.
+ */
 export function openQuestion({ question, ...address }: FindAddress): FindAddress {
   if (question === undefined || !/^[A-Za-z0-9+/]+$/.test(question)) return address;
   const [family = "", holds = "", broken = ""] = atob(question).split(" ");

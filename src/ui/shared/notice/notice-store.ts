@@ -1,8 +1,8 @@
 import { create } from "zustand";
 
-/** A message about the whole page, with an action where there is one. It stays until it is acted on or closed. */
+/** An app-wide message with an optional action. It stays until the user acts on it or dismisses it. */
 export interface Notice {
-  /** A newer notice on a subject replaces the older one. */
+  /** A new notice replaces any existing one with the same subject. */
   readonly subject: string;
   readonly text: string;
   readonly action?: { readonly word: string; readonly run: () => void };

@@ -3,7 +3,7 @@ import { CloseIcon } from "../components/icons.tsx";
 import { dismiss, useNotices, type Notice } from "./notice-store.ts";
 import "./notices.css";
 
-/** Lines under the header, one for each notice. The element is always there, so that screen readers announce new lines. */
+/** Renders one line per notice. The container is always mounted so that screen readers announce new lines. */
 export function Notices(): ReactNode {
   const notices = useNotices((state) => state.notices);
   return (

@@ -1,21 +1,21 @@
 import { isEmbedded } from "../navigation/is-embedded.ts";
 
 /**
- * Whether this page can be kept for use without a network: not as a file, not in somebody else's frame, and
- * not from the server that developers use, which has no service worker.
+ * Returns whether the app can be cached for offline use. It cannot when loaded from a file, embedded in a frame, or
+ * served by the development server, which has no service worker.
  */
 function canKeepOffline(): boolean {
   if (isEmbedded) return false;
-  // A frame without an origin of its own has no `navigator.serviceWorker` that could be read.
+  // Reading `navigator.serviceWorker` fails in a frame with an opaque origin.
   const hasOrigin = isSecureContext && globalThis.origin !== "null" && window === window.top;
   return import.meta.env.PROD && hasOrigin && "serviceWorker" in navigator;
 }
 
-/** After the first picture: what is needed at once must not wait for what may be needed some day. */
+/** Enables offline caching after a delay, so that it does not compete with the initial load. */
 export function keepOfflineWhenIdle(): void {
   if (!canKeepOffline()) return;
   setTimeout(() => {
-    // A browser that is full, or that forbids it, loads the page from the network as ever.
+    // If storage is full or service workers are blocked, the app keeps loading from the network.
     void import("./service-worker.ts").then(({ keepOffline }) => keepOffline()).catch(() => undefined);
   }, 2_000);
 }

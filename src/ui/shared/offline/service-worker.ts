@@ -1,9 +1,8 @@
 import { notify } from "../notice/notice-store.ts";
 
 /**
- * Registers the service worker that the build makes: from then on everything the page may load is in the browser.
- * A newer version is fetched in the background and waits: it takes over when the reader says so, or when no page
- * is open any more, never in the middle of a run.
+ * Registers the generated service worker, which precaches the whole app. A new version is downloaded in the background
+ * and activates only when the user confirms or all tabs are closed, never in the middle of a run.
  */
 export async function keepOffline(): Promise<void> {
   const { serviceWorker } = navigator;
@@ -17,7 +16,7 @@ export async function keepOffline(): Promise<void> {
         word: "Reload with it",
         run: () => {
           isAsked = true;
-          // A worker has no origin to name.
+          // `ServiceWorker.postMessage` takes no target origin.
           // oxlint-disable-next-line unicorn/require-post-message-target-origin
           waiting.postMessage({ type: "SKIP_WAITING" });
         },

@@ -14,16 +14,16 @@ const PROJECTOR = "lightcone-projector";
 const prefersDark = matchMedia("(prefers-color-scheme: dark)");
 const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
-/** Light or dark, by the system until the reader chooses; and the projector's large type. */
+/** The color scheme, which follows the system until the user chooses one, and projector mode. */
 export const useTheme = create<ThemeState>(() => resolve(stored(), storedProjector()));
 
 export const prefersReducedMotion = (): boolean => reducedMotion.matches;
 
-/** Names what decides about colours and sizes, for drawings that must be made anew when it changes. */
+/** Returns a key that changes with colors and sizes, for drawings that must be redrawn when they change. */
 export const themeKey = ({ isDark, isProjector }: ThemeState): string =>
   `${isDark ? "dark" : "light"}${isProjector ? " projector" : ""}`;
 
-/** Writes the theme onto the root element, now and whenever it changes. */
+/** Applies the theme to the root element and keeps it in sync. */
 export function followTheme(): void {
   prefersDark.addEventListener("change", () => {
     const { theme, isProjector } = useTheme.getState();
@@ -34,7 +34,10 @@ export function followTheme(): void {
   followPrinter();
 }
 
-/** Paper is light, and held in the hand. Drawings are made anew before the browser takes the page. */
+/**
+ * Switches to the light, non-projector theme for printing. Renders synchronously so that drawings update before the
+ * browser captures the page.
+ */
 function followPrinter(): void {
   let before = useTheme.getState();
   addEventListener("beforeprint", () => {
@@ -56,7 +59,7 @@ export function toggleProjector(): void {
   try {
     sessionStorage.setItem(PROJECTOR, String(useTheme.getState().isProjector));
   } catch {
-    // Nothing to do: see `stored`.
+    // Storage is unavailable. See `stored`.
   }
 }
 
@@ -71,7 +74,7 @@ function apply({ isDark, isProjector }: ThemeState): void {
   else delete root.dataset["mode"];
 }
 
-// A page opened from a file or in a sandboxed frame may have no storage: the choice then lasts for the visit.
+// Storage may be unavailable in a local file or a sandboxed frame. The choice then lasts until the page unloads.
 function stored(): Theme {
   try {
     const theme = localStorage.getItem(KEY);
@@ -81,7 +84,9 @@ function stored(): Theme {
   }
 }
 
-/** For as long as the tab is open: a lecture survives a reload, and the next day begins as usual. */
+/**
+ * Reads projector mode from session storage, so that it survives a reload during a lecture but resets with a new tab.
+ */
 function storedProjector(): boolean {
   try {
     return sessionStorage.getItem(PROJECTOR) === "true";
@@ -94,6 +99,6 @@ function store(theme: Theme): void {
   try {
     localStorage.setItem(KEY, theme);
   } catch {
-    // Nothing to do: see `stored`.
+    // Storage is unavailable. See `stored`.
   }
 }

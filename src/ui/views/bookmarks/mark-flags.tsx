@@ -3,7 +3,7 @@ import type { TimelineRows, TimeScale } from "../timeline/timeline-scale.ts";
 import { goToMark } from "./go-to-mark.ts";
 import { useMarks } from "../../run/state/marks-store.ts";
 
-/** Room for a finger, px. */
+/** Size of the touch target, in pixels. */
 const HIT = 24;
 
 interface Props {
@@ -12,7 +12,10 @@ interface Props {
   readonly onPress: (jump: () => void) => void;
 }
 
-/** The reader's marks as pennants under the line: over it are the handles of faults. The list in the inspector offers the same to the keyboard. */
+/**
+ * Draws bookmarks as flags below the timeline, since the fault handles are above it. The list in the inspector provides
+ * keyboard access.
+ */
 export function MarkFlags({ x, rows, onPress }: Props): ReactNode {
   const marks = useMarks((state) => state.marks);
   return marks.map((mark) => {

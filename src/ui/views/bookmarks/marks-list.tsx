@@ -6,7 +6,7 @@ import { markAndSay } from "./mark-here.ts";
 import { deleteMark, renameMark, useMarks } from "../../run/state/marks-store.ts";
 import "./marks.css";
 
-/** The reader's marks: go to one, rename it, delete it. */
+/** Lists the bookmarks, with controls to go to, rename, and delete each one. */
 export function MarksList(): ReactNode {
   const marks = useMarks((state) => state.marks);
   return (

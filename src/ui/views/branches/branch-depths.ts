@@ -1,6 +1,6 @@
 import type { TreeBranch } from "./branch-tree.ts";
 
-/** The tree as a list: each branch under the one that it was made from, with how deep it lies. */
+/** Flattens the branch tree in preorder and records each branch's depth. */
 export function inTreeOrder<T extends TreeBranch>(
   branches: readonly T[],
 ): readonly { readonly branch: T; readonly depth: number }[] {

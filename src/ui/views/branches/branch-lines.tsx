@@ -13,7 +13,10 @@ interface Props {
   readonly heights: TimelineRows;
 }
 
-/** Each other branch as a line that leaves the one it begins like; solid as far as it is computed. */
+/**
+ * Draws each other branch as a line that forks where it diverges. The line is solid as far as the branch has been
+ * simulated.
+ */
 export function BranchLines({ rows, x, heights }: Props): ReactNode {
   const compared = useCompared((state) => state.info?.branch);
   const { line, branches, pitch } = heights;
@@ -43,7 +46,7 @@ interface LeadersProps {
   readonly y: number;
 }
 
-/** New leaders of a branch, up to the time that was played: no branch shows what lies ahead. */
+/** Marks a branch's leader changes up to the furthest time played, so that no branch reveals future events. */
 function Leaders({ branch, fromUs, x, y }: LeadersProps): ReactNode {
   const data = runOf(branch)?.data;
   const count = usePlayhead(({ seenUs }) =>

@@ -8,7 +8,7 @@ import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { inTreeOrder } from "./branch-depths.ts";
 import { setBranchList } from "./branch-list-store.ts";
 
-/** All branches of the run under the name of the shown one: to show, compare, rename and delete. */
+/** Lists all branches in a popover, with controls to show, compare, rename, and delete them. */
 export function BranchList({ children }: { readonly children: ReactNode }): ReactNode {
   const info = useRun((state) => state.info);
   return (
@@ -37,7 +37,7 @@ export function BranchList({ children }: { readonly children: ReactNode }): Reac
   );
 }
 
-/** A long list opens where the shown branch stands. */
+/** Focuses the displayed branch and scrolls it into view. */
 function toShown(event: Event): void {
   const list = event.currentTarget instanceof Element ? event.currentTarget : undefined;
   const shown = list?.querySelector<HTMLElement>('[aria-current="true"]');
@@ -47,7 +47,10 @@ function toShown(event: Event): void {
   shown.scrollIntoView({ block: "nearest" });
 }
 
-/** Its own press closes the list: it must not open it again. */
+/**
+ * Returns whether the target is the list's toggle button. That button closes the list itself, so treating its click as
+ * an outside click would reopen the list.
+ */
 function isOpener(target: EventTarget | null): boolean {
   return target instanceof Element && target.closest(".branch-name.shown") !== null;
 }
@@ -97,7 +100,7 @@ function Branch({ branch, depth, isShown }: BranchProps): ReactNode {
   );
 }
 
-/** The branch's change, its time, and its fingerprint. */
+/** Shows the branch's change, divergence time, and fingerprint. */
 function Facts({ branch, isShown }: Omit<BranchProps, "depth">): ReactNode {
   const fingerprint = useRun((state) => (isShown ? state.fingerprint : undefined)) ?? branch.fingerprint;
   const { name, what, divergeUs, parent, computedUs } = branch;
@@ -159,7 +162,7 @@ function NameField({
         onChange={(event) => setText(event.currentTarget.value)}
         maxLength={60}
         aria-label={`Name of ${branch.name}`}
-        // The reader asked for this field.
+        // The user just opened this field, so it should have focus.
         // oxlint-disable-next-line jsx-a11y/no-autofocus
         autoFocus
         onKeyDown={(event) => {

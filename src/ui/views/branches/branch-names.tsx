@@ -10,7 +10,9 @@ import { BranchList } from "./on-demand.ts";
 import type { BranchRows } from "./use-branch-rows.ts";
 import "./branches.css";
 
-/** Names before the lines: the run on the page, whose name opens the list, and the others, which a press shows. */
+/**
+ * Labels the timeline rows. The displayed branch's label opens the list, and the other labels switch to their branch.
+ */
 export function BranchNames({
   rows,
   hidden,
@@ -51,7 +53,7 @@ function switchTo(id: number, name: string): void {
   void showBranch(id).then(() => announce(`Branch ${name}, at the same time`));
 }
 
-/** The shown branch's name; its list is loaded when it is first wanted. */
+/** Shows the displayed branch's name as a button that opens the branch list. The list loads on first use. */
 export function BranchesButton({ top }: { readonly top?: number }): ReactNode {
   const name = useRun((state) => state.info?.branches.find(({ id }) => id === state.info?.branch)?.name);
   const count = useRun((state) => state.info?.branches.length ?? 1);

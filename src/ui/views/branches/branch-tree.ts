@@ -1,23 +1,23 @@
-/** Input of the tree of branches. */
+/** The branch fields needed to lay out the tree. */
 export interface TreeBranch {
   readonly id: number;
   readonly parent?: number;
-  /** Until then it is its parent's run, µs. */
+  /** Time until which the branch is identical to its parent. */
   readonly divergeUs: number;
 }
 
-/** One line of the tree as seen from the shown branch, whose own line is row −1. */
+/** One row of the tree, relative to the displayed branch, which is row −1. */
 export interface BranchRow<T extends TreeBranch> {
   readonly branch: T;
-  /** Time at which it leaves its parent's row: before that it is the same run. */
+  /** Time at which the branch diverges from the row `fromRow`. */
   readonly startUs: number;
   readonly fromRow: number;
 }
 
 /**
- * The other branches as seen from the shown one: wherever a branch was made, it is drawn to leave the shown run where
- * it differs from it. Of branches that leave the same row the one that leaves it last stands nearest, so that no line
- * crosses another.
+ * Lays out the other branches relative to the displayed one. Each forks where it diverges from the displayed run,
+ * regardless of where it was created. Among branches that fork from the same row, the latest is drawn closest, so that
+ * no lines cross.
  */
 export function branchRows<T extends TreeBranch>(
   branches: readonly T[],
@@ -46,8 +46,8 @@ interface Line<T> {
 }
 
 /**
- * Every branch with where it leaves which line, the shown one first. A line begins where it differs from the shown run:
- * what differs from its neighbour in the tree before that leaves the line that the neighbour left.
+ * Returns each branch with its fork time and the line that it forks from, starting with the displayed branch. A branch
+ * that diverges before its neighbor's line starts is attached to the line that the neighbor forked from.
  */
 function linesOf<T extends TreeBranch>(
   branches: readonly T[],
@@ -77,7 +77,9 @@ interface Link<T> {
   readonly partUs: number;
 }
 
-/** Parent and child are neighbours alike; one whose parent is not among them springs from the first branch. */
+/**
+ * Builds an undirected adjacency list of the tree. A branch whose parent is missing is attached to the first branch.
+ */
 function linksOf<T extends TreeBranch>(branches: readonly T[]): Map<number, Link<T>[]> {
   const byId = new Map(branches.map((branch) => [branch.id, branch]));
   const links = new Map<number, Link<T>[]>(branches.map(({ id }) => [id, []]));
@@ -91,8 +93,8 @@ function linksOf<T extends TreeBranch>(branches: readonly T[]): Map<number, Link
 }
 
 /**
- * The branches that there is room for: the shown one, `main`, the `wanted` one and the newest; in their order. What sprang from a hidden
- * branch is hung on its nearest ancestor that is not.
+ * Returns the branches that fit, in their original order: the displayed one, `main`, `wanted`, and the newest others.
+ * Children of a hidden branch are reattached to their nearest visible ancestor.
  */
 export function visibleBranches<T extends TreeBranch>(
   branches: readonly T[],

@@ -4,11 +4,11 @@ import { useIsTall } from "../../shared/components/use-media.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { branchRows, visibleBranches, type BranchRow } from "./branch-tree.ts";
 
-/** The branches that the timeline shows below the run on the page. */
+/** The branches that the timeline shows below the displayed run. */
 export interface BranchRows {
   readonly rows: readonly BranchRow<BranchInfo>[];
   readonly hidden: number;
-  /** Number of rows, with one for the count of hidden branches. */
+  /** Number of rows, including one for the count of hidden branches. */
   readonly count: number;
 }
 
@@ -16,7 +16,10 @@ const NONE: readonly BranchInfo[] = [];
 const MOST_ROWS = 3;
 const MOST_ROWS_LOW = 2;
 
-/** A tree of many branches must not push the stage away: the newest are drawn, the list has all. */
+/**
+ * Returns rows for only the newest branches, so that a large tree does not displace the topology view. The branch list
+ * shows all of them.
+ */
 export function useBranchRows(): BranchRows {
   const branches = useRun((state) => state.info?.branches ?? NONE);
   const shown = useRun((state) => state.info?.branch ?? 0);

@@ -9,7 +9,7 @@ import {
   type Kind,
 } from "./systems.ts";
 
-/** Names in the order in which they are given. */
+/** Default component names, in order of assignment. */
 const NAMES: Readonly<Record<Kind, readonly string[]>> = {
   clients: ["people", "robots", "devices", "visitors"],
   "load-balancer": ["gateway", "router", "spreader"],
@@ -28,10 +28,10 @@ const SETTINGS: Readonly<Record<Kind, Data>> = {
   store: { program: "raft", nodes: 5 },
 };
 
-/** A queue takes updates alone, which nobody may send yet. */
+/** Clients added along with a queue. A queue accepts only updates, which the existing clients may not send. */
 const SENDERS: Data = { count: 5, rate: "20/s", mix: { write: 100 } };
 
-/** Servers behind a balancer that nobody has counted: one alone needs none. */
+/** Default number of replicas behind a new load balancer. A single replica would not need one. */
 const BEHIND_BALANCER = 3;
 
 interface Added {
@@ -40,8 +40,12 @@ interface Added {
 }
 
 /**
- * One component more, at work at once. Clients call what others call; a balancer steps in front of a service, and a cache in front of a
- * store; a queue comes with clients that send to it; a service or store is called by the selected service, or by the last one.
+ * Adds a component and wires it in so that it is active immediately:
+ *
+ * - Clients call the same system as the existing clients.
+ * - A load balancer is inserted in front of a service, and a cache in front of a store.
+ * - A queue is added together with clients that send to it.
+ * - A service or store is called by the selected service, or else by the last service in the call chain.
  */
 export function addComponent(data: Data, kind: Kind, selected?: string): Added {
   const all = componentsOf(data);
@@ -64,7 +68,7 @@ export function addComponent(data: Data, kind: Kind, selected?: string): Added {
   if (kind === "load-balancer") return { name, data: withBalancer(data, all, put, { name, chosen }) };
   const caller = chosen?.kind === "service" ? chosen : lastService(all);
   if (caller !== undefined) return { name, data: connect(put({}), caller.name, name) };
-  // Only stores so far: clients call the service, and the service calls what they called.
+  // There is no service yet, so insert the new component between the clients and their current target.
   const target = entrance(all, undefined);
   const callers = all.filter(({ calls }) => calls.includes(target));
   const added = put({ calls: target });
@@ -89,7 +93,7 @@ function withBalancer(
   return stepIn(put, all, grown, { name, to });
 }
 
-/** Who called a system calls the new one, which calls the system. */
+/** Inserts the new component in front of `to` by redirecting all callers of `to` to it. */
 function stepIn(
   put: (settings: Data, into?: Data) => Data,
   all: readonly Component[],
@@ -103,21 +107,21 @@ function stepIn(
   );
 }
 
-/** What a cache is put in front of: the selected store or service, or else the first store. */
+/** Returns the backend for a new cache: the selected store or service, or else the first store. */
 function cached(all: readonly Component[], chosen: Component | undefined): string {
   const isBehind = ({ kind }: Component): boolean => kind === "store" || kind === "service";
   const target = chosen !== undefined && isBehind(chosen) ? chosen : all.find(({ kind }) => kind === "store");
   return target?.name ?? entrance(all, chosen);
 }
 
-/** The system that clients call. */
+/** Returns the system that clients call. */
 function entrance(all: readonly Component[], chosen: Component | undefined): string {
   if (chosen !== undefined && chosen.kind !== "clients") return chosen.name;
   const called = chosen?.calls[0] ?? all.find(({ kind }) => kind === "clients")?.calls[0];
   return called ?? all.find(({ kind }) => kind !== "clients")?.name ?? "";
 }
 
-/** At the end of the way of the clients' first request. */
+/** Returns the first service that calls no other service. */
 function lastService(all: readonly Component[]): Component | undefined {
   const services = all.filter(({ kind }) => kind === "service");
   return services.find(({ calls }) => !services.some(({ name }) => calls.includes(name)));
@@ -127,7 +131,7 @@ function freeName(kind: Kind, all: readonly Component[]): string {
   const isFree = (name: string): boolean => !all.some((one) => one.name === name);
   const names = NAMES[kind];
   for (let round = 0; ; round++) {
-    // Numbers are the nodes': `orders2` is the second of orders.
+    // Avoid numeric suffixes, which identify replicas: `orders2` is the second node of `orders`.
     const found = names.map((name) => name + "-more".repeat(round)).find(isFree);
     if (found !== undefined) return found;
   }

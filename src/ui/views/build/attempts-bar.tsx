@@ -3,10 +3,10 @@ import { formatTime } from "../../../base/index.ts";
 import { attemptsOf } from "./policy.ts";
 import type { Data } from "./systems.ts";
 
-/** Width of the drawing, px. */
+/** Width of the drawing, in pixels. */
 const WIDTH = 240;
 
-/** A call that nobody answers: its attempts one after another, each as long as its time-out. */
+/** Draws the timeline of a call that gets no response, with one bar per attempt that lasts until its timeout. */
 export function AttemptsBar({ policy }: { readonly policy: Data }): ReactNode {
   const attempts = attemptsOf(policy);
   if (attempts === undefined) return <p className="attempts second">It waits until there is an answer.</p>;

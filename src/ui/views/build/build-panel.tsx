@@ -18,7 +18,7 @@ const PIECES: readonly { readonly kind: Kind; readonly title: string; readonly s
   { kind: "store", title: "Store", says: "five nodes that agree" },
 ];
 
-/** The components to build from. One that is pressed is at work at once, beside the selected one. */
+/** Lists the available components. Clicking one adds it to the running scenario, wired to the selected component. */
 export function BuildPanel(): ReactNode {
   return (
     <section className="build" aria-label="Build">

@@ -10,7 +10,7 @@ import { ValueField } from "./value-field.tsx";
 import { connect, disconnect, removeComponent, renameComponent } from "./wiring.ts";
 import "./build.css";
 
-/** The selected component as the document has it: its name, whom it calls, and how. */
+/** Edits the selected component's name, dependencies, and call policy. */
 export function ComponentPanel(): ReactNode {
   const text = useRun((state) => state.info?.text ?? "");
   const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
@@ -27,7 +27,7 @@ export function ComponentPanel(): ReactNode {
   );
 }
 
-/** A balancer hands on what others ask. */
+/** Returns whether a component has its own call policy. A load balancer only forwards requests. */
 function isCaller(component: Component | undefined): component is Component {
   return component !== undefined && component.kind !== "load-balancer" && component.calls.length > 0;
 }

@@ -2,7 +2,7 @@ import { useEffect, useState, type ReactNode } from "react";
 import { move } from "./moves.ts";
 import { connect } from "./wiring.ts";
 
-/** A wire that is being drawn from a component to the pointer, px in the window. */
+/** A connection being dragged from a component to the pointer, in viewport pixels. */
 interface Wire {
   readonly from: string;
   readonly to: string | undefined;
@@ -12,10 +12,13 @@ interface Wire {
   readonly y1: number;
 }
 
-/** Less is a press that trembled, px. */
+/** Minimum drag distance in pixels. Shorter movements count as a click. */
 const LEAST = 8;
 
-/** Draws wires with the mouse, from one component on the stage to another; the inspector has the same as buttons. */
+/**
+ * Lets the user connect components in the topology view by dragging with the mouse. The inspector has equivalent
+ * buttons.
+ */
 export function DragWire(): ReactNode {
   const [wire, setWire] = useState<Wire>();
   useEffect(() => followDrags(setWire), []);
@@ -37,7 +40,7 @@ function followDrags(show: (wire: Wire | undefined) => void): () => void {
   let wire: Wire | undefined;
   const down = ({ target, clientX: x, clientY: y, pointerType, button }: PointerEvent): void => {
     const from = groupAt(target);
-    // A finger moves the page.
+    // Touch drags scroll the page.
     if (from === undefined || pointerType === "touch" || button !== 0) return;
     wire = { from, to: undefined, x0: x, y0: y, x1: x, y1: y };
   };
@@ -68,7 +71,7 @@ function followDrags(show: (wire: Wire | undefined) => void): () => void {
   return () => ended.abort();
 }
 
-/** The component under the pointer. */
+/** Returns the name of the component under the pointer. */
 function groupAt(target: EventTarget | null): string | undefined {
   const found = target instanceof Element ? target.closest("[data-group]") : null;
   return found instanceof SVGElement ? found.dataset["group"] : undefined;

@@ -7,10 +7,10 @@ import { runNow, useRun } from "../../run/state/run-store.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
 import type { Change, Data } from "./systems.ts";
 
-/** Where moves are made: what was refused is said there. */
+/** The part of the builder in which an edit was made and where its error is shown. */
 export type Place = "add" | "component" | "policy" | "trial";
 
-/** Why the last move was not made; empty when it was. */
+/** The reason the last edit was rejected, or an empty string if it succeeded. */
 export const useRefusedMove = create<{ readonly at: Place; readonly why: string }>(() => ({
   at: "add",
   why: "",
@@ -19,8 +19,8 @@ export const useRefusedMove = create<{ readonly at: Place; readonly why: string 
 let last = Promise.resolve(true);
 
 /**
- * One move of a reader who builds: the document's data change, its text follows, and the run is computed again. Moves wait for each
- * other. False when the engine refuses it.
+ * Applies a builder edit: changes the scenario data, updates its text, and reruns the simulation. Edits are applied
+ * sequentially. Resolves to false if the edit is rejected.
  */
 export function move(at: Place, change: Change, says: string): Promise<boolean> {
   last = last.then(() => make(at, change, says));
@@ -41,7 +41,7 @@ async function make(at: Place, change: Change, says: string): Promise<boolean> {
   return true;
 }
 
-/** Why the engine refuses these data; empty when it runs them. */
+/** Submits the edited scenario. Returns the error message, or an empty string on success. */
 async function write({ text, file }: RunInfo, data: Data): Promise<string> {
   const edited = editData(text, file, () => data);
   const errors = edited.ok ? await edit({ do: "text", text: edited.value }, false) : edited.error;
@@ -49,8 +49,8 @@ async function write({ text, file }: RunInfo, data: Data): Promise<string> {
 }
 
 /**
- * Whoever builds wants to see what comes of it, unless nothing should move. With other components it is another story from its
- * beginning; another policy is seen best at the same moment.
+ * Resumes playback to show the effect of an edit, unless the user prefers reduced motion. A topology change restarts
+ * the run, whereas a policy change is best compared at the same time.
  */
 function goOn(isAnotherStory: boolean): void {
   if (prefersReducedMotion()) return;
@@ -58,7 +58,7 @@ function goOn(isAnotherStory: boolean): void {
   play();
 }
 
-// What was refused is no news for another text.
+// An error does not apply once the scenario text has changed.
 useRun.subscribe(({ info }, before) => {
   if (info?.text !== before.info?.text) useRefusedMove.setState({ why: "" });
 });

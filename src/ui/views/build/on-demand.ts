@@ -1,4 +1,4 @@
 import { soonOnDemand } from "../../shared/components/on-demand.tsx";
 
-/** Building brings the YAML library: it comes when somebody wants to. */
+/** Loaded on demand because the builder depends on the YAML library. */
 export const BuildPanel = soonOnDemand(async () => (await import("./build-panel.tsx")).BuildPanel);

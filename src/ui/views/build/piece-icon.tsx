@@ -5,7 +5,7 @@ const RING = [0, 1, 2, 3, 4].map((index) => {
   const angle = ((index * 72 - 90) * Math.PI) / 180;
   return { x: 24 + 13 * Math.cos(angle), y: 21 + 13 * Math.sin(angle) };
 });
-/** The lower left one leads. */
+/** The leader is the lower-left node. */
 const LEADER = RING[3]!;
 
 const DRAWINGS: Readonly<Record<Kind, ReactNode>> = {
@@ -52,7 +52,7 @@ const DRAWINGS: Readonly<Record<Kind, ReactNode>> = {
   ),
 };
 
-/** A component as the stage draws it, in small. */
+/** Draws a miniature of a component as it appears in the topology view. */
 export function PieceIcon({ kind }: { readonly kind: Kind }): ReactNode {
   return (
     <svg viewBox="0 0 48 40" aria-hidden="true">

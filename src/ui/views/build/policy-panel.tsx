@@ -16,7 +16,7 @@ import { Refusal } from "./refusal.tsx";
 import { componentsOf, mapAt, type Component, type Data } from "./systems.ts";
 import { ValueField } from "./value-field.tsx";
 
-/** What a caller does when it gets no answer: a library's behaviour, and what is different from it. */
+/** Edits a caller's call policy as a library preset with optional overrides. */
 export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNode {
   const { name, calls, settings } = caller;
   const policy = mapAt(settings, "policy");

@@ -2,12 +2,12 @@ import { parseDuration } from "../../../base/index.ts";
 import { policyPresets } from "../../../session/index.ts";
 import { mapAt, withSettings, type Component, type Data } from "./systems.ts";
 
-/** One setting of a caller's policy. */
+/** One setting in a call policy. */
 export interface PolicyField {
   readonly label: string;
-  /** `retry.attempts`: its layer, if it is in one, and its key. */
+  /** The setting's layer, if any, and its key, as in `retry.attempts`. */
   readonly path: readonly [string] | readonly [layer: string, key: string];
-  /** What holds without the layer, and with a layer that does not say. */
+  /** Default value if the layer is absent (`without`), and if the layer is present but omits the key (`within`). */
   readonly without: string;
   readonly within: string;
   readonly choices: readonly string[];
@@ -51,23 +51,23 @@ export const POLICY_FIELDS: readonly PolicyField[] = [
   },
 ];
 
-/** Instead of a number of tries. */
+/** Shown instead of a number when attempts are unlimited. */
 const NO_END = "no end";
 
 export const presetNames: readonly string[] = Object.keys(policyPresets);
 
-/** The name after `like`; empty for none. */
+/** Returns the preset named by `like`, or an empty string if there is none. */
 export function presetOf(policy: Data): string {
   const like = policy["preset"];
   return Array.isArray(like) ? like.join(", ") : typeof like === "string" ? like : "";
 }
 
-/** As the document has it; empty where it says nothing. */
+/** Returns the value set in the scenario, or an empty string if it is unset. */
 export function ownValue(policy: Data, { path }: PolicyField): string {
   return textOf(valueAt(policy, path));
 }
 
-/** What holds while the document says nothing: the preset's value, or the usual one. */
+/** Returns the value that applies if the scenario sets none: the preset's value or the default. */
 export function usualValue(policy: Data, { path, without, within }: PolicyField): string {
   const name = presetOf(policy).split("@")[0]!;
   const preset = (Object.hasOwn(policyPresets, name) ? policyPresets[name]!.policy : {}) as Data;
@@ -79,18 +79,18 @@ export function usualValue(policy: Data, { path, without, within }: PolicyField)
   return textOf(valueAt(preset, path)) || (hasLayer ? within : without);
 }
 
-/** The attempts of a call that nobody answers. */
+/** The attempts of a call that gets no response. */
 export interface Attempts {
   readonly timeoutUs: number;
-  /** The longest wait before each retry; only of those that are drawn. */
+  /** Maximum backoff before each retry. Includes only the retries that are drawn. */
   readonly waitsUs: readonly number[];
-  /** How many there are in all; Infinity for a library that never gives up. */
+  /** Total number of attempts, or Infinity if the policy retries forever. */
   readonly tries: number;
 }
 
 const MOST_DRAWN = 5;
 
-/** Undefined where an attempt waits for ever, or for a time that is no plain one. */
+/** Returns the attempt schedule of a policy, or undefined if its timeout is absent or not a fixed duration. */
 export function attemptsOf(policy: Data): Attempts | undefined {
   const [timeout, tries, wait] = POLICY_FIELDS.map(
     (field) => ownValue(policy, field) || usualValue(policy, field),
@@ -105,7 +105,10 @@ export function attemptsOf(policy: Data): Attempts | undefined {
   return { timeoutUs: timeoutUs.value, waitsUs, tries: count };
 }
 
-/** Retries that a client sends while nothing answers, before its budget is spent; undefined without one. */
+/**
+ * Returns how many retries a client sends before exhausting its retry budget if every call fails. Returns undefined if
+ * there is no budget.
+ */
 export function retriesOfBudget(policy: Data): number | undefined {
   const valueOf = (key: string, within: string): number =>
     Number(ownValue(policy, fieldOf(key, within)) || usualValue(policy, fieldOf(key, within)));
@@ -122,7 +125,9 @@ const fieldOf = (key: string, within: string): PolicyField => ({
   choices: [],
 });
 
-/** The policy with another value; an empty text takes the setting away, and its layer with the last one. */
+/**
+ * Returns the policy with a setting changed. Empty text removes the setting, and also its layer if that becomes empty.
+ */
 export function withValue(policy: Data, { path }: PolicyField, text: string): Data {
   const [first, second] = path;
   const value = text === "" ? undefined : /^\d+$/.test(text) ? Number(text) : text;
@@ -134,7 +139,7 @@ export function withValue(policy: Data, { path }: PolicyField, text: string): Da
   return withKey(policy, first, withKey(layer, second, value));
 }
 
-/** Behaves as a library does: what it decides is not overridden, what it leaves to its user stays. */
+/** Applies a library preset. Removes overrides of the settings that the preset defines and preserves the rest. */
 export function withPreset(policy: Data, name: string): Data {
   const { preset: _, ...own } = policy;
   if (name === "") return own;
@@ -147,7 +152,7 @@ export function withPolicy(data: Data, caller: Component, policy: Data): Data {
   return withSettings(data, caller, withKey(caller.settings, "policy", policy));
 }
 
-/** Without the key where its value is nothing. */
+/** Sets a key, or removes it if the value is undefined or an empty object. */
 function withKey(map: Data, key: string, value: unknown): Data {
   const { [key]: _, ...others } = map;
   const isNothing = value === undefined || (typeof value === "object" && Object.keys(value!).length === 0);
@@ -159,7 +164,7 @@ function valueAt(policy: Data, [first, second]: PolicyField["path"]): unknown {
 }
 
 function textOf(value: unknown): string {
-  // A library that never gives up.
+  // Presets use this value for unlimited retries.
   if (value === Number.MAX_SAFE_INTEGER) return NO_END;
   return typeof value === "string" || typeof value === "number" ? String(value) : "";
 }

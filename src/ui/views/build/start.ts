@@ -1,4 +1,7 @@
-/** The smallest run that can break: its clients ask again, and nothing holds them back. */
+/**
+ * The builder's initial scenario: a minimal system that can suffer a retry storm, because nothing throttles its
+ * clients' retries.
+ */
 export const START = `lightcone: 2
 title: My first storm
 clients:

@@ -1,15 +1,15 @@
-/** A document's data, as far as its systems are built by hand. */
+/** Untyped scenario data, as edited by the builder. */
 export type Data = Readonly<Record<string, unknown>>;
 
-/** Other data, or why there cannot be any. */
+/** An edit that returns the new data or an error message. */
 export type Change = (data: Data) => Data | string;
 
 export type Kind = "clients" | "load-balancer" | "service" | "cache" | "queue" | "store";
 
-/** Programs that call others, by which they are known. */
+/** Programs that call other systems. Each is its own component kind. */
 const CALLING = ["load-balancer", "service", "cache", "queue"] as const;
 
-/** A group of clients or a system of a document, and the systems that it calls. */
+/** A client group or a system in a scenario, with the systems that it calls. */
 export interface Component {
   readonly name: string;
   readonly kind: Kind;
@@ -17,7 +17,7 @@ export interface Component {
   readonly settings: Data;
 }
 
-/** Clients first, in the document's order. */
+/** Returns the components in scenario order, clients first. */
 export function componentsOf(data: Data): readonly Component[] {
   const clients = Object.entries(mapAt(data, "clients")).map(([name, value]) =>
     componentOf(name, "clients", value),
@@ -34,7 +34,10 @@ function componentOf(name: string, kind: Kind, value: unknown): Component {
   return { name, kind, calls: kind === "store" ? [] : calledBy(settings[callsKey(kind)]), settings };
 }
 
-/** Names in `store`, `[cache, store]`, `[[users, stock], { to: store, share: 10% }]`. */
+/**
+ * Extracts the system names from a `calls` value such as `store`, `[cache, store]`, or `[[users, stock], { to: store,
+ * share: 10% }]`.
+ */
 function calledBy(calls: unknown): readonly string[] {
   if (typeof calls === "string") return [calls];
   if (Array.isArray(calls)) return calls.flatMap(calledBy);
@@ -42,11 +45,11 @@ function calledBy(calls: unknown): readonly string[] {
   return typeof to === "string" ? [to] : [];
 }
 
-/** The section of the document that describes a component. */
+/** Returns the scenario section that defines components of this kind. */
 export const sectionOf = (kind: Kind): "clients" | "services" =>
   kind === "clients" ? "clients" : "services";
 
-/** The data with other settings of a component; without it where there are none. */
+/** Replaces a component's settings, or removes the component if `settings` is undefined. */
 export function withSettings(data: Data, { name, kind }: Component, settings: Data | undefined): Data {
   const section = sectionOf(kind);
   const { [name]: _, ...others } = mapAt(data, section);

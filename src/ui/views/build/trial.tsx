@@ -11,7 +11,7 @@ import { Refusal } from "./refusal.tsx";
 import { componentsOf } from "./systems.ts";
 import { describeTrial, trialOf, withoutTrial, withTrial } from "./trials.ts";
 
-/** A short fault, and whether everything comes back after it: judged again after each move. */
+/** Injects a short pause and shows whether the system recovers. The result is reevaluated after each edit. */
 export function Trial(): ReactNode {
   const text = useRun((state) => state.info?.text ?? "");
   const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
@@ -55,12 +55,12 @@ const VERDICTS = { recovered: "valid", "not-recovered": "invalid", inconclusive:
 
 interface Told {
   readonly text: string;
-  /** The fault and its result. */
+  /** Description of the fault and its result. */
   readonly words: string;
   readonly before: string | undefined;
 }
 
-/** What the engine finds once the run is computed, wherever the playhead is, and what it found before the last move. */
+/** Shows the recovery result of the complete run, regardless of the playhead, and the result before the last edit. */
 function Result({ text, what }: { readonly text: string; readonly what: string }): ReactNode {
   const judgement = useRun((state) => state.judgement);
   const computedUs = useRun((state) => state.computedUs);

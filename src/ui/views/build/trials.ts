@@ -1,6 +1,6 @@
 import type { Data } from "./systems.ts";
 
-/** How long a system stands still in a trial. */
+/** Duration of the pause that a trial injects. */
 const TRIAL = "3s";
 
 interface Trial {
@@ -9,23 +9,28 @@ interface Trial {
 }
 
 const SECOND = 1_000_000;
-/** Until then everybody has begun, and after it there is time to see who comes back. */
+/**
+ * Earliest start of a trial, by which all components are running, and the time reserved afterward to observe recovery.
+ */
 const FIRST_US = 3 * SECOND;
 const REST_US = 20 * SECOND;
 
-/** The pause in a document's faults with which its systems are tried. */
+/** Returns the scenario's trial pause fault, if any. */
 export function trialOf({ faults }: Data): Trial | undefined {
   return Array.isArray(faults) ? faults.findLast(isTrial) : undefined;
 }
 
-/** Names the faults that a trial's result describes. The data must have a trial. */
+/** Describes the faults that a trial's result applies to. The scenario must have a trial. */
 export function describeTrial(data: Data): string {
   const others = (data["faults"] as readonly unknown[]).length - 1;
   const more = others === 0 ? "" : `, with ${others} other ${others === 1 ? "fault" : "faults"}`;
   return `${trialOf(data)!.pause} paused for 3 s${more}`;
 }
 
-/** The same system, or another, is tried from now on; one trial replaces the last. */
+/**
+ * Returns the scenario with a trial that pauses the given system, replacing any previous trial. The pause starts at
+ * `nowUs` if that leaves enough time to observe recovery.
+ */
 export function withTrial(data: Data, pause: string, nowUs: number, untilUs: number): Data {
   const faults: readonly unknown[] = Array.isArray(data["faults"]) ? data["faults"] : [];
   const isLate = nowUs > untilUs - REST_US;

@@ -3,18 +3,18 @@ import { useId, useState, type ReactNode } from "react";
 interface Props {
   readonly label: string;
   readonly value: string;
-  /** What holds while the document says nothing. */
+  /** Default that applies if the scenario omits the value. */
   readonly usual?: string;
-  /** Offered while it is typed. */
+  /** Autocomplete suggestions. */
   readonly choices?: readonly string[];
   readonly commit: (text: string) => void;
 }
 
-/** A value of the document as text: it counts when the field is left, or with Enter. */
+/** Text field for a scenario value. Commits on blur or Enter. */
 export function ValueField({ label, value, usual, choices, commit }: Props): ReactNode {
   const id = useId();
   const [typed, setTyped] = useState({ value, text: value });
-  // Another value of the document replaces what was typed.
+  // Discard the draft when the scenario's value changes.
   if (typed.value !== value) setTyped({ value, text: value });
   const send = (): void => {
     const text = typed.text.trim();

@@ -1,11 +1,11 @@
 import { callsKey, componentsOf, withSettings, type Component, type Data } from "./systems.ts";
 
 /**
- * Who calls whom. A service may call several systems, one after another; clients and balancers call one. Whether the wires make
- * sense (no circles, nobody idle) is for the engine to say.
+ * Edits the call graph of a scenario. A service may call several systems in sequence; clients and load balancers call
+ * exactly one. The engine validates the result (no cycles, no unused components).
  */
 
-/** `from` calls `to` as well, or in place of the system that it called. */
+/** Makes `from` call `to`. A service gains an additional call; any other component has its call replaced. */
 export function connect(data: Data, from: string, to: string): Data {
   const caller = componentsOf(data).find(({ name }) => name === from);
   if (caller === undefined || caller.calls.includes(to)) return data;
@@ -19,13 +19,16 @@ export function connect(data: Data, from: string, to: string): Data {
   return withSettings(data, caller, { ...caller.settings, [callsKey(caller.kind)]: calls });
 }
 
-/** `from` calls `to` no more, but `instead` where that is given. */
+/** Removes the call from `from` to `to`, or redirects it to `instead` if provided. */
 export function disconnect(data: Data, from: string, to: string, instead?: string): Data {
   const caller = componentsOf(data).find(({ name }) => name === from);
   return caller === undefined ? data : rewire(data, caller, to, instead);
 }
 
-/** Removes a component. Who called it calls the first system that it called itself; faults that name it go with it. */
+/**
+ * Removes a component and the faults that reference it, and redirects its callers to its first downstream. Returns an
+ * error message if a client or load balancer would have nothing to call.
+ */
 export function removeComponent(data: Data, name: string): Data | string {
   const gone = componentsOf(data).find((one) => one.name === name);
   if (gone === undefined) return data;
@@ -39,10 +42,10 @@ export function removeComponent(data: Data, name: string): Data | string {
   return others.length === 0 ? rest : { ...rest, faults: others };
 }
 
-/** Sections in which a component can be named besides its own and its callers'. */
+/** Sections that can reference a component, in addition to its own definition and those of its callers. */
 const NAMING = ["faults", "metrics", "claims", "params", "view"];
 
-/** Another name, wherever the document has the old one. */
+/** Renames a component throughout the scenario. Returns an error message if the name is taken. */
 export function renameComponent(data: Data, name: string, next: string): Data | string {
   if (componentsOf(data).some((one) => one.name === next)) return `there is another "${next}" already`;
   const renamedCalls = componentsOf(data)
@@ -72,7 +75,10 @@ function rewire(data: Data, caller: Component, from: string, to: string | undefi
   );
 }
 
-/** Calls as they are written, with another name or without it; undefined where none is left. */
+/**
+ * Returns a `calls` value with `from` replaced by `to`, or removed if `to` is undefined. Returns undefined if no calls
+ * remain.
+ */
 function withCall(calls: unknown, from: string, to: string | undefined): unknown {
   if (calls === from) return to;
   if (Array.isArray(calls)) {
@@ -83,10 +89,10 @@ function withCall(calls: unknown, from: string, to: string | undefined): unknown
   return to === undefined ? undefined : { ...calls, to };
 }
 
-/** Texts for people, where a name is only a word. */
+/** Keys that hold free text, which a rename must not change. */
 const PROSE = ["description", "label"];
 
-/** `orders`, `orders2` and `store.leader` in all strings. */
+/** Replaces a component name in all nested strings, including in forms such as `orders2` and `store.leader`. */
 function renamed(value: unknown, name: string, next: string): unknown {
   if (typeof value === "string")
     return value.replaceAll(new RegExp(`(?<![\\w-])${name}(?=\\d*(?![\\w-]))`, "g"), next);

@@ -9,10 +9,10 @@ interface Props {
   readonly shown: number;
 }
 
-/** The same numbers to be read: a row a bin, and every value leads to what the chart's point does. */
+/** Shows the chart data as a table with one row per bin. Each value links to the same event as its chart point. */
 export function ChartTable({ charts, bins, shown }: Props): ReactNode {
   return (
-    // A region that scrolls is reached by the keyboard.
+    // A scrollable region must be keyboard focusable.
     // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex
     <section className="table-scroll" aria-label="Charts as a table" tabIndex={0}>
       <table aria-label="Quantities over time">
@@ -43,7 +43,7 @@ export function ChartTable({ charts, bins, shown }: Props): ReactNode {
   );
 }
 
-/** A chart's title in a word. */
+/** Column header prefixes, by chart ID. */
 const HEADS: Readonly<Record<string, string>> = {
   latency: "latency of all completed:",
   completions: "completed",

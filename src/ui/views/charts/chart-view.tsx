@@ -13,7 +13,7 @@ interface Props {
   readonly shown: number;
 }
 
-/** A chart, what it says at one bin, and the way from there to the event behind it. */
+/** Shows a chart with a readout of one bin. A click or Enter navigates to the event behind that bin. */
 export function ChartView({ chart, bins, shown }: Props): ReactNode {
   const [pointed, setPointed] = useState(-1);
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
@@ -38,7 +38,7 @@ export function ChartView({ chart, bins, shown }: Props): ReactNode {
         <span className="chart-title">{chart.title}</span>
         <Readout chart={chart} bins={bins} bin={bin} shown={shown} />
       </figcaption>
-      {/* No input could show a curve; arrow keys move along it. */}
+      {/* A native input cannot draw a curve, so this is an ARIA slider. Arrow keys move between bins. */}
       <div
         className="chart-plot"
         // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
@@ -66,7 +66,7 @@ export function ChartView({ chart, bins, shown }: Props): ReactNode {
   );
 }
 
-/** The key of the lines is what they say: a sample of each line, its name, its value. */
+/** Legend that also shows the value of each series at the given bin. */
 function Readout({ chart, bins, bin, shown }: Props & { readonly bin: number }): ReactNode {
   return (
     <span className="chart-readout">

@@ -5,31 +5,31 @@ import { runNow } from "../../run/state/run-store.ts";
 import { MESSAGE_FAMILIES, type Completion, type MessageFamily, type RunBins } from "./run-bins.ts";
 import type { BinCounter } from "./time-bins.ts";
 
-/** One line of a chart. The dash doubles the colour. */
+/** One line of a chart. The dash pattern distinguishes lines without relying on color. */
 export interface Series {
   readonly label: string;
-  /** A token: `--leader`. */
+  /** CSS custom property, such as `--leader`. */
   readonly color: string;
   readonly dash?: readonly number[];
-  /** The value at each bin; null where there is none. */
+  /** Value per bin, or null for a bin without data. */
   readonly values: ArrayLike<number | null>;
 }
 
-/** A quantity over the run's time. */
+/** A chart of a metric over the duration of a run. */
 export interface Chart {
   readonly id: string;
   readonly title: string;
   readonly series: readonly Series[];
-  /** Holds between two bins what held before. */
+  /** Whether to draw a step line, which holds each value until the next bin. */
   readonly isStepped?: boolean;
   readonly text: (value: number) => string;
-  /** More words about a bin. */
+  /** Returns additional text about a bin. */
   readonly note?: (bin: number) => string;
-  /** To the event behind a bin's value; false when there is none. */
+  /** Navigates to the event behind a bin's value. Returns false if there is none. */
   readonly goTo: (bin: number) => boolean;
 }
 
-/** All charts that this run has something for. */
+/** Returns the charts for which the run has data. */
 export function chartsOf(bins: RunBins): Chart[] {
   return [
     latency(bins),
@@ -78,7 +78,7 @@ function completions(bins: RunBins): Chart {
     title: "Operations completed per second",
     series: kinds.map((kind) => ({ ...COMPLETIONS[kind], values: bins.perSecond(bins.completed[kind]) })),
     text: rateText,
-    // Failures in a bin explain more than successes.
+    // Prefer failures, which are more informative than successes.
     goTo: (bin) => goToFirst(bin, bins.completed.fail, bins.completed.info, bins.completed.ok),
   };
 }
@@ -151,7 +151,7 @@ function goToEventOf(event: number): boolean {
   return event >= 0;
 }
 
-/** Goes to the operation's completion: until then it was slow, after it known. */
+/** Navigates to the operation's completion event, where its latency and outcome are known. */
 function goToOperation(index: number): boolean {
   const operation = runNow().data?.operations.all[index];
   if (operation === undefined) return false;

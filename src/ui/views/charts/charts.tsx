@@ -10,7 +10,7 @@ import "./charts.css";
 
 const LoadCharts = soonOnDemand(async () => (await import("../services/charts/load-charts.tsx")).LoadCharts);
 
-/** A run's quantities over time: of a run with services, first what these were asked and did. */
+/** Shows a run's metrics over time. A run with services shows the load charts first. */
 export function Charts(): ReactNode {
   const hasServices = useRun((state) => state.data?.samples !== undefined);
   const [isLoad, setLoad] = useState(true);
@@ -26,7 +26,7 @@ export function Charts(): ReactNode {
   );
 }
 
-/** Small multiples on one axis, or all of them as a table. */
+/** Shows the charts as small multiples with a common time axis, or as one table. */
 function RunCharts({ children }: { readonly children?: ReactNode }): ReactNode {
   const counted = useRunBins();
   const charts = useMemo(() => (counted === undefined ? [] : chartsOf(counted.bins)), [counted]);

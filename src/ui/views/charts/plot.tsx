@@ -12,14 +12,14 @@ interface Props {
   readonly bins: TimeBins;
   readonly untilUs: number;
   readonly shown: number;
-  /** The bin that the pointer or the keyboard is at; −1: none. */
+  /** Bin under the pointer or keyboard cursor, or -1 if none. */
   readonly pointed: number;
   readonly onPoint: (bin: number) => void;
 }
 
 type Scale = ReturnType<typeof scaleLinear<number, number>>;
 
-/** The lines of one chart over the whole run's time, as far as it was played. */
+/** Draws the series of one chart. The axis spans the whole run, but only the played part is drawn. */
 export function Plot({ chart, bins, untilUs, shown, pointed, onPoint }: Props): ReactNode {
   const svg = useRef<SVGSVGElement>(null);
   const { width, height } = useSize(svg);
@@ -36,7 +36,7 @@ export function Plot({ chart, bins, untilUs, shown, pointed, onPoint }: Props): 
     binOf(bins, x.invert(event.clientX - event.currentTarget.getBoundingClientRect().left));
   const at = pointed >= 0 && pointed < shown ? x((pointed + 0.5) * bins.widthUs) : undefined;
   return (
-    // The slider around it has the words, and is given the pointer's bin.
+    // The enclosing slider provides the accessible text and receives the hovered bin.
     <svg
       ref={svg}
       className="chart-drawing"
@@ -101,7 +101,7 @@ const Axes = memo(function Axes({ x, y, bottom, textSize, text }: AxesProps): Re
   );
 });
 
-/** Words at the edges stay within them. */
+/** Returns a text anchor that keeps labels near the edges inside the plot. */
 function anchorOf(at: number, from: number, to: number): "start" | "middle" | "end" {
   if (at - from < EDGE) return "start";
   return to - at < EDGE ? "end" : "middle";
@@ -161,7 +161,7 @@ function Dots({ chart, bin, x, y }: DotsProps): ReactNode {
   });
 }
 
-/** The playhead moves without drawing the lines anew. */
+/** Draws the playhead. Updates the DOM directly so that moving it does not rerender the lines. */
 function Head({ x, bottom }: { readonly x: Scale; readonly bottom: number }): ReactNode {
   const head = useRef<SVGPathElement>(null);
   useEffect(() => {
@@ -175,7 +175,7 @@ function Head({ x, bottom }: { readonly x: Scale; readonly bottom: number }): Re
   return <path ref={head} className="chart-head" d={`M0 2V${bottom}`} />;
 }
 
-/** From 0 up: half of a difference must not look like all of it. */
+/** Returns the maximum of the y-axis. The axis starts at 0 so that differences are not exaggerated. */
 function highest({ series }: Chart, shown: number): number {
   let top = 0;
   for (const { values } of series) {

@@ -11,23 +11,22 @@ export type MessageFamily = Exclude<TagInfo["family"], "timer">;
 export const MESSAGE_FAMILIES: readonly MessageFamily[] = ["append", "vote", "client", "other"];
 export type Completion = Exclude<Outcome, "open">;
 
-/** Records between two looks at the clock. */
+/** Number of records to process between deadline checks. */
 const SLICE = 8_192;
 
 /**
- * Data of a run's charts, bin by bin. It keeps one number per operation and one per event, so that quantiles and peaks
- * are exact.
+ * Binned data for a run's charts. Stores one number per operation and one per event, so quantiles and peaks are exact.
  */
 export class RunBins {
   readonly bins: TimeBins;
   readonly #untilUs: number;
-  /** Messages by when they were sent, including those still pending at the end of the run. */
+  /** Message counts by send time, including messages still pending at the end of the run. */
   readonly sent: Readonly<Record<MessageFamily, BinCounter>>;
   readonly lost: BinCounter;
   readonly completed: Readonly<Record<Completion, BinCounter>>;
   readonly #ended: BinCounter;
   readonly #latencies: number[][];
-  /** Index of the operation that took longest, of those that were completed in a bin; −1: none. */
+  /** Index of the slowest operation completed in each bin, or -1 if none. */
   readonly #slowest: Int32Array;
   readonly #slowestUs: Float64Array;
   readonly #termIn: Float64Array;
@@ -37,11 +36,14 @@ export class RunBins {
   readonly #nodes: number;
   readonly #phasesRead: number[];
   readonly #peakInFlight: Float64Array;
-  /** By record: the messages that it sent, less the one that it received or dropped. */
+  /** Net change in messages in flight per record: those it sent, minus the one it received or dropped. */
   #netSent = new Int32Array(0);
-  /** Messages that no event caused. */
+  /** Number of messages without a causing event. */
   #sentAtStart = 0;
-  /** The first bin of `#peakInFlight` that is out of date. A message is counted when it ends, which changes bins since it was sent. */
+  /**
+   * First out-of-date bin of `#peakInFlight`. A message is counted when it is delivered or dropped, which invalidates
+   * all bins since it was sent.
+   */
   #firstStaleBin = 0;
   #records = 0;
   #completions = 0;
@@ -69,7 +71,10 @@ export class RunBins {
     this.#phasesRead = new Array<number>(this.#nodes).fill(0);
   }
 
-  /** Takes in what the run has more; stops early when `isLate` says so. True once all is counted. */
+  /**
+   * Processes run data added since the last call, stopping early if `isLate` returns true. Returns whether all data has
+   * been processed.
+   */
   extend(isLate: () => boolean): boolean {
     const { columns, moments, pending } = this.#data;
     const completions = moments.count("operation");
@@ -93,14 +98,14 @@ export class RunBins {
     return true;
   }
 
-  /** Counted share of the known run: 0 … 1. */
+  /** Fraction of the available run data that has been processed, in [0, 1]. */
   get progress(): number {
     const { columns, moments } = this.#data;
     const all = columns.length + moments.count("operation");
     return all === 0 ? 1 : (this.#records + this.#completions) / all;
   }
 
-  /** The latency below which a share of a bin's operations stayed, µs; null without any. */
+  /** Returns the given latency quantile of a bin in microseconds, or null if no operation completed in it. */
   latency(bin: number, share: number): number | null {
     if (!this.#isSorted) for (const list of this.#latencies) list.sort((a, b) => a - b);
     this.#isSorted = true;
@@ -140,7 +145,7 @@ export class RunBins {
     return this.#peakInFlight.slice();
   }
 
-  /** The highest term that anybody was in by the end of each bin. */
+  /** Returns the highest term that any node has reached by the end of each bin. */
   terms(): Float64Array {
     const terms = new Float64Array(this.bins.count);
     let highest = 0;
@@ -151,17 +156,17 @@ export class RunBins {
     return terms;
   }
 
-  /** The latest new leader by the end of a bin: `n3 leads`. */
+  /** Describes the most recent leader change as of the end of a bin, such as `n3 leads`. */
   leader(bin: number): string {
     const { moments } = this.#data;
     const endUs = (bin + 1) * this.bins.widthUs;
     let rank = moments.rankAfter("leader", endUs) - 1;
-    // An event at the very end belongs to the next bin.
+    // An event exactly on the boundary belongs to the next bin.
     while ((moments.at("leader", rank)?.timeUs ?? -Infinity) >= endUs) rank--;
     return moments.at("leader", rank)?.text ?? "";
   }
 
-  /** The last change of role in a bin; −1: none. */
+  /** Returns the event of the last role change in a bin, or -1 if none. */
   roleEvent(bin: number): number {
     return this.#termEvent[bin]!;
   }
@@ -177,7 +182,7 @@ export class RunBins {
     if (isDrop(kind)) this.lost.add(ends, record);
   }
 
-  /** `record` is the event that the chart links to if the message has no cause. */
+  /** Counts a sent message. The chart links to `record` if the message has no cause. */
   #addSend(tag: number, cause: number, record: number): void {
     const family = this.#families[tag] ?? "other";
     const sentUs = cause === NO_CAUSE ? 0 : this.#data.columns.timeUs[cause]!;

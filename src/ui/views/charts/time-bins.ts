@@ -1,10 +1,10 @@
-/** A run in stretches of equal, round length: the last one may reach beyond the end. */
+/** Division of a run into bins of equal, round width. The last bin may extend past the end of the run. */
 export interface TimeBins {
   readonly widthUs: number;
   readonly count: number;
 }
 
-/** More would be narrower than a chart can show. */
+/** More bins would be too narrow to display. */
 const MOST_BINS = 150;
 
 export function timeBins(untilUs: number): TimeBins {
@@ -14,12 +14,12 @@ export function timeBins(untilUs: number): TimeBins {
   return { widthUs, count: Math.max(1, Math.ceil(untilUs / widthUs)) };
 }
 
-/** The bin of a time; times outside of the run belong to its first or last bin. */
+/** Returns the bin that contains a time. Times outside the run are clamped to the first or last bin. */
 export function binOf({ widthUs, count }: TimeBins, us: number): number {
   return Math.min(count - 1, Math.max(0, Math.floor(us / widthUs)));
 }
 
-/** Number of occurrences in each bin, and the record of the first. */
+/** Counts occurrences per bin and tracks the first event in each. */
 export class BinCounter {
   readonly counts: Float64Array;
   readonly #first: Int32Array;
@@ -37,7 +37,7 @@ export class BinCounter {
     if (first < 0 || event < first) this.#first[bin] = event;
   }
 
-  /** −1: it never happened there. */
+  /** Returns the first event in a bin, or -1 if none. */
   firstEvent(bin: number): number {
     return this.#first[bin] ?? -1;
   }

@@ -5,18 +5,18 @@ import { RunBins } from "./run-bins.ts";
 
 export interface CountedRun {
   readonly bins: RunBins;
-  /** Bins that were played to their end: what lies ahead is not shown. */
+  /** Number of fully played bins. Later bins are hidden. */
   readonly shown: number;
-  /** Counted share of the known run: 0 … 1. */
+  /** Fraction of the available run data that has been processed, in [0, 1]. */
   readonly progress: number;
 }
 
-/** The wait before the next count once the bins are up to date, ms. */
+/** Polling interval once the bins are up to date. */
 const EVERY_MS = 250;
-/** Counting leaves the page time to draw, ms. */
+/** Time budget for one batch, so that binning does not block rendering. */
 const LONGEST_MS = 8;
 
-/** The bins of the shown run: counted in portions, and on as it grows and is played. */
+/** Returns the bins of the current run. Computes them incrementally and updates them as the run grows and plays. */
 export function useRunBins(): CountedRun | undefined {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);

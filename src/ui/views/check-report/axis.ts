@@ -3,7 +3,7 @@ import { axisDigits, secondsText } from "../../shared/format/time.ts";
 import { linearScale } from "../../shared/components/linear-scale.ts";
 import type { DrawnOperation, Moment } from "./drawn-operations.ts";
 
-/** A stretch of the axis. */
+/** A range on the axis. */
 export interface Stretch {
   readonly from: number;
   readonly to: number;
@@ -15,26 +15,26 @@ export interface Tick {
 }
 
 /**
- * Places of moments: by the clock, µs since the history began, or by order alone, where every entry has as much room as the next, and those
- * of neighbours less.
+ * Maps points of a history to positions. A time axis uses microseconds since the start of the history. An order axis
+ * spaces entries evenly, with less space for those of neighboring operations.
  */
 export interface Axis {
   readonly kind: "time" | "order";
   readonly placeOf: (moment: Moment) => number;
-  /** Of all that is drawn. */
+  /** Range of all drawn operations. */
   readonly whole: Stretch;
-  /** Of the witness, with a margin; without one, the whole. */
+  /** Range of the witness plus a margin, or the whole range if there is no witness. */
   readonly witness: Stretch;
-  /** At most `count` of them. */
+  /** Returns at most `count` ticks. */
   readonly ticks: (shown: Stretch, count: number) => Tick[];
 }
 
-/** Room for an entry of a neighbour, where one of the witness has 1. */
+/** Width of a neighboring operation's entry, relative to that of a witness entry. */
 const NEIGHBOUR = 0.3;
-/** Of the witness's length, beside it; and of the history's where there is none. */
+/** Margins as fractions of the range: the first with a witness, the second without. */
 const MARGIN = 0.06;
 const OUTER_MARGIN = 0.01;
-/** The share of the witness that its usual operation must take by the clock to be seen. */
+/** Fraction of the witness's time span that its median operation must cover to be visible on a time axis. */
 const LEAST_SHARE = 1 / 120;
 
 const momentsOf = ({ begin, end }: DrawnOperation): Moment[] => (end === undefined ? [begin] : [begin, end]);
@@ -43,7 +43,10 @@ export function hasClock(drawn: readonly DrawnOperation[]): boolean {
   return drawn.every((one) => momentsOf(one).every(({ us }) => us !== undefined));
 }
 
-/** By the clock, unless there is none or the operations were so short that it would draw them as points. */
+/**
+ * Returns the default axis kind: time, unless timestamps are missing or the operations are so short that they would be
+ * drawn as points.
+ */
 export function usualAxis(drawn: readonly DrawnOperation[]): Axis["kind"] {
   const witness = drawn.filter(({ isWitness }) => isWitness);
   if (witness.length === 0 || !hasClock(drawn)) return "order";
@@ -82,7 +85,7 @@ function stretchOf(places: readonly number[], share: number): Stretch {
   return { from: from - margin, to: to + margin };
 }
 
-/** All in one unit, in which most have few figures. */
+/** Returns time ticks in a single unit, chosen to keep the labels short. */
 function clockTicks({ from, to }: Stretch, count: number): Tick[] {
   const places = linearScale([from, to], [0, 1]).ticks(count);
   const stepUs = (places[1] ?? 1) - (places[0] ?? 0);
@@ -97,7 +100,7 @@ function clockTicks({ from, to }: Stretch, count: number): Tick[] {
 interface Placed extends Moment {
   readonly entry: number;
   readonly place: number;
-  /** False where a file has a whole operation on one line, for its end. */
+  /** Whether the entry can have a tick. False for a completion on the same file line as its invocation. */
   readonly isTold: boolean;
 }
 
@@ -118,7 +121,9 @@ function orderOf(drawn: readonly DrawnOperation[]): readonly Placed[] {
   }));
 }
 
-/** A moment that has no entry here stands between the two around it. */
+/**
+ * Returns the position on an order axis. A point without an entry of its own lies halfway between the adjacent entries.
+ */
 function placeInOrder(order: readonly Placed[], { entry, line, us }: Moment): number {
   const isBefore = (one: Placed): boolean =>
     entry !== undefined
@@ -132,13 +137,13 @@ function placeInOrder(order: readonly Placed[], { entry, line, us }: Moment): nu
   return entry === order[next]!.entry ? place : (place + (order[next - 1]?.place ?? place - 1)) / 2;
 }
 
-/** The place of the first one that does not fit, where all that fit stand first; −1 when all fit. */
+/** Returns the index of the first item that fails the predicate, or -1 if all pass. Passing items must come first. */
 function firstNot<T>(all: readonly T[], fits: (one: T) => boolean): number {
   const count = countLeading(all.length, (index) => fits(all[index]!));
   return count === all.length ? -1 : count;
 }
 
-/** In an order there is nothing to measure: the lines of the file are told. */
+/** Labels ticks with line numbers of the history file, since an order axis has no unit. */
 function ticksOfLines(order: readonly Placed[]): Axis["ticks"] {
   return ({ from, to }, count) => {
     const step = (to - from) / count;

@@ -1,24 +1,24 @@
 import type { JudgedOperation } from "../../../judge/index.ts";
 
-/** Operations that are drawn on one line. */
+/** Operations drawn in one row. */
 export interface CallerLane {
   readonly callers: readonly string[];
-  /** In order of invocation. */
+  /** Sorted by invocation. */
   readonly operations: readonly JudgedOperation[];
 }
 
-/** So many callers have a lane each. */
+/** Up to this many callers each get their own lane. */
 const MOST_ALONE = 12;
 
-/** The name of a lane lists at most this many callers, which is more than a wide window shows. */
+/** Maximum number of callers listed in a lane's name. This is more than fits in a wide window. */
 const MAX_NAMED = 30;
 
-/** n2 comes before n10. */
+/** Sorts n2 before n10. */
 const names = new Intl.Collator("en", { numeric: true });
 
 /**
- * Lanes for the callers of a history, in the order of their names. Many callers share lanes where one began after another had ended:
- * in Jepsen's histories a process that does not know its answer is replaced by a new one.
+ * Assigns the callers of a history to lanes, sorted by name. If there are many, callers that do not overlap in time
+ * share a lane, because Jepsen replaces a process with a new one after an indeterminate result.
  */
 export function laneByCaller(operations: readonly JudgedOperation[]): readonly CallerLane[] {
   const byCaller = new Map<string, JudgedOperation[]>();
@@ -36,7 +36,7 @@ function shareLanes(alone: readonly CallerLane[]): readonly CallerLane[] {
   const lanes: { callers: string[]; operations: JudgedOperation[]; end: number }[] = [];
   for (const { callers, operations } of alone) {
     const begin = operations[0]!.invokeEntry;
-    // The one that ended last: the new caller most likely stands in for it.
+    // Choose the lane that ended last, since the new caller most likely replaces its caller.
     const lane = lanes
       .filter(({ end }) => end < begin)
       .reduce<(typeof lanes)[number] | undefined>(
@@ -57,7 +57,7 @@ function shareLanes(alone: readonly CallerLane[]): readonly CallerLane[] {
 
 const endOf = ({ completeEntry }: JudgedOperation): number => (completeEntry < 0 ? Infinity : completeEntry);
 
-/** `alice`, `process 0, 5, 10`. */
+/** Returns a lane's label, such as `alice` or `process 0, 5, 10`. */
 export function laneName({ callers }: CallerLane): string {
   const [first = "", ...others] = callers.slice(0, MAX_NAMED);
   const word = /^(.*\D)\d+$/.exec(first)?.[1] ?? "";

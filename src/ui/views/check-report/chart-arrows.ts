@@ -8,21 +8,24 @@ export interface ChartArrow extends PlacedJoin {
   readonly relation: Relation;
 }
 
-/** What follows from the clock or from one caller's order is seen without words. */
+/** Relations that are evident from the layout and need no label. */
 const PLAIN = ["real time", "process order"];
-/** More words than these, or arrows without, are in each other's way: then only those of the selected operation are shown. */
+/**
+ * Limits on labeled arrows and on all arrows, to avoid clutter. Beyond a limit, only the selected operation's labels or
+ * arrows are shown.
+ */
 const MOST_WORDS = 6;
 const MOST_PLAIN = 16;
-/** Phones have room for Adya's abbreviations only, px. */
+/** Width in pixels below which labels use Adya's abbreviations. */
 const NARROW = 480;
 
-/** Whether arrows have words without any operation being selected. */
+/** Returns whether arrows are labeled when no operation is selected. */
 export function hasRelationWords(relations: readonly Relation[]): boolean {
   const telling = relations.filter(({ kind }) => !PLAIN.includes(kind)).length;
   return telling > 0 && telling <= MOST_WORDS;
 }
 
-/** Arrows between those operations of the witness that are in sight. */
+/** Lays out the arrows between the visible operations of the witness. */
 export function layoutArrows(
   { bars, left }: ChartLayout,
   operations: readonly WitnessOperation[],

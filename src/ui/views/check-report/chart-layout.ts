@@ -8,15 +8,15 @@ export interface ChartRoom {
   readonly width: number;
   readonly textSize: number;
   readonly widthOf: (words: string) => number;
-  /** Whether arrows have words, which need room between the lanes. */
+  /** Whether arrows have labels, which need extra space between lanes. */
   readonly hasWords: boolean;
 }
 
 export interface ChartLane {
   readonly caller: string;
-  /** The line on which its bars stand. */
+  /** Vertical center of the lane's bars. */
   readonly y: number;
-  /** False where only neighbours are. */
+  /** Whether the lane contains an operation of the witness. */
   readonly isWitness: boolean;
 }
 
@@ -37,7 +37,10 @@ export interface ChartFault {
   readonly words: string;
 }
 
-/** All that is in sight, px. Operations stand in lanes by their callers, those of the witness above those of neighbours. */
+/**
+ * Layout of the visible elements, in pixels. Each caller has a lane, and witness lanes are above those of neighboring
+ * operations.
+ */
 export interface ChartLayout {
   readonly left: number;
   readonly top: number;
@@ -49,15 +52,15 @@ export interface ChartLayout {
   readonly ticks: readonly (Tick & { readonly x: number })[];
 }
 
-/** The least width of a bar, and of words worth showing. */
+/** Minimum widths of a bar and of a label, in pixels. */
 const LEAST_BAR = 3;
 const LEAST_WORDS = 24;
-/** Longer words would stand far from a short bar; the list and the details have them whole. */
+/** Maximum label width on a short bar, in pixels. The list and the details show the full text. */
 const MOST_WORDS = 180;
-/** Of the width, for the callers' names at most. */
+/** Maximum fraction of the width used for caller names. */
 const MOST_NAMES = 0.26;
 const GAP = 8;
-/** Strong words, such as those of a wrong answer, are so much wider. */
+/** Width factor for bold labels, such as that of an incorrect result. */
 const STRONG = 1.07;
 
 export function layoutChart(
@@ -101,7 +104,10 @@ export function layoutChart(
   };
 }
 
-/** Callers, and whether the witness has operations of theirs: those first, and of the others who is in sight. */
+/**
+ * Maps each caller that gets a lane to whether it has an operation in the witness. Witness callers come first, followed
+ * by other callers with a visible operation.
+ */
 function lanesOf(drawn: readonly DrawnOperation[], axis: Axis, { from, to }: Stretch): Map<string, boolean> {
   const isInSight = ({ begin, end }: DrawnOperation): boolean =>
     axis.placeOf(begin) <= to && (end === undefined || axis.placeOf(end) >= from);
@@ -112,7 +118,7 @@ function lanesOf(drawn: readonly DrawnOperation[], axis: Axis, { from, to }: Str
   return lanes;
 }
 
-/** A caller's operations, in order: one without a known end reaches to the next. */
+/** Lays out one caller's operations in order. An operation with an unknown end extends to the next one. */
 function layoutLane(
   drawn: readonly DrawnOperation[],
   lane: ChartLane,
@@ -138,7 +144,8 @@ function layoutLane(
     const whole = isWitness
       ? clip(wordsOf(bar.drawn), Math.max(MOST_WORDS, bar.width), widthOf)
       : wordsOf(bar.drawn);
-    // Above a bar, and further left where the next one's begin; beside a neighbour's, which are told whole or not at all.
+    // Witness labels go above the bar, shifted left to clear the next label. Labels of neighbors go next to the bar and
+    // are omitted if they do not fit.
     const wordsX = lane.isWitness
       ? Math.max(taken, Math.min(bar.x, end - widthOf(whole)))
       : bar.x + bar.width + 4;
@@ -183,7 +190,7 @@ export function layoutFaults(
 const toMoment = (line: number, us: number | undefined): { line: number; us?: number } =>
   us === undefined ? { line } : { line, us };
 
-/** Ticks with their texts whole and apart: every second, third, … where they are too long for all. */
+/** Lays out the ticks, keeping only every nth one if their labels would overlap. Omits clipped labels. */
 export function layoutTicks(
   axis: Axis,
   shown: Stretch,

@@ -52,7 +52,7 @@ export function Lanes({ layout, width, textSize }: Props & { readonly width: num
   ));
 }
 
-/** An answer that is wrong by itself stands out; neighbours are pale. */
+/** Draws an operation's bar. An incorrect result is highlighted, and neighboring operations are dimmed. */
 export function BarMark({
   bar,
   isSelected,

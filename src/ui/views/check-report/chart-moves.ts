@@ -7,7 +7,7 @@ import type { Shown } from "./use-shown.ts";
 interface Chart extends Pick<Shown, "show"> {
   readonly drawn: readonly DrawnOperation[];
   readonly axis: Axis;
-  /** The index of an operation. */
+  /** Index of the selected operation. */
   readonly selected: number | undefined;
   readonly onSelect: (index: number) => void;
 }
@@ -18,7 +18,7 @@ export interface ChartMoves {
   readonly onKeyDown: (event: KeyboardEvent) => void;
 }
 
-/** The ways to move about in a drawing of operations by button and key. */
+/** Returns the button and keyboard actions for navigating a chart of operations. */
 export function chartMoves({ drawn, axis, selected, onSelect, show }: Chart): ChartMoves {
   const select = (index: number | undefined): void => {
     const found = drawn.find(({ operation }) => operation.index === index);
@@ -26,7 +26,7 @@ export function chartMoves({ drawn, axis, selected, onSelect, show }: Chart): Ch
     onSelect(found.operation.index);
     show((one) => showing(one, axis.placeOf(found.begin), axis.whole));
   };
-  /** Around the selected operation, unless it is out of sight. */
+  /** Zooms around the selected operation if it is visible, otherwise around the center. */
   const zoom = (factor: number): void => {
     const found = drawn.find(({ operation }) => operation.index === selected);
     const at = found === undefined ? undefined : axis.placeOf(found.begin);

@@ -3,19 +3,19 @@ import type { Axis } from "./axis.ts";
 
 interface Props {
   readonly kind: Axis["kind"];
-  /** Left out where the history has no clock. */
+  /** Undefined if the history has no timestamps. */
   readonly onKind: ((kind: Axis["kind"]) => void) | undefined;
   readonly isAlone?: boolean;
   readonly onAlone?: ((isAlone: boolean) => void) | undefined;
   readonly zoom: (factor: number) => void;
-  /** Left out where no witness is drawn. */
+  /** Omitted if no witness is drawn. */
   readonly showWitness?: () => void;
   readonly showAll: () => void;
 }
 
 const KINDS = { time: "By time", order: "By order" } as const;
 
-/** What the axis measures, and the ways to move about on it by button. */
+/** Toolbar for selecting the axis kind and zooming. */
 export function ChartTools({ kind, onKind, isAlone, onAlone, zoom, showWitness, showAll }: Props): ReactNode {
   return (
     <figcaption className="chart-tools">

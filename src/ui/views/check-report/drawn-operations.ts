@@ -2,31 +2,38 @@ import { TRANSACTION } from "../../../history/index.ts";
 import type { JudgedOperation, JudgedWitness, WitnessOperation } from "../../../judge/index.ts";
 import { isWrongRead } from "./operation-words.ts";
 
-/** One end of an operation, or of a fault: its place in the history by every measure that there is. */
+/** The start or end of an operation or fault, located in the history by entry, line and time where available. */
 export interface Moment {
-  /** Order in the history; a fault is found by its line. */
+  /** Entry index in the history. Faults have none and are located by time or line. */
   readonly entry?: number;
   readonly line: number;
   readonly us?: number;
 }
 
-/** An operation of the drawing: one of the witness, or one made near it. */
+/** An operation in the chart: part of the witness, or a neighbor close to it in time. */
 export interface DrawnOperation {
   readonly operation: JudgedOperation | WitnessOperation;
   readonly isWitness: boolean;
-  /** Of the witness's operations what is wrong; with nothing else to tell, the last answer of single operations. */
+  /**
+   * Whether to highlight the operation as incorrect. If the witness has no incorrect read, its last result is
+   * highlighted, unless that is a transaction.
+   */
   readonly isWrong: boolean;
-  /** Of a transaction in the witness: `T1`, as the verdict's reason calls it. */
+  /** Name of a witness transaction, such as `T1`, as used in the verdict's explanation. */
   readonly name?: string;
   readonly begin: Moment;
-  /** Undefined where nobody knows whether and when it took effect. */
+  /** Undefined if it is unknown whether and when the operation took effect. */
   readonly end?: Moment;
 }
 
-/** For a history that is drawn without one. */
+/** Empty witness, for drawing a history that has none. */
 export const NO_WITNESS: JudgedWitness = { operations: [], relations: [] };
 
-/** In order of invocation. `around`: the neighbours, which another level may hold. */
+/**
+ * Returns the operations to draw, sorted by invocation.
+ *
+ * @param around - Neighboring operations, which may be stored with another consistency level.
+ */
 export function drawnOperations(
   witness: JudgedWitness,
   around: readonly JudgedOperation[] = [],
@@ -64,13 +71,13 @@ function toMoment(entry: number, line: number, us: number | undefined): Moment {
   return us === undefined ? { entry, line } : { entry, line, us };
 }
 
-/** `T1`, `T2`, … for the transactions of a witness; undefined for single operations, and for those beside it. */
+/** Returns the name of a witness transaction (`T1`, `T2`, ...), or undefined for any other operation. */
 export function nameIn({ operations }: JudgedWitness, index: number): string | undefined {
   const place = operations.findIndex((one) => one.index === index);
   return operations[place]?.f === TRANSACTION ? `T${place + 1}` : undefined;
 }
 
-/** The operation of a witness to look at first: the last read that is wrong by itself, or the last answer. */
+/** Returns the witness operation to inspect first: the last incorrect read, or else the last successful operation. */
 export function culpritOf({ operations }: JudgedWitness): WitnessOperation | undefined {
   return (
     operations.findLast(isWrongRead) ?? operations.findLast(({ type }) => type === "ok") ?? operations.at(-1)

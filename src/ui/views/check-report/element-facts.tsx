@@ -10,10 +10,10 @@ import { countText } from "../../shared/format/time.ts";
 import { linesText } from "./operation-words.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
-/** Told one by one at most. */
+/** Maximum number of items listed individually. */
 const MOST_TOLD = 12;
 
-/** What became of the elements of a set, and where those that went wrong were seen. */
+/** Summarizes the outcomes of a set's elements and lists where the anomalous ones were observed. */
 export function Elements({ elements: report }: { readonly elements: JudgedElements }): ReactNode {
   const counts = [
     [report.stable, "stable"],
@@ -66,7 +66,7 @@ function placesOf({ add, firstRead, lastRead, lastMissing }: JudgedElement): str
     .join(", ");
 }
 
-/** Whether all processes read the same in the end. */
+/** Shows whether the final reads of all processes agree. */
 export function Convergence({ convergence }: { readonly convergence: ConvergenceReport }): ReactNode {
   const { keys, agreeing, disagreements } = convergence;
   return (

@@ -20,7 +20,7 @@ interface Props {
   readonly onSelect: (index: number) => void;
 }
 
-/** All operations of a history by their callers, on an axis: to be zoomed, moved about in, and clicked on. */
+/** Zoomable timeline of all operations in a history, with lanes by caller. */
 export function HistoryChart({ operations, faults, startUs, selected, onSelect }: Props): ReactNode {
   const area = useRef<HTMLDivElement>(null);
   const { width } = useSize(area);
@@ -47,7 +47,7 @@ export function HistoryChart({ operations, faults, startUs, selected, onSelect }
         zoom={zoom}
         showAll={() => show(() => axis.whole)}
       />
-      {/* It has the focus to be moved about in; the selected operation is told as text. */}
+      {/* Focusable for keyboard navigation. The selected operation is described in text elsewhere. */}
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions */}
       <div
         ref={area}

@@ -7,7 +7,7 @@ import { linesText } from "./operation-words.ts";
 import { countText, momentText } from "../../shared/format/time.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
-/** What the verdict rests on: how the file was read, the faults while it was recorded, the age of its reads. */
+/** Shows the context of a verdict: how the file was parsed, the faults during recording, and read staleness. */
 export function HistoryFacts({ judgement }: { readonly judgement: Judgement }): ReactNode {
   const { read, guess, hints, staleness, elements, convergence, faults, model } = judgement;
   const notes = [...(guess === undefined ? [] : [guess]), ...read.notes];
@@ -42,7 +42,7 @@ export function HistoryFacts({ judgement }: { readonly judgement: Judgement }): 
   );
 }
 
-/** How often something went wrong, and since when. */
+/** Lists each anomaly with its count and its first and last occurrence. */
 function Occurrences({
   judgement: { anomalies, occurrences },
 }: {
@@ -89,7 +89,7 @@ function Staleness({ staleness }: { readonly staleness: NonNullable<Judgement["s
   );
 }
 
-/** More are only in the drawing. */
+/** Maximum number of faults listed. The rest appear only in the chart. */
 const MOST_FAULTS = 12;
 
 function Faults({

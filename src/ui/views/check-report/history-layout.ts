@@ -15,14 +15,14 @@ import type { DrawnOperation } from "./drawn-operations.ts";
 
 type Room = Omit<ChartRoom, "hasWords">;
 
-/** An operation on an axis. Without a known end, `to` is where the next one of its lane begins. */
+/** An operation positioned on an axis. If its end is unknown, `to` is the start of the next operation in its lane. */
 interface PlacedOperation {
   readonly operation: JudgedOperation;
   readonly from: number;
   readonly to: number;
 }
 
-/** A lane on an axis: its operations follow one another. */
+/** A lane of consecutive operations positioned on an axis. */
 export interface PlacedLane {
   readonly name: string;
   readonly placed: readonly PlacedOperation[];
@@ -30,9 +30,9 @@ export interface PlacedLane {
 
 export interface HistoryRow {
   readonly name: string;
-  /** The middle of its bars. */
+  /** Vertical center of the row's bars. */
   readonly y: number;
-  /** The outlines of all bars of one outcome. */
+  /** One SVG path per outcome, containing all bars with that outcome. */
   readonly paths: readonly (readonly [type: JudgedOperation["type"], path: string])[];
   readonly words: readonly { readonly x: number; readonly text: string }[];
 }
@@ -44,11 +44,11 @@ export interface HistoryLayout extends Pick<ChartLayout, "left" | "top" | "heigh
 }
 
 export const HISTORY_BAR = 14;
-/** Narrower bars are drawn so wide, and those that touch each other as one: on a screen they could not be told apart. */
+/** Minimum bar width in pixels. Adjacent bars of this width are merged because they are indistinguishable on screen. */
 const LEAST_BAR = 2;
 const LEAST_WORDS = 24;
 const PADDING = 4;
-/** Of the width, for the lanes' names at most. */
+/** Maximum fraction of the width used for lane names. */
 const MOST_NAMES = 0.2;
 
 export function placeLanes(
@@ -68,7 +68,10 @@ export function placeLanes(
   });
 }
 
-/** All that is in sight of a history, px. The cost follows the width of the drawing, not the number of operations. */
+/**
+ * Lays out the visible part of a history, in pixels. Narrow bars are merged, so the output size depends on the chart
+ * width rather than on the number of operations.
+ */
 export function layoutHistory(
   lanes: readonly PlacedLane[],
   faults: readonly Fault[],
@@ -90,7 +93,7 @@ export function layoutHistory(
   return { left, top, height: top + lanes.length * pitch, x, rows, faults: shownFaults, ticks };
 }
 
-/** Where the bars begin, beside the names. */
+/** Returns the x coordinate where the bars begin, to the right of the lane names. */
 export function leftOf(lanes: readonly PlacedLane[], { width, textSize, widthOf }: Room): number {
   const widest = lanes.reduce((most, { name }) => Math.max(most, widthOf(name)), 0);
   return Math.round(Math.min(widest, width * MOST_NAMES) + textSize);
@@ -133,15 +136,15 @@ function outline({ start, end }: Bar, y: number): string {
   return `M${start.toFixed(1)} ${y - HISTORY_BAR / 2}h${width}v${HISTORY_BAR}h-${width}z`;
 }
 
-/** The place of the first operation that ends after `from`. */
+/** Returns the index of the first operation that ends at or after `from`. */
 function firstInSight(placed: readonly PlacedOperation[], from: number): number {
   return countLeading(placed.length, (index) => placed[index]!.to < from);
 }
 
-/** How far from a bar a click still means it, px. */
+/** Click tolerance around a bar, in pixels. */
 const REACH = 8;
 
-/** The operation under the pointer, or the nearest one beside it. */
+/** Returns the operation under the pointer, or the nearest one within the click tolerance. */
 export function operationAt(
   { rows, x }: HistoryLayout,
   lanes: readonly PlacedLane[],

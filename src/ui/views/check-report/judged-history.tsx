@@ -8,13 +8,13 @@ import { firstLevel, JudgementView } from "./judgement-view.tsx";
 
 interface Props {
   readonly judgement: Judgement;
-  /** More buttons beside "Copy as text". */
+  /** Additional buttons next to "Copy as text". */
   readonly children?: ReactNode;
-  /** Between the name and the answer: the question. */
+  /** Content shown between the heading and the report, such as the check options. */
   readonly question?: ReactNode;
 }
 
-/** A judged history under its name, opened at the first level that it violates. */
+/** Shows the report of a checked history under its file name, opened at the level that decided the verdict. */
 export function JudgedHistory({ judgement, children, question }: Props): ReactNode {
   const [level, setLevel] = useState(() => firstLevel(judgement));
   const shown = level in judgement.levels ? level : firstLevel(judgement);

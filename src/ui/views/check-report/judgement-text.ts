@@ -3,10 +3,13 @@ import { TRANSACTION } from "../../../history/index.ts";
 import type { Judgement, WitnessOperation } from "../../../judge/index.ts";
 import { isWrongRead, linesText, timesText } from "./operation-words.ts";
 
-/** Operations that are told at most, the last ones. */
+/** Maximum number of operations listed. The last ones are kept. */
 const MOST_TOLD = 20;
 
-/** One level of a judgement as Markdown, for a bug report: verdict, why, and the operations with their lines. */
+/**
+ * Formats the result for one consistency level as Markdown for a bug report: the verdict, its explanation, and the
+ * witness operations with their line numbers.
+ */
 export function judgementText(judgement: Judgement, name: string): string {
   const { file, read, model, anomalies = [], hints } = judgement;
   const { verdict, why, witness } = judgement.levels[name]!;
@@ -29,7 +32,7 @@ export function judgementText(judgement: Judgement, name: string): string {
   ].join("\n");
 }
 
-/** Transactions go by the names that the reason gives them: `T1`. */
+/** Formats an operation as list items. Transactions are named as in the explanation, such as `T1`. */
 function operationLines(operation: WitnessOperation, count: number, startUs: number | undefined): string[] {
   const name = operation.f === TRANSACTION ? `T${count}, ` : "";
   const times = timesText(operation, startUs);

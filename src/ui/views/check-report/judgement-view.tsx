@@ -11,7 +11,7 @@ import { WholeHistory } from "./whole-history.tsx";
 import { WitnessChart } from "./witness-chart.tsx";
 import "./judgement.css";
 
-/** The level that decided the verdict: the one to open first. */
+/** Returns the consistency level that decided the verdict, which is shown first. */
 export function firstLevel({ levels, verdict }: Judgement): string {
   const all = Object.entries(levels);
   const deciding = all.filter(([, level]) => level.verdict === verdict);
@@ -20,12 +20,15 @@ export function firstLevel({ levels, verdict }: Judgement): string {
 
 interface Props {
   readonly judgement: Judgement;
-  /** The chosen level; the first violated one to begin with. */
+  /** Selected consistency level. Initially the first violated one. */
   readonly level: string;
   readonly onLevel: (name: string) => void;
 }
 
-/** A judged history: verdict and why, every level, and the operations that prove a violation, on an axis. */
+/**
+ * Shows a check report: the verdict of each level, an explanation, and a chart of the operations that prove a
+ * violation.
+ */
 export function JudgementView({ judgement, level, onLevel }: Props): ReactNode {
   const { levels } = judgement;
   const chosen = levels[level];

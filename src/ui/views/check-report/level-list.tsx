@@ -11,7 +11,7 @@ interface Props {
 
 const SIGNS = { valid: "✓", invalid: "✗", unknown: "?" } as const;
 
-/** All levels with their verdicts, the strongest first; the chosen one is explained beside. */
+/** Lists all consistency levels with their verdicts, strongest first, and lets the user select one. */
 export function LevelList({ levels, chosen, onChoose }: Props): ReactNode {
   const isNarrow = useIsNarrow();
   const all = Object.entries(levels);

@@ -20,7 +20,7 @@ interface Props {
   readonly onSelect: (index: number) => void;
 }
 
-/** One operation: where it stands in the file, when it ran, all that was asked and answered, and what would have been right. */
+/** Shows an operation's location in the file, its timing, its full input and output, and the expected results. */
 export function OperationDetails({ operation, witness, read, onSelect }: Props): ReactNode {
   const { caller, text, invokeIndex, completeIndex } = operation;
   const times = timesText(operation, read.startUs);
@@ -88,7 +88,7 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
             <p className="label">
               {title} <CopyButton text={value} what={`value, ${title.toLowerCase()}`} />
             </p>
-            {/* A long value scrolls, by keyboard too. */}
+            {/* Focusable so that a long value can be scrolled with the keyboard. */}
             {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex */}
             <pre tabIndex={0}>{value}</pre>
           </div>

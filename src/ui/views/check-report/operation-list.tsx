@@ -10,10 +10,10 @@ interface Props {
   readonly onSelect: (index: number) => void;
 }
 
-/** Rows at first: the last ones, where the violation shows. */
+/** Number of rows shown initially. These are the last rows, where the violation appears. */
 const FIRST_ROWS = 12;
 
-/** The witness as text, in order: each row selects its operation. */
+/** Lists the witness operations in order. Clicking a row selects its operation. */
 export function OperationList({ witness, read, selected, onSelect }: Props): ReactNode {
   const { operations } = witness;
   const [isWhole, setWhole] = useState(false);

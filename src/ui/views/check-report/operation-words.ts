@@ -8,17 +8,20 @@ export function isWitnessOperation(
   return "input" in operation;
 }
 
-/** Whether a read returned what it could not have returned, as far as that is known. */
+/** Returns whether a read returned none of its expected values. Returns false if they are unknown. */
 export function isWrongRead({ expected = [] }: WitnessOperation): boolean {
   return expected.length > 0 && expected.every(({ isGiven }) => isGiven !== true);
 }
 
-/** `line 4`, `lines 4 and 9`. */
+/** Formats an operation's lines in the file, such as `line 4` or `lines 4 and 9`. */
 export function linesText({ invokeLine, completeLine = invokeLine }: JudgedOperation): string {
   return invokeLine === completeLine ? `line ${invokeLine}` : `lines ${invokeLine} and ${completeLine}`;
 }
 
-/** Since the history began, and how long it took; undefined without a clock. */
+/**
+ * Formats an operation's start time, relative to the start of the history, and its duration. Returns undefined without
+ * timestamps.
+ */
 export function timesText({ invokeUs, completeUs, type }: JudgedOperation, startUs = 0): string | undefined {
   if (invokeUs === undefined) return undefined;
   const from = momentText(invokeUs - startUs);
@@ -27,7 +30,7 @@ export function timesText({ invokeUs, completeUs, type }: JudgedOperation, start
     : `${from}, for ${formatTime(completeUs - invokeUs)}`;
 }
 
-/** What was asked and answered, whole; once where both are the same. */
+/** Returns the full input and output as title-value pairs, or a single pair if they are equal. */
 export function fullValues({
   input,
   output,

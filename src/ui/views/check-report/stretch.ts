@@ -1,11 +1,11 @@
 import type { Stretch } from "./axis.ts";
 
-/** Moving about on an axis: every answer lies within `whole`. */
+/** Zooming and panning on an axis. Every returned range lies within `whole`. */
 
-/** Parts of the whole axis: nothing is so near that more would be seen. */
+/** Shortest visible range, as a fraction of the whole axis. Zooming in further reveals nothing. */
 const SHORTEST = 1e-5;
 
-/** Zooms by `factor` (> 1 shows less) around `at`, which stays where it is. */
+/** Zooms by `factor` around the fixed point `at`. A factor greater than 1 zooms in. */
 export function zoomed({ from, to }: Stretch, factor: number, at: number, whole: Stretch): Stretch {
   const longest = whole.to - whole.from;
   const length = Math.min(longest, Math.max(longest * SHORTEST, (to - from) / factor));
@@ -17,7 +17,10 @@ export function panned({ from, to }: Stretch, by: number, whole: Stretch): Stret
   return within({ from: from + by, to: to + by }, whole);
 }
 
-/** The same stretch, or the nearest one that has the place in its middle half. */
+/**
+ * Returns the range unchanged if it contains the position away from its edges. Otherwise centers the range on the
+ * position.
+ */
 export function showing(shown: Stretch, place: number, whole: Stretch): Stretch {
   const quarter = (shown.to - shown.from) / 4;
   if (place >= shown.from + quarter / 4 && place <= shown.to - quarter / 4) return shown;

@@ -4,12 +4,12 @@ import type { Judgement } from "../../../judge/index.ts";
 
 interface Props {
   readonly judgement: Judgement;
-  /** A level that holds. */
+  /** Name of a consistency level that holds. */
   readonly name: string;
   readonly onLevel: (name: string) => void;
 }
 
-/** Why the history is not more consistent than this: the next stronger level that it violates. */
+/** Shows the next stronger consistency level that the history violates, and why. */
 export function StrongerLevel({ judgement: { family, levels }, name, onLevel }: Props): ReactNode {
   const stronger = violatedAbove(family, levels, name);
   if (stronger === undefined) return null;
@@ -24,7 +24,7 @@ export function StrongerLevel({ judgement: { family, levels }, name, onLevel }: 
   );
 }
 
-/** The weakest violated level of those that imply this one. */
+/** Returns the weakest violated level that implies the given level. */
 export function violatedAbove(
   family: Judgement["family"],
   levels: Judgement["levels"],

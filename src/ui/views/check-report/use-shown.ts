@@ -2,9 +2,11 @@ import { useEffect, useRef, useState, type PointerEvent, type RefObject } from "
 import type { Axis, Stretch } from "./axis.ts";
 import { panned, zoomed } from "./stretch.ts";
 
-/** A press that moved less than this is a click, px. */
+/** Maximum pointer movement, in pixels, that still counts as a click. */
 const CLICK_PX = 4;
-/** Of a wheel: the distance that doubles what is shown. A pinch on a touchpad comes as a wheel with Ctrl, in smaller steps. */
+/**
+ * Wheel distances that zoom by a factor of 2. A touchpad pinch arrives as wheel events with Ctrl and smaller deltas.
+ */
 const WHEEL_OCTAVE = 240;
 const PINCH_OCTAVE = 60;
 const LINE_PX = 16;
@@ -26,8 +28,8 @@ export interface Shown {
 }
 
 /**
- * The stretch of the axis that is shown, and the ways to change it by hand: drag pans, two fingers zoom. The wheel pans sideways, and zooms with
- * Ctrl or while the drawing has the focus; otherwise it scrolls the page.
+ * Tracks the visible range of the axis and handles gestures. Dragging pans and pinching zooms. Horizontal scrolling
+ * pans. Vertical scrolling zooms if Ctrl is held or the chart has focus, and otherwise scrolls the page.
  */
 export function useShown(axis: Axis, plot: Plot, element: RefObject<HTMLElement | null>): Shown {
   const [state, setState] = useState({ axis, shown: axis.witness });
@@ -52,7 +54,7 @@ export function useShown(axis: Axis, plot: Plot, element: RefObject<HTMLElement 
     if (before === undefined) return;
     moved.current += Math.abs(event.clientX - before);
     if (moved.current <= CLICK_PX) return;
-    // Not before: a click on an operation would be one on the drawing.
+    // Capture only after a drag starts. Otherwise a click on an operation would target the whole chart.
     event.currentTarget.setPointerCapture(event.pointerId);
     const other = Array.from(fingers.current).find(([id]) => id !== event.pointerId)?.[1];
     fingers.current.set(event.pointerId, event.clientX);
@@ -79,7 +81,7 @@ interface Now extends Pick<Shown, "show" | "shown"> {
   readonly axis: Axis;
 }
 
-/** React listens passively, so this is by hand. */
+/** Adds a native wheel listener, because React's listeners are passive and cannot call `preventDefault`. */
 function useWheel(element: RefObject<HTMLElement | null>, now: RefObject<Now>): void {
   useEffect(() => {
     const drawing = element.current;

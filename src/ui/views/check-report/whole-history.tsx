@@ -5,7 +5,7 @@ import { NO_WITNESS } from "./drawn-operations.ts";
 import { HistoryChart } from "./history-chart.tsx";
 import { OperationDetails } from "./operation-details.tsx";
 
-/** What was judged, where no violation tells which operations matter: the history as it was recorded. */
+/** Shows the recorded history when there is no witness to focus on. */
 export function WholeHistory({ judgement }: { readonly judgement: Judgement }): ReactNode {
   const { operations = [], faults, read } = judgement;
   const [selected, setSelected] = useState<number>();

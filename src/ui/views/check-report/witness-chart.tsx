@@ -22,7 +22,7 @@ interface Props {
   readonly onSelect: (index: number) => void;
 }
 
-/** The operations of a witness on an axis, with what happened around them: to be zoomed, moved about in, and clicked on. */
+/** Zoomable timeline of a witness's operations and their neighbors. */
 export function WitnessChart({ witness, around, faults, startUs, selected, onSelect }: Props): ReactNode {
   const area = useRef<HTMLDivElement>(null);
   const arrow = useId();
@@ -57,7 +57,7 @@ export function WitnessChart({ witness, around, faults, startUs, selected, onSel
         showWitness={() => show(() => axis.witness)}
         showAll={() => show(() => axis.whole)}
       />
-      {/* It has the focus to be moved about in; the list of operations is its text. */}
+      {/* Focusable for keyboard navigation. The operation list is the text alternative. */}
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions */}
       <div
         ref={area}

@@ -3,7 +3,7 @@ import { secondsText } from "../../shared/format/time.ts";
 import { eventWords } from "../../run/data/event-words.ts";
 import { useRun } from "../../run/state/run-store.ts";
 
-/** One event in a few words, at once: the engine's longer sentence is in the inspector. */
+/** Shows a short event summary without waiting for the engine. The inspector has the full description. */
 export function EventWords({ event }: { readonly event: number }): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);

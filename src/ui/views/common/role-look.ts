@@ -1,7 +1,10 @@
 import { isLeadingRole } from "../../../base/index.ts";
 import type { NodePhase, NodeStatus } from "../../run/data/node-history.ts";
 
-/** The look of a role. Programs name their roles freely; all leading roles look alike, and all candidates do. */
+/**
+ * Visual style of a role. Programs can use any role names, so all leader roles map to one style and all candidate roles
+ * to another.
+ */
 export type RoleLook = "leader" | "candidate" | "follower";
 
 const LOOKS: Readonly<Record<string, RoleLook>> = {
@@ -16,13 +19,13 @@ export function lookOfRole(role: string): RoleLook {
   return isLeadingRole(role) ? "leader" : (LOOKS[role] ?? "follower");
 }
 
-/** The word for a node that does not run; empty when it does. */
+/** Returns the label of a crashed or paused node, or an empty string if it is running. */
 function statusWord(status: NodeStatus): string {
   if (status === "down") return "crashed";
   return status === "paused" ? "paused" : "";
 }
 
-/** `leader, term 4`; `crashed`; on a phone `leader, t4`. */
+/** Formats a node's phase, such as `leader, term 4` or `crashed`. The short form, for phones, is `leader, t4`. */
 export function phaseText(phase: NodePhase, isShort = false): string {
   const word = statusWord(phase.status);
   if (phase.status === "down") return word;
@@ -33,7 +36,7 @@ export function phaseText(phase: NodePhase, isShort = false): string {
   return role === "" || isShort ? word : `${word} ${phase.role}`;
 }
 
-/** Classes for text in the colour of a role. */
+/** Returns the CSS classes that color text by role. */
 export function phaseTextClass(phase: NodePhase): string {
   if (phase.status !== "up") return "tf tb";
   const look = lookOfRole(phase.role);

@@ -8,18 +8,21 @@ import "./run-result.css";
 interface Props {
   /** Identifies the run when two runs are compared. */
   readonly side?: "A" | undefined;
-  /** Makes it a button that leads to the verdicts in the inspector. */
+  /** Whether to render a button that navigates to the verdicts in the inspector. */
   readonly isLink?: boolean;
 }
 
-/** The main result of the run in words, and the number of other findings that are not good news. It is hidden until the lesson's question has been answered. */
+/**
+ * Shows the run's main result and the number of additional problems. Hidden until the user has made the lesson's
+ * prediction.
+ */
 export function RunResult({ side, isLink = false }: Props): ReactNode {
   const judgement = useRun((state) => state.judgement);
   const isHidden = useLesson(isWithheld);
   if (isHidden || judgement === undefined) return null;
   const { summary } = judgement;
   const problems = summary.others.filter(({ status }) => status !== "ok");
-  // Good news must not hide the most important problem.
+  // A passing result must not hide the most important problem.
   const caveat = summary.status === "ok" ? problems.shift() : undefined;
   const tooltip = [summary, ...summary.others]
     .map(({ title, detail }) => (detail === "" ? title : `${title}: ${detail}`))

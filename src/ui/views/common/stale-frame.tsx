@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { secondsText } from "../../shared/format/time.ts";
 import { useRun } from "../../run/state/run-store.ts";
 
-/** Returns a note with the time of the shown frame while that frame is stale; otherwise undefined. */
+/** Returns a note with the time of the displayed frame if that frame is stale, otherwise undefined. */
 export function useStaleNote(subject: string): string | undefined {
   return useRun(({ frame, isFrameStale }) =>
     isFrameStale && frame !== undefined
@@ -11,7 +11,7 @@ export function useStaleNote(subject: string): string | undefined {
   );
 }
 
-/** Marks the values that follow it as belonging to another time than the playhead. */
+/** Warns that the values below it are from a different time than the playhead. */
 export function StaleNote(): ReactNode {
   const note = useStaleNote("The values below");
   return note !== undefined && <p className="stale-note">{note}</p>;

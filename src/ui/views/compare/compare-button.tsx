@@ -4,7 +4,7 @@ import { CompareIcon } from "../../shared/components/icons.tsx";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { setCompareChooser } from "./compare-store.ts";
 
-/** Asks with what to compare; ends the comparison while there is one. */
+/** Opens the comparison dialog, or ends the current comparison. */
 export function CompareButton({ className = "" }: { readonly className?: string }): ReactNode {
   const isComparing = useCompared((state) => state.info !== undefined);
   const hasRun = useRun((state) => state.info !== undefined);

@@ -12,7 +12,10 @@ import { likelyOther } from "./likely-other.ts";
 import "../../shared/components/dialog.css";
 import "./compare.css";
 
-/** With what the run on the page is to be compared: a branch that is there, another seed, another value. */
+/**
+ * Dialog for choosing what to compare the current run with: an existing branch, or another scenario, seed or parameter
+ * value.
+ */
 export function CompareChooser(): ReactNode {
   const info = useRun((state) => state.info);
   if (info === undefined) return null;
@@ -64,7 +67,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
         <input type="radio" name="with" checked={kind === which} onChange={() => setKind(which)} />
         {words}
       </label>
-      {/* Using a field chooses it. */}
+      {/* Focusing a field selects its option. */}
       <div onFocus={() => setKind(which)}>{field}</div>
     </div>
   );
@@ -150,7 +153,10 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
   );
 }
 
-/** Makes the branch if it is not there yet, and puts it beside the run that was on the page. What stopped it, in words. */
+/**
+ * Creates the branch if needed and compares the current run with it. Returns an error message, or an empty string on
+ * success.
+ */
 async function begin(
   info: RunInfo,
   change: Change | undefined,
@@ -166,7 +172,7 @@ async function begin(
     if (other === info.branch) return "This is the same run";
     if (name !== undefined) await renameBranch(other, name);
     await showBranch(info.branch);
-    // The other run may have been too short for the playhead.
+    // Restore the playhead, which a shorter run may have clamped.
     if (playheadNow().timeUs < timeUs) seek(timeUs);
   }
   compareWith(other);

@@ -6,7 +6,7 @@ import { useIsPhone } from "../../shared/components/use-media.ts";
 import { OtherSide, useIsOtherMeant } from "./other-side.tsx";
 import "./compare.css";
 
-/** Two diagrams of one stretch of time, one over the other: what is under one lies at the same time of the other. */
+/** Shows the space-time diagrams of both runs, stacked on the same time axis. */
 export function CompareDiagram(): ReactNode {
   const isPhone = useIsPhone();
   return (
@@ -28,7 +28,7 @@ export function CompareDiagram(): ReactNode {
   );
 }
 
-/** Of the run that the reader means. */
+/** Renders `ConeLine` for the run that the user is interacting with. */
 function Line(): ReactNode {
   return useIsOtherMeant() ? (
     <OtherSide>

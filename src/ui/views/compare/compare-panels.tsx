@@ -10,7 +10,7 @@ import { differingRows } from "./differing-nodes.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./compare.css";
 
-/** Differences of a node's state between the two runs, at the playhead. */
+/** Shows how a node's state differs between the two runs at the playhead. */
 export function NodeDifference({ node }: { readonly node: number }): ReactNode {
   const a = useRun((state) => (state.isFrameStale ? undefined : state.frame?.nodes[node]));
   const b = useCompared((state) => (state.isFrameStale ? undefined : state.frame?.nodes[node]));
@@ -49,7 +49,7 @@ function Heads({ what }: { readonly what: string }): ReactNode {
   );
 }
 
-/** Verdicts, metrics and counts of both runs side by side; what differs stands out. */
+/** Shows the verdicts, metrics and counts of both runs and highlights the differences. */
 export function CompareVerdicts(): ReactNode {
   const a = useRun((state) => state.judgement);
   const b = useCompared((state) => state.judgement);

@@ -17,7 +17,7 @@ import { followPage, OtherSide } from "./other-side.tsx";
 import { RunName } from "./run-name.tsx";
 import "./compare.css";
 
-/** Two stages under one clock: the run on the page and the one beside it, and where they part. */
+/** Shows the topology views of both runs with a common playhead, and where the runs diverge. */
 export function CompareStage(): ReactNode {
   useEffect(() => {
     const stops = [followPage(), followDifference(), keepApart(), makeRoom()];
@@ -64,7 +64,7 @@ function OneStage({ side, children }: StageProps): ReactNode {
   );
 }
 
-/** The ways out of the comparison, and to the other side of it. */
+/** Buttons that swap the runs and end the comparison. */
 function Ways(): ReactNode {
   const swap = (): void => {
     const [a, b] = [runNow().info?.branch, useCompared.getState().info?.branch];
@@ -89,7 +89,7 @@ function Ways(): ReactNode {
   );
 }
 
-/** The first difference of the two runs in words, and the way there. */
+/** Describes the first divergence of the two runs, with a button that seeks to it. */
 function Parting(): ReactNode {
   const at = useDifference((state) => state.at);
   const isSame = useDifference((state) => state.isSame);
@@ -103,7 +103,7 @@ function Parting(): ReactNode {
     seekEvent(at.event);
     announce(`The runs part at ${time} seconds. A: ${at.a}. B: ${at.b}`);
   };
-  // Two documents may differ before anything happens; then what the clients notice says more.
+  // Two scenarios may differ from time 0. The first difference visible to a client is then more informative.
   const isFromStart = at.timeUs === 0 && seeds === undefined && outcome !== undefined;
   const parting = `${seeds === undefined ? "They part" : `Seeds ${seeds} draw other luck from the start and part`} at ${time} s`;
   return (
@@ -132,7 +132,7 @@ function Parting(): ReactNode {
 
 interface OutcomeProps extends DifferingOperation {
   readonly client: string;
-  /** Stands in the first line. */
+  /** Whether this is the first line of the summary. */
   readonly isFirst?: boolean;
 }
 
@@ -145,7 +145,7 @@ function OtherOutcome({ client, a, b, isFirst = false }: OutcomeProps): ReactNod
   );
 }
 
-/** The first call that ended in another way: what the clients notice of the difference. */
+/** Returns the first operation with a different outcome, which is how clients observe the divergence. */
 function useOtherOutcome(): OutcomeProps | undefined {
   const a = useRun((state) => (state.done ? state.data?.operations : undefined));
   const b = useCompared((state) => (state.done ? state.data?.operations : undefined));
@@ -159,14 +159,17 @@ function useOtherOutcome(): OutcomeProps | undefined {
   return { ...found, client: names?.[found.node]?.name ?? "" };
 }
 
-/** Two seeds differ from the first random draw on, which the words say. */
+/** Returns both seeds as text if they differ. Such runs diverge at the first random draw. */
 function useSeeds(): string | undefined {
   const a = useRun((state) => state.info?.seed);
   const b = useCompared((state) => state.info?.seed);
   return a === undefined || b === undefined || a === b ? undefined : `${a} and ${b}`;
 }
 
-/** The page may turn to the very run that stands beside it: then the one that it left takes that place, if it is still there. */
+/**
+ * Keeps the two compared runs distinct. If the user switches to run B, the previous run A becomes B, provided it still
+ * exists. Returns an unsubscribe function.
+ */
 function keepApart(): () => void {
   let shown = runNow().info?.branch;
   return useRun.subscribe(({ info }) => {
@@ -177,7 +180,7 @@ function keepApart(): () => void {
   });
 }
 
-/** Two runs need the lesson's room; it comes back when one is left. */
+/** Closes the lesson to free space for two runs. Returns a function that restores it. */
 function makeRoom(): () => void {
   const { isLessonOpen } = useView.getState();
   setView({ isLessonOpen: false });

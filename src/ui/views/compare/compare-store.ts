@@ -1,6 +1,6 @@
 import { create } from "zustand";
 
-/** Whether the page asks with what to compare. */
+/** Whether the comparison dialog is open. */
 export const useCompareChooser = create<{ readonly isOpen: boolean }>(() => ({ isOpen: false }));
 
 export const setCompareChooser = (isOpen: boolean): void => useCompareChooser.setState({ isOpen });

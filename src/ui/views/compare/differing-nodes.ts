@@ -1,7 +1,7 @@
 import { counted } from "../../../base/index.ts";
 import type { Frame, NodeFrame } from "../../../session/index.ts";
 
-/** The nodes whose state differs between two frames: what they are, what they hold, what is on their disks. */
+/** Returns the nodes whose status, role, memory state or disk contents differ between two frames. */
 export function differingNodes(a: Frame, b: Frame): number[] {
   const count = Math.max(a.nodes.length, b.nodes.length);
   return Array.from({ length: count }, (_, node) => node).filter(
@@ -15,14 +15,14 @@ function stateText(node: NodeFrame | undefined): string {
   return JSON.stringify([status, role, term, rows, log, disk.cells, disk.files]);
 }
 
-/** One row of a node in both runs; undefined where a run has no such row. */
+/** One row of a node's state in both runs. A value is undefined if that run has no such row. */
 export interface RowPair {
   readonly label: string;
   readonly a: string | undefined;
   readonly b: string | undefined;
 }
 
-/** The rows that differ, in A's order, B's own behind; and how many are alike. */
+/** Returns the rows that differ and the number that match. Rows are in A's order, followed by those only in B. */
 export function differingRows(
   a: NodeFrame,
   b: NodeFrame,

@@ -1,14 +1,17 @@
 import { operationText, type Operation, type Operations } from "../../run/data/operations.ts";
 
-/** A call that both runs have and that ended in another way, in words. */
+/** An operation that both runs contain, with a description of each differing outcome. */
 export interface DifferingOperation {
-  /** The client that made it. */
+  /** Client that invoked the operation. */
   readonly node: number;
   readonly a: string;
   readonly b: string;
 }
 
-/** The first such call of two runs that are over. Calls are paired by client: each client's first with its first. */
+/**
+ * Returns the first operation whose outcome differs between two finished runs. A client's nth operation in A is paired
+ * with its nth in B.
+ */
 export function differingOperation(a: Operations, b: Operations): DifferingOperation | undefined {
   const ranks = new Map<number, number>();
   for (const left of a.all) {
@@ -25,7 +28,7 @@ export function differingOperation(a: Operations, b: Operations): DifferingOpera
 
 const ENDS = { ok: "", fail: " fails", info: " gets no answer", open: " waits" } as const;
 
-/** `read x = 2`, `read x gets no answer`, `write x 7 succeeds`. */
+/** Formats an outcome, such as `read x = 2` or `write x 7 succeeds`. */
 function outcomeText(operation: Operation): string {
   const { outcome } = operation;
   const text = operationText(operation, outcome);

@@ -6,7 +6,7 @@ import { runNow, useCompared, useRun, type RunState } from "../../run/state/run-
 import { differingNodes } from "./differing-nodes.ts";
 import { LaneDivergence, type LaneSide } from "./lane-divergence.ts";
 
-/** Interval between comparisons of new records, ms. */
+/** Interval between comparisons of new records. */
 const EVERY_MS = 120;
 
 let pair = "";
@@ -14,7 +14,7 @@ let lanes: LaneDivergence | undefined;
 let timer = 0;
 let isBusy = false;
 
-/** Keeps the difference of the two runs on the page known while both grow. Answers with what ends it. */
+/** Keeps the difference between the two runs up to date as they grow. Returns an unsubscribe function. */
 export function followDifference(): () => void {
   const stops = [useRun, useCompared].map((store) =>
     store.subscribe((now, before) => {
@@ -57,7 +57,7 @@ async function compare(): Promise<void> {
   compareFrames();
 }
 
-/** Another pair of runs: nothing is known of it. */
+/** Resets the state for a new pair of runs. */
 function forget(key: string): void {
   pair = key;
   lanes = undefined;
@@ -85,7 +85,7 @@ function isOver({ done, budget }: RunState): boolean {
   return done || budget !== undefined;
 }
 
-/** Only where both answers are of the playhead's moment: while it moves one of them is late. */
+/** Compares the frames only if both match the playhead. While it moves, one of them may lag. */
 function compareFrames(): void {
   const [a, b] = [runNow().frame, useCompared.getState().frame];
   if (a === undefined || b === undefined) return;

@@ -1,43 +1,42 @@
 import type { TagInfo } from "../../../session/index.ts";
 import type { RunData } from "../../run/data/run-data.ts";
 
-/** One of two runs, as far as it is known. */
+/** The part of one run that has been computed so far. */
 export interface LaneSide {
   readonly data: RunData;
   readonly tags: readonly TagInfo[];
-  /** All that happened before then is known; Infinity when the run is over. */
+  /** Time before which all events are known. Infinity once the run has finished. */
   readonly knownUs: number;
 }
 
 interface Lane {
-  /** The last events that were found to be alike. */
+  /** Last matching events in runs A and B. */
   a: number;
   b: number;
   fromUs: number;
 }
 
-/** Events of all lanes together that are compared at a time: a few milliseconds of work. */
+/** Maximum number of events compared per call across all lanes, which takes a few milliseconds. */
 const MOST_STEPS = 60_000;
 
 /**
- * From when on what happens at a node differs between two runs: at the first of its events that is not of the same
- * time, kind, other end and name. Two runs part for good somewhere, and a node may go on alike for long after: nothing
- * of it has reached that node yet.
+ * Finds when each node diverges between two runs: at its first event that differs in time, kind, peer or name. A node
+ * can remain identical long after the runs diverge, until the difference propagates to it.
  */
 export class LaneDivergence {
   readonly #lanes: Lane[];
 
-  /** `shared` events at the beginning of both runs are known to be the same. */
+  /** @param shared - Length of the event prefix that is known to be identical in both runs. */
   constructor(nodes: number, shared: number) {
     this.#lanes = Array.from({ length: nodes }, () => ({ a: shared - 1, b: shared - 1, fromUs: Infinity }));
   }
 
-  /** By node; Infinity where no difference is known. */
+  /** Divergence time per node, or Infinity if no difference has been found. */
   get fromUs(): number[] {
     return this.#lanes.map((lane) => lane.fromUs);
   }
 
-  /** Takes in what is new of both. False when there was too much for one time: call again. */
+  /** Compares new events of both runs. Returns false if it reached the step limit and must be called again. */
   extend(a: LaneSide, b: LaneSide): boolean {
     let steps = MOST_STEPS;
     this.#lanes.forEach((lane, node) => {
@@ -47,7 +46,7 @@ export class LaneDivergence {
   }
 }
 
-/** True when one more pair of events was found to be alike. */
+/** Compares the next pair of events and returns whether they match. */
 function compareNext(lane: Lane, node: number, a: LaneSide, b: LaneSide): boolean {
   const left = a.data.lanes.next(node, lane.a);
   const right = b.data.lanes.next(node, lane.b);
@@ -57,7 +56,7 @@ function compareNext(lane: Lane, node: number, a: LaneSide, b: LaneSide): boolea
     return true;
   }
   const atUs = Math.min(timeOf(a, left), timeOf(b, right));
-  // A record in one run only is a difference once the other run is known to be past it.
+  // An event in only one run counts as a difference once the other run has passed its time.
   if (atUs < Infinity && isPast(a, left, atUs) && isPast(b, right, atUs)) lane.fromUs = atUs;
   return false;
 }

@@ -1,6 +1,9 @@
 import { shownEntries } from "../scenario-list/entries.ts";
 
-/** What a scenario is most likely to be compared with: the one after it in its topic, or before it at the topic's end. */
+/**
+ * Returns the default scenario to compare with: the next one in the same topic, or the previous one at the end of the
+ * topic.
+ */
 export function likelyOther(open = ""): string {
   const at = shownEntries.findIndex(({ name }) => name === open);
   const topic = open.slice(0, open.indexOf("/") + 1);

@@ -16,34 +16,34 @@ const Difference = onDemand(async () => (await import("./compare-panels.tsx")).N
 const Verdicts = onDemand(async () => (await import("./compare-panels.tsx")).CompareVerdicts);
 const Chooser = onDemand(async () => (await import("./compare-chooser.tsx")).CompareChooser);
 
-/** True while another run stands beside the one on the page. */
+/** Returns whether two runs are being compared. */
 function useIsComparing(): boolean {
   return useCompared((state) => state.info !== undefined);
 }
 
-/** The stage of the run on the page, or both stages. */
+/** Shows the topology view of the current run, or of both runs during a comparison. */
 export function Stages(): ReactNode {
   const isComparing = useIsComparing();
   return <Suspense fallback={<Stage />}>{isComparing ? <CompareStage /> : <Stage />}</Suspense>;
 }
 
-/** Fetches the diagram before it is shown: the landing run begins with the stage alone. */
+/** Preloads the diagram's code, since the landing run initially shows only the topology view. */
 export function prefetchDiagram(): void {
   void loadDiagram().catch(() => {});
 }
 
-/** The diagram of the run on the page, or both diagrams. */
+/** Shows the diagram of the current run, or of both runs during a comparison. */
 export function Diagrams(): ReactNode {
   const isComparing = useIsComparing();
   return <Suspense fallback={null}>{isComparing ? <CompareDiagram /> : <SpaceTime />}</Suspense>;
 }
 
-/** Differences of a node; nothing while no run is compared. */
+/** Shows a node's differences. Renders nothing outside a comparison. */
 export function NodeDifference({ node }: { readonly node: number }): ReactNode {
   return <Suspense fallback={null}>{useIsComparing() && <Difference node={node} />}</Suspense>;
 }
 
-/** Verdicts of both runs while there are two, and otherwise what is given. */
+/** Shows the verdicts of both runs during a comparison, otherwise its children. */
 export function OrBothVerdicts({ children }: { readonly children: ReactNode }): ReactNode {
   return useIsComparing() ? (
     <Suspense fallback={children}>

@@ -12,8 +12,8 @@ import {
 } from "../../run/state/selection-store.ts";
 
 /**
- * The run beside the one on the page has stores of its own behind the same hooks: its playhead is the page's, at its own
- * event of that time; its selection is the page's, as far as both runs have what is selected.
+ * Run B has its own stores behind the same hooks. Its playhead follows the main playhead's time, mapped to its own
+ * events. Its selection follows the main selection if both runs contain the selected item.
  */
 const run: StoreApi<RunState> = useCompared;
 const playhead = createStore<Playhead>(() => playheadNow());
@@ -28,13 +28,13 @@ function followPlayhead(): void {
   });
 }
 
-/** Things that both runs have: nodes and links, and the events before they diverge. */
+/** Returns whether both runs contain the selected item: a node, a link, or an event before the divergence. */
 function isShared(selected: Selection): boolean {
   if (selected.kind === "event") return selected.event < sharedEvents();
   return selected.kind !== "operation";
 }
 
-/** Of both selections the other follows: what only this run has is selected here alone. */
+/** Reentrancy guard for syncing the two selections, so that an item in only one run stays selected there. */
 let isFollowing = false;
 
 function follow(change: () => void): void {
@@ -44,7 +44,7 @@ function follow(change: () => void): void {
   isFollowing = false;
 }
 
-/** Keeps the stores of the other side in step with the page. Answers with what ends it. */
+/** Keeps the stores of run B in sync with those of run A. Returns an unsubscribe function. */
 export function followPage(): () => void {
   const stops = [
     usePlayhead.subscribe(followPlayhead),
@@ -70,12 +70,12 @@ export function followPage(): () => void {
   };
 }
 
-/** True while the reader points at the other run, or has selected what it alone has. */
+/** Returns whether the user is hovering over run B or has selected an item that only B contains. */
 export function useIsOtherMeant(): boolean {
   return useStore(selection, (state) => state.hovered >= 0 || !isShared(state.selection));
 }
 
-/** Everything below is of the other run. */
+/** Provides the stores of run B to its children. */
 export function OtherSide({ children }: { readonly children: ReactNode }): ReactNode {
   return (
     <useRun.Side value={run}>

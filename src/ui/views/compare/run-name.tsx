@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { useRun } from "../../run/state/run-store.ts";
 
-/** A run of the pair: its letter, its line, its name. A is a solid line, B a double one. */
+/** Shows a compared run's letter, line style and name. A uses a solid line and B a double line. */
 export function RunName({ side }: { readonly side: "A" | "B" }): ReactNode {
   const name = useRun((state) => state.info?.branches.find(({ id }) => id === state.info?.branch)?.name);
   const seed = useRun((state) => state.info?.seed);

@@ -1,8 +1,8 @@
 import { countLeading } from "../../../base/index.ts";
 
 /**
- * Cuts a text that is too long after a word or a comma and adds an ellipsis: half of a number would be another number. The
- * drawing's description has the whole text.
+ * Truncates text after a word or comma and appends an ellipsis. Never cuts within a word, because a partial number
+ * would read as a different number. The chart's description has the full text.
  */
 export function clip(words: string, room: number, widthOf: (words: string) => number): string {
   if (widthOf(words) <= room) return words;
@@ -11,7 +11,7 @@ export function clip(words: string, room: number, widthOf: (words: string) => nu
   return cut(countLeading(ends.length, (index) => widthOf(cut(index + 1)) <= room));
 }
 
-/** Cuts a text that is too long after any character and adds an ellipsis. Keeps at least one character. */
+/** Truncates text at any character and appends an ellipsis. Keeps at least one character. */
 export function clipEnd(words: string, room: number, widthOf: (words: string) => number): string {
   if (widthOf(words) <= room) return words;
   const cut = (length: number): string => `${words.slice(0, length)}…`;

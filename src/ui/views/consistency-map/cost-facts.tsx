@@ -5,13 +5,13 @@ import { useRun } from "../../run/state/run-store.ts";
 import { useKnownLevels } from "./use-levels.ts";
 import { measureCost, type Answered, type Latency } from "./cost.ts";
 
-/** The price of consistency in this run: latency, and requests without an answer. */
+/** Shows the cost of consistency in this run: latency and availability. */
 export function CostFacts(): ReactNode {
   const data = useRun((state) => state.data);
   const isOver = useRun((state) => state.done || state.budget !== undefined);
   const judged = useKnownLevels()?.entries ?? 0;
   const cost = useMemo(
-    // The data grows in place. It is measured again with each verdict, not with each new record.
+    // The data is mutated in place. Recompute it for each verdict rather than for each new record.
     () =>
       data === undefined || (judged === 0 && !isOver)
         ? undefined
@@ -69,7 +69,7 @@ function Row({ name, latency }: { readonly name: string; readonly latency: Laten
   );
 }
 
-/** `While the network was partitioned, 61% of 84 operations were answered.` */
+/** Formats availability as a sentence, optionally prefixed with `when`. */
 function answeredText(when: string, { share, operations }: Answered, noun: string): string {
   const percent = formatPercent(share === 1 ? 1 : Math.min(0.999, share), 1);
   return `${when}${percent} of ${counted(operations, noun)} ${operations === 1 ? "was" : "were"} answered.`;

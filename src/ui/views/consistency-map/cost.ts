@@ -2,19 +2,19 @@ import { percentile } from "../../../base/index.ts";
 import type { FaultSpan } from "../../run/data/fault-spans.ts";
 import { isAnswered, type Operation } from "../../run/data/operations.ts";
 
-/** Latency and availability that a run's clients saw. */
+/** Latency and availability observed by a run's clients. */
 export interface Cost {
-  /** Undefined where no such operation was answered. */
+  /** Undefined if no operation of this kind received a response. */
   readonly reads: Latency | undefined;
   readonly writes: Latency | undefined;
-  /** Of all that were invoked. */
+  /** Availability over all invoked operations. */
   readonly all: Answered;
-  /** Of operations invoked during a partition; undefined when there were none. */
+  /** Availability over operations invoked during a partition. Undefined if there were none. */
   readonly partitioned: Answered | undefined;
 }
 
 export interface Latency {
-  /** The operations that were answered, which the percentiles cover. */
+  /** Number of operations that received a response. The percentiles cover only these. */
   readonly count: number;
   readonly invoked: number;
   readonly p50Us: number;
@@ -24,16 +24,16 @@ export interface Latency {
 export interface Answered {
   readonly operations: number;
   readonly answered: number;
-  /** 0 to 1. */
+  /** Fraction of operations that received a response, in [0, 1]. */
   readonly share: number;
 }
 
-/** A stretch of time, µs: from its start up to and without its end. */
+/** Half-open time interval, in microseconds. */
 type Stretch = readonly [fromUs: number, endUs: number];
 
 /**
- * Measures the operations of a run. One is answered when it ended ok, or when a `cas` was told that the value is another
- * one. While the network is partitioned only an answer that came before it was whole again counts: later, waiting is over.
+ * Measures the latency and availability of a run's operations. An operation counts as served if it succeeded or if a
+ * `cas` reported a mismatch. During a partition, only responses that arrive before the partition heals count.
  */
 export function measureCost(operations: readonly Operation[], spans: readonly FaultSpan[]): Cost {
   const stretches = partedStretches(spans);
@@ -49,7 +49,7 @@ export function measureCost(operations: readonly Operation[], spans: readonly Fa
   };
 }
 
-/** Times during which some nodes could not reach others, in order; overlapping ones are merged. */
+/** Returns the sorted intervals during which the network was partitioned. Overlapping intervals are merged. */
 export function partedStretches(spans: readonly FaultSpan[]): readonly Stretch[] {
   const parting = spans.filter(({ kind }) => PARTING.includes(kind));
   const stretches: [number, number][] = [];
@@ -61,10 +61,10 @@ export function partedStretches(spans: readonly FaultSpan[]): readonly Stretch[]
   return stretches;
 }
 
-/** Kinds of faults that partition nodes. */
+/** Fault kinds that partition the network. */
 const PARTING: readonly string[] = ["partition", "isolate", "cut"];
 
-/** A transaction reads when it writes nothing. */
+/** Returns whether an operation is a read or a read-only transaction. */
 function isRead({ f, input }: Operation): boolean {
   if (f !== "txn") return f === "read";
   return Array.isArray(input) && input.every((step: unknown) => Array.isArray(step) && step[0] === "r");

@@ -1,25 +1,25 @@
 import { levelsOf, weakerThan, type ConsistencyLevel, type Family } from "../../../checkers/index.ts";
 
-/** A model as the map shows it. */
+/** A consistency model as shown on the map. */
 export interface MapModel extends Pick<ConsistencyLevel, "name" | "title" | "definition" | "source"> {
-  /** Unique on the whole map: `linearizable`, `transactions.causal`. */
+  /** ID that is unique across families, such as `linearizable` or `transactions.causal`. */
   readonly id: string;
-  /** `end`: it is about how the run ends, and none of the others implies it. */
+  /** `end` marks a property of the run's final state, which no other model implies. */
   readonly family: ConsistencyLevel["family"] | "end";
 }
 
-/** Two models of which each history that satisfies the one satisfies the other. */
+/** An implication: every history that satisfies the stronger model also satisfies the weaker one. */
 export interface MapEdge {
   readonly stronger: string;
   readonly weaker: string;
 }
 
-/** The id of a level on the map. Both families know a model called causal. */
+/** Returns a level's ID on the map. The name alone is ambiguous because both families have a model named `causal`. */
 export function idOf({ family, name }: Pick<ConsistencyLevel, "family" | "name">): string {
   return family === "objects" ? name : `transactions.${name}`;
 }
 
-/** About the end of a run, not about its order. */
+/** Constrains the final state of a run, not the order of its operations. */
 const convergence: MapModel = {
   id: "convergence",
   name: "convergence",
@@ -30,7 +30,7 @@ const convergence: MapModel = {
   source: "Terry et al., SOSP 1995; Vogels, CACM 2009",
 };
 
-/** Close relatives of others, which would make the map a thicket: `lightcone check` knows them. */
+/** Close variants of other models, omitted to keep the map readable. `lightcone check` supports them. */
 const LEFT_OUT: readonly string[] = [
   "strong-session-serializable",
   "strong-snapshot-isolation",
@@ -39,7 +39,10 @@ const LEFT_OUT: readonly string[] = [
   "monotonic-atomic-view",
 ];
 
-/** The levels of a family that the map shows, the strongest first; each implies the next weaker ones of them. */
+/**
+ * Returns the levels of a family that the map shows, strongest first. `implies` lists only the next weaker levels on
+ * the map.
+ */
 export function mapLevelsOf(family: Family): readonly ConsistencyLevel[] {
   return MAP_LEVELS[family];
 }
@@ -60,16 +63,16 @@ function withoutLeftOut(all: readonly ConsistencyLevel[]): readonly ConsistencyL
 
 const levels: readonly ConsistencyLevel[] = [...mapLevelsOf("transactions"), ...mapLevelsOf("objects")];
 
-/** Every model of the map, family by family, the strongest first. */
+/** All models on the map, grouped by family, strongest first. */
 export const MAP_MODELS: readonly MapModel[] = [
   ...levels.map((level) => ({ ...level, id: idOf(level) })),
   convergence,
 ];
 
-/** The one edge from family to family: a transaction of one operation on one object is an operation. */
+/** The only edge between families. A single-object operation is a transaction with one step. */
 const across: MapEdge = { stronger: "transactions.strict-serializable", weaker: "linearizable" };
 
-/** Direct implications between models, without those that follow from others. */
+/** Direct implications between models (the transitive reduction). */
 export const MAP_EDGES: readonly MapEdge[] = [
   ...levels.flatMap((level) =>
     level.implies.map((weaker) => ({
@@ -85,8 +88,8 @@ export function findMapModel(id: string): MapModel | undefined {
 }
 
 /**
- * By the name that the command line gives it, which in both families may be the same: first that of the run's family; or
- * by its id, or by both family and name: `objects.causal`.
+ * Finds a model by its CLI name, its ID, or a qualified name such as `objects.causal`. If both families use the name,
+ * `family` takes precedence.
  */
 export function findNamedModel(name: string, family: MapModel["family"] | undefined): MapModel | undefined {
   return (
@@ -97,14 +100,17 @@ export function findNamedModel(name: string, family: MapModel["family"] | undefi
   );
 }
 
-/** The id, or what names the model where the run's family has another of that name. */
+/**
+ * Returns a model's name for the URL: its ID, or its qualified name if the ID would resolve to another model in the
+ * run's family.
+ */
 export function nameInAddress(id: string, family: MapModel["family"] | undefined): string {
   if (findNamedModel(id, family)?.id === id) return id;
   const { family: own, name } = findMapModel(id)!;
   return `${own}.${name}`;
 }
 
-/** The next weaker ones, or the next stronger ones. */
+/** Returns the IDs of the next weaker models. `strongerOf` is the inverse. */
 export const weakerOf = (id: string): string[] =>
   MAP_EDGES.filter(({ stronger }) => stronger === id).map(({ weaker }) => weaker);
 export const strongerOf = (id: string): string[] =>

@@ -5,26 +5,27 @@ import { startJudge } from "./judge-worker.ts";
 import { useLevelsStore, type RunLevels } from "./levels-store.ts";
 import { nextToJudge, withWhatFollows } from "./verdicts.ts";
 
-/** Holds the run on the page against the consistency models, in a thread of its own. */
+/** Checks the current run against the consistency models in a Web Worker. */
 
-/** Entries that are handed over at once: a few milliseconds of work. */
+/** Number of history entries sent to the worker per message, which takes a few milliseconds. */
 const PORTION = 5_000;
 
-/** Runs that were judged, so that coming back to a branch takes no time. */
+/** Results cached per run, so that switching back to a branch does not check it again. */
 const known = new WeakMap<RunData, RunLevels>();
 let worker: ReturnType<typeof startJudge> | undefined;
 let turn = 0;
 
 /**
- * Judges what is computed of the run by now, unless that is known or under way. `isAsked`: the
- * reader, who had ended it, wants it to go on.
+ * Checks the history computed so far, unless the result is cached or a check is in progress.
+ *
+ * @param isAsked - Whether the user requested the check, which restarts a canceled or failed one.
  */
 export async function judgeRun(isAsked = false): Promise<void> {
   const { data, info, done, budget } = runNow();
   if (data === undefined || info?.historyModel === undefined || data.history.length === 0) return;
   const before = known.get(data);
   const isUnderWay = before?.phase === "judging" && useLevelsStore.getState().data === data;
-  // An interim verdict is useful while the run grows; the final one comes at its end.
+  // Let an interim check finish while the run grows. The final check starts when the run ends.
   if (isUnderWay && !done && budget === undefined) return;
   if (before !== undefined && !isAsked && isEnough(before, data.history.length)) {
     if (isUnderWay) return;
@@ -41,7 +42,7 @@ export async function judgeRun(isAsked = false): Promise<void> {
   if (mine === turn) end();
 }
 
-/** Ends judging at once; what is known stays. */
+/** Cancels the check immediately and keeps the results so far. */
 export function stopJudging(): void {
   const { data, levels } = useLevelsStore.getState();
   end();

@@ -1,9 +1,9 @@
 import { MAP_EDGES, MAP_MODELS, type MapModel } from "./hierarchy.ts";
 
 /**
- * Places of the models: transactions left, single operations right, every model on a row below those that imply it.
- * Rows and columns are chosen by hand so that no edge crosses another or passes through a model; which edges there are
- * is the hierarchy's business.
+ * Layout of the consistency map. Transactional models are on the left and single-operation models on the right, each
+ * below the models that imply it. Rows and columns are chosen by hand so that no edge crosses another edge or a model.
+ * The edges come from `MAP_EDGES`.
  */
 
 export interface PlacedModel {
@@ -15,7 +15,7 @@ export interface PlacedModel {
 }
 
 type Point = readonly [x: number, y: number];
-/** A cubic curve: its start, two control points, its end. */
+/** A cubic Bézier curve: start point, two control points, end point. */
 export type Curve = readonly [Point, Point, Point, Point];
 
 export interface PlacedEdge {
@@ -27,7 +27,7 @@ export interface PlacedEdge {
 export interface MapLayout {
   readonly width: number;
   readonly height: number;
-  /** The left edge of the single operations. */
+  /** Left edge of the single-operation side. */
   readonly objectsFrom: number;
   readonly models: readonly PlacedModel[];
   readonly edges: readonly PlacedEdge[];
@@ -35,13 +35,13 @@ export interface MapLayout {
 
 export interface MapMeasures {
   readonly width: number;
-  /** From one row's top to the next, more than a model's height. */
+  /** Distance between the tops of adjacent rows. Greater than `modelHeight`. */
   readonly pitch: number;
   readonly modelHeight: number;
   readonly widthOf: (model: MapModel) => number;
 }
 
-/** A row, and where in the width of its side the middle stands: 0 and 1 are the first and the last column. */
+/** Grid position of a model's center. `column` ranges from 0 (first column of its side) to 1 (last). */
 interface Place {
   readonly row: number;
   readonly column: number;
@@ -71,18 +71,20 @@ const PLACES: Readonly<Record<string, Place>> = {
 const STRONGEST = "transactions.strict-serializable";
 const ROWS = 8;
 
-/** Beside the single operations' columns there is room for edges that pass whole rows. */
+/** Margins next to the single-operation columns, for edges that skip rows. */
 const LEFT_LANES = 24;
 const RIGHT_LANES = 36;
 const BETWEEN_SIDES = 24;
 const BETWEEN_COLUMNS = 20;
-/** Further apart, models look unrelated; in larger type by so much more. */
+/**
+ * Maximum map width at the default model height. It scales with the font size. On a wider map, models look unrelated.
+ */
 const WIDEST = 1_040;
 const USUAL_HEIGHT = 32;
-/** The share of spare width that goes to transactions. */
+/** Fraction of the spare width given to the transaction side. */
 const SHARE = 0.4;
 
-/** The least width at which nothing overlaps. */
+/** Returns the minimum width at which no models overlap. */
 export function leastWidth(widthOf: MapMeasures["widthOf"]): number {
   const { transactions, objects } = columnWidths(widthOf);
   const columns = [...transactions, ...objects].reduce((sum, width) => sum + width, 0);
@@ -118,14 +120,14 @@ export function layoutMap(measures: MapMeasures): MapLayout {
   return { width, height: (ROWS - 1) * pitch + modelHeight, objectsFrom, models, edges };
 }
 
-/** An edge as an SVG path. */
+/** Converts an edge to SVG path data. */
 export function pathOf(curves: readonly Curve[]): string {
   return curves.map(([from, a, b, to]) => `M${from.join(" ")}C${[a, b, to].flat().join(" ")}`).join("");
 }
 
 type Columns = readonly [first: number, last: number];
 
-/** Least width of the first and the last column of each side. */
+/** Returns the minimum widths of the first and last column on each side. */
 function columnWidths(widthOf: MapMeasures["widthOf"]): {
   readonly transactions: Columns;
   readonly objects: Columns;
@@ -148,7 +150,7 @@ function find(models: readonly PlacedModel[], id: string): PlacedModel {
 
 const FREE = "causal-convergence monotonic-reads";
 
-/** Columns for edges that pass models of the rows between. */
+/** Returns the x coordinates along which edges bypass models in intermediate rows. */
 function lanesOf(
   models: readonly PlacedModel[],
   from: number,
@@ -167,13 +169,13 @@ function lanesOf(
   };
 }
 
-/** From the middle of a model's lower side to the middle of the other's upper side, always downwards. */
+/** Returns the downward curves from the bottom center of one model to the top center of another. */
 function curvesOf(from: PlacedModel, to: PlacedModel, pitch: number, lane: number | undefined): Curve[] {
   const start: Point = [from.left + from.width / 2, from.top + from.height];
   const end: Point = [to.left + to.width / 2, to.top];
   if (lane === undefined) return [swing(start, end)];
   const gap = pitch - from.height;
-  // With one more free row below, the line bends later.
+  // This edge has an empty row below its start, so it bends one row later.
   const free = `${from.model.id} ${to.model.id}` === FREE ? pitch : 0;
   const into: Point = [lane, start[1] + gap + free];
   const outOf: Point = [lane, end[1] - gap];

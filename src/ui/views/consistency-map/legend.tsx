@@ -8,7 +8,7 @@ interface Props {
   readonly family: Family | undefined;
 }
 
-/** The meaning of the marks on the map; "unknown" only where it occurs. */
+/** Explains the map's status icons. Lists "unknown" only if a model has that status. */
 export function Legend({ lit, family }: Props): ReactNode {
   const isDoubted = Object.values(lit).some(({ status }) => status === "unknown");
   return (

@@ -3,27 +3,27 @@ import type { Family } from "../../../checkers/index.ts";
 import type { RunData } from "../../run/data/run-data.ts";
 import type { Results } from "./verdicts.ts";
 
-/** Verdicts of one run's history under the consistency models, as far as they are known. */
+/** Consistency verdicts known so far for one run's history. */
 export interface RunLevels {
-  /** Entries of the history that were judged; more may have come since. */
+  /** Number of history entries checked. The history may have grown since. */
   readonly entries: number;
   readonly operations: number;
   readonly family: Family;
   readonly results: Results;
-  /** Adya's names of the anomalies found in transactions. */
+  /** Anomalies found in transactions, by Adya's names. */
   readonly anomalies: readonly string[];
-  /** `stopped` by the reader; `failed`: the checker could not go on. */
+  /** `stopped` means canceled by the user; `failed` means that the checker failed. */
   readonly phase: "judging" | "done" | "stopped" | "failed";
-  /** The level that is being judged. */
+  /** Level currently being checked. */
   readonly judging?: string;
   readonly tookMs: number;
 }
 
 interface LevelsState {
-  /** The run they belong to; another run's levels are not shown. */
+  /** Run that the verdicts belong to. They are not shown for any other run. */
   readonly data: RunData | undefined;
   readonly levels: RunLevels | undefined;
 }
 
-/** The run that was judged last. Only `judge-run.ts` writes it. */
+/** Verdicts of the most recently checked run. Only `judgeRun` and its module write this store. */
 export const useLevelsStore = create<LevelsState>(() => ({ data: undefined, levels: undefined }));

@@ -8,10 +8,10 @@ export type Status = "holds" | "violated" | "unknown" | "waiting" | "idle";
 
 export interface Lit {
   readonly status: Status;
-  /** Why, in whole sentences. */
+  /** Explanation in complete sentences. */
   readonly why: string;
   readonly result?: LevelResult;
-  /** The id of the model from which it follows; absent when it was judged itself. */
+  /** ID of the model that implies this verdict. Absent if the verdict is not implied by another. */
   readonly follows?: string;
 }
 
@@ -19,7 +19,7 @@ export type LitModels = Readonly<Record<string, Lit>>;
 
 const STATUS = { valid: "holds", invalid: "violated", unknown: "unknown" } as const;
 
-/** The word for each, beside its mark. */
+/** Label shown next to each status icon. */
 export const STATUS_WORDS: Readonly<Record<Status, string>> = {
   holds: "holds",
   violated: "violated",
@@ -28,14 +28,18 @@ export const STATUS_WORDS: Readonly<Record<Status, string>> = {
   idle: "not judged",
 };
 
-/** All models of the map, lit. `convergence` is the check of the run's end, where the scenario has it made. */
+/**
+ * Returns the state of every model on the map.
+ *
+ * @param convergence - Result of the convergence check, if the scenario enables it.
+ */
 export function lightModels(
   levels: RunLevels | undefined,
   convergence: CheckView | undefined,
 ): Readonly<Record<string, Lit>> {
   const lit: Record<string, Lit> = {};
   for (const model of MAP_MODELS) lit[model.id] = lightModel(model, levels, convergence);
-  // From operations to transactions of one operation each: only what is broken spreads there.
+  // Only violations propagate from single operations to transactions.
   if (lit["linearizable"]?.status === "violated")
     for (const id of strongerOf("linearizable"))
       lit[id] = {
@@ -47,12 +51,12 @@ export function lightModels(
   return lit;
 }
 
-/** Before the reader's prediction no model says anything. */
+/** Model states that hide all verdicts until the user has made a prediction. */
 export const hiddenModels: LitModels = Object.fromEntries(
   MAP_MODELS.map(({ id }) => [id, { status: "idle", why: "Hidden until you have made your prediction." }]),
 );
 
-/** Also what was judged itself follows from what is weaker and violated. */
+/** Attributes a violation to a violated weaker model, even if this model was checked directly. */
 function followingWeaker(id: string, lit: LitModels): Lit {
   const one = lit[id]!;
   if (one.status !== "violated" || one.follows !== undefined) return one;
@@ -99,7 +103,7 @@ function lightConvergence(check: CheckView | undefined): Lit {
     : { status: check.verdict === "inapplicable" ? "unknown" : STATUS[check.verdict], why: check.why };
 }
 
-/** The model whose witness shows that this one is violated: itself, or the one from which it follows. */
+/** Returns the model whose witness proves the violation: the given model, or the one that implies its verdict. */
 export function witnessedBy(id: string, lit: LitModels): string {
   const follows = lit[id]?.follows;
   const isEnd = follows === undefined || lit[id]?.result?.witness !== undefined;
@@ -107,8 +111,8 @@ export function witnessedBy(id: string, lit: LitModels): string {
 }
 
 /**
- * The model to select first: a violated one of which every weaker one holds, where the map changes from violated to
- * valid; otherwise the strongest that holds.
+ * Returns the model to select by default: a violated model with no violated weaker model, or else the strongest model
+ * that holds.
  */
 export function mostTelling(lit: LitModels): string {
   const has = (id: string, status: Status): boolean => lit[id]!.status === status;

@@ -20,12 +20,12 @@ interface Props {
   readonly onChoose: (id: string) => void;
 }
 
-/** Room beside a title, in font sizes: its mark, and the ends of the ring around both. */
+/** Space around a title for its icon and rounded border, in ems. */
 const ROUND_TITLE = 3.2;
 const LOWEST_PITCH = 1.45;
 const HIGHEST_PITCH = 2.6;
 
-/** The hierarchy as a drawing; as a list where the window is too narrow. */
+/** Shows the model hierarchy as a graph, or as a list if the window is too narrow. */
 export function MapDrawing({ lit, chosen, onChoose }: Props): ReactNode {
   const area = useRef<HTMLDivElement>(null);
   const { width, height } = useSize(area);
@@ -34,7 +34,7 @@ export function MapDrawing({ lit, chosen, onChoose }: Props): ReactNode {
     text.widthOf(title) + ROUND_TITLE * text.size;
   const isRoomy = width >= leastWidth(widthOf);
   const modelHeight = Math.round(text.size * 2.3);
-  // Below the lowest there is a line of text.
+  // Reserve a line of text below the last row.
   const rows = (height - 2 * text.size) / modelHeight;
   const pitch = Math.min(HIGHEST_PITCH, Math.max(LOWEST_PITCH, (rows - 1) / 7)) * modelHeight;
   return (
@@ -137,7 +137,7 @@ function Model({ placed, lit, isChosen, onChoose, onKeyDown }: ModelProps): Reac
   );
 }
 
-/** Green from a valid model down to what it implies; grey where one end is unknown. */
+/** Draws an implication: green if both models hold, gray if either has not been checked. */
 function Edge({ edge, lit }: { readonly edge: PlacedEdge; readonly lit: LitModels }): ReactNode {
   const [stronger, weaker] = [lit[edge.stronger]!.status, lit[edge.weaker]!.status];
   const isIdle = [stronger, weaker].some((status) => status === "idle" || status === "waiting");
@@ -145,7 +145,7 @@ function Edge({ edge, lit }: { readonly edge: PlacedEdge; readonly lit: LitModel
   return <path className={`map-edge ${kind}`} d={pathOf(edge.curves)} />;
 }
 
-/** Why one model stands by itself. */
+/** Explains why the convergence model has no edges. */
 function Apart({ layout }: { readonly layout: MapLayout }): ReactNode {
   const { left, top, height } = layout.models.find(({ model }) => model.family === "end")!;
   return (

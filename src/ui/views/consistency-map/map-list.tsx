@@ -9,7 +9,7 @@ interface Props {
   readonly lit: LitModels;
   readonly chosen: string;
   readonly onChoose: (id: string) => void;
-  /** The chosen model is explained within the list; otherwise beside it. */
+  /** Whether to show the selected model's details inline rather than next to the list. */
   readonly hasPanel: boolean;
 }
 
@@ -19,9 +19,9 @@ const SECTIONS = [
   { family: "transactions", title: "Transactions, over many keys" },
 ] as const;
 
-/** The models as a list, in the same order, for windows too narrow for the drawing. */
+/** Lists the models in map order, for windows too narrow for the graph. */
 export function MapList({ lit, chosen, onChoose, hasPanel }: Props): ReactNode {
-  // Judged models come first.
+  // Families with checked models come first.
   const isJudged = ({ family }: { readonly family: MapModel["family"] }): boolean =>
     MAP_MODELS.some((model) => model.family === family && lit[model.id]!.result !== undefined);
   const sections = [...SECTIONS].sort((a, b) => Number(isJudged(b)) - Number(isJudged(a)));

@@ -19,7 +19,7 @@ import { lower } from "./verdicts.ts";
 import { useLevels } from "./use-levels.ts";
 import "./map.css";
 
-/** The consistency models as the hierarchy that they are, lit by the run on the page. */
+/** Shows the hierarchy of consistency models, colored by the current run's verdicts. */
 export function MapPage(): ReactNode {
   const isPhone = useIsPhone();
   const levels = useLevels();
@@ -44,7 +44,7 @@ export function MapPage(): ReactNode {
   }, []);
   useEffect(() => {
     const compared = useCompared.getState().info;
-    // Two runs stand beside each other in the laboratory.
+    // Close the map when a comparison starts, since comparisons appear on the run page.
     return useCompared.subscribe(({ info }) => {
       if (info !== undefined && info !== compared) closeMap();
     });
@@ -83,7 +83,7 @@ export function MapPage(): ReactNode {
   );
 }
 
-/** Says that the address names no model; "" is no name. */
+/** Notifies the user that the URL names an unknown model. Does nothing if `name` is empty. */
 function useUnknownName(name: string): void {
   useEffect(() => {
     if (name === "") return;
@@ -104,7 +104,9 @@ function Withheld(): ReactNode {
   );
 }
 
-/** Progress of the checkers, and the part of the run they cover. Always one line high, so that nothing moves. */
+/**
+ * Shows the progress of the checks and how much of the run they cover. Always one line high, to avoid layout shifts.
+ */
 function Progress({ levels }: { readonly levels: RunLevels | undefined }): ReactNode {
   const hasClients = useRun((state) => state.info?.historyModel !== undefined);
   const isSeveral = useRun(({ info }) => callsSeveral(info?.nodes ?? []));

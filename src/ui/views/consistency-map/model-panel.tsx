@@ -16,11 +16,11 @@ interface Props {
   readonly model: MapModel;
   readonly lit: LitModels;
   readonly onChoose: (id: string) => void;
-  /** The title is shown above already. */
+  /** Whether the panel is inside the list, which already shows the title. */
   readonly isInList?: boolean;
 }
 
-/** One model: its promise, and this run's verdict on it. */
+/** Shows a model's definition and the current run's verdict for it. */
 export function ModelPanel({ model, lit, onChoose, isInList = false }: Props): ReactNode {
   const { id, title, definition, source, family } = model;
   const { status, why, follows } = lit[id]!;
@@ -95,7 +95,7 @@ function StillHolds({ id, lit }: { readonly id: string; readonly lit: LitModels 
   );
 }
 
-/** A definition that the name leaves open. */
+/** Shows the exact definition used to check a session guarantee. */
 function HowJudged({ id }: { readonly id: string }): ReactNode {
   const words = howSessionIsJudged(id);
   if (words === undefined) return null;
@@ -107,7 +107,7 @@ function HowJudged({ id }: { readonly id: string }): ReactNode {
   );
 }
 
-/** Operations judged, and the time that took. */
+/** Shows the number of operations checked and the time taken. */
 function Judged(): ReactNode {
   const levels = useKnownLevels();
   if (levels === undefined) return null;

@@ -1,10 +1,10 @@
 import { strongerOf, weakerOf } from "./hierarchy.ts";
 import type { MapLayout, PlacedModel } from "./layout.ts";
 
-/** A way over the map: down is weaker, up is stronger. */
+/** A direction on the map. Up is stronger and down is weaker. */
 export type Way = "up" | "down" | "left" | "right";
 
-/** The model next to another one that way; undefined at the edge of the map. */
+/** Returns the adjacent model in a direction, or undefined at the edge of the map. */
 export function nextModel(layout: MapLayout, id: string, way: Way): string | undefined {
   const from = layout.models.find(({ model }) => model.id === id);
   if (from === undefined) return undefined;
@@ -27,7 +27,7 @@ function isThatWay(from: PlacedModel, to: PlacedModel, way: Way): boolean {
   }
 }
 
-/** A model straight ahead counts as nearer than one to the side. */
+/** Returns a distance that weights vertical offsets more heavily, to favor the nearest row. */
 function distance(from: PlacedModel, to: PlacedModel, way: Way): number {
   const across = Math.abs(middleOf(to) - middleOf(from));
   const down = Math.abs(to.top - from.top);

@@ -4,11 +4,11 @@ import { pause } from "../../run/state/player.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 
 /**
- * The map of models and the laboratory are two looks at one open run. Each way from one to the other is an entry of the
- * browser's history, so that its Back leads back, to the same playhead.
+ * The consistency map and the run page are two views of the same run. Switching between them adds a browser history
+ * entry, so Back returns to the previous view at the same playhead position.
  */
 
-/** The map in the laboratory's place; `chosen` is a model's id, or "" for the one that tells most. */
+/** Opens the map instead of the run page. `chosen` is a model ID, or "" for the default model. */
 export function openMap(chosen = ""): void {
   if (useView.getState().models !== undefined) return chooseModel(chosen);
   pause();
@@ -20,7 +20,7 @@ export function chooseModel(id: string): void {
   setView({ models: id });
 }
 
-/** Back to the laboratory as it was left. */
+/** Returns to the run page in its previous state. */
 export function closeMap(): void {
   if (useView.getState().models === undefined) return;
   const isAbove = entryNote().isAbove === true;
@@ -28,14 +28,14 @@ export function closeMap(): void {
   if (isAbove) history.back();
 }
 
-/** From the map to its evidence in the laboratory; the browser's Back returns to the map. */
+/** Leaves the map to show a witness on the run page. The browser's Back button returns to the map. */
 export function leaveMapFor(go: () => void): void {
   pushEntry({ models: useView.getState().models }, { models: undefined, isAbove: false });
   setView({ models: undefined });
   go();
 }
 
-/** Follows the browser's Back and Forward between the two. */
+/** Switches between the map and the run page on browser Back and Forward. */
 export function useMapHistory(): void {
   useEffect(() => onEntry(({ models }) => setView({ models })), []);
 }

@@ -1,9 +1,9 @@
-/** Adya's names of what joins transactions, as words. */
+/** Labels for Adya's dependency types. */
 const WORDS: Readonly<Record<string, string>> = {
   ww: "overwritten by (ww)",
   wr: "read by (wr)",
   rw: "read before (rw)",
 };
 
-/** Why one operation comes before another, on an arrow from the one to the other. */
+/** Returns the arrow label that explains why one operation precedes another. */
 export const relationWords = (kind: string): string => WORDS[kind] ?? kind;

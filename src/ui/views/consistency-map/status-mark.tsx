@@ -4,7 +4,7 @@ import { STATUS_WORDS, type Status } from "./lit.ts";
 
 const VERDICTS = { holds: "valid", violated: "invalid", unknown: "unknown" } as const;
 
-/** The mark of a status: a verdict's, or a dot where there is none. The word for it stands elsewhere. */
+/** Draws a status icon without a label: the verdict's shape, or a dot if there is no verdict. */
 export function StatusShape({ status }: { readonly status: Status }): ReactNode {
   if (status !== "idle" && status !== "waiting") return <VerdictShape verdict={VERDICTS[status]} />;
   return (

@@ -12,7 +12,7 @@ import { lower, strongestHeld } from "./verdicts.ts";
 const MOST_ENTRIES = 10_000;
 const AT_REST_MS = 1_000;
 
-/** The map's result in one line, with a link to the map. */
+/** Summarizes the strongest models that hold in one line, with a link to the map. */
 export function StrongestLine(): ReactNode {
   const levels = useKnownLevels();
   const data = useRun((state) => state.data);
@@ -32,7 +32,7 @@ export function StrongestLine(): ReactNode {
       </p>
     );
   if (!hasClients) return null;
-  // A model whose check does not apply must not be reported as having held right below that check.
+  // If a model's check is not applicable, do not report directly below it that the model holds.
   const isUnchecked =
     levels !== undefined &&
     checks?.some(({ name, verdict }) => verdict === "inapplicable" && name in levels.results) === true;
@@ -63,7 +63,7 @@ function titleOf(levels: ReturnType<typeof mapLevelsOf>, name: string): string {
   return lower(levels.find((level) => level.name === name)?.title ?? name);
 }
 
-/** `causal memory and causal convergence` */
+/** Joins items as in `causal memory and causal convergence`. */
 function inWords(words: readonly string[]): string {
   const last = words.at(-1) ?? "";
   return words.length < 2 ? last : `${words.slice(0, -1).join(", ")} and ${last}`;

@@ -4,12 +4,12 @@ import { useRun } from "../../run/state/run-store.ts";
 import { judgeRun } from "./judge-run.ts";
 import { useLevelsStore, type RunLevels } from "./levels-store.ts";
 
-/** Interval between interim verdicts while a run is being computed, ms. */
+/** Interval between interim checks while a run is being computed. */
 const AGAIN_MS = 2_000;
 
 /**
- * Verdicts of the shown run under the models; undefined before the first one and while a question is unanswered. The run
- * is judged again as it grows, and when another one is shown.
+ * Returns the current run's consistency verdicts, and checks it again as it grows or is replaced. Returns undefined
+ * before the first check and until the user has made the lesson's prediction.
  */
 export function useLevels(): RunLevels | undefined {
   const withheld = useLesson(isWithheld);
@@ -26,7 +26,7 @@ export function useLevels(): RunLevels | undefined {
   return useKnownLevels();
 }
 
-/** The same, without starting a checker. */
+/** Returns the same verdicts as `useLevels`, without starting a check. */
 export function useKnownLevels(): RunLevels | undefined {
   const withheld = useLesson(isWithheld);
   const data = useRun((state) => state.data);

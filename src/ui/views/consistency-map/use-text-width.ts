@@ -1,7 +1,7 @@
 import { useLayoutEffect, useState, type RefObject } from "react";
 
 interface TextWidth {
-  /** Of the element's type, px. */
+  /** Font size of the element, in pixels. */
   readonly size: number;
   readonly widthOf: (text: string) => number;
 }
@@ -9,8 +9,8 @@ interface TextWidth {
 const guess: TextWidth = { size: 14, widthOf: (text) => text.length * 7.5 };
 
 /**
- * The width of bold texts in an element's font. Measured at layout, when fonts have loaded, and when the page's width or
- * mode changes, which can change the font size.
+ * Returns a function that measures bold text in an element's font. Updates on layout, after fonts load, and when the
+ * window size or display mode changes, since those can change the font size.
  */
 export function useTextWidth(ref: RefObject<HTMLElement | null>): TextWidth {
   const [text, setText] = useState(guess);
@@ -36,7 +36,7 @@ function widthIn(element: HTMLElement): TextWidth {
   const context = document.createElement("canvas").getContext("2d");
   if (context === null) return guess;
   context.font = `600 ${fontSize} ${fontFamily}`;
-  // On the page all digits are as wide as the widest; a canvas knows only the digits of running text.
+  // The UI uses tabular digits but a canvas measures proportional ones, so measure every digit as 0.
   const widthOf = (text: string): number => context.measureText(text.replace(/\d/g, "0")).width;
   return { size: parseFloat(fontSize), widthOf };
 }

@@ -36,20 +36,20 @@ function violatedBy(title: string, weaker: string): string {
   return `${title} promises all that ${lower(weaker)} promises, and that is not kept: the same operations show it.`;
 }
 
-/** A model's title within a sentence; names and abbreviations stay as they are. */
+/** Lowercases a model's title for use within a sentence. Acronyms are unchanged. */
 export function lower(title: string): string {
   return title === "PRAM" ? title : title.charAt(0).toLowerCase() + title.slice(1);
 }
 
-/** The level to judge next; undefined when all are known. */
+/** Returns the level to check next, or undefined if all have a result. */
 export function nextToJudge(family: Family, results: Results): string | undefined {
   const [strongest, ...rest] = mapLevelsOf(family).map(({ name }) => name);
-  // When the strongest holds, all do. Otherwise the weak ones are quick to judge, and each violation decides the
-  // stronger models, which are slow to judge.
+  // If the strongest level holds, all do. Otherwise start with the weak levels: they are fast to check, and each
+  // violation also decides the stronger, slower levels.
   return [strongest!, ...rest.reverse()].find((name) => results[name] === undefined);
 }
 
-/** The strongest levels that hold: those that no other that holds implies. */
+/** Returns the levels that hold and are not implied by another level that holds. */
 export function strongestHeld(family: Family, results: Results): readonly string[] {
   const levels = mapLevelsOf(family);
   const held = levels.filter(({ name }) => results[name]?.verdict === "valid").map(({ name }) => name);

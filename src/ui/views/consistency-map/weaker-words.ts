@@ -1,6 +1,4 @@
-/**
- * The difference between a model and the next weaker one, from their definitions alone, by the ids of the two.
- */
+/** How each model differs from the next weaker one by definition, keyed by `stronger>weaker` IDs. */
 const WORDS: Readonly<Record<string, string>> = {
   "linearizable>sequential":
     "Sequential asks less: its one order keeps the order of each process, not that of the clock between processes.",
@@ -48,7 +46,7 @@ const WORDS: Readonly<Record<string, string>> = {
     "Read uncommitted asks less: what is read need not have been committed.",
 };
 
-/** One sentence, or undefined where there is nothing to say of the two. */
+/** Returns a sentence on how the weaker model relaxes the stronger one, or undefined if there is none for the pair. */
 export function howWeakerAsksLess(stronger: string, weaker: string): string | undefined {
   return WORDS[`${stronger}>${weaker}`];
 }
@@ -59,7 +57,7 @@ const NEWER = "Everything else counts as newer.";
 const ALONE =
   "Each of the four session guarantees is judged by itself: together they are weaker here than causal.";
 
-/** The meaning of "older" in the session guarantees, which their names leave open. */
+/** Definition of "older" for each session guarantee. */
 const SESSION_WORDS: Readonly<Record<string, string>> = {
   "read-your-writes": `${OLDER}. ${NEWER} ${ALONE}`,
   "monotonic-writes": `${OLDER}. ${NEWER} ${ALONE}`,
@@ -67,7 +65,7 @@ const SESSION_WORDS: Readonly<Record<string, string>> = {
   "writes-follow-reads": `${OLDER}. So is what a writer had read of a key before it wrote over it. ${NEWER} ${ALONE}`,
 };
 
-/** The definition that a session guarantee is judged by; undefined for all other models. */
+/** Returns the definition used to check a session guarantee, or undefined for other models. */
 export function howSessionIsJudged(id: string): string | undefined {
   return SESSION_WORDS[id];
 }

@@ -1,7 +1,7 @@
 import type { LessonPath } from "virtual:gallery-details";
 import { createKept } from "../../shared/components/create-kept.ts";
 
-/** Paths that this reader has made or opened, the newest first. */
+/** Courses that the user has created or opened, newest first. */
 export const useOwnPaths = createKept<{ readonly paths: readonly LessonPath[] }>("lightcone-paths", {
   paths: [],
 });

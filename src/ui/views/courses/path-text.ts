@@ -22,12 +22,12 @@ const shape = z.strictObject({
     .max(200),
 });
 
-/** A path as the file that `courses/` has. */
+/** Serializes a course in the YAML format of the files in `courses/`. */
 export function toFile({ title, says, steps }: Omit<LessonPath, "name">): string {
   return stringify({ "lightcone-path": 1, title, ...(says === undefined ? {} : { says }), steps });
 }
 
-/** Reads a path's file; in words, what is wrong with it and where. */
+/** Parses a course file. On failure, returns a message with the error and its location. */
 export function fromFile(text: string): Result<LessonPath, string> {
   let data: unknown;
   try {
@@ -45,7 +45,7 @@ export function fromFile(text: string): Result<LessonPath, string> {
   return ok({ name, title, ...(says === undefined ? {} : { says }), steps });
 }
 
-/** The address that opens a path in this page, wherever it is. */
+/** Returns a URL fragment that embeds the whole course, so it opens in any deployment of the web app. */
 export const pathHash = async (path: Omit<LessonPath, "name">): Promise<string> =>
   `#/path/${await pack(toFile(path))}`;
 

@@ -6,29 +6,29 @@ import { ownPaths } from "./own-paths.ts";
 
 export type { LessonPath, PathStep } from "virtual:gallery-details";
 
-/** The lesson to go on with. */
+/** Link to the next lesson. */
 export interface Following {
   readonly title: string;
   readonly href: string;
-  /** Why it comes after the one before. */
+  /** Why this lesson follows the previous one. */
   readonly because?: string | undefined;
 }
 
-/** A lesson's place in a path. */
+/** A lesson's position in a course. */
 export interface PlaceInPath {
   readonly path: LessonPath;
-  /** Counted from 1. */
+  /** One-based step number. */
   readonly step: number;
 }
 
 export const START = findPath("start-here");
 
-/** A path of the gallery, or one that this reader has opened or made. */
+/** Finds a course by name among the built-in courses and those the user has opened or created. */
 export function findPath(name: string | undefined): LessonPath | undefined {
   return [...paths, ...ownPaths()].find((path) => path.name === name);
 }
 
-/** The title and address of a step; undefined where the gallery has no such lesson. */
+/** Returns the title and URL of a step, or undefined if the gallery has no such lesson. */
 export function stepOf({ name }: LessonPath, step: PathStep): Following | undefined {
   const { lesson, title = "A lesson", because } = step;
   if (lesson.startsWith("#")) return { title, href: lesson, because };
@@ -36,7 +36,7 @@ export function stepOf({ name }: LessonPath, step: PathStep): Following | undefi
   return entry && { title: entry.title ?? lesson, href: lessonHash(lesson, name), because };
 }
 
-/** What a teacher has prepared for a class holds in the next lesson as well. */
+/** Returns a lesson's URL fragment, carrying over the teacher's classroom settings. */
 function lessonHash(name: string, path?: string): string {
   const { hide, group } = useView.getState();
   return runHash({
@@ -47,23 +47,29 @@ function lessonHash(name: string, path?: string): string {
   });
 }
 
-/** `lesson` is a scenario's name, or an address. Undefined when it is not part of the path. */
+/**
+ * Returns a lesson's position in a course, or undefined if the course does not contain it. `lesson` is a scenario name
+ * or a URL.
+ */
 export function placeIn(path: LessonPath | undefined, lesson: string): PlaceInPath | undefined {
   const index = path?.steps.findIndex((step) => step.lesson === lesson) ?? -1;
   return path === undefined || index < 0 ? undefined : { path, step: index + 1 };
 }
 
-/** The place of a lesson from elsewhere, whose address names no path. */
+/** Finds the position of an external lesson, whose URL does not name a course, in the user's saved courses. */
 export function placeOfAddress(address: string): PlaceInPath | undefined {
   return ownPaths()
     .map((path) => placeIn(path, address))
     .find((place) => place !== undefined);
 }
 
-/** The lesson after this one: on the reader's path, or the one that its document names. Undefined at the end. */
+/**
+ * Returns the next lesson in the user's course or, outside a course, the one that the scenario names. Returns undefined
+ * at the end.
+ */
 export function following(lesson: string, place: PlaceInPath | undefined): Following | undefined {
   if (place !== undefined) {
-    // A step whose lesson is missing is passed over.
+    // Skip steps whose lesson is missing.
     const rest = place.path.steps.slice(place.step);
     return rest.map((step) => stepOf(place.path, step)).find((step) => step !== undefined);
   }
@@ -77,7 +83,7 @@ export function following(lesson: string, place: PlaceInPath | undefined): Follo
   );
 }
 
-/** What the lesson's topic says of why it comes. */
+/** Returns the lesson's `because` text from the course for its topic. */
 function reasonOf(lesson: string): string | undefined {
   const topic = findPath(lesson.slice(0, lesson.indexOf("/")));
   return topic?.steps.find((step) => step.lesson === lesson)?.because;

@@ -1,6 +1,6 @@
 import { createKept } from "../../shared/components/create-kept.ts";
 
-/** Lessons that the reader has been through, by name. */
+/** Names of the lessons that the user has completed. */
 export const useRead = createKept<{ readonly names: readonly string[] }>("lightcone-read", { names: [] });
 
 export function markRead(name: string): void {

@@ -8,7 +8,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
 import { EventWords } from "../common/event-words.tsx";
 
-/** Under the diagram: what is selected or pointed at, and which glyph is what. */
+/** Status line below the diagram. Shows the selected or hovered event and the glyph legend. */
 export function ConeLine(): ReactNode {
   const selection = useSelection((state) => state.selection);
   const hovered = useSelection((state) => state.hovered);
@@ -35,7 +35,7 @@ export function ConeLine(): ReactNode {
   );
 }
 
-/** Both logical times of an event, while the reader wants to see any. */
+/** Shows an event's Lamport and vector timestamps if timestamps are enabled. */
 function Timestamps({ event }: { readonly event: number }): ReactNode {
   const times = useLogicalTimes(event);
   if (times === undefined) return null;
@@ -51,10 +51,10 @@ function Timestamps({ event }: { readonly event: number }): ReactNode {
 }
 
 const FAMILIES: readonly Family[] = ["append", "vote", "client", "other"];
-/** One reply stands for all: of the most frequent family. */
+/** The legend shows one reply glyph, from the first of these families that the run has. Most frequent first. */
 const REPLIES: readonly Family[] = ["append", "other", "vote", "client"];
 
-/** Only the families that this run has, each by the name of its own first message. */
+/** Legend of the message families in this run, each labeled with the name of its first message type. */
 function Keys(): ReactNode {
   const tags = useRun((state) => state.info?.tags);
   if (tags === undefined) return null;

@@ -2,23 +2,23 @@ import type { RunData } from "../../run/data/run-data.ts";
 import { densityOf, type Density, type DensityQuery, type Flow } from "./density.ts";
 import type { TimeColumns } from "./time-columns.ts";
 
-/** Counts of the last drawing of a run. */
+/** Cached counts from a run's last render. */
 interface Known {
-  /** All that the counts depend on but for the stretch of time. */
+  /** All inputs to the counts except the time range. */
   readonly key: string;
   readonly density: Density;
-  /** Place of the first column on the grid. */
+  /** Grid index of the first column. */
   readonly first: number;
   readonly count: number;
-  /** So many columns from the first on are over: no record that is still to be played falls into them. */
+  /** Number of leading columns that are final, because no unplayed record falls in them. */
   readonly over: number;
 }
 
 const lastOf = new WeakMap<RunData, Known>();
 
 /**
- * As `densityOf`, but what the last drawing counted is not counted anew: panning counts the columns that come into
- * sight, and zooming none until columns of another width are drawn.
+ * Cached version of `densityOf`. Panning computes only the newly visible columns, and zooming reuses the counts until
+ * the column width changes.
  */
 export function densityNow(data: RunData, query: DensityQuery, seenEvent: number): Density {
   const { columns } = query;
@@ -82,7 +82,7 @@ interface Stretch {
   readonly lanes: number;
 }
 
-/** Copies a stretch of columns, of all lanes and flows, to where it is in the target. */
+/** Copies a range of columns into the target, for all lanes and flows. */
 function paste(
   target: ReturnType<typeof emptyDensity>,
   targetCount: number,

@@ -7,15 +7,16 @@ import type { Lane } from "./lanes.ts";
 import type { TimeColumns } from "./time-columns.ts";
 
 /**
- * Counts of events by columns of time: exact, from the classes' counts at the columns' edges. Costs in
- * proportion to columns × classes, whatever the length of the run.
+ * Exact event counts per time column, derived from each event class's cumulative counts at the column edges. The cost
+ * is O(columns × classes), independent of the length of the run.
  *
- * `at[lane * columns + column]` counts a lane's events; `flows` the messages that pass the gap under a lane on their
- * way, in the column in which they arrive or are dropped; `lost` those of them that never reached the lane.
+ * Arrays are indexed by `lane * columns + column`. `events` counts a lane's events. `flows` counts the messages that
+ * cross the gap below a lane, in the column where they arrive or are dropped. `lostFromAbove` and `lostFromBelow` count
+ * dropped messages by destination lane.
  */
 export interface Density {
   readonly events: Uint32Array;
-  /** Bright ones first; those that are wholly beside the light cone are counted apart. */
+  /** Counts by message family. Messages entirely outside the light cone are counted separately, as `faded`. */
   readonly flows: ReadonlyMap<Family, Flow>;
   readonly lostFromAbove: Uint32Array;
   readonly lostFromBelow: Uint32Array;
@@ -33,18 +34,18 @@ export interface DensityQuery {
   readonly lanes: readonly Lane[];
   readonly columns: TimeColumns;
   readonly cone?: LightCone | undefined;
-  /** By tag: true of what the reader does not want to see. */
+  /** Whether the user has hidden each message tag. */
   readonly isHidden?: readonly boolean[] | undefined;
 }
 
-/** The counts that one class adds to: found once a drawing, for thousands of lookups. */
+/** Where one event class contributes to the counts. Computed once per render for thousands of lookups. */
 interface Part {
   readonly id: number;
   readonly lane: number;
   readonly from: number;
   readonly family: Family | undefined;
   readonly isLost: boolean;
-  /** Bright are the records before the one bound and from the other on. */
+  /** Records before `pastEnd` or from `futureStart` on are inside the light cone. */
   readonly pastEnd: number;
   readonly futureStart: number;
 }
@@ -112,7 +113,10 @@ function partsOf({ classes, info, lanes, cone, isHidden }: DensityQuery): Part[]
   });
 }
 
-/** Both ends of a message in the cone: it arrives in the past, or is sent in the future. */
+/**
+ * Returns the light cone bounds for a class. Both ends of a message are in the cone if it arrives in the past cone or
+ * is sent in the future cone.
+ */
 function brightOf(one: EventClass, cone: LightCone | undefined): Pick<Part, "pastEnd" | "futureStart"> {
   if (cone === undefined) return { pastEnd: Infinity, futureStart: 0 };
   const future = isDrop(one.kind) ? 0 : (cone.future[one.node] ?? Infinity);

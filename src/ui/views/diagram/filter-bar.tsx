@@ -14,7 +14,7 @@ import { MessageFilter, NodeFilter } from "./filter-menus.tsx";
 import { searchNow } from "./search-now.ts";
 import "./filter-bar.css";
 
-/** Above the diagram: looking for events, which messages and nodes are drawn, which logical time stands at them, and how high lanes are. */
+/** Toolbar above the diagram: event search, message and node filters, timestamp kind, and lane height. */
 export function FilterBar(): ReactNode {
   return (
     <search className="filter-bar" aria-label="Search and filter of the diagram">
@@ -58,7 +58,7 @@ function SearchField(): ReactNode {
   );
 }
 
-/** Number of matching events that were played, and the one at the playhead. */
+/** Returns the search status: the number of matches among played events, and which one is at the playhead. */
 function useFound(): { readonly isAny: boolean; readonly text: string } {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
@@ -77,7 +77,7 @@ function useFound(): { readonly isAny: boolean; readonly text: string } {
   return { isAny: true, text: `${at}${countText(count)}${at === "" ? " found" : ""}${more}` };
 }
 
-/** Moves the playhead and the selection to the next or the last match of what was played. */
+/** Moves the playhead and selection to the next or previous match among played events. */
 function goToMatch(direction: 1 | -1): void {
   const { info, data } = runNow();
   if (info === undefined || data === undefined) return;
@@ -103,7 +103,7 @@ const COMPUTED: Choices = [
   ["vector", "vector"],
 ];
 
-/** Nodes that stamp events themselves count them in their own way: a second count beside it would contradict it. */
+/** Choices when nodes record their own timestamps. Computed ones are not offered because they could contradict them. */
 const OWN: Choices = [
   ["own", "the nodes' stamps"],
   ["none", "no timestamps"],
@@ -133,7 +133,7 @@ function Timestamps(): ReactNode {
   );
 }
 
-/** Fewer lanes have names anyway. */
+/** Up to this many nodes, every lane is already tall enough for its name. */
 const MANY_NODES = 12;
 
 function LaneHeights(): ReactNode {
@@ -154,7 +154,7 @@ function LaneHeights(): ReactNode {
   );
 }
 
-/** Whose the figures of a vector are, from left to right. */
+/** Lists the nodes in the order of a vector timestamp's components. */
 function VectorOrder(): ReactNode {
   const nodes = useRun((state) => state.info?.nodes);
   const names = nodes?.map(({ name }) => name).join(" ") ?? "";

@@ -5,7 +5,7 @@ import { glyphPath } from "../../shared/components/glyphs.ts";
 import { setFilter, toggled, useFilter } from "../../run/state/filter-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 
-/** Chooses the messages to draw, by their names. */
+/** Menu for choosing which message types to draw. */
 export function MessageFilter(): ReactNode {
   const tags = useRun((state) => state.info?.tags ?? NONE);
   const hiddenTags = useFilter((state) => state.hiddenTags);
@@ -28,7 +28,7 @@ export function MessageFilter(): ReactNode {
   );
 }
 
-/** Chooses the nodes that have a lane, and those with a thin one. */
+/** Menu for hiding nodes or collapsing their lanes. */
 export function NodeFilter(): ReactNode {
   const nodes = useRun((state) => state.info?.nodes ?? NONE);
   const hiddenNodes = useFilter((state) => state.hiddenNodes);
@@ -71,7 +71,7 @@ interface MenuProps {
   readonly children: ReactNode;
 }
 
-/** A button that says how much is hidden, and what it opens. */
+/** Popover menu whose button shows the number of hidden items. */
 function Menu({ word, hidden, onAll, children }: MenuProps): ReactNode {
   return (
     <Popover.Root>

@@ -7,16 +7,18 @@ import type { Scene } from "./scene.ts";
 import { pinched, type TimeWindow } from "./time-window.ts";
 import { longestUs, panBy, showWindow, windowNow, zoomBy } from "./view.ts";
 
-/** A press that moved less than this is a click, px. */
+/** Maximum pointer movement, in pixels, that still counts as a click. */
 const CLICK_PX = 4;
-/** Nobody means a shorter area than this, px. */
+/** Narrower drag selections are ignored as accidental. */
 const AREA_PX = 6;
-/** Of a wheel: how far doubles what is shown. A pinch on a touchpad comes as a wheel with Ctrl, in smaller steps. */
+/**
+ * Wheel distances that zoom by a factor of 2. A touchpad pinch arrives as wheel events with Ctrl and smaller deltas.
+ */
 const WHEEL_OCTAVE = 240;
 const PINCH_OCTAVE = 60;
 const LINE_PX = 16;
 
-/** The stretch that is being marked, px from the left of the canvas. */
+/** The range being selected by dragging, in pixels from the left of the canvas. */
 export interface Area {
   readonly left: number;
   readonly width: number;
@@ -31,12 +33,12 @@ interface Finger {
 interface Gesture {
   readonly fingers: Map<number, Finger>;
   moved: number;
-  /** Start of a marked area. */
+  /** X coordinate where a drag selection started. */
   areaFrom?: number;
   pinch?: { readonly window: TimeWindow; readonly at: number; readonly apart: number };
 }
 
-/** Position of a resting pointer on the canvas. */
+/** Position of the hovering pointer on the canvas. */
 export type Pointer = Finger;
 
 type Handler = (event: PointerEvent<HTMLCanvasElement>) => void;
@@ -48,7 +50,10 @@ export interface Gestures {
   >;
 }
 
-/** Pointer and wheel: drag pans, two fingers and the wheel zoom, Shift and drag shows an area, a click selects. */
+/**
+ * Handles pointer and wheel input. Dragging pans, pinching and the wheel zoom, Shift+drag zooms to a range, and a click
+ * selects.
+ */
 export function useGestures(
   canvas: { readonly current: HTMLCanvasElement | null },
   scene: { readonly current: Scene | undefined },
@@ -96,7 +101,7 @@ export function useGestures(
     if (!now.fingers.delete(event.pointerId)) return;
     if (isDone && now.pinch === undefined) finish(now, place);
     setArea(undefined);
-    // A finger that stays goes on panning, and does not click.
+    // A remaining finger continues to pan and does not click.
     delete now.pinch;
     delete now.areaFrom;
   };
@@ -122,13 +127,13 @@ export function useGestures(
   };
 }
 
-/** Tells what is there: when the pointer moves, and when the drawing does under it. */
+/** Updates the hovered event and the readout. Called when the pointer moves or the diagram changes under it. */
 export function pointAt(side: Side, scene: Scene, { x, y }: Finger, isPhone: boolean): void {
   hoverOn(side, pickEvent(scene, x, y, isPhone ? 22 : 12));
   setReadout(readoutAt(scene, x, y));
 }
 
-/** A click on an event selects it, one on a lane's name its node, one beside them nothing. */
+/** Selects the clicked event, or the node of a clicked lane label. A click elsewhere clears the selection. */
 function selectAt(side: Side, scene: Scene, { x, y }: Finger, isPhone: boolean): void {
   const event = pickEvent(scene, x, y, isPhone ? 22 : 12);
   const lane = x < scene.plot.left || x > scene.plot.right ? pickLane(scene, y) : undefined;
@@ -149,7 +154,7 @@ function movePinch(gesture: Gesture, scene: Scene): void {
   showWindow(pinched(pinch.window, pinch, spread(gesture, scene), longestUs()));
 }
 
-/** Middle and distance of two fingers, as shares of the plot. */
+/** Returns the midpoint of two fingers and the distance between them, as fractions of the plot width. */
 function spread({ fingers }: Gesture, { plot }: Scene): { at: number; apart: number } {
   const [a, b] = [...fingers.values()] as [Finger, Finger];
   const width = plot.right - plot.left;
@@ -179,7 +184,10 @@ function placeOf(event: PointerEvent): Finger {
   return { x: event.clientX - box.left, y: event.clientY - box.top };
 }
 
-/** The wheel zooms around the pointer; sideways, or with Shift, it pans; over the names it scrolls. React listens passively, so this is by hand. */
+/**
+ * Zooms around the pointer on wheel events. Horizontal or Shift+wheel pans, and over the lane names the wheel scrolls.
+ * Uses a native listener because React's are passive.
+ */
 function useWheel(
   canvas: { readonly current: HTMLCanvasElement | null },
   scene: { readonly current: Scene | undefined },

@@ -2,7 +2,10 @@ import type { NodeInfo } from "../../../session/index.ts";
 import { addToGroup } from "../../../base/index.ts";
 import { isSystem, nameInGroup, type NodeGroup } from "../../run/data/groups.ts";
 
-/** Lanes of several systems: each system's clients over its replicas, and all of them by the sides of a partition. */
+/**
+ * Orders the lanes of several systems: first by partition side, then by system, with each system's clients above its
+ * replicas.
+ */
 export function groupedOrder(
   ids: readonly number[],
   groups: readonly NodeGroup[],
@@ -15,14 +18,14 @@ export function groupedOrder(
   const cells = systems.map((system) => {
     const clients = (callers.get(system.name) ?? []).flatMap(({ nodes }) => nodes);
     const home = sideOfMost(system.nodes, sideOf);
-    // Clients that a partition does not name reach all sides: they stay with their system.
+    // Clients that the partition does not name can reach all sides, so they stay with their system.
     const places = [
       ...clients.map((id) => ({ id, side: sideOf(id) < 0 ? home : sideOf(id) })),
       ...system.nodes.map((id) => ({ id, side: sideOf(id) })),
     ];
     return places.filter(({ id }) => shown.has(id));
   });
-  // Sorting is stable: within a side the systems keep their order.
+  // The sort is stable, so systems keep their order within a side.
   return cells
     .flat()
     .sort((a, b) => a.side - b.side)
@@ -35,7 +38,7 @@ function sideOfMost(nodes: readonly number[], sideOf: (id: number) => number): n
   return sides.reduce((best, side) => (countOf(side) > countOf(best) ? side : best), sides[0] ?? -1);
 }
 
-/** A lane's name beside that of its group, which stands at the first of its lanes that follow each other. */
+/** A lane's name and its group's name. The group name is drawn only at the first of its consecutive lanes. */
 export interface GroupLabel {
   readonly group: string;
   readonly isFirst: boolean;

@@ -1,7 +1,10 @@
 import { create } from "zustand";
 import type { Lane } from "./lanes.ts";
 
-/** Whether each lane is as high as its name, so that only a part of many lanes is in sight; `fromPx` are scrolled away. */
+/**
+ * Vertical scroll state. If `isTall` is set, every lane is tall enough for its name and the lanes may overflow the
+ * plot. `fromPx` is the scroll offset.
+ */
 export const useLaneWindow = create<{ readonly isTall: boolean; readonly fromPx: number | undefined }>(
   () => ({
     isTall: false,
@@ -9,21 +12,21 @@ export const useLaneWindow = create<{ readonly isTall: boolean; readonly fromPx:
   }),
 );
 
-/** Room for a name, in sizes of its text. */
+/** Height of a lane name, in ems. */
 const NAME_HEIGHT = 1.25;
 
-/** Height of all lanes, px: that of the plot, unless the reader wants to see every name. */
+/** Returns the total height of the lanes in pixels: the plot height, or more if the user chose to show every name. */
 export function heightOfLanes(lanes: number, plotHeight: number, textSize: number): number {
   return useLaneWindow.getState().isTall ? Math.max(plotHeight, lanes * textSize * NAME_HEIGHT) : plotHeight;
 }
 
-/** Heights that are out of sight, px. */
+/** Heights scrolled out of view, in pixels. */
 export interface OutOfSight {
   readonly above: number;
   readonly below: number;
 }
 
-/** Moves lanes that are higher than the plot to where the reader scrolled them: to the first replicas, until then. */
+/** Applies the scroll offset to lanes that overflow the plot. The initial offset shows the first replica. */
 export function scrolled(
   lanes: readonly Lane[],
   height: number,
@@ -41,7 +44,7 @@ export function scrolled(
   };
 }
 
-/** Scrolls the lanes; false where all of them are in sight. */
+/** Scrolls the lanes. Returns false if they all fit in the plot. */
 export function scrollLanes(outOfSight: OutOfSight | undefined, byPx: number): boolean {
   if (outOfSight === undefined) return false;
   const { above, below } = outOfSight;

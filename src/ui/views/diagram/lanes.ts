@@ -4,21 +4,21 @@ import type { FaultSpan } from "../../run/data/fault-spans.ts";
 import { groupsOf } from "../../run/data/groups.ts";
 import { groupedOrder, groupLabels, type GroupLabel } from "./group-lanes.ts";
 
-/** One line of the diagram. */
+/** One node's row in the diagram. */
 export interface Lane {
   readonly node: number;
   readonly name: string;
   readonly isClient: boolean;
   readonly y: number;
-  /** The lane's own height, px. */
+  /** Height in pixels. */
   readonly height: number;
-  /** Clients under the cluster have their words under their bars. */
+  /** Whether this is a client below the replicas, whose labels go below its bars. */
   readonly isUnder: boolean;
-  /** Where a run has several systems. */
+  /** Set if the run has several systems. */
   readonly label?: GroupLabel;
 }
 
-/** Lanes that the reader hid or made thin, by the names of their nodes. */
+/** Names of the nodes whose lanes the user has hidden or collapsed. */
 export interface LaneWishes {
   readonly hiddenNodes: readonly string[];
   readonly thinNodes: readonly string[];
@@ -27,9 +27,9 @@ export interface LaneWishes {
 const NO_WISHES: LaneWishes = { hiddenNodes: [], thinNodes: [] };
 
 /**
- * Lanes from top to bottom: half of the clients, the replicas, the other clients. Replicas stand by the groups of
- * `partition`, so that its wall is one band; clients that it takes in stand over or under it as their replicas do, so that
- * no message of theirs seems to go through the wall.
+ * Lays out lanes from top to bottom: half of the clients, the replicas, and the remaining clients. Replicas are grouped
+ * by the sides of `partition`, so that it appears as a single wall. Clients in the partition are put on their replicas'
+ * side, so that their messages do not appear to cross the wall.
  */
 export function layoutLanes(
   nodes: readonly NodeInfo[],
@@ -49,7 +49,7 @@ export function layoutLanes(
   const groups = groupsOf(nodes);
   const order = groups.length === 0 ? [...above, ...replicas, ...under] : groupedOrder(ids, groups, groupOf);
   const labels = groups.length === 0 ? [] : groupLabels(order, nodes);
-  // The words of operations stand over or under their bars: a client's lane is wider where there is room for them.
+  // Operation labels go above or below their bars, so client lanes are taller if space allows.
   const hasRoom = bottom - top >= order.length * ROOMY;
   const weightOf = (id: number): number => {
     if (thinNodes.includes(nodes[id]!.name)) return THIN_WEIGHT;
@@ -74,7 +74,10 @@ export function layoutLanes(
 
 const NO_GROUP = -1;
 
-/** Those of the first group above, those of the others under the replicas; whoever is in none where there is room. */
+/**
+ * Splits clients into those above and below the replicas. The partition's first group goes above and its other groups
+ * below. The remaining clients balance the two sides.
+ */
 function clientsAround(
   clients: readonly number[],
   groupOf: (id: number) => number,
@@ -89,16 +92,16 @@ function clientsAround(
   };
 }
 
-/** Between two groups, in heights of a lane. */
+/** Gap between two groups, in lane heights. */
 const GAP = 0.4;
 const CLIENT_WEIGHT = 1.5;
 const THIN_WEIGHT = 0.3;
-/** Height of a lane from which on there is room for words between lanes, px. */
+/** Minimum lane height, in pixels, at which labels fit between lanes. */
 const ROOMY = 22;
 
 /**
- * The gaps between neighbouring lanes that a partition cuts, as the heights of its walls. Clients count where they stand
- * among several systems.
+ * Returns the y coordinates of a partition's walls, between adjacent lanes on different sides. Clients are considered
+ * only in runs with several systems.
  */
 export function wallHeights(lanes: readonly Lane[], groups: readonly (readonly number[])[]): number[] {
   const groupOf = (node: number): number => groups.findIndex((group) => group.includes(node));

@@ -2,15 +2,15 @@ import type { NodeInfo } from "../../../session/index.ts";
 import { LETTER } from "../../shared/components/short-name.ts";
 import { groupsOf, nameInGroup } from "../../run/data/groups.ts";
 
-/** Left of a name, and between it and the lanes, px. */
+/** Total padding on both sides of a name, in pixels. */
 const ASIDE = 12;
-/** Of the diagram's width; longer names are shortened. */
+/** Maximum fraction of the diagram's width used for names. Longer names are shortened. */
 const MOST_SHARE = 0.16;
 const MOST_SHARE_ON_PHONE = 0.22;
-/** For two names beside each other: a group's and its node's. */
+/** Maximum fraction on a phone when both the group and node names are shown. */
 const MOST_SHARE_OF_TWO = 0.28;
 
-/** Width that the names of lanes have, px. */
+/** Returns the width of the lane name column, in pixels. */
 export function nameRoom(
   nodes: readonly NodeInfo[],
   textSize: number,
@@ -29,7 +29,7 @@ export function nameRoom(
   return Math.ceil(Math.min(most, Math.max(least, longest * textSize * LETTER + ASIDE)));
 }
 
-/** Letters of a name that fit into that room. */
+/** Returns the number of characters that fit in a name column of the given width. */
 export function lettersIn(room: number, textSize: number): number {
   return (room - ASIDE) / (textSize * LETTER);
 }

@@ -2,7 +2,7 @@ import { countLeading } from "../../../base/index.ts";
 import type { NodePhase } from "../../run/data/node-history.ts";
 import type { Scene } from "./scene.ts";
 
-/** A node's phase over a stretch of the window; undefined before anything is known of it. */
+/** A node's phase during an interval. `phase` is undefined before the node's first known phase. */
 export interface SeenPhase {
   readonly phase: NodePhase | undefined;
   readonly startUs: number;
@@ -10,8 +10,8 @@ export interface SeenPhase {
 }
 
 /**
- * The phases of a node that touch the window, as far as was played. Of several within a pixel the first stands for
- * them, so that a long run draws no more than a short one.
+ * Returns the played phases of a node that overlap the window. Of several phases within one pixel only the first is
+ * returned, so the drawing cost does not grow with the run.
  */
 export function phasesInSight(scene: Scene, node: number): SeenPhase[] {
   const { nodes } = scene.data;
@@ -33,12 +33,15 @@ export function phasesInSight(scene: Scene, node: number): SeenPhase[] {
   return seen;
 }
 
-/** Index of the phase that is in force at `us`; −1 before the first. */
+/** Returns the index of the phase in effect at `us`, or -1 if that precedes the first phase. */
 function firstIn(phases: readonly NodePhase[], us: number): number {
   return countLeading(phases.length, (index) => phases[index]!.timeUs <= us) - 1;
 }
 
-/** A lane's stretch cut where it enters and leaves the light cone of the selection. */
+/**
+ * Splits a lane's interval where it leaves and reenters the selected event's light cone. Returns
+ * `[startUs, endUs, isFaded]` tuples.
+ */
 export function coneParts(
   scene: Scene,
   node: number,

@@ -3,12 +3,12 @@ import { densityShare } from "./drawing/draw-density.ts";
 import type { Lane } from "./lanes.ts";
 import { hitAt, type Scene } from "./scene.ts";
 
-/** From here on lanes are so thin that the pointer is always on one, px. */
+/** Maximum vertical distance, in pixels, at which the pointer picks a lane. */
 const LANE_REACH = 14;
 
 /**
- * The event that a point means: the one drawn there, or far out, where none is drawn by itself, the one of the lane
- * that is nearest in time. −1 when there is none within `reach` px.
+ * Returns the event at a point, or -1 if none is within `reach` pixels. In the density view, where events are not drawn
+ * individually, returns the lane's event nearest in time.
  */
 export function pickEvent(scene: Scene, x: number, y: number, reach: number): number {
   const hit = hitAt(scene.hits, x, y, reach);
@@ -28,7 +28,7 @@ function isPickable({ data, isHidden }: Scene, event: number): boolean {
   return !isDrop(data.columns.kind[event]!) && isHidden?.[data.columns.tag[event]!] !== true;
 }
 
-/** The lane at a height, if one is near. */
+/** Returns the lane nearest to `y`, if it is within `LANE_REACH`. */
 export function pickLane(scene: Scene, y: number): Lane | undefined {
   let best: Lane | undefined;
   for (const lane of scene.lanes) {

@@ -6,17 +6,20 @@ import { pickLane } from "./pick.ts";
 import { columnUs, type Scene } from "./scene.ts";
 import { columnWidthUs } from "./time-columns.ts";
 
-/** Kinds that are named; the others are only among the sum. */
+/** Maximum number of event kinds listed by name. The others appear only in the total. */
 const MOST_NAMES = 3;
 
-/** Counts in the column of time under the pointer; empty where events are drawn one by one. */
+/** Event counts for the time column under the pointer. Empty when events are drawn individually. */
 export const useReadout = create<{ readonly text: string }>(() => ({ text: "" }));
 
 export function setReadout(text: string): void {
   if (useReadout.getState().text !== text) useReadout.setState({ text });
 }
 
-/** `n2 from 393.2 to 393.3 s: 152 events, 120 AppendEntries, 32 timers; 3 dropped`. */
+/**
+ * Returns the readout for a point, such as `n2 from 393.2 to 393.3 s: 152 events, 120 AppendEntries, 32 timers; 3
+ * dropped`.
+ */
 export function readoutAt(scene: Scene, x: number, y: number): string {
   const lane = pickLane(scene, y);
   const { plot, data } = scene;

@@ -1,6 +1,8 @@
 /**
- * Goes over columns and draws neighbours of one look at once. `lookOf` gives a column's look as a number, 0 for
- * nothing; `edges` are pixels, one more than there are columns.
+ * Draws each run of adjacent columns with the same style in one call.
+ *
+ * @param edges - Column edges in pixels, one more than the number of columns.
+ * @param lookOf - Returns a column's style as a number, or 0 to draw nothing.
  */
 export function drawRuns(
   edges: Float64Array,
@@ -20,7 +22,9 @@ export function drawRuns(
   }
 }
 
-/** A rate as a step from 1 to `steps`, on a logarithm that reaches its end at `full`; 0 for none. */
+/**
+ * Maps a rate to a level from 1 to `steps` on a logarithmic scale that saturates at `full`. Returns 0 for a rate of 0.
+ */
 export function stepOf(rate: number, full: number, steps: number): number {
   if (rate <= 0) return 0;
   return Math.max(1, Math.min(steps, Math.ceil((steps * Math.log2(1 + rate)) / Math.log2(1 + full))));

@@ -18,7 +18,10 @@ import { timesNow } from "./times-now.ts";
 import { searchNow } from "./search-now.ts";
 import { windowNow } from "./view.ts";
 
-/** The diagram's scene, from the stores. Part of the diagram, which is fetched after the stage. */
+/**
+ * Canvas and style settings from which `sceneOf` builds a scene. This module loads with the diagram, after the topology
+ * view.
+ */
 
 export interface Surface {
   readonly context: CanvasRenderingContext2D;
@@ -94,11 +97,13 @@ function timestampsFor(
   if (kind === "own" && stamps.size > 0) return (event) => stamps.get(event) ?? "";
   if (times === undefined) return undefined;
   if (kind === "vector") return (event) => times.vector(event)?.join(" ") ?? "";
-  // 0: no event of a node.
+  // A Lamport time of 0 means that the record is not a node's event.
   return (event) => String(times.lamport(event) || "");
 }
 
-/** Two runs beside each other have their lanes in one order: the page's run decides. */
+/**
+ * Returns the partition that determines the lane order. Compared runs use the same order, and run A takes precedence.
+ */
 function firstPartition(data: RunData): FaultSpan | undefined {
   const isPartition = (span: FaultSpan): boolean => span.groups !== undefined;
   const compared = useCompared.getState().data;
@@ -111,19 +116,20 @@ function differenceNow(): Scene["difference"] {
   return at === undefined ? undefined : { atUs: at.timeUs, lanesFromUs };
 }
 
-/** By tag, what the reader hides; undefined when that is nothing. */
+/** Returns whether each tag is hidden, or undefined if none is. */
 function hiddenOf({ tags }: RunInfo, names: readonly string[]): boolean[] | undefined {
   return names.length === 0 ? undefined : tags.map(({ name }) => names.includes(name));
 }
 
-/** Records that a frame can spare the time for while it follows a light cone. */
+/** Maximum number of records scanned per frame when computing a light cone. */
 const MOST_RECORDS = 1_000_000;
 
 const cones = new WeakMap<RunData, LightCone>();
 
 /**
- * The light cone of the selected event up to `seenEvent`; found once and then only followed into the future. Undefined
- * while it is being found, which in a run of many millions takes more than a frame: ask again.
+ * Returns the light cone of the selected event up to `seenEvent`. The cone is cached and extended incrementally.
+ * Returns undefined while it is incomplete, which can take several frames in a run with millions of events; call again
+ * in the next frame.
  */
 export function coneNow(
   data: RunData,

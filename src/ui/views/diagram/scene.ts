@@ -7,7 +7,7 @@ import type { Lane } from "./lanes.ts";
 import type { Palette } from "./drawing/palette.ts";
 import type { Search } from "./search.ts";
 
-/** Everything that one drawing of the diagram needs; made anew for each. */
+/** All inputs for one render of the diagram. Rebuilt for each render. */
 export interface Scene {
   readonly context: CanvasRenderingContext2D;
   readonly palette: Palette;
@@ -15,9 +15,9 @@ export interface Scene {
   readonly data: RunData;
   readonly lanes: readonly Lane[];
   readonly laneOf: readonly (Lane | undefined)[];
-  /** Of lanes that are higher than the plot. */
+  /** Set if the lanes overflow the plot. */
   readonly outOfSight?: OutOfSight | undefined;
-  /** Time to pixels. */
+  /** Scale from time to pixels. */
   readonly x: LinearScale;
   readonly plot: {
     readonly left: number;
@@ -27,7 +27,7 @@ export interface Scene {
   };
   readonly fromUs: number;
   readonly toUs: number;
-  /** The playhead, and what was played so far: nothing later is drawn. */
+  /** Playhead position. `seenUs` and `seenEvent` are the furthest point played; nothing later is drawn. */
   readonly nowUs: number;
   readonly event: number;
   readonly seenUs: number;
@@ -37,21 +37,21 @@ export interface Scene {
   readonly cone: LightCone | undefined;
   readonly textSize: number;
   readonly isPhone: boolean;
-  /** By tag: true of the messages that the reader does not want to see. */
+  /** Whether the user has hidden each message tag. */
   readonly isHidden?: readonly boolean[] | undefined;
-  /** The reader's search: its matches are marked. */
+  /** Current search, whose matches are marked. */
   readonly search?: Search | undefined;
-  /** The logical time written at the events. */
+  /** Returns the logical timestamp that labels an event. */
   readonly timestampOf?: ((event: number) => string) | undefined;
-  /** Operations, by index, that are a witness which the reader came to look at. */
+  /** Indexes of the witness operations to highlight. */
   readonly witness?: ReadonlySet<number>;
-  /** The time at which the compared run diverges, and by node the time from which its lane differs. */
+  /** Time at which the compared run diverges, overall and per node. */
   readonly difference?: { readonly atUs: number; readonly lanesFromUs: readonly number[] } | undefined;
-  /** Something is still being worked out: the next frame shows more. */
+  /** Whether a computation is incomplete, so that another frame must be drawn. */
   readonly isUnfinished?: boolean;
   /** Creates a path that `context` can stroke. A context other than a canvas supplies its own implementation. */
   readonly newPath?: () => Path2D;
-  /** Events as they are drawn, for the pointer. */
+  /** Positions of the drawn events, for hit testing. */
   readonly hits: Hit[];
 }
 
@@ -61,28 +61,28 @@ export interface Hit {
   readonly event: number;
 }
 
-/** Records that were played and lie in the window. */
+/** Returns the number of played records in the window. */
 export function countInWindow({ data, fromUs, toUs, seenEvent }: Scene): number {
   return Math.max(0, Math.min(seenEvent, data.columns.lastAt(toUs)) - data.columns.lastAt(fromUs - 1));
 }
 
-/** Looks that one drawing of columns may have in all, lanes × columns: more would take longer than a frame. */
+/** Maximum number of cells (lanes × columns) that can be drawn within one frame. */
 const MOST_LOOKS = 12_000;
 
-/** The shortest time in a column of counts: that of a pixel, more with many lanes. */
+/** Returns the minimum duration of a density column: one pixel's worth, or more if there are many lanes. */
 export function columnUs({ fromUs, toUs, plot, lanes }: Scene): number {
   const widthPx = plot.right - plot.left;
   return ((toUs - fromUs) / widthPx) * Math.max(1, (lanes.length * widthPx) / MOST_LOOKS);
 }
 
-/** End of the drawn events, px: the furthest point played, or the window's end. */
+/** Returns the x coordinate where drawing ends: the furthest point played, or the end of the window. */
 export function seenX(scene: Scene): number {
   return Math.min(scene.plot.right, scene.x(scene.seenUs));
 }
 
 /**
- * The moment described at the lanes' right ends: the playhead; where that is out of sight the window's right edge, as
- * far as it was played.
+ * Returns the point in time that the state labels on the right describe. This is the playhead if it is visible,
+ * otherwise the window's right edge, limited to the played range.
  */
 export function momentAtEnd({
   data,
@@ -109,7 +109,7 @@ export function font(scene: Scene, isStrong = false): string {
   return `${isStrong ? 600 : 400} ${scene.textSize}px ${scene.palette.sans}`;
 }
 
-/** The event nearest to a point, within `reach` pixels; −1 when there is none. */
+/** Returns the event nearest to a point, or -1 if none is within `reach` pixels. */
 export function hitAt(hits: readonly Hit[], x: number, y: number, reach = 12): number {
   let best = -1;
   let bestDistance = reach;

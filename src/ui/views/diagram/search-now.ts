@@ -3,12 +3,15 @@ import type { RunData } from "../../run/data/run-data.ts";
 import { filterNow } from "../../run/state/filter-store.ts";
 import { Search } from "./search.ts";
 
-/** Work on a search that a frame can spare, ms. */
+/** Time budget per frame for searching. */
 const BUDGET_MS = 4;
 
 const searches = new WeakMap<RunData, { readonly text: string; readonly search: Search }>();
 
-/** The search in a run, and whether all of it was searched; undefined without a search. */
+/**
+ * Advances the current search and returns it, with whether it has covered the whole run. Returns undefined if the query
+ * is empty.
+ */
 export function searchNow(
   info: RunInfo,
   data: RunData,

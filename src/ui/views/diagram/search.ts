@@ -5,23 +5,23 @@ import type { RunData } from "../../run/data/run-data.ts";
 import { eventFilter, type EventFilter } from "../tables/event-filter.ts";
 import { hasWord, searchWords, tokensOf } from "../tables/search-words.ts";
 
-/** Operations looked through between two looks at the clock. */
+/** Number of operations to search between deadline checks. */
 const SLICE = 500;
 
 /**
- * The events that a search means: those whose node, message, timer or kind has every word, faults whose words have
- * them, and the beginnings of operations that do. Which classes of events match is known at once, so counting and going
- * on are as quick in a run of millions; operations are looked through in slices.
+ * Incremental search over a run. Matches events whose node, message, timer or kind contains every query word, as well
+ * as faults and operation invocations whose text does. Events are matched by class, so counting and navigation stay
+ * fast with millions of events. Operations are searched in batches.
  */
 export class Search {
   readonly #data: RunData;
   readonly #info: RunInfo;
   readonly #words: readonly string[];
-  /** Searchable text of a class of events; of single ones. */
+  /** Filters for event classes and for individual events. */
   readonly #classFilter: EventFilter | undefined;
   readonly #filter: EventFilter | undefined;
   #isWanted = new Uint8Array(0);
-  /** Faults and operations that match otherwise than by their class, by event, ascending. */
+  /** Sorted event indexes of the faults and operations that match although their class does not. */
   readonly #faults: number[] = [];
   readonly #operations: number[] = [];
   #seenFaults = 0;
@@ -35,7 +35,7 @@ export class Search {
     this.#filter = eventFilter(info, text, data.faults.texts);
   }
 
-  /** Takes in what is new since the last call, for at most about so long. False: there is more to look at. */
+  /** Searches data added since the last call, for about `budgetMs` at most. Returns false if more remains. */
   extend(budgetMs: number): boolean {
     this.#extendClasses();
     this.#extendFaults();
@@ -48,14 +48,14 @@ export class Search {
     return this.#seenOperations === all.length;
   }
 
-  /** Number of matches before record `end`. */
+  /** Returns the number of matches before record `end`. */
   count(end: number): number {
     const { classes } = this.#data;
     const others = rank(this.#faults, end) + rank(this.#operations, end);
     return classes.countWanted(this.#isWanted, end) + others;
   }
 
-  /** The first match at `from` or later and before `end`, or −1. */
+  /** Returns the first match in [`from`, `end`), or -1 if none. */
   next(from: number, end: number): number {
     const found = [
       this.#data.classes.nextWanted(this.#isWanted, from, end),
@@ -65,7 +65,7 @@ export class Search {
     return found.length === 0 ? -1 : Math.min(...found);
   }
 
-  /** The last match before record `end`, or −1. */
+  /** Returns the last match before record `end`, or -1 if none. */
   previous(end: number): number {
     return Math.max(
       this.#data.classes.previousWanted(this.#isWanted, end),
@@ -81,7 +81,7 @@ export class Search {
   #extendClasses(): void {
     const { list } = this.#data.classes;
     if (this.#isWanted.length === list.length || this.#classFilter === undefined) return;
-    // All records of a class are alike in what the words are looked for in: its first stands for them.
+    // All records of a class have the same searchable text, so testing the first is enough.
     this.#isWanted = Uint8Array.from(list, ({ first }) =>
       this.#classFilter!(this.#data.columns, first) ? 1 : 0,
     );
@@ -102,7 +102,7 @@ export class Search {
     const tokens = tokensOf(operationText(operation, "open"));
     tokens.push(this.#info.nodes[operation.node]?.name.toLowerCase() ?? "");
     if (!this.#hasAll(tokens) || this.#isKnown(operation.invokeEvent)) return;
-    // Two operations may begin with one event: it is one match.
+    // Operations invoked by the same event count as one match.
     if (this.#operations[this.#operations.length - 1] !== operation.invokeEvent)
       this.#operations.push(operation.invokeEvent);
   }

@@ -7,7 +7,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import { windowNow } from "./view.ts";
 
-/** Description of the canvas for screen readers; it stands still while playing. */
+/** Describes the canvas for screen readers. Empty during playback. */
 export function Shown({ id, isPhone }: { readonly id: string; readonly isPhone: boolean }): ReactNode {
   const nodes = useRun((state) => state.info?.nodes);
   const columns = useRun((state) => state.data?.columns);

@@ -23,10 +23,12 @@ import "./space-time.css";
 
 const FilterBar = onDemand(async () => (await import("./filter-bar.tsx")).FilterBar);
 
-/** Lanes pass by so far with one press of a key, px. */
+/** Distance scrolled per key press, in pixels. */
 const KEY_PX = 45;
 
-/** The space-time diagram: one lane a node, time to the right. The events table is its text. */
+/**
+ * Space-time diagram with one lane per node and time running to the right. The events table is its text alternative.
+ */
 export function SpaceTime(): ReactNode {
   const isPhone = useIsPhone();
   return (
@@ -39,13 +41,13 @@ export function SpaceTime(): ReactNode {
   );
 }
 
-/** The diagram's filters, when the reader opened them. */
+/** Shows the filter bar if the user has opened it. */
 export function DiagramFilter(): ReactNode {
   const isOpen = useFilterBar((state) => state.isOpen);
   return <Suspense fallback={null}>{isOpen && <FilterBar />}</Suspense>;
 }
 
-/** The drawing of one run, to be moved about in. Keys work while it has focus. */
+/** Interactive canvas for one run. Keyboard shortcuts apply while it has focus. */
 export function SpaceTimePlot({ label }: { readonly label: string }): ReactNode {
   const canvas = useRef<HTMLCanvasElement>(null);
   const shownId = useId();
@@ -55,7 +57,7 @@ export function SpaceTimePlot({ label }: { readonly label: string }): ReactNode 
   const scene = useDrawing(canvas, pointer, isPhone);
   const { area, handlers } = useGestures(canvas, scene, setPointer, isPhone);
   return (
-    // It has the focus to be moved about in, by keys that Help lists.
+    // Focusable for keyboard navigation. Help lists the keys.
     // oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions
     <div
       className="space-time-plot"
@@ -78,7 +80,7 @@ export function SpaceTimePlot({ label }: { readonly label: string }): ReactNode 
   );
 }
 
-/** Draws again, at most once a frame, whenever something that is drawn changed. Answers with the last scene. */
+/** Redraws the canvas when its inputs change, at most once per frame. Returns a ref to the latest scene. */
 function useDrawing(
   canvas: { readonly current: HTMLCanvasElement | null },
   pointer: { readonly current: Pointer | undefined },

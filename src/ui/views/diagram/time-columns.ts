@@ -1,20 +1,20 @@
 import type { Columns } from "../../run/data/columns.ts";
 
 /**
- * Stretches of time, about a pixel each, in which records are counted when they are too many to be drawn. They lie
- * on a grid that begins at 0 and is as wide as a power of two: panning moves them and never counts anew what stays
- * in sight, and their edges are whole microseconds.
+ * Time buckets, about one pixel wide, in which records are counted when there are too many to draw. They lie on a grid
+ * that starts at 0 with a power-of-two width, so their edges are whole microseconds and panning can reuse the counts of
+ * visible columns.
  */
 export interface TimeColumns {
   readonly widthUs: number;
   readonly count: number;
-  /** Start of each column, µs, and the end of the last. */
+  /** Start of each column, followed by the end of the last one. */
   readonly edgesUs: Float64Array;
-  /** Number of records before each edge: column i holds the records from `bounds[i]` up to `bounds[i + 1]`. */
+  /** Number of records before each edge. Column i holds the records in [`bounds[i]`, `bounds[i + 1]`). */
   readonly bounds: Uint32Array;
 }
 
-/** Columns of at least `usMin`, and less than twice that, over what was played of a window. */
+/** Returns columns that cover the played part of a window. Each is at least `usMin` wide and less than twice that. */
 export function timeColumns(
   columns: Columns,
   window: {
@@ -39,7 +39,7 @@ export function timeColumns(
   return { widthUs, count, edgesUs, bounds };
 }
 
-/** The width of the grid's columns when they are to be at least so wide. */
+/** Returns the smallest power-of-two column width that is at least `usMin`. */
 export function columnWidthUs(usMin: number): number {
   return Math.max(1, 2 ** Math.ceil(Math.log2(usMin)));
 }

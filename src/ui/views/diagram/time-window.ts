@@ -1,17 +1,17 @@
-/** The stretch of time that the diagram shows. Pure arithmetic over µs. */
+/** Time range shown in the diagram, in microseconds. */
 export interface TimeWindow {
   readonly fromUs: number;
   readonly toUs: number;
 }
 
-/** Single microseconds stand apart. */
+/** Minimum window length, at which individual microseconds are distinguishable. */
 export const SHORTEST_US = 10;
 
-/** In usual flights: what the diagram shows unless the reader zooms. */
+/** Default window length, in multiples of the typical message latency. */
 const DEFAULT_FLIGHTS = 56;
 const DEFAULT_FLIGHTS_PHONE = 24;
 
-/** A round length near what shows the flights of messages as slopes. */
+/** Returns a round window length at which messages appear as sloped lines. */
 export function defaultSpanUs(usualFlightUs: number, isPhone: boolean): number {
   const wanted = usualFlightUs * (isPhone ? DEFAULT_FLIGHTS_PHONE : DEFAULT_FLIGHTS);
   const decade = 10 ** Math.floor(Math.log10(Math.max(1, wanted)));
@@ -19,13 +19,13 @@ export function defaultSpanUs(usualFlightUs: number, isPhone: boolean): number {
   return round.reduce((best, one) => (Math.abs(one - wanted) < Math.abs(best - wanted) ? one : best));
 }
 
-/** The window that ends at the playhead, or begins at 0 as long as the run is shorter. */
+/** Returns the window that ends at `timeUs`, or that starts at 0 if `timeUs` is less than the span. */
 export function windowAt(timeUs: number, spanUs: number): TimeWindow {
   const toUs = Math.max(spanUs, timeUs);
   return { fromUs: toUs - spanUs, toUs };
 }
 
-/** Zooms by `factor` (> 1 shows less) around `atUs`, which stays where it is. */
+/** Zooms by `factor` around the fixed point `atUs`. A factor greater than 1 zooms in. */
 export function zoomed(window: TimeWindow, factor: number, atUs: number, longestUs: number): TimeWindow {
   const span = window.toUs - window.fromUs;
   const wanted = Math.min(Math.max(SHORTEST_US, span / factor), Math.max(SHORTEST_US, longestUs));
@@ -34,7 +34,7 @@ export function zoomed(window: TimeWindow, factor: number, atUs: number, longest
   return { fromUs, toUs: fromUs + wanted };
 }
 
-/** Moves by `byUs`, never before the start of the run nor wholly behind its end. */
+/** Pans by `byUs`. The window never starts before 0 or lies entirely after `endUs`. */
 export function panned(window: TimeWindow, byUs: number, endUs: number): TimeWindow {
   const span = window.toUs - window.fromUs;
   const fromUs = Math.min(Math.max(0, window.fromUs + byUs), Math.max(0, endUs - span / 4));
@@ -42,8 +42,8 @@ export function panned(window: TimeWindow, byUs: number, endUs: number): TimeWin
 }
 
 /**
- * The window after two fingers moved: the time that was between them still is, and what was as far apart as they were
- * is as far apart as they are. Places are shares of the window's length.
+ * Returns the window after a pinch gesture. The time at the fingers' midpoint follows the midpoint, and the zoom factor
+ * is the ratio of their distances. Positions are fractions of the window length.
  */
 export function pinched(
   window: TimeWindow,

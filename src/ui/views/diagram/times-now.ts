@@ -1,12 +1,12 @@
 import { LogicalTime } from "../../run/data/logical-time.ts";
 import type { RunData } from "../../run/data/run-data.ts";
 
-/** Records that a frame can spare the time for. */
+/** Maximum number of records processed per frame. */
 const MOST = 400_000;
 
 const known = new WeakMap<RunData, LogicalTime>();
 
-/** The logical times of a run, and whether they are complete: if not, ask again in the next frame. */
+/** Returns a run's logical timestamps and whether they are complete. If they are not, call again in the next frame. */
 export function timesNow(
   data: RunData,
   nodes: number,

@@ -3,10 +3,13 @@ import { useFilter } from "../../run/state/filter-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { timesNow } from "./times-now.ts";
 
-/** Number of events of each node, by its name, that happen before an event or are it. */
+/** Vector timestamp: for each node name, the number of its events that happen before or equal the given event. */
 type NamedVector = readonly (readonly [name: string, count: number])[];
 
-/** The logical times of an event, while the reader wants to see any; no vector for what is no event of a node. */
+/**
+ * Returns an event's logical timestamps if they are enabled. `vector` is undefined for a record that is not a node's
+ * event.
+ */
 export function useLogicalTimes(
   event: number,
 ): { readonly lamport: number; readonly vector: NamedVector | undefined } | undefined {
@@ -23,7 +26,7 @@ export function useLogicalTimes(
   return { lamport: now.times.lamport(event), vector };
 }
 
-/** `n1 217, n2 47, c1 2` */
+/** Formats a vector timestamp, such as `n1 217, n2 47, c1 2`. */
 export function namedVector(vector: NamedVector): string {
   return vector.map(([name, count]) => `${name} ${count}`).join(", ");
 }

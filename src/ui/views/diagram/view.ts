@@ -3,9 +3,9 @@ import { runNow } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { defaultSpanUs, panned, SHORTEST_US, windowAt, zoomed, type TimeWindow } from "./time-window.ts";
 
-/** The stretch of time that the diagram shows, from the stores, and how the reader moves it. */
+/** Derives the diagram's time window from the stores, and implements panning and zooming. */
 
-/** Playing takes the window along; a jump out of sight brings it there. */
+/** Keeps the playhead visible: playback resumes following it, and a seek outside the window recenters on it. */
 usePlayhead.subscribe(({ timeUs, isPlaying }, before) => {
   const { isFollowing, fromUs, spanUs } = useView.getState();
   if (isFollowing || timeUs === before.timeUs || spanUs <= 0) return;
@@ -22,7 +22,7 @@ export function windowNow(isPhone: boolean): TimeWindow {
   return spanUs > 0 ? window : withLastEvent(window);
 }
 
-/** At the end of a run that had long been quiet the window reaches back to what happened last. */
+/** Extends the window back to the last event if a finished run ends with a long idle period. */
 function withLastEvent(window: TimeWindow): TimeWindow {
   const { done, computedUs, data } = runNow();
   const lastUs = data?.columns.timeUs[data.columns.length - 1];
@@ -31,8 +31,10 @@ function withLastEvent(window: TimeWindow): TimeWindow {
 }
 
 /**
- * Zooms by `factor` (> 1 shows less) around `atUs`, which leaves the playhead to itself. Left out, it is the playhead
- * as long as it is followed or in sight, otherwise the middle.
+ * Zooms by `factor`, where a factor greater than 1 zooms in.
+ *
+ * @param atUs - Fixed point of the zoom. Passing it stops following the playhead. Default: the playhead if it is
+ *   visible, otherwise the center.
  */
 export function zoomBy(factor: number, isPhone: boolean, atUs?: number): void {
   const now = windowNow(isPhone);
@@ -49,23 +51,23 @@ export function panBy(shareOrUs: number, isPhone: boolean, isShare = true): void
   showWindow(panned(now, byUs, playheadNow().seenUs));
 }
 
-/** Shows a stretch of time, no shorter than can be shown. */
+/** Shows a time range, widened to the minimum window length if necessary. */
 export function showWindow({ fromUs, toUs }: TimeWindow, isFollowing = false): void {
   const spanUs = Math.max(SHORTEST_US, toUs - fromUs);
   setView({ fromUs: Math.max(0, fromUs), spanUs, isFollowing });
 }
 
-/** No window is longer than the run. */
+/** Returns the maximum window length, which is the duration of the run. */
 export function longestUs(): number {
   return runNow().info?.untilUs ?? 1;
 }
 
-/** All that was played so far. */
+/** Fits the window to the played range. */
 export function fit(): void {
   showWindow({ fromUs: 0, toUs: Math.max(1_000, playheadNow().seenUs) });
 }
 
-/** Back to the usual stretch that ends at the playhead. */
+/** Restores the default window, which follows the playhead. */
 export function follow(): void {
   setView({ isFollowing: true, spanUs: 0 });
 }

@@ -5,7 +5,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import { fit, follow, windowNow, zoomBy } from "./view.ts";
 
-/** Length of the shown window, and buttons for zooming. */
+/** Shows the window length and the zoom buttons. */
 export function ZoomTools({ isPhone = false }: { readonly isPhone?: boolean }): ReactNode {
   const isFollowing = useView((state) => state.isFollowing);
   useView((state) => state.spanUs);
@@ -33,7 +33,7 @@ export function ZoomTools({ isPhone = false }: { readonly isPhone?: boolean }): 
   );
 }
 
-/** Opens the bar over the diagram; tells how much is filtered while it is closed. */
+/** Toggles the filter bar. Shows the number of active filters while the bar is closed. */
 function FilterButton(): ReactNode {
   const isOpen = useFilterBar((state) => state.isOpen);
   const count = useFilter(

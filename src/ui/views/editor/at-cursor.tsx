@@ -8,7 +8,7 @@ import { entryOnLine } from "./place.ts";
 
 const LOOK_AFTER_MS = 120;
 
-/** The format's description of the text at the cursor; for a fault the way to its moment. */
+/** Shows the schema description of the text at the cursor. For a fault, also shows a button that seeks to its time. */
 export function AtCursor({ cursor }: { readonly cursor: number }): ReactNode {
   const [at, setAt] = useState<{ readonly words: string; readonly fault: number } | undefined>(undefined);
   useEffect(() => {

@@ -12,7 +12,7 @@ import { lastMove, markMove } from "./last-move.ts";
 import { look } from "./look.ts";
 import { toDiagnostics } from "./problems.ts";
 
-/** CodeMirror over the draft: what is typed goes there, and what changes there is shown. */
+/** CodeMirror extensions. Edits are written to the draft store, and draft changes are applied to the editor. */
 
 const extensions: readonly Extension[] = [
   basicSetup,
@@ -35,12 +35,14 @@ const extensions: readonly Extension[] = [
   }),
 ];
 
-/** The text and the cursor with which the editor was left; what was undone in it is forgotten. */
+/** Text and selection when the editor was last closed. The undo history is not saved. */
 let kept: Pick<EditorState, "doc" | "selection"> | undefined;
 
 /**
- * Puts an editor into `parent`. `onCursor` hears where the cursor is, `onList` that the list of problems is wanted. The
- * answer takes it away again.
+ * Mounts an editor in `parent` and returns a function that unmounts it.
+ *
+ * @param onCursor - Called with the cursor offset when it changes.
+ * @param onList - Called when the user requests the list of problems.
  */
 export function openEditor(
   parent: HTMLElement,
@@ -75,7 +77,7 @@ function show(view: EditorView, { text, errors, checked }: Draft): void {
   if (checked === text) view.dispatch(setDiagnostics(view.state, toDiagnostics(view.state.doc, errors)));
 }
 
-/** Only what differs is replaced, so that the cursor and what is in sight stay. */
+/** Replaces only the changed range, to preserve the cursor and scroll position. */
 function replace(view: EditorView, text: string): void {
   const before = view.state.doc.toString();
   const least = Math.min(before.length, text.length);

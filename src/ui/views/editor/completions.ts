@@ -10,7 +10,7 @@ import { formatNow } from "./format.ts";
 import { placesToWrite, type Place } from "./place.ts";
 import { suggestionsAt, type Suggestion } from "./suggest.ts";
 
-/** Completions at the cursor, from the format and the document's own names. */
+/** Returns completions at the cursor, from the schema and the names defined in the scenario. */
 export function completeScenario(context: CompletionContext): CompletionResult | null {
   const format = formatNow();
   if (format === undefined) return null;
@@ -25,7 +25,7 @@ export function completeScenario(context: CompletionContext): CompletionResult |
   return null;
 }
 
-/** After `key: ` and after an opening bracket something is to be written: the list opens by itself. */
+/** Returns whether completion should open automatically, which it does after `key: `, a comma or an opening bracket. */
 function invites(text: string, offset: number): boolean {
   return /(: |[[{] ?|, )$/.test(text.slice(Math.max(0, offset - 2), offset));
 }
@@ -39,7 +39,7 @@ function option(
   { index, cursor }: { readonly index: number; readonly cursor: number },
 ): Completion {
   const { text: label, kind, beside, says } = suggestion;
-  // Text behind the cursor is replaced too when it is the rest of the completed word.
+  // Also replace the text after the cursor if it is the rest of the completed word.
   const rest = label.endsWith(text.slice(cursor, place.to)) ? place.to - cursor : 0;
   const insert = textOf(suggestion, { ...place, to: cursor + rest }, text);
   return {
@@ -54,7 +54,7 @@ function option(
 
 interface Insert {
   readonly snippet: string;
-  /** The inserted text opens the next completion at once. */
+  /** Whether to start another completion immediately after the insertion. */
   readonly asksOn: boolean;
 }
 
@@ -69,7 +69,7 @@ function textOf({ text, kind, holds }: Suggestion, place: Place, document: strin
   return { snippet: `${escape(text)}:${body}`, asksOn: true };
 }
 
-/** Within braces a comma ends a value: what has one is put in quotes there. */
+/** Quotes a value if it contains a character, such as a comma, that is unsafe in YAML flow style. */
 function quoted(text: string, kind: Suggestion["kind"], { from, isFlow }: Place, document: string): string {
   const isQuoted = /["']/.test(document[from - 1] ?? "");
   return kind === "value" && isFlow && !isQuoted && /[,()*]/.test(text) ? `"${text}"` : text;

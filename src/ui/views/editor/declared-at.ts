@@ -2,8 +2,8 @@ import { schemasAt, type JsonSchema } from "../../../session/index.ts";
 import type { Place } from "./place.ts";
 
 /**
- * The schemas at a path as they are declared, with the description that a choice of forms has as a whole: where
- * `schemasAt` answers with the forms.
+ * Returns the schemas declared at a path. Unlike `schemasAt`, does not expand unions, so a union's own description is
+ * preserved.
  */
 export function declaredAt(root: JsonSchema, path: Place["path"], data: unknown): readonly JsonSchema[] {
   const last = path.at(-1);

@@ -7,31 +7,31 @@ import { runNow, useRun, type RunState } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 
 /**
- * The text in the editor, which need not be the run's:
+ * The editor's text, which may differ from the run's scenario:
  *
- *   typed ──60 ms──▶ checked by the engine ──400 ms without typing, nothing wrong──▶ an edit of the run
+ *     edit ──60 ms──▶ validate ──400 ms idle, no errors──▶ apply to the run
  *
- * Invalid text stays here with its errors, and the run stays that of the last valid text. When the run's text changes
- * from elsewhere (a fault, undo, another branch) the editor follows, unless there is unsaved text here: then both
- * are kept, and the reader chooses.
+ * Invalid text stays in the draft with its errors, and the run keeps the last valid text. When the run's text changes
+ * externally (a fault, undo, or a branch switch), the editor follows. If there are unsaved edits, both versions are
+ * retained and the user chooses one.
  *
- * A document that could not be opened is corrected here: it has no run, and opens as soon as nothing is wrong with it.
+ * A scenario that failed to open is also fixed here. It has no run, and opens as soon as it is valid.
  */
 export interface Draft {
   readonly text: string;
-  /** The run's text that this one was written over. */
+  /** The run's text that this draft is based on. */
   readonly base: string;
-  /** Errors of `checked`. */
+  /** Errors in `checked`. */
   readonly errors: readonly InputError[];
-  /** The text that was checked last; another than `text` while typing. */
+  /** Most recently validated text. Differs from `text` during typing. */
   readonly checked: string | undefined;
-  /** The run's text, when it changed while there was text here that is not saved. */
+  /** The run's new text, if it changed while the draft had unsaved edits. */
   readonly theirs: string | undefined;
 }
 
-/** Pause that ends a burst of typing, ms: problems appear within 150 ms. */
+/** Debounce delay for validation, chosen so that errors appear within 150 ms. */
 const CHECK_AFTER_MS = 60;
-/** Without typing for so long a valid text becomes the run's, ms. */
+/** Idle time after which valid text is applied to the run. */
 const APPLY_AFTER_MS = 400;
 
 const empty: Draft = { text: "", base: "", errors: [], checked: undefined, theirs: undefined };
@@ -41,12 +41,12 @@ const draftNow = (): Draft => useDraft.getState();
 
 let checkTimer: ReturnType<typeof setTimeout> | undefined;
 let applyTimer: ReturnType<typeof setTimeout> | undefined;
-/** The text that the run is being changed to: it comes back as the run's, and is no change from elsewhere. */
+/** Text currently being applied to the run. When the run reports it back, it is not an external change. */
 let sent: string | undefined;
 
 if (runNow().refused === undefined) follow(runNow().info?.text);
 else correct(runNow());
-// The engine loads what it needs for texts that may name anything with the first that it checks: before the first mistake.
+// Warm up the validator. The engine loads its modules on the first check, which should not delay the first error.
 if (draftNow().text !== "") void checkText(draftNow().text);
 useRun.subscribe((run, before) => {
   const { info, refused } = run;
@@ -60,7 +60,7 @@ export function isSaved({ text, base }: Draft): boolean {
   return text === base;
 }
 
-/** The reader wrote something. */
+/** Updates the draft with the user's edit and schedules validation and applying. */
 export function write(text: string): void {
   if (text === draftNow().text) return;
   useDraft.setState({ text });
@@ -76,7 +76,7 @@ export function takeTheirs(): void {
   adopt(theirs ?? base);
 }
 
-/** Keeps the text written here; it becomes the run's when it is valid. */
+/** Keeps the draft's text and applies it to the run if it is valid. */
 export function keepMine(): void {
   const { theirs, base } = draftNow();
   useDraft.setState({ base: theirs ?? base, theirs: undefined });
@@ -92,18 +92,18 @@ function follow(text: string | undefined): void {
   else useDraft.setState(text === draft.base ? { theirs: undefined } : { theirs: text });
 }
 
-/** A text that a run has is valid: it is the run's. */
+/** Replaces the draft with a run's text, which is known to be valid. */
 function adopt(text: string): void {
   clearTimeout(checkTimer);
   clearTimeout(applyTimer);
   useDraft.setState({ text, base: text, errors: [], checked: text, theirs: undefined });
 }
 
-/** Takes the text of a document that could not be opened, with its mistakes. */
+/** Loads the text and errors of a scenario that failed to open. */
 function correct({ refused, errors }: RunState): void {
   const text = refused?.text ?? "";
   useDraft.setState({ text, base: "", errors, checked: text, theirs: undefined });
-  // The list of mistakes may have been closed before the editor was there.
+  // The error list may have been dismissed before the editor loaded.
   if (errors.length === 0) void check();
 }
 
@@ -116,7 +116,10 @@ async function check(): Promise<readonly InputError[] | undefined> {
   return errors;
 }
 
-/** The list above the editor of a refused document is of the text as it is now; it goes when the document opens. */
+/**
+ * Keeps the error list of a rejected scenario in sync with the edited text. The list disappears when the scenario
+ * opens.
+ */
 function followMistakes(errors: readonly InputError[]): void {
   const { refused, errors: listed } = runNow();
   if (refused === undefined || listed.length === 0 || errors.length === 0) return;

@@ -3,22 +3,22 @@ import { declaredAt } from "./declared-at.ts";
 import type { Place } from "./place.ts";
 import { valueText } from "./suggest.ts";
 
-/** The format's description of a key or a value. */
+/** Schema documentation for a key or value. */
 export interface Explanation {
-  /** `network.loss`. */
+  /** Dotted path, such as `network.loss`. */
   readonly path: string;
   readonly says: string;
-  /** "a probability", "a list". */
+  /** Type description, such as "a probability" or "a list". */
   readonly kind: string;
   readonly fallback: string | undefined;
-  /** Examples, or all that is accepted when `isAll`. */
+  /** Example values, or all accepted values if `isAll` is set. */
   readonly accepted: readonly string[];
   readonly isAll: boolean;
 }
 
 const MOST_ACCEPTED = 12;
 
-/** Undefined where the format says nothing. */
+/** Returns the documentation for a location, or undefined if the schema does not cover it. */
 export function explain(root: JsonSchema, place: Place, text: string): Explanation | undefined {
   const path = place.part === "key" ? [...place.path, text.slice(place.from, place.to)] : place.path;
   const declared = declaredAt(root, path, place.data);

@@ -1,7 +1,10 @@
 import { create } from "zustand";
 import type { JsonSchema } from "../../../session/index.ts";
 
-/** The format's schema, fetched once, beside the page. Without it nothing is offered or explained. */
+/**
+ * The scenario JSON Schema, fetched once from the web app's directory. Completion and help are unavailable until it
+ * loads.
+ */
 export const useFormat = create<JsonSchema | undefined>(() => undefined);
 
 let asked = false;
@@ -21,7 +24,10 @@ export function loadFormat(): void {
 
 export const formatNow = (): JsonSchema | undefined => useFormat.getState();
 
-/** What the file refers to stands in its first part; what stands beside a reference is the place's own. */
+/**
+ * Parses the schema and inlines each `$ref` as `callPolicy`, which must precede its references in the file. Properties
+ * next to a `$ref` take precedence.
+ */
 export function readFormat(text: string): JsonSchema {
   let shared: object | undefined;
   return JSON.parse(text, (key, value: unknown) => {

@@ -3,7 +3,7 @@ import { explain, type Explanation } from "./explain.ts";
 import { formatNow } from "./format.ts";
 import { placeAt } from "./place.ts";
 
-/** The format's description of the key or value under the pointer. */
+/** Tooltip with the schema description of the key or value under the pointer. */
 export const hoverHelp = hoverTooltip((view, offset) => {
   const format = formatNow();
   const text = view.state.doc.toString();
@@ -13,7 +13,7 @@ export const hoverHelp = hoverTooltip((view, offset) => {
   return { pos: place.from, end: place.to, above: true, create: () => ({ dom: render(explanation) }) };
 });
 
-/** The same words for the line under the editor: what only a pointer could reach would be no help. */
+/** Returns the same help as the tooltip for the line below the editor, so that it is accessible without a pointer. */
 export function explanationAt(text: string, offset: number): Explanation | undefined {
   const format = formatNow();
   const place = format === undefined ? undefined : placeAt(text, offset);

@@ -1,7 +1,7 @@
 import { StateEffect, StateField, type Extension, type Text } from "@codemirror/state";
 import { Decoration, EditorView, type DecorationSet } from "@codemirror/view";
 
-/** Offsets of lines that a change from elsewhere wrote. */
+/** Offsets of the lines written by an external change. */
 const moved = StateEffect.define<readonly number[]>();
 const line = Decoration.line({ class: "cm-moved" });
 
@@ -15,7 +15,10 @@ const marks = StateField.define<DecorationSet>({
   provide: (field) => EditorView.decorations.from(field),
 });
 
-/** Marks the lines that the last change from elsewhere wrote: a fault on the stage, a component that was added, an undo. */
+/**
+ * Highlights the lines written by the last external change, such as a fault added in the topology view, a new
+ * component, or an undo.
+ */
 export const lastMove: Extension = [
   marks,
   EditorView.theme({
@@ -26,7 +29,9 @@ export const lastMove: Extension = [
   }),
 ];
 
-/** Marks the lines of `after` that `before` has not, from `from` to `to`, and brings the first into sight. */
+/**
+ * Highlights the lines of `after` between `from` and `to` that are not in `before`, and scrolls the first into view.
+ */
 export function markMove(
   before: string,
   after: Text,

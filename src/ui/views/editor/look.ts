@@ -4,8 +4,8 @@ import { EditorView } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 
 /**
- * The page's own colours: keys are strong, values plain, what only holds things together is quiet. A hue would mean
- * something of the simulated system here as elsewhere, so there is none but for what is wrong.
+ * Monochrome syntax highlighting: bold keys, plain values, muted punctuation. Hues have meanings in the simulated
+ * system throughout the UI, so only errors are colored.
  */
 const words = HighlightStyle.define([
   { tag: tags.propertyName, color: "var(--ink)", fontWeight: "var(--weight-strong)" },

@@ -1,7 +1,7 @@
 import { knownPaths, type JsonSchema } from "../../../session/index.ts";
 import type { Place } from "./place.ts";
 
-/** Words that stand for nodes in faults, as the engine knows them (a test compares the two). */
+/** Node selectors for faults. A test checks that they match the engine's. */
 export const SELECTORS: Readonly<Record<string, string>> = {
   leader: "whoever leads when the fault strikes",
   follower: "the first that follows",
@@ -15,13 +15,13 @@ const LINK_ENDS: Readonly<Record<string, string>> = {
   all: "replicas and clients",
 };
 
-/** A name that a document gives to something, and what it is. */
+/** A name defined in a scenario, with a description of what it refers to. */
 export interface Name {
   readonly name: string;
   readonly what: string;
 }
 
-/** The names that may stand as a value at a place where the schema asks for one. */
+/** Returns the names that are valid values at a location whose schema expects a name. */
 export function namesFor(root: JsonSchema, { path, data }: Place, schema: JsonSchema): readonly Name[] {
   const [section, second] = path;
   const key = path.findLast((part) => typeof part === "string");
@@ -45,7 +45,7 @@ export function namesFor(root: JsonSchema, { path, data }: Place, schema: JsonSc
   return section === "network" || section === "view" ? nodes : [];
 }
 
-/** The names that may be keys of a map at a place. */
+/** Returns the names that are valid map keys at a location. */
 export function keyNamesFor({ path, data }: Place): readonly Name[] {
   const [section] = path;
   const isNamed = section === "services" || section === "clients";
@@ -66,7 +66,7 @@ function speaksOfNodes({ description = "", type, enum: values }: JsonSchema): bo
   return type === "string" && values === undefined && /\b(replica|node)\b/.test(description);
 }
 
-/** Of all systems; only of one where the path leads into it. */
+/** Returns the replicas of all systems, or of one system if the path points into it. */
 export function replicasOf(data: unknown, path: Place["path"] = []): Name[] {
   const services = Object.entries(mapIn(data, "services"));
   if (services.length === 0) return named(field(field(data, "cluster"), "nodes") ?? 3, "n", "a replica");
@@ -95,7 +95,7 @@ function groupNames(data: unknown): Name[] {
   return [...systemNames(data).map(({ name }) => ({ name, what: "all of its replicas" })), ...clients];
 }
 
-/** Roles that a system has to be named for, where there are several. */
+/** Roles that must be qualified with a system name if there are several systems. */
 const ROLES = ["leader", "follower", "followers"];
 
 function rolesOf(data: unknown): Name[] {
@@ -111,7 +111,7 @@ function regionsOf(data: unknown): Name[] {
   return Object.keys(mapIn(field(data, "network"), "regions")).map((name) => ({ name, what: "a region" }));
 }
 
-/** Limit of the offered names. */
+/** Maximum number of node names suggested per group. */
 const MOST_NAMES = 50;
 
 function named(value: unknown, letter: string, what: string): Name[] {

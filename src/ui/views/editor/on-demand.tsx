@@ -8,12 +8,12 @@ const Editor = soonOnDemand(
 );
 const SeedField = onDemand(async () => (await import("./seed-field.tsx")).SeedField);
 
-/** The editor and its library come when somebody wants to write. */
+/** Shows the scenario editor, which is loaded on demand together with CodeMirror. */
 export function ScenarioView(): ReactNode {
   return <Editor />;
 }
 
-/** The seed as a button that asks for another. */
+/** Shows the seed as a button that opens a form to change it. */
 export function Seed({ seed }: { readonly seed: string }): ReactNode {
   const [isWanted, setWanted] = useState(false);
   if (!isWanted) return <SeedButton seed={seed} onClick={() => setWanted(true)} />;

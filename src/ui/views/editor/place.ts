@@ -1,28 +1,28 @@
 import { isAlias, isMap, isScalar, isSeq, parseDocument, type Document, type Scalar } from "yaml";
 
-/** A place in a document that may not be finished: which key or value is being written or pointed at. */
+/** Location of the key or value being edited or hovered in a scenario that may be incomplete. */
 export interface Place {
-  /** Of the value; of a key: of the map that it is in. */
+  /** Path of the value or, for a key, of the map that contains it. */
   readonly path: readonly (string | number)[];
   readonly part: "key" | "value";
-  /** The key or value as it stands in the text. */
+  /** Text range of the key or value. */
   readonly from: number;
   readonly to: number;
-  /** Within `{ }` or `[ ]`, where all is on one line. */
+  /** Whether the location is inside a YAML flow collection (`{ }` or `[ ]`). */
   readonly isFlow: boolean;
-  /** The document as plain data, without what is being written. */
+  /** The scenario as plain data, excluding the word being edited. */
   readonly data: unknown;
 }
 
-/** Text that no scenario holds: stands for the word at the cursor while the place is looked for. */
+/** Placeholder for the word at the cursor. It does not occur in scenarios. */
 const MARK = "‸";
-/** Larger documents are edited without help. */
+/** Completion and help are disabled for longer texts. */
 const MOST_CHARACTERS = 200_000;
 const WORD = "[\\w./*()%+-]*";
 
 /**
- * Suggestions at `offset`, the likelier first. The word there is taken out and a mark is put in its place, as a
- * key or as a value; the parser, which mends what it can, then says where that mark is. Nothing for a comment.
+ * Returns the possible locations at `offset`, most likely first, or none inside a comment. Replaces the word at the
+ * cursor with a placeholder, as a key or as a value, and finds it using the error-tolerant YAML parser.
  */
 export function placesToWrite(text: string, offset: number): readonly Place[] {
   if (text.length > MOST_CHARACTERS || isComment(text, offset)) return [];
@@ -40,7 +40,7 @@ export function placesToWrite(text: string, offset: number): readonly Place[] {
   });
 }
 
-/** The key or value that stands at `offset`. */
+/** Returns the location of the key or value at `offset`. */
 export function placeAt(text: string, offset: number): Place | undefined {
   if (text.length > MOST_CHARACTERS) return undefined;
   const document = parse(text);
@@ -53,7 +53,7 @@ export function placeAt(text: string, offset: number): Place | undefined {
   return { ...found.where, from, to, data: toPlain(document) };
 }
 
-/** Index of the list entry on the line of `offset`; −1 for none. */
+/** Returns the index of the list entry on the line containing `offset`, or -1 if none. */
 export function entryOnLine(text: string, offset: number, list: string): number {
   if (text.length > MOST_CHARACTERS) return -1;
   const node: unknown = parse(text).get(list, true);
@@ -79,7 +79,7 @@ function findMark(text: string, word: { readonly from: number; readonly to: numb
   const { scalar, where } = found;
   const data = toPlain(document);
   if (scalar.value === MARK && scalar.type === "PLAIN") return { ...where, ...word, data };
-  // The mark is one word of a longer value, or stands in quotes: the whole value is replaced.
+  // The placeholder is part of a longer or quoted value, so replace from the start of that value.
   const start = scalar.range![0] + (scalar.type === "PLAIN" ? 0 : 1);
   const isOneLine = !text.slice(start, scalar.range![1]).includes("\n");
   return where.part === "value" && isOneLine && start <= word.from
@@ -124,7 +124,7 @@ function firstOf<T, R>(items: readonly T[], look: (item: T, index: number) => R 
   return undefined;
 }
 
-/** As far as it can be read; what holds the mark is left out. */
+/** Converts the parsable part of the YAML document to plain data, omitting the placeholder. */
 function toPlain({ contents }: Document): unknown {
   return plainOf(contents, 0);
 }

@@ -5,7 +5,7 @@ import { useDraft } from "./draft.ts";
 import { rangeOf, toDiagnostics } from "./problems.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
-/** Every problem as a line: a button that goes there, what is accepted, and the nearest name to take instead. */
+/** Lists all validation errors, one per line. */
 export function ProblemList({ frame }: { readonly frame: HTMLElement | null }): ReactNode {
   const errors = useDraft((state) => state.errors);
   if (errors.length === 0) return null;
@@ -26,7 +26,7 @@ interface ProblemProps {
   readonly error: InputError;
 }
 
-/** One problem: where it is, what was found, the nearest name to take instead, and what is accepted. */
+/** Shows one error: a link to its location, the value found, a suggested fix, and the accepted values. */
 export function Problem({ frame, error }: ProblemProps): ReactNode {
   const { line, column, problem, found, nearest, accepted = [] } = error;
   const isNew = found !== undefined && !problem.includes(found);

@@ -3,7 +3,7 @@ import type { Text } from "@codemirror/state";
 import type { EditorView } from "@codemirror/view";
 import type { InputError } from "../../../base/index.ts";
 
-/** The engine's errors, at their places in the text. */
+/** Converts the engine's errors to CodeMirror diagnostics. */
 export function toDiagnostics(document: Text, errors: readonly InputError[]): Diagnostic[] {
   return errors.map((error) => {
     const { from, to } = rangeOf(document, error);
@@ -24,7 +24,7 @@ interface Range {
   readonly to: number;
 }
 
-/** From the place that the error names to the end of the word, the quotes or the brackets that begin there. */
+/** Returns the range from an error's position to the end of the word, quoted string or bracket that starts there. */
 export function rangeOf(document: Text, { line, column }: InputError): Range {
   if (line < 1 || line > document.lines) return { from: 0, to: Math.min(1, document.length) };
   const { from: start, to: end, text } = document.line(line);
@@ -36,7 +36,7 @@ export function rangeOf(document: Text, { line, column }: InputError): Range {
   return to <= end ? { from, to } : { from: Math.max(start, Math.min(from, end - 1)), to: end };
 }
 
-/** The misspelt name gives way to the nearest known one. */
+/** Returns a quick fix that replaces a misspelled name with the closest known one. */
 function fixOf(
   document: Text,
   error: InputError,
@@ -47,7 +47,7 @@ function fixOf(
   const at = document.sliceString(from, from + found.length + 1).indexOf(found);
   if (at < 0) return undefined;
   const apply = (view: EditorView, start: number): void => {
-    // The diagnostic moved with the text: what was found is looked for again where it stands now.
+    // The diagnostic moves with edits, so search for the text again at its current position.
     const now = view.state.doc.sliceString(start, start + found.length + 1).indexOf(found);
     if (now < 0) return;
     view.dispatch({
@@ -59,7 +59,7 @@ function fixOf(
   return { name: `Change to ${nearest}`, apply };
 }
 
-/** The text for screen readers and for the list of problems. */
+/** Returns the plain-text message for screen readers and the list of problems. */
 function messageOf({ problem, found, nearest, accepted = [] }: InputError): string {
   const parts = [problem];
   if (found !== undefined && !problem.includes(found)) parts.push(`found ${found}`);

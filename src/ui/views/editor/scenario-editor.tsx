@@ -19,7 +19,7 @@ export function ScenarioEditor(): ReactNode {
   return <Editor />;
 }
 
-/** The scenario as text: an edit runs at once, what is wrong with it is shown where it is. */
+/** YAML editor for the scenario. Valid edits run automatically, and errors are shown inline. */
 function Editor(): ReactNode {
   const [frame, setFrame] = useState<HTMLDivElement | null>(null);
   const [cursor, setCursor] = useState(0);
@@ -49,7 +49,7 @@ function Editor(): ReactNode {
   );
 }
 
-/** Told without being asked; the others are in the list. */
+/** Shows the first error while the full list is closed. */
 function FirstProblem({ frame }: { readonly frame: HTMLElement | null }): ReactNode {
   const first = useDraft((state) => state.errors[0]);
   return (
@@ -59,7 +59,7 @@ function FirstProblem({ frame }: { readonly frame: HTMLElement | null }): ReactN
   );
 }
 
-/** Whether the run is of this text. */
+/** Shows whether the current run reflects the editor's text. */
 function Standing({
   isListed,
   onList,
@@ -91,7 +91,7 @@ function Standing({
   );
 }
 
-/** The run's text changed while there was unsaved text here: nothing is lost unasked. */
+/** Asks which version to keep if the run's text changed while the editor had unsaved edits. */
 function Conflict(): ReactNode {
   const theirs = useDraft((state) => state.theirs);
   if (theirs === undefined) return null;
@@ -108,7 +108,7 @@ function Conflict(): ReactNode {
   );
 }
 
-/** Opens an empty lesson beside a run that has none. */
+/** Opens an empty lesson for a run that has none. */
 function writeLesson(): void {
   startWriting();
   setView({ isLessonOpen: true });

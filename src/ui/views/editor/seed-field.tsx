@@ -3,7 +3,7 @@ import { useState, type ReactNode, type SyntheticEvent } from "react";
 import { useIsHidden } from "../../run/state/view-store.ts";
 import { anotherSeed, runWithSeed } from "./run-with-seed.ts";
 
-/** The seed, and a small form to try another, open at first: the same scenario with other luck. */
+/** Popover, initially open, for rerunning the scenario with another seed. */
 export function SeedField({ seed }: { readonly seed: string }): ReactNode {
   const [isOpen, setOpen] = useState(true);
   const [refused, setRefused] = useState("");
@@ -21,7 +21,7 @@ export function SeedField({ seed }: { readonly seed: string }): ReactNode {
       </Popover.Trigger>
       <Popover.Portal>
         <Popover.Content className="seed-form" sideOffset={4} align="start" aria-label="Seed">
-          {/* Another seed of the run, from wherever, is what the field begins with. */}
+          {/* The key resets the field whenever the run's seed changes. */}
           <form key={seed} onSubmit={onSubmit}>
             <label htmlFor="seed-text">Seed: decides every random choice of the run</label>
             <input

@@ -3,20 +3,20 @@ import { declaredAt } from "./declared-at.ts";
 import { keyNamesFor, namesFor } from "./names.ts";
 import type { Place } from "./place.ts";
 
-/** A suggestion for a place in the text. */
+/** A completion suggestion. */
 export interface Suggestion {
   readonly text: string;
   readonly kind: "key" | "value" | "name";
-  /** A word or two beside it: the default, or what the name stands for. */
+  /** Short detail text: the default value, or what the name refers to. */
   readonly beside: string;
   readonly says: string;
-  /** A key that must be there. */
+  /** Whether this is a required key. */
   readonly isNeeded: boolean;
-  /** The text that follows a key. */
+  /** Kind of value that follows the key. */
   readonly holds?: "map" | "list" | "value";
 }
 
-/** All that the format and the document's own names offer at a place, what is needed first. */
+/** Returns the suggestions at a location, from the schema and the scenario's own names. Required keys come first. */
 export function suggestionsAt(root: JsonSchema, place: Place): readonly Suggestion[] {
   const found = place.part === "key" ? keys(root, place) : values(root, place);
   const seen = new Set<string>();
@@ -27,7 +27,7 @@ export function suggestionsAt(root: JsonSchema, place: Place): readonly Suggesti
 function keys(root: JsonSchema, place: Place): Suggestion[] {
   const present = presentKeys(place);
   const maps = schemasAt(root, place.path, place.data);
-  // Of several forms each needs a key of its own; needed here is what all of them need.
+  // In a union, a key is required only if every variant requires it.
   const isNeeded = (key: string): boolean => maps.every(({ required = [] }) => required.includes(key));
   const known = maps.flatMap(({ properties = {} }) =>
     Object.entries(properties).map(([key, schema]) => toKey(key, schema, isNeeded(key))),
@@ -76,7 +76,7 @@ function literals(schema: JsonSchema): readonly unknown[] {
   if (schema.const !== undefined) return [schema.const];
   if (schema.enum !== undefined) return schema.enum;
   if (schema.type === "boolean") return [true, false];
-  // A name's example is no proposal: the document has names of its own.
+  // Do not suggest example names, since the scenario defines its own.
   return schema.title === "a name" ? [] : (schema.examples ?? []);
 }
 
@@ -84,7 +84,7 @@ function toName(name: string, what: string, kind: "key" | "name"): Suggestion {
   return { text: name, kind, beside: what, says: "", isNeeded: false, holds: "map" };
 }
 
-/** As it is written in a document. */
+/** Formats a value as it is written in a scenario. */
 export function valueText(value: unknown): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }

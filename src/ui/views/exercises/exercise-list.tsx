@@ -5,7 +5,7 @@ import { exercises } from "./exercise.ts";
 import { exerciseHash, keptName } from "./sealed.ts";
 import "./mistakes.css";
 
-/** The mistakes to be found, by protocol and number; those found are ticked. */
+/** Lists the exercises by protocol and number, with a check mark for solved ones. */
 export function ExerciseList(): ReactNode {
   const solved = useRead((state) => state.names);
   return (

@@ -11,13 +11,16 @@ import { useWayBack } from "./use-way-back.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./mistakes.css";
 
-/** Beside the run of a mistake that is to be found: the task, the question once a check is violated, the explanation. */
+/**
+ * Side panel for a bug-finding exercise. Shows the task, then the question once a check is violated, then the
+ * explanation.
+ */
 export function ExercisePanel({ name }: { readonly name: string }): ReactNode {
   const exercise = findExercise(name);
   const next = exerciseAfter(name);
   return (
     <aside className="lesson" aria-label="Find the mistake">
-      {/* Text that scrolls is reached by the keyboard. */}
+      {/* A scrollable region must be keyboard focusable. */}
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex */}
       <div className="lesson-text" tabIndex={0}>
         {exercise === undefined ? (
@@ -95,7 +98,7 @@ function Question({ exercise: { question }, onAnswer }: QuestionProps): ReactNod
   );
 }
 
-/** Time to think without help. */
+/** Delay before the hint appears, so that the user tries without it first. */
 const HINT_AFTER_MS = 60_000;
 
 function Hint({ text }: { readonly text: string }): ReactNode {

@@ -1,17 +1,17 @@
 import { Document, visit } from "yaml";
 
-/** A scenario's plain data, as far as it is looked into here. */
+/** The scenario fields that this module reads. */
 interface ScenarioData {
   readonly network?: { readonly links?: unknown };
   readonly checks?: readonly (string | object)[];
 }
 
-/** Parts of a document that tell the mistake, or do what the student is to do. */
+/** Scenario sections that reveal the bug or solve the exercise. */
 const TELLING = ["summary", "keywords", "faults", "params", "claims"];
 
 /**
- * The document of a known mistake as an exercise: the same cluster, clients and checks, without the faults and slow links that expose the
- * mistake, and without the words about it.
+ * Converts a known-bad scenario into an exercise. Keeps the cluster, clients and checks, and removes the description
+ * and the faults and slow links that expose the bug.
  */
 export function exerciseText(data: unknown, title: string): string {
   const { network = {}, checks = [], ...rest } = data as ScenarioData;
@@ -30,10 +30,13 @@ export function exerciseText(data: unknown, title: string): string {
   return document.toString({ lineWidth: 0 });
 }
 
-/** Below a section's own settings, a value is written on one line: its path has document, map, pair, map and pair. */
+/**
+ * Collections nested below a section's own settings use flow style. The path to such a setting has five nodes:
+ * document, map, pair, map, pair.
+ */
 const DEEP = 5;
 
-/** `linearizable: invalid` → `linearizable` */
+/** Strips a check's expected verdict: `linearizable: invalid` becomes `linearizable`. */
 function withoutExpectation(check: string | object): string {
   return typeof check === "string" ? check : Object.keys(check)[0]!;
 }

@@ -5,17 +5,17 @@ import { abd, chain, primaryBackup, quorum } from "./replication.ts";
 import { spanner, transactional, twoPhase } from "./transactions.ts";
 import { causal, multiLeader } from "./weak-consistency.ts";
 
-/** A mistake to be found, under a name that does not tell it. */
+/** A bug-finding exercise, with a name that does not reveal the bug. */
 export interface Exercise {
-  /** `raft-3`, as in its address. */
+  /** Name used in the URL, such as `raft-3`. */
   readonly name: string;
-  /** `Raft 3`. */
+  /** Display title, such as `Raft 3`. */
   readonly title: string;
   readonly mistake: Mistake;
   readonly question: Prediction;
 }
 
-/** All exercises by protocol, in the order of the gallery. */
+/** All exercises by protocol, in gallery order. */
 export const exercises: readonly (readonly [protocol: string, readonly Exercise[]])[] = [
   raft,
   multiPaxos,
@@ -55,7 +55,7 @@ function toExercise(all: MistakesOf, mistake: Mistake, index: number): Exercise 
   };
 }
 
-/** Three: the mistakes that follow in the protocol's list, the first ones after the last. */
+/** Returns three distractors. By default they are the next bugs in the protocol's list, wrapping around. */
 function wrongAnswers({ mistakes, others }: MistakesOf, own: Mistake, index: number): readonly string[] {
   const following = [...mistakes.slice(index + 1), ...mistakes.slice(0, index)].map(({ does }) => does);
   return (own.others ?? [...following, ...others]).slice(0, 3);

@@ -7,11 +7,13 @@ import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 interface Props {
   readonly exercise: Exercise;
-  /** Index of the reader's answer. */
+  /** Index of the user's answer. */
   readonly chosen: number;
 }
 
-/** After the answer: the right one, the protocol's line beside the code's, and the way to the schedule that exposes it. */
+/**
+ * Shows the correct answer, the protocol's rule next to the buggy one, and a link to a schedule that exposes the bug.
+ */
 export function Explanation({ exercise: { question, mistake }, chosen }: Props): ReactNode {
   const right = question.answer - 1;
   const name = `known-bad/${mistake.scenario}`;
@@ -50,7 +52,7 @@ export function Explanation({ exercise: { question, mistake }, chosen }: Props):
   );
 }
 
-/** Pseudo-code; the lines that the other version lacks stand out. */
+/** Shows pseudocode and highlights the lines that the other version lacks. */
 function Rule({ text, other }: { readonly text: string; readonly other: string }): ReactNode {
   const others = other.split("\n");
   const uniqueKey = createUniqueKeys();

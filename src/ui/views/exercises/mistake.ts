@@ -1,25 +1,28 @@
-/** One program with one deliberate mistake, as an exercise tells of it. */
+/** A deliberate bug in a protocol implementation, as presented in an exercise. */
 export interface Mistake {
-  /** The scenario with the mistake and the schedule that exposes it: `skip-log-check`, in `scenarios/known-bad`. */
+  /**
+   * Name of the scenario in `scenarios/known-bad` that contains the bug and a schedule that exposes it, such as
+   * `skip-log-check`.
+   */
   readonly scenario: string;
-  /** What the code does instead of what it should: the right answer. */
+  /** Description of the incorrect behavior, which is the correct answer. */
   readonly does: string;
-  /** The rule as the protocol has it, and as the code has it: pseudo-code, one step a line. */
+  /** The correct rule and the buggy one, as pseudocode with one step per line. */
   readonly right: string;
   readonly wrong: string;
   readonly source: string;
-  /** The kind of fault to try. */
+  /** Suggestion for which faults to try. */
   readonly hint: string;
-  /** Rules that this code keeps, told as if it broke them; the protocol's other mistakes and `others` when left out. */
+  /** Distractors: bugs that this code does not have. Default: the protocol's other bugs, followed by its `others`. */
   readonly others?: readonly string[];
 }
 
-/** The exercises of one protocol. Their places are in addresses and in what readers have solved: new ones go at the end. */
+/** The exercises of one protocol. Their positions appear in URLs and saved progress, so add new ones at the end. */
 export interface MistakesOf {
-  /** `raft`: the first part of an exercise's name, `raft-3`. */
+  /** Prefix of the exercise names, such as `raft` in `raft-3`. */
   readonly name: string;
   readonly title: string;
   readonly mistakes: readonly Mistake[];
-  /** Further wrong answers, for a protocol with few mistakes. None of its variants may break these rules. */
+  /** Additional distractors for a protocol with few bugs. No variant of the protocol may have these bugs. */
   readonly others: readonly string[];
 }

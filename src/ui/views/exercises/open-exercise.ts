@@ -8,7 +8,7 @@ import { exerciseFile } from "./sealed.ts";
 const TASK =
   "The code of this cluster breaks one rule of its protocol. Inject faults until a check is violated, then say which rule it is.";
 
-/** The run of an address like `#/mistake/raft-3`. */
+/** Resolves a URL such as `#/mistake/raft-3` to the run to open. */
 export async function openingOfExercise(name: string): Promise<Result<Opening, string>> {
   const exercise = findExercise(name);
   const scenario = await scenarioFile(`known-bad/${exercise?.mistake.scenario}`);
@@ -17,7 +17,7 @@ export async function openingOfExercise(name: string): Promise<Result<Opening, s
   const text = exerciseText(scenario.data, exercise.title);
   return ok({
     run: { source: { file: exerciseFile(name), text } },
-    // A phone shows the task first; elsewhere it stands beside the run.
+    // Phones show the task first. Larger screens show it next to the run.
     address: { name, tab: "lesson" },
     entry: undefined,
     lesson: TASK,

@@ -90,7 +90,7 @@ export const spanner: MistakesOf = {
   ],
 };
 
-/** Jim Gray & Leslie Lamport, "Consensus on Transaction Commit", 2006. */
+/** Jim Gray and Leslie Lamport, "Consensus on Transaction Commit", 2006. */
 export const twoPhase: MistakesOf = {
   name: "two-phase-commit",
   title: "Two-phase commit",

@@ -8,7 +8,10 @@ const SUBJECT = "mistake";
 
 let stopWatching = (): void => {};
 
-/** While the panel that calls it is out of sight, as behind another tab on a phone, a violated check leads back to its question. */
+/**
+ * While the calling panel is unmounted, as behind another tab on a phone, notifies the user of a violated check and
+ * links back to the question.
+ */
 export function useWayBack(name: string, isOpen: boolean): void {
   useEffect(() => {
     stopWatching();

@@ -1,9 +1,9 @@
 import type { DocumentAddress } from "../../run/worker-pool/run-source.ts";
 import { runAddress } from "../../shared/navigation/route.ts";
 
-/** A document, and the question up to which load it comes back by itself. */
+/** URL state of a search for the highest load at which a scenario recovers on its own. */
 export interface BoundaryAddress extends DocumentAddress {
-  /** The loads among which the answer is searched: `100/s..900/s`. */
+  /** Range of loads to search, such as `100/s..900/s`. */
   readonly range?: string;
 }
 
@@ -16,7 +16,7 @@ export function boundaryHash({ of, seed, set = [], range }: BoundaryAddress): st
   return `#/boundary/${of}${text === "" ? "" : `?${text}`}`;
 }
 
-/** The way back: what follows `#/boundary/`, and the part after its `?`. */
+/** Parses the path after `#/boundary/` and its query string. Inverse of `boundaryHash`. */
 export function readBoundaryAddress(of: string, query: string): BoundaryAddress {
   const { seed, set } = runAddress(of, query);
   const range = new URLSearchParams(query).get("range");

@@ -9,7 +9,7 @@ export function failuresHash({ of, seed, set = [] }: DocumentAddress): string {
   return `#/failures/${of}${text === "" ? "" : `?${text}`}`;
 }
 
-/** The way back: what follows `#/failures/`, and the part after its `?`. */
+/** Parses the path after `#/failures/` and its query string. Inverse of `failuresHash`. */
 export function readFailuresAddress(of: string, query: string): DocumentAddress {
   const { seed, set } = runAddress(of, query);
   return { of, ...(seed === undefined ? {} : { seed }), ...(set === undefined ? {} : { set }) };

@@ -1,6 +1,6 @@
 import { notify } from "../../shared/notice/notice-store.ts";
 
-/** From the run on the page to a page of experiments on it, which is loaded for that. */
+/** Loads and opens an experiment page. Notifies the user if loading fails. */
 export function openExperiment(open: () => Promise<void>): void {
   open().catch(() =>
     notify({
@@ -10,12 +10,16 @@ export function openExperiment(open: () => Promise<void>): void {
   );
 }
 
-/** To a sweep over the run on the page. `name`: a parameter or path to vary; the first one unless given. */
+/**
+ * Opens a sweep of the current run.
+ *
+ * @param name - Parameter or path to vary. Default: the first parameter.
+ */
 export function openSweep(name?: string): void {
   openExperiment(async () => (await import("./open-sweep.ts")).openSweep(name));
 }
 
-/** To a search for faults that break what the run on the page demands. */
+/** Opens the fuzzer, which searches for faults that violate the current run's checks. */
 export function openFailures(): void {
   openExperiment(async () => (await import("./open-failures.ts")).openFailures());
 }

@@ -4,7 +4,7 @@ import { notify } from "../../shared/notice/notice-store.ts";
 import { goTo } from "../../shared/navigation/address.ts";
 import { failuresHash } from "./failures-address.ts";
 
-/** To a search for what breaks the run on the page, as it is now. */
+/** Opens the fuzzer for the current run, including its edits. */
 export async function openFailures(): Promise<void> {
   if (isSealedNow())
     return notify({ subject: "link", text: "Find this run's mistake yourself first: the search shows it." });

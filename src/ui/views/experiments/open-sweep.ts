@@ -4,7 +4,11 @@ import { notify } from "../../shared/notice/notice-store.ts";
 import { goTo } from "../../shared/navigation/address.ts";
 import { sweepHash } from "./sweep-address.ts";
 
-/** To a sweep over the run on the page, as it is now. `name`: a parameter or path to vary; the first one unless given. */
+/**
+ * Opens a sweep of the current run, including its edits.
+ *
+ * @param name - Parameter or path to vary. Default: the first parameter.
+ */
 export async function openSweep(name?: string): Promise<void> {
   if (isSealedNow())
     return notify({ subject: "link", text: "Find this run's mistake first: a sweep shows its settings." });

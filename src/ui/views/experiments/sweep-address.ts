@@ -1,26 +1,28 @@
 import type { DocumentAddress } from "../../run/worker-pool/run-source.ts";
 import { runAddress, type Settings } from "../../shared/navigation/route.ts";
 
-/** A document, what varies in it, and what is looked at. */
+/** URL state of a sweep: the scenario, the varied settings, and the displayed result. */
 export interface SweepAddress extends DocumentAddress {
-  /** Parameters or document paths, with their values as `readValues` takes them. */
+  /** Parameters or scenario paths, with their values in the syntax of `readValues`. */
   readonly vary: Settings;
-  /** Only so many of the combinations, as `--sample` has it. */
+  /** Limits the sweep to a sample of the combinations, like `--sample`. */
   readonly sample?: string;
-  /** Measured beside the metrics that the document names. */
+  /** Metrics to measure in addition to those in the scenario. */
   readonly metrics?: readonly string[];
-  /** Runs of each combination. Absent as long as nothing was run: who opens an address with them wants the result. */
+  /**
+   * Number of runs per combination. Absent until the sweep has run, since a URL that includes it requests the results.
+   */
   readonly seeds?: number;
-  /** The metric, check or claim that is shown, by its column's name. */
+  /** Column name of the displayed metric, check or claim. */
   readonly show?: string;
-  /** Another metric, against which it is drawn. */
+  /** Second metric to plot it against. */
   readonly against?: string;
-  /** The selected combination, from 0. */
+  /** Zero-based index of the selected combination. */
   readonly cell?: number;
-  /** Instead of a sweep: the cheapest combination that keeps this objective, and what it costs. */
+  /** Constraint and cost for finding the cheapest combination instead of running a sweep. */
   readonly keep?: string;
   readonly cost?: string;
-  /** Instead of a sweep: which of the settings matter at all. */
+  /** Whether to run a sensitivity analysis instead of a sweep. */
   readonly matter?: true;
 }
 
@@ -36,7 +38,7 @@ export function sweepHash({ of, seed, set = [], vary, metrics = [], ...rest }: S
   return `#/sweep/${of}${text === "" ? "" : `?${text}`}`;
 }
 
-/** The way back: what follows `#/sweep/`, and the part after its `?`. */
+/** Parses the path after `#/sweep/` and its query string. Inverse of `sweepHash`. */
 export function readSweepAddress(of: string, query: string): SweepAddress {
   const { seed, set } = runAddress(of, query);
   const fields = new URLSearchParams(query);

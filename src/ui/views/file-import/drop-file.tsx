@@ -2,7 +2,7 @@ import { useEffect, useState, type ReactNode } from "react";
 import { openFiles } from "./opened-file.ts";
 import "./drop-file.css";
 
-/** A file dropped anywhere on the page is opened. */
+/** Opens files dropped anywhere in the window. */
 export function DropFile(): ReactNode {
   const [isOver, setOver] = useState(false);
   useEffect(() => {

@@ -2,7 +2,7 @@ import { useRef, type ReactNode } from "react";
 import { FileIcon } from "../../shared/components/icons.tsx";
 import { ACCEPTED_FILES, openFiles } from "./opened-file.ts";
 
-/** Opens a scenario, a run, an exported trace or a recorded history from the reader's disk; a lesson may be chosen with it. */
+/** Button that opens a local scenario, run, exported trace or recorded history, optionally together with a lesson. */
 export function OpenFile({ className = "" }: { readonly className?: string }): ReactNode {
   const input = useRef<HTMLInputElement>(null);
   return (

@@ -1,4 +1,4 @@
-/** A document from the reader's disk: kept while the page is open, never sent anywhere. */
+/** A local file. It stays in memory until the web app is closed and is never uploaded. */
 export interface OpenedFile {
   readonly file: string;
   readonly text: string;
@@ -12,7 +12,10 @@ let count = 0;
 
 export const openedFile = (): OpenedFile | undefined => opened;
 
-/** Opens one scenario, run, trace or recorded history, with a Markdown lesson if there is one. False without a document. */
+/**
+ * Opens one scenario, run, trace or recorded history, with a Markdown lesson if one is included. Returns false if
+ * `files` is empty.
+ */
 export async function openFiles(files: readonly File[]): Promise<boolean> {
   const document = files.find((file) => /\.(ya?ml|json)$/i.test(file.name)) ?? files[0];
   if (document === undefined) return false;
@@ -31,7 +34,7 @@ export async function openFiles(files: readonly File[]): Promise<boolean> {
   return true;
 }
 
-/** Opens the text of a document that was corrected on the page; a lesson that came with it stays. */
+/** Opens a scenario that was fixed in the editor, keeping the lesson that was opened with it. */
 export function openCorrected(file: string, text: string): void {
   openFile({ file, text, lesson: opened?.file === file ? opened.lesson : undefined });
 }
@@ -44,7 +47,7 @@ export function openFile(file: OpenedFile): void {
   location.hash = `#/file?${count}`;
 }
 
-/** Opens the file chooser from code. */
+/** Opens the file chooser programmatically. */
 export function chooseFiles(): void {
   const input = document.createElement("input");
   Object.assign(input, { type: "file", multiple: true, accept: ACCEPTED_FILES });

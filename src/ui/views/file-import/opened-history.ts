@@ -1,8 +1,11 @@
-/** A recorded history from the reader's disk, or pasted: kept while the page is open, never sent anywhere. */
+/**
+ * A recorded history from a local file or the clipboard. It stays in memory until the web app is closed and is never
+ * uploaded.
+ */
 export interface HistorySource {
   readonly name: string;
   readonly content: Blob;
-  /** All files, where each client has one of its own; `content` is one of them. */
+  /** All files of a history that has one file per client. `content` is one of them. */
   readonly files?: readonly File[];
 }
 
@@ -13,18 +16,20 @@ export const openedHistory = (): HistorySource | undefined => opened;
 
 export function openHistory(source: HistorySource): void {
   opened = source;
-  // The number makes a second file another address.
+  // The counter gives each opened file a different URL.
   location.hash = `#/history?${++count}`;
 }
 
-/** Characters that tell what a file is. */
+/** Number of leading bytes read to detect the file type. */
 const HEAD = 1 << 16;
 
-/** Words with which documents of Lightcone and traces of other tools begin. All else is taken for a recorded history. */
+/**
+ * Matches the start of Lightcone files and of traces from other tools. Any other file is treated as a recorded history.
+ */
 const OTHERS =
   /\blightcone(?:\.run\b|-path\b|"?\s*:)|(?:^|[{,])\s*"?(?:title|cluster|clients|services)"?\s*:|"(?:traceEvents|resourceSpans)"|^\[\s*\{[^}]*"ph"|\(\?<(?:event|host|clock)>|^time_us,/m;
 
-/** Whether a file is a recorded history, by its beginning. */
+/** Returns whether a file is a recorded history, based on its extension and first bytes. */
 export async function isHistory(file: File): Promise<boolean> {
   if (/\.(?:ya?ml|md|csv)$/i.test(file.name)) return false;
   return looksLikeHistory(await file.slice(0, HEAD).text());

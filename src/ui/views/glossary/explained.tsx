@@ -5,7 +5,7 @@ import { findScenario } from "../../shared/catalog/scenarios.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import type { Term } from "./terms.ts";
 
-/** What a term means, and a run in which it matters. */
+/** Shows a term's definition and a scenario that demonstrates it. */
 export function Explained({ term: { names, says, lesson } }: { readonly term: Term }): ReactNode {
   const entry = findScenario(lesson);
   return (

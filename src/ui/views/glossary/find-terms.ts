@@ -4,7 +4,7 @@ const byName = new Map(
   terms.flatMap((term) => term.names.map((name) => [name.toLowerCase(), term] as const)),
 );
 
-/** Longer names first: "sloppy quorum" is no quorum. */
+/** Matches longer names first, so that "sloppy quorum" does not match as "quorum". */
 const anyName = new RegExp(
   `(?<![\\w-])(?:${[...byName.keys()].sort((a, b) => b.length - a.length).join("|")})s?(?![\\w-])`,
   "gi",
@@ -19,8 +19,8 @@ export function termNamed(name: string): Term | undefined {
 }
 
 /**
- * Cuts out each term where it comes first; `known` has those that came before, and gets the new ones.
- * If the surrounding `lesson` mentions streams, "partition" is ambiguous and is a term only after "network" or "stream".
+ * Splits text at the first occurrence of each glossary term. Skips the terms in `known` and adds new ones to it. If the
+ * surrounding `lesson` mentions streams, "partition" is ambiguous and matches only after "network" or "stream".
  */
 export function findTerms(text: string, known: Set<Term>, lesson = text): Piece[] {
   const pieces: Piece[] = [];

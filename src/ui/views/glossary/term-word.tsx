@@ -9,7 +9,7 @@ const Explained = onDemand(async () => (await import("./explained.tsx")).Explain
 
 const PANEL = "term-says";
 
-/** The term that was clicked last. */
+/** The most recently clicked term. */
 const useTerm = create<{ readonly term: Term | undefined }>(() => ({ term: undefined }));
 
 interface Props {
@@ -17,7 +17,7 @@ interface Props {
   readonly children?: ReactNode;
 }
 
-/** A term in a text: a click says what it means, in the page's {@link TermPanel}. */
+/** Inline glossary term. Clicking it shows its definition in the {@link TermPanel}. */
 export function TermWord({ term, children }: Props): ReactNode {
   return (
     <button
@@ -34,7 +34,7 @@ export function TermWord({ term, children }: Props): ReactNode {
   );
 }
 
-/** Beside the text, not in it: a paragraph cannot hold one. */
+/** Popover for term definitions. Rendered outside the text because a paragraph cannot contain block elements. */
 export function TermPanel(): ReactNode {
   const panel = useRef<HTMLDivElement>(null);
   const term = useTerm((state) => state.term);

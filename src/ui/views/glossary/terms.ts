@@ -1,10 +1,10 @@
-/** A word of the field, for readers who meet it for the first time. */
+/** A glossary entry, written for users who are new to the term. */
 export interface Term {
-  /** As it is shown; further names are found in texts as well. Lower case unless it is a name. */
+  /** The display name, followed by aliases that are also matched in text. Lowercase except for proper names. */
   readonly names: readonly [string, ...string[]];
-  /** Two sentences at most. */
+  /** Definition of at most two sentences. */
   readonly says: string;
-  /** The scenario in whose run it matters. */
+  /** Scenario that demonstrates the term. */
   readonly lesson: string;
 }
 

@@ -11,12 +11,12 @@ const PAGES = [
 ] as const;
 
 interface Props {
-  /** Its address, for a page that all others lead to. */
+  /** URL fragment of the current page, if it is one of the navigation links. */
   readonly here?: string;
   readonly title?: string;
 }
 
-/** The header of pages without a run. */
+/** Header for pages without a run. */
 export function PageHead({ here, title }: Props): ReactNode {
   return (
     <header className="head page-head">

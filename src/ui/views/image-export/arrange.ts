@@ -1,17 +1,17 @@
 import { element, escapeText } from "../../../base/index.ts";
 
-/** Part of a picture: what is drawn in a rectangle, px. */
+/** An SVG fragment and its size in pixels. */
 export interface Drawing {
   readonly width: number;
   readonly height: number;
   readonly body: string;
 }
 
-/** Room above each of two drawings for its name, and between them. */
+/** Space above each drawing for its name, and the gap between drawings. */
 const NAME_PX = 24;
 const APART_PX = 16;
 
-/** One drawing as it is; two with their names, beside each other or one over the other. */
+/** Arranges drawings in a row or column with their names. A single drawing is returned unchanged. */
 export function arrange(
   drawings: readonly Drawing[],
   names: readonly string[],

@@ -7,18 +7,20 @@ import { SvgPatterns } from "./patterns.ts";
 import { SvgContext } from "./svg-context.ts";
 import { SvgPath } from "./svg-path.ts";
 
-/** Its size where the diagram is not on the page, px. */
+/** Image size in pixels if the diagram is not on screen. */
 const USUAL = { width: 1_200, height: 420 };
 
-/** The page's layout. */
+/** Current layout settings of the UI. */
 export interface Layout {
   readonly isPhone: boolean;
   readonly textSize: number;
 }
 
 /**
- * The space-time diagram of a run as the page shows it, in lines: the same drawing, into another context. `canvas` is
- * where the page draws it, if it does. `prefix` begins all ids.
+ * Renders a run's space-time diagram as SVG by running the canvas drawing code against a recording context.
+ *
+ * @param canvas - The on-screen canvas, if any, which determines the size.
+ * @param prefix - Prefix for all element IDs.
  */
 export function drawDiagramPicture(
   side: Side,
@@ -29,7 +31,7 @@ export function drawDiagramPicture(
   const { width, height } = sizeOf(canvas) ?? USUAL;
   const patterns = new SvgPatterns(prefix);
   const recorder = new SvgContext(textMeasure(), prefix);
-  // It has what the drawing says it uses.
+  // `SvgContext` implements the subset of the canvas API that `drawDiagram` documents.
   const context = recorder as unknown as CanvasRenderingContext2D;
   const palette = readPalette(patterns);
   const scene = sceneOf({ context, palette, width, height, isPhone, textSize }, side);

@@ -1,17 +1,20 @@
 import type { Patterns } from "../diagram/drawing/palette.ts";
 import { element } from "../../../base/index.ts";
 
-/** The diagram's patterns as definitions of SVG: each is made once, and named by what it looks like. */
+/**
+ * Creates the diagram's fill patterns as SVG definitions. IDs are derived from the parameters, so each pattern is
+ * defined once.
+ */
 export class SvgPatterns implements Patterns {
   readonly #definitions = new Map<string, string>();
   readonly #prefix: string;
 
-  /** `prefix` begins all ids. */
+  /** @param prefix - Prefix for all element IDs. */
   constructor(prefix: string) {
     this.#prefix = prefix;
   }
 
-  /** Lines that rise to the right, `pitch` apart as the eye measures along the edge. */
+  /** Defines a pattern of lines that rise to the right, `pitch` pixels apart along the tile's edge. */
   hatch(color: string, pitch: number, width: number): string {
     const lines = [-pitch, 0, pitch]
       .map((shift) => `M${shift - 1} ${pitch + 1}L${shift + pitch + 1} -1`)

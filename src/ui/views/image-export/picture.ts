@@ -17,19 +17,19 @@ export interface PictureFile {
   readonly content: Blob;
 }
 
-/** The run that is pictured, and how the page is laid out. */
+/** The run to export and the current UI layout. */
 export interface Shown {
   readonly side: Side;
   readonly isPhone: boolean;
 }
 
-/** Room around the drawing, and below it for the line that says what it is of. */
+/** Margin around the drawing, and space below it for the caption. */
 const MARGIN_PX = 16;
 const CAPTION_PX = 24;
-/** Prefixes that keep the ids of two runs in one picture apart. */
+/** ID prefixes that prevent collisions between two runs in one image. */
 const PREFIXES = ["a-", "b-"] as const;
 
-/** A part of the page as a picture, in its light or dark colours; undefined when the page does not show it. */
+/** Exports a view as an image in the current theme. Returns undefined if the view is not displayed. */
 export async function pictureOf(
   what: PictureOf,
   format: PictureFormat,
@@ -48,7 +48,7 @@ export async function pictureOf(
   return { name: `${runName(info.fileName, info.seed)}.${what}.${format}`, content };
 }
 
-/** The stages that the page shows, the page's own run first. */
+/** Renders the displayed topology views, with run A first. */
 function stages(most: number): Drawing[] {
   const shown = [...document.querySelectorAll("svg.stage-drawing")].slice(0, most);
   return shown.flatMap((stage, index) => drawStagePicture(stage, PREFIXES[index]!) ?? []);
@@ -62,12 +62,12 @@ function diagrams(sides: readonly Side[], isPhone: boolean): Drawing[] {
   );
 }
 
-/** Of two runs, whose names are in the picture. */
+/** Returns the caption for two runs, whose names already appear in the image. */
 function momentOf({ title }: RunInfo, timeUs: number): string {
   return `${title}, ${secondsText(timeUs)} s`;
 }
 
-/** Scenario, seed, branch and moment: enough to make the picture again. */
+/** Returns a caption with the scenario, seed, branch and time, which are enough to reproduce the image. */
 function captionOf({ title, seed, branch, branches }: RunInfo, timeUs: number): string {
   const name = branch === 0 ? undefined : branches.find(({ id }) => id === branch)?.name;
   return [title, `seed ${seed}`, name, `${secondsText(timeUs)} s`]

@@ -4,7 +4,7 @@ import { playheadNow } from "../../run/state/playhead-store.ts";
 import { useCompared } from "../../run/state/run-store.ts";
 import type { Side } from "../../run/state/sides.ts";
 
-/** The run on the page, and the one beside it when two are compared, at the page's time. */
+/** Returns the runs to export at the playhead's time: the current run and, during a comparison, run B. */
 export function picturedSides(page: Side): readonly Side[] {
   if (useCompared.getState().info === undefined) return [page];
   const now = playheadNow();
@@ -22,7 +22,7 @@ export function picturedSides(page: Side): readonly Side[] {
   return [page, other];
 }
 
-/** `A main, seed 42` of the first of two. */
+/** Returns a label for each run, such as `A main, seed 42`. */
 export function sideNames(sides: readonly Side[]): string[] {
   return sides.map(({ run }, index) => {
     const { info } = run.getState();

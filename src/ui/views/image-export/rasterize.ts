@@ -1,7 +1,7 @@
-/** Pixels of the picture for each of the page's, so that it stands up to a projector and to print. */
+/** Image pixels per CSS pixel, so that the image stays sharp on a projector and in print. */
 const SCALE = 2;
 
-/** A picture as PNG. Pictures see no fonts but those inside of them: the page's are put there first. */
+/** Rasterizes an SVG to PNG. Embeds the UI font first, because an SVG image cannot load external fonts. */
 export async function toPng(
   svg: (styles: string) => string,
   size: { readonly width: number; readonly height: number },
@@ -20,7 +20,10 @@ export async function toPng(
   });
 }
 
-/** The page's sans as a style sheet that needs no network. Empty where it cannot be had: another font takes its place. */
+/**
+ * Returns a `@font-face` rule with the UI font as a data URL. Returns an empty string if the font is unavailable, so a
+ * fallback font is used.
+ */
 async function fontFaces(): Promise<string> {
   const rule = [...document.styleSheets].flatMap(facesOf).find((face) => familyOf(face) === "Inter");
   const url = rule?.style.getPropertyValue("src").match(/url\("?([^")]+)"?\)/)?.[1];
@@ -38,7 +41,7 @@ function facesOf(sheet: CSSStyleSheet): CSSFontFaceRule[] {
   try {
     return [...sheet.cssRules].filter((rule) => rule instanceof CSSFontFaceRule);
   } catch {
-    // A sheet of a browser's extension, which the page may not read.
+    // Style sheets injected by browser extensions are not readable.
     return [];
   }
 }

@@ -1,7 +1,7 @@
 import type { Drawing } from "./arrange.ts";
 import { escapeText } from "../../../base/index.ts";
 
-/** Properties that SVG inherits: written where they differ from the parent's. Others, where they differ from nothing. */
+/** Inherited SVG properties, which are written only where they differ from the parent's. */
 const INHERITED = [
   "fill",
   "fill-opacity",
@@ -20,7 +20,7 @@ const INHERITED = [
   "text-anchor",
   "font-variant-numeric",
 ] as const;
-/** As SVG has them where nothing is said. */
+/** SVG's initial property values. */
 const INITIAL: Readonly<Record<string, string>> = {
   fill: "rgb(0, 0, 0)",
   "fill-opacity": "1",
@@ -36,7 +36,7 @@ const INITIAL: Readonly<Record<string, string>> = {
   "text-anchor": "start",
   "font-variant-numeric": "normal",
 };
-/** Attributes of place and shape: kept as they are. */
+/** Position and shape attributes, which are copied unchanged. */
 const GEOMETRY = [
   "d",
   "x",
@@ -58,7 +58,9 @@ const GEOMETRY = [
 ];
 
 /**
- * A stage as the page shows it, with every style written out; undefined where it is not shown. `prefix` begins all ids.
+ * Copies a topology view as SVG with its computed styles inlined. Returns undefined if it is not displayed.
+ *
+ * @param prefix - Prefix for all element IDs.
  */
 export function drawStagePicture(stage: Element, prefix: string): Drawing | undefined {
   const { width, height } = stage.getBoundingClientRect();
@@ -72,7 +74,7 @@ export function drawStagePicture(stage: Element, prefix: string): Drawing | unde
 
 type Styles = Readonly<Record<string, string>>;
 
-/** One element with its children; nothing of what is invisible. Patterns that it fills with go into `patterns`. */
+/** Serializes an element and its children, skipping invisible ones. Adds referenced patterns to `patterns`. */
 function copyOf(from: Element, above: Styles, patterns: StagePatterns): string {
   const computed = getComputedStyle(from);
   if (computed.display === "none" || computed.visibility === "hidden" || computed.opacity === "0") return "";
@@ -112,7 +114,7 @@ function geometryOf(from: Element): (readonly [string, string])[] {
   });
 }
 
-/** Only there to be hit. */
+/** Returns whether a shape has no paint, such as a hit target. */
 function isInvisible(from: Element, { fill, stroke }: Styles): boolean {
   return isShape(from) && isNothing(fill) && isNothing(stroke);
 }
@@ -125,7 +127,7 @@ function isShape({ localName }: Element): boolean {
   return ["path", "line", "rect", "circle", "ellipse", "polygon", "polyline"].includes(localName);
 }
 
-/** The page's patterns, copied with their colours written out under names of the picture's own. */
+/** Copies the referenced fill patterns, with resolved colors and prefixed IDs. */
 class StagePatterns {
   readonly #prefix: string;
   readonly #copies = new Map<string, string>();
@@ -134,7 +136,7 @@ class StagePatterns {
     this.#prefix = prefix;
   }
 
-  /** A value of an attribute, with every pattern in it by its new name. */
+  /** Rewrites the pattern references in an attribute value to their new IDs, and copies those patterns. */
   in(value: string): string {
     return value.replaceAll(/url\("?[^"#]*#([^")]+)"?\)/g, (_, id: string) => {
       const pattern = document.getElementById(id);

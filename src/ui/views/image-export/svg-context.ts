@@ -9,26 +9,26 @@ interface Style {
   font: string;
   textAlign: string;
   dash: readonly number[];
-  /** The id of the clip path in force; empty: none. */
+  /** ID of the current clip path, or an empty string if none. */
   clip: string;
 }
 
-/** Width of a text in a font, px. */
+/** Returns the width of text in a font, in pixels. */
 export type MeasureText = (text: string, font: string) => number;
 
 /**
- * Records the calls of a canvas' 2D context as SVG. It has the part of the context that the diagram's drawing says
- * it uses (`draw.ts`); a pattern is a fill such as `url(#hatch)`, whose definition the caller adds.
+ * Records canvas 2D drawing calls as SVG. Implements only the subset of the API that `drawDiagram` documents. A pattern
+ * is a fill such as `url(#hatch)`, and the caller must add its definition.
  */
 export class SvgContext {
   readonly #measure: MeasureText;
-  /** Begins all ids. */
+  /** Prefix for all element IDs. */
   readonly #prefix: string;
   readonly #shapes: string[] = [];
   readonly #clips: string[] = [];
   readonly #saved: Style[] = [];
   #path = new SvgPath();
-  /** The clip of the group that was written last. */
+  /** Clip path ID of the currently open group. */
   #open = "";
   #style: Style = {
     fillStyle: "#000",
@@ -46,7 +46,7 @@ export class SvgContext {
     this.#prefix = prefix;
   }
 
-  /** Definitions and shapes as they were drawn. */
+  /** Returns the clip path definitions, followed by the shapes in drawing order. */
   toSvg(): string {
     const clips = this.#clips.map(
       (d, index) => `<clipPath id="${this.#prefix}clip-${index + 1}"><path d="${d}"/></clipPath>`,
@@ -105,7 +105,7 @@ export class SvgContext {
     this.#path.closePath();
   }
 
-  /** Clips by the path alone: the drawing never clips inside a clip. */
+  /** Replaces the clip path instead of intersecting with it, since the diagram never nests clips. */
   clip(): void {
     this.#clips.push(this.#path.d);
     this.#style.clip = `${this.#prefix}clip-${this.#clips.length}`;
@@ -127,7 +127,7 @@ export class SvgContext {
     this.#add("rect", { ...box(x, y, width, height), ...this.#strokes() });
   }
 
-  /** A picture begins empty, and has its ground from whoever makes it. */
+  /** Does nothing. The image starts empty, and the caller adds the background. */
   clearRect(): void {}
 
   fillText(text: string, x: number, y: number): void {
@@ -177,7 +177,7 @@ export class SvgContext {
   }
 }
 
-/** A rectangle as SVG wants it: a width or height below 0, which canvases allow, reaches back. */
+/** Returns a rectangle's SVG attributes. Normalizes negative sizes, which a canvas allows but SVG does not. */
 function box(x: number, y: number, width: number, height: number): Attributes {
   return {
     x: short(Math.min(x, x + width)),

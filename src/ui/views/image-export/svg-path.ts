@@ -1,4 +1,4 @@
-/** A path that records what a `Path2D` would draw, as the `d` of an SVG path. */
+/** Records `Path2D` calls as SVG path data. */
 export class SvgPath {
   #d = "";
   #isOpen = false;
@@ -22,7 +22,7 @@ export class SvgPath {
     this.#isOpen = false;
   }
 
-  /** Clockwise, as the canvas counts angles. A whole turn is two arcs: SVG's arc cannot end where it begins. */
+  /** Draws a clockwise arc in two halves, because an SVG arc cannot describe a full circle. */
   arc(x: number, y: number, radius: number, from: number, to: number): void {
     const turn = Math.min(to - from, 2 * Math.PI);
     this.lineTo(...pointAt(x, y, radius, from));
@@ -42,7 +42,7 @@ function pointAt(x: number, y: number, radius: number, angle: number): [number, 
   return [x + radius * Math.cos(angle), y + radius * Math.sin(angle)];
 }
 
-/** Hundredths of a pixel. */
+/** Formats a coordinate with at most two decimals. */
 export function short(value: number): string {
   return String(Math.round(value * 100) / 100 || 0);
 }

@@ -15,7 +15,7 @@ import type { FaultTarget } from "./fault-menu-store.ts";
 
 const MOST_HEIRS = 6;
 
-/** Faults for a target at the playhead. */
+/** Returns the faults available for a target at the playhead, in menu groups. */
 export function choicesFor(target: FaultTarget, names: readonly string[]): FaultChoice[][] {
   const atUs = Math.ceil(playheadNow().timeUs);
   const { data, info, frame } = runNow();

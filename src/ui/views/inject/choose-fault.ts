@@ -5,7 +5,7 @@ import { playheadNow } from "../../run/state/playhead-store.ts";
 import { wholeLabel, type FaultChoice } from "./fault-entries.ts";
 import { openFaultForm } from "./fault-menu-store.ts";
 
-/** Does what a line says: opens its form, or adds its entry to the plan. */
+/** Executes a menu choice: opens its form, or adds its entry to the fault plan. */
 export function chooseFault(choice: FaultChoice): void {
   if ("form" in choice) {
     openFaultForm(choice.form);

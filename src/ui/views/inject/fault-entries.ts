@@ -18,12 +18,10 @@ import {
 import { operationForm } from "./operation-form.ts";
 import type { FaultTarget } from "./fault-menu-store.ts";
 
-/**
- * One line of a menu: the entry of `faults:` that it adds, at the playhead by default; or the form that asks for more.
- */
+/** A menu item. It either adds an entry to `faults:`, at the playhead by default, or opens a form for more input. */
 export type FaultChoice = {
   readonly label: string;
-  /** The label where no menu says what it is about; left out: the label says it. */
+  /** Full label for use outside the menu's context. Default: `label`. */
   readonly whole?: string;
 } & ({ readonly yaml: string; readonly atUs?: number } | { readonly form: FaultForm });
 
@@ -31,7 +29,7 @@ export const wholeLabel = ({ label, whole }: FaultChoice): string => whole ?? la
 
 type Condition = LinkFrame["kind"];
 
-/** Faults for a node, given its kind and the conditions in force in the network. */
+/** Returns the faults for a node, given its status and the active network conditions. */
 export function nodeFaults(
   name: string,
   status: NodeStatus,
@@ -69,7 +67,11 @@ export function nodeFaults(
   return [life, healings(inForce, inForce), slow].filter((group) => group.length > 0);
 }
 
-/** Faults for a system as a whole; `others`: the systems and groups of clients from which it can be cut off. */
+/**
+ * Returns the faults for a whole system.
+ *
+ * @param others - Systems and client groups that it can be partitioned from.
+ */
 export function systemFaults(
   name: string,
   others: readonly string[],
@@ -102,7 +104,7 @@ export function systemFaults(
   return [hasRoles ? leader : [], whole, apart].filter((group) => group.length > 0);
 }
 
-/** Operator commands for a node that leads. */
+/** Returns the admin commands for a leader. */
 export function requests(name: string, others: readonly string[]): FaultChoice[] {
   return others.map((other) => ({
     label: `Hand leadership to ${other}`,
@@ -111,7 +113,7 @@ export function requests(name: string, others: readonly string[]): FaultChoice[]
   }));
 }
 
-/** Conditions that an entry of the plan lifts, wherever in the network they are in force. */
+/** Fault plan entries that heal network conditions. Each applies to the whole network. */
 const HEALINGS: readonly {
   readonly yaml: string;
   readonly words: readonly (readonly [Condition, string])[];
@@ -137,7 +139,7 @@ const HEALINGS: readonly {
   },
 ];
 
-/** The entry that lifts a condition that is `here`, named after all conditions that it lifts. */
+/** Returns the entries that heal a condition in `here`, each labeled with all the active conditions that it heals. */
 function healings(here: ReadonlySet<Condition>, inForce: ReadonlySet<Condition>): FaultChoice[] {
   return HEALINGS.filter(({ words }) => words.some(([kind]) => here.has(kind))).map(
     ({ yaml, words, label }) => {
@@ -147,7 +149,12 @@ function healings(here: ReadonlySet<Condition>, inForce: ReadonlySet<Condition>)
   );
 }
 
-/** Faults for the two directions of a link; `here` is in force on it, `inForce` anywhere. */
+/**
+ * Returns the faults for both directions of a link.
+ *
+ * @param here - Conditions active on this link.
+ * @param inForce - Conditions active anywhere in the network.
+ */
 export function linkFaults(
   from: string,
   to: string,
@@ -173,7 +180,7 @@ export function linkFaults(
   ].filter((group) => group.length > 0);
 }
 
-/** Faults for one message in flight; not before it was sent. */
+/** Returns the faults for one in-flight message, scheduled after its send time. */
 export function messageFaults(message: MessageNames, nowUs: number): FaultChoice[][] {
   const atUs = Math.max(nowUs, message.sentUs + 1);
   return [
@@ -197,7 +204,7 @@ function messageText({ type, from, to, sentUs }: MessageNames): string {
   return `${type} ${from} to ${to}, sent at ${momentText(sentUs)}`;
 }
 
-/** Operations for a client, besides those of its workload. */
+/** Returns the menu item for issuing an operation in addition to the client's workload. */
 export function clientFaults(name: string, key: string, atUs: number, kind: string): FaultChoice[][] {
   const form = operationForm(name, key, atUs, kind);
   if (form === undefined) return [];

@@ -5,7 +5,7 @@ import { announce } from "../../shared/components/announcer.tsx";
 import type { FaultForm, FormField, Values } from "./fault-forms.ts";
 import { closeFaultForm, useFaultMenu } from "./fault-menu-store.ts";
 
-/** A small form where the menu stood. What the engine does not accept is said in it, and nothing changes. */
+/** Shows a fault form at the menu's position. If the engine rejects the input, the form shows the error. */
 export function FaultFormPanel(): ReactNode {
   const { form, x, y, opener } = useFaultMenu();
   if (form === undefined) return null;
@@ -124,7 +124,7 @@ function Field({ id, field, value, onChange }: FieldProps): ReactNode {
   );
 }
 
-/** Makes the form's edits; what stopped them, in words, or nothing. */
+/** Applies the form's edits in order. Returns the first error message, or an empty string on success. */
 async function send(form: FaultForm, values: Values): Promise<string> {
   const changes = form.toChanges(values);
   if (!changes.ok) return changes.error;

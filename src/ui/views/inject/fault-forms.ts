@@ -2,25 +2,25 @@ import { err, ok, parseDuration, type Result } from "../../../base/index.ts";
 import type { Change } from "../../../session/index.ts";
 import { secondsText } from "../../shared/format/time.ts";
 
-/** Settings of a fault before it is injected. */
+/** A field of a fault form. */
 export interface FormField {
   readonly name: string;
   readonly label: string;
   readonly value: string;
-  /** Choices, as value and words; a line of text otherwise. */
+  /** Options as value-label pairs. Without them, the field is a text input. */
   readonly choices?: readonly (readonly [value: string, words: string])[];
-  /** Beside the field: its form, or what happens when it is left empty. */
+  /** Help text, such as the expected format or the meaning of an empty value. */
   readonly hint?: string;
-  /** Only with these values of another field. */
+  /** Shows the field only if another field has one of these values. */
   readonly only?: { readonly field: string; readonly values: readonly string[] };
   readonly isCode?: boolean;
-  /** The typed value is text, whatever it looks like. */
+  /** Whether to treat the value as a string rather than parse it as YAML. */
   readonly isText?: boolean;
 }
 
 export type Values = Readonly<Record<string, string>>;
 
-/** A small form: its values become edits, made one after the other; or what is wrong with them, in a sentence. */
+/** A fault form. `toChanges` converts its values to a sequence of edits or an error message. */
 export interface FaultForm {
   readonly title: string;
   readonly submit: string;
@@ -28,7 +28,7 @@ export interface FaultForm {
   toChanges(values: Values): Result<readonly Change[], string>;
 }
 
-/** A form whose values make one entry of `faults:` at `atUs`. */
+/** Creates a form that adds one entry to `faults:` at `atUs`. */
 export function injecting(
   title: string,
   atUs: number,
@@ -112,7 +112,7 @@ export function clockForm(node: string, atUs: number): FaultForm {
   );
 }
 
-/** One of the two directions of a link. */
+/** Creates a field for choosing one direction of a link. */
 function directionField(from: string, to: string): FormField {
   return {
     name: "direction",
@@ -171,7 +171,7 @@ export function lossyLinkForm(from: string, to: string, atUs: number): FaultForm
   );
 }
 
-/** A message on its way, as an entry names it. */
+/** The fields that identify an in-flight message in a fault entry. */
 export interface MessageNames {
   readonly from: string;
   readonly to: string;
@@ -179,7 +179,10 @@ export interface MessageNames {
   readonly sentUs: number;
 }
 
-/** One message, known by its link, its kind and the moment at which it was sent; all of them if there were several. */
+/**
+ * Returns a fault entry for a message, identified by link, type and send time. The fault applies to all messages that
+ * match.
+ */
 export function messageYaml(kind: "drop-message" | "delay-message", message: MessageNames, by = ""): string {
   const { from, to, type, sentUs } = message;
   const sent = `${Number(secondsText(sentUs, 6))}s`;
@@ -192,7 +195,7 @@ export function delayForm(message: MessageNames, atUs: number): FaultForm {
   return injecting(title, atUs, [by], (values) => messageYaml("delay-message", message, values["by"]));
 }
 
-/** An entry of the plan as it stands: its time and its text. */
+/** Creates a form for editing the time and YAML of an existing fault. */
 export function editForm(fault: number, atUs: number, yaml: string): FaultForm {
   const at = `${Number(secondsText(atUs, 6))}s`;
   const fields = [
@@ -210,7 +213,7 @@ export function editForm(fault: number, atUs: number, yaml: string): FaultForm {
   return { title: "Edit this fault", submit: "Apply", fields, toChanges };
 }
 
-/** One entry in YAML; what was left empty is left out. */
+/** Formats a fault entry as a YAML flow map, omitting empty values. */
 function entry(...pairs: readonly (readonly [key: string, value: string | undefined])[]): string {
   const given = pairs.filter(([, value]) => value !== undefined && value.trim() !== "");
   return `{ ${given.map(([key, value]) => `${key}: ${value!.trim()}`).join(", ")} }`;

@@ -1,7 +1,7 @@
 import { create } from "zustand";
 import type { FaultForm } from "./fault-forms.ts";
 
-/** Target of a menu: a node, a whole system by its name, a link, one message in flight, or an entry of the fault plan. */
+/** Target of a fault menu: a node, a system, a link, an in-flight message, or an entry of the fault plan. */
 export type FaultTarget =
   | { readonly kind: "node"; readonly node: number }
   | { readonly kind: "system"; readonly name: string }
@@ -13,15 +13,15 @@ export type FaultTarget =
       readonly tag: number;
       readonly sentUs: number;
     }
-  /** `near`: entries whose marks the pointer could as well have meant. */
+  /** `near` lists other entries whose markers are also close to the pointer. */
   | { readonly kind: "fault"; readonly fault: number; readonly near?: readonly number[] };
 
 interface FaultMenu {
   readonly target: FaultTarget | undefined;
-  /** Position of the menu, and of a form that it opens, in the window's pixels. */
+  /** Position of the menu and of any form that it opens, in viewport pixels. */
   readonly x: number;
   readonly y: number;
-  /** The element that was pressed: the focus returns to it. */
+  /** Element that opened the menu. Focus returns to it on close. */
   readonly opener: Element | undefined;
   readonly form: FaultForm | undefined;
 }
@@ -34,10 +34,10 @@ export const useFaultMenu = create<FaultMenu>(() => ({
   form: undefined,
 }));
 
-/** Wider elements have the menu at their beginning, px. */
+/** Maximum offset of the menu from the opener's left edge, in pixels. */
 const WIDEST = 160;
 
-/** Opens beside a node's mark or a control, in the middle of a link. */
+/** Opens the menu next to a node or control, or at the midpoint of a link. */
 export function openFaultMenu(target: FaultTarget, opener: Element): void {
   const box = opener.getBoundingClientRect();
   const isLine = opener instanceof SVGLineElement;
@@ -54,12 +54,12 @@ export function closeFaultMenu(): void {
   useFaultMenu.setState({ target: undefined });
 }
 
-/** In the menu's place, or beside what opened it. */
+/** Opens a form at the menu's position. */
 export function openFaultForm(form: FaultForm): void {
   useFaultMenu.setState({ form });
 }
 
-/** Places a menu in the middle of the page when no element opened it; nothing takes the focus back. */
+/** Centers the menu horizontally when no element opened it. Focus is not restored on close. */
 export function placeFaultMenu(): void {
   useFaultMenu.setState({
     target: undefined,

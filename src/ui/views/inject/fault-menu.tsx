@@ -12,7 +12,7 @@ import { menuPlace } from "./menu-place.ts";
 import { PlanItems } from "./plan-items.tsx";
 import "./fault-menu.css";
 
-/** The menu that a click on a node, a link, a message or a mark of the plan opens, at that place. */
+/** Context menu for a node, link, message or fault plan marker. */
 export function FaultMenu(): ReactNode {
   const { target, x, y, opener, form } = useFaultMenu();
   if (form !== undefined) return <FaultFormPanel />;
@@ -45,7 +45,7 @@ export function FaultMenu(): ReactNode {
   );
 }
 
-/** The lines for one target. */
+/** Renders the menu items for one target. */
 function FaultItems({ target }: { readonly target: FaultTarget }): ReactNode {
   const names = runNow().info?.nodes.map((node) => node.name) ?? [];
   return (

@@ -9,7 +9,7 @@ import { InjectWords } from "./inject-words.tsx";
 import { InjectMenu } from "./on-demand.ts";
 import "./fault-tools.css";
 
-/** Undo, redo, and the menu of all faults. */
+/** Toolbar with undo, redo and the fault injection menu. */
 export function FaultTools({ children }: { readonly children?: ReactNode }): ReactNode {
   const info = useRun((state) => state.info);
   const isPhone = useIsPhone();
@@ -31,7 +31,7 @@ export function FaultTools({ children }: { readonly children?: ReactNode }): Rea
   );
 }
 
-/** Nothing before the first edit. */
+/** Undo and redo buttons. Renders nothing before the first edit. */
 export function UndoRedo({ info }: { readonly info: RunInfo }): ReactNode {
   if (!info.canUndo && !info.canRedo) return null;
   return (
@@ -48,7 +48,7 @@ export function UndoRedo({ info }: { readonly info: RunInfo }): ReactNode {
   );
 }
 
-/** Stands for the menu's own button until it is there. */
+/** Placeholder for the menu's trigger button until the menu has loaded. */
 function InjectButton({ onClick }: { readonly onClick?: () => void }): ReactNode {
   return (
     <button type="button" className="small" aria-haspopup="menu" aria-expanded={false} onClick={onClick}>

@@ -11,7 +11,10 @@ import { InjectWords } from "./inject-words.tsx";
 import { menuPlace } from "./menu-place.ts";
 import { beginPartition } from "./partition-store.ts";
 
-/** Made by the first press of its button, and open then. First where, then what: choosing a node or a link opens the menu that a click on it would. */
+/**
+ * Menu for choosing a fault target. It is mounted, already open, on the first click of its button. Choosing a node or
+ * link opens the same fault menu as clicking it.
+ */
 export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
   const trigger = useRef<HTMLButtonElement>(null);
   const next = useRef<FaultTarget>(undefined);
@@ -24,7 +27,7 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
       {label}
     </DropdownMenu.Item>
   );
-  // The second menu opens when the first has closed and would give the focus back.
+  // Open the second menu only after the first has closed, instead of restoring focus.
   const onClosed = (event: Event): void => {
     const target = next.current;
     next.current = undefined;
@@ -81,7 +84,7 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
   );
 }
 
-/** A list behind a line of the menu; no line when there is nothing in it. */
+/** Renders a submenu, or nothing if it has no items. */
 function Part({
   title,
   children,

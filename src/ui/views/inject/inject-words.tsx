@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { FaultIcon } from "../../shared/components/icons.tsx";
 
-/** Words on the button that lists all faults; on a phone the first is visible, the rest is for screen readers. */
+/** Label of the fault injection button. Phones show only the first word, and the rest remains for screen readers. */
 export function InjectWords(): ReactNode {
   return (
     <>

@@ -1,2 +1,5 @@
-/** Menus are placed in the page's main part, where screen readers find them; their position is fixed. */
+/**
+ * Returns the portal container for menus. They go in the `main` landmark so that screen readers find them, and use
+ * fixed positioning.
+ */
 export const menuPlace = (): HTMLElement => document.querySelector("main") ?? document.body;

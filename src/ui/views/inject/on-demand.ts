@@ -1,6 +1,6 @@
 import { onDemand } from "../../shared/components/on-demand.tsx";
 
-/** Menus and their library come after the first picture: on the first wish, or when the page has been idle for a while. */
+/** The menus and their library load after the first paint, on first use or once the app has been idle for a while. */
 const loadFaultMenu = (): Promise<typeof import("./fault-menu.tsx")> => import("./fault-menu.tsx");
 const loadInjectMenu = (): Promise<typeof import("./inject-menu.tsx")> => import("./inject-menu.tsx");
 
@@ -12,7 +12,7 @@ export const InjectMenu = onDemand(async () => (await loadInjectMenu()).InjectMe
 export const PartitionLine = onDemand(async () => (await loadPartitionLine()).PartitionLine);
 export const PartitionDialog = onDemand(async () => (await import("./partition-dialog.tsx")).PartitionDialog);
 
-/** Fetches the menus early, so that they work without a network later. A failure is reported when a menu is opened. */
+/** Prefetches the menus so that they work offline later. A failure is reported when a menu is opened. */
 export function loadMenus(): void {
   void Promise.allSettled([loadFaultMenu(), loadInjectMenu(), loadPartitionLine()]);
 }

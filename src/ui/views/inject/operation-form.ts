@@ -1,13 +1,13 @@
 import { injecting, type FaultForm, type FormField } from "./fault-forms.ts";
 
-/** Operations that a reader can ask for, by kind of workload. */
+/** Operations that the user can issue for one kind of workload. */
 interface KindOfOperations {
-  /** The operation that is offered first. */
+  /** Operation selected by default. */
   readonly first: string;
   readonly choices: readonly (readonly [f: string, words: string])[];
-  /** Besides the key: each is a part of the operations' values, in this order. */
+  /** Fields other than the key, in the order of the operations' arguments. */
   readonly fields: readonly FormField[];
-  /** Its operations have no key of their own. */
+  /** Whether the operations take no key argument. */
   readonly isKeyless?: boolean;
 }
 
@@ -51,7 +51,10 @@ const kinds: Readonly<Record<string, KindOfOperations>> = {
   },
 };
 
-/** A client's call, besides those that its workload draws; undefined for a kind of workload that is not known here. */
+/**
+ * Creates a form for issuing an operation in addition to the client's workload. Returns undefined for an unsupported
+ * kind of workload.
+ */
 export function operationForm(
   client: string,
   key: string,
@@ -78,7 +81,7 @@ function part(name: string, label: string, value: string, operations: readonly s
   return { name, label, value, only: { field: "what", values: operations } };
 }
 
-/** Text is quoted whatever is in it; the rest stands as it was typed. */
+/** Quotes the value if it is text, and otherwise returns it as typed. */
 function yamlOf(value: string, isText: boolean): string {
   return isText ? JSON.stringify(value) : value;
 }

@@ -12,7 +12,7 @@ import { endPartition, usePartitioning } from "./partition-store.ts";
 import "../../shared/components/dialog.css";
 import "./partition.css";
 
-/** Chooses the sides of a partition without a pointer. */
+/** Dialog for choosing the sides of a partition without a pointer. */
 export function PartitionDialog(): ReactNode {
   const isOpen = usePartitioning((state) => state.by === "list");
   const info = useRun((state) => state.info);
@@ -33,13 +33,13 @@ const MOST_LISTED = 60;
 
 interface GroupProps {
   readonly group: NodeGroup;
-  /** The nodes on the first side. */
+  /** Nodes on the first side. */
   readonly first: ReadonlySet<number>;
   readonly put: (nodes: readonly number[], isFirst: boolean) => void;
   readonly choice: (node: number) => ReactNode;
 }
 
-/** A whole group in one press, or its nodes one by one. */
+/** Checkboxes for a whole group and for each of its nodes. */
 function GroupChoice({ group: { name, nodes }, first, put, choice }: GroupProps): ReactNode {
   const count = nodes.filter((node) => first.has(node)).length;
   const mark = (box: HTMLInputElement | null): void => {
@@ -72,7 +72,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
   const [lasts, setLasts] = useState("");
   const [problem, setProblem] = useState("");
   const ids = info.nodes.map((_, id) => id);
-  // A client that is on no side reaches everybody.
+  // A client on neither side can reach all nodes.
   const sides: Sides = [
     ids.filter((id) => first.has(id)),
     ids.filter((id) => !first.has(id) && isReplica(id)),

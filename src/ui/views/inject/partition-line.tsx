@@ -28,7 +28,10 @@ interface Props {
   readonly height: number;
 }
 
-/** Over the stage while a partition is drawn: a drag across it parts the nodes, and shows whom before it is let go. */
+/**
+ * Overlay on the topology view for drawing a partition. Dragging a line previews the two sides, and releasing it
+ * injects the fault.
+ */
 export function PartitionLine(props: Props): ReactNode {
   const { nodes, isReplica, names, groups, points, radius, width, height } = props;
   const begun = usePartitioning((state) => state.from);
@@ -105,7 +108,7 @@ function Marks(props: { readonly sides: Sides } & Pick<Props, "points" | "radius
   );
 }
 
-/** Before other uses of the key: what is selected stays selected. */
+/** Cancels on Escape. Listens in the capture phase so that the key does not also clear the selection. */
 function useEscape(): void {
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {

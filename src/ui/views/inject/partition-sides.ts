@@ -1,16 +1,16 @@
 import type { NodeGroup } from "../../run/data/groups.ts";
 import type { Point } from "../topology/layout/stage-layout.ts";
 
-/** A line as it was dragged; what it parts is on the two sides of its endless extension. */
+/** A dragged line segment. Its infinite extension divides the nodes. */
 export interface DrawnLine {
   readonly from: Point;
   readonly to: Point;
 }
 
-/** The nodes on the left and on the right of a line, seen along it. */
+/** Nodes to the left and right of a line, facing along its direction. */
 export type Sides = readonly [readonly number[], readonly number[]];
 
-/** A press that is no line yet, px. */
+/** Minimum drag length that counts as a line, in pixels. */
 const SHORTEST = 24;
 
 export function isLine({ from, to }: DrawnLine): boolean {
@@ -27,7 +27,7 @@ export function sidesOf(line: DrawnLine, nodes: readonly number[], points: reado
   return [known.filter(isLeft), known.filter((node) => !isLeft(node))];
 }
 
-/** The line, made so long that it crosses a drawing of this size. */
+/** Extends a line so that it crosses a drawing of the given size. */
 export function across({ from, to }: DrawnLine, width: number, height: number): DrawnLine {
   const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
   const far = (width + height) / length;
@@ -36,7 +36,7 @@ export function across({ from, to }: DrawnLine, width: number, height: number): 
   return { from: { x: from.x - dx, y: from.y - dy }, to: { x: to.x + dx, y: to.y + dy } };
 }
 
-/** Only replicas on both sides make it a partition. */
+/** Returns whether both sides contain a replica, which a partition requires. */
 export function isPartition(sides: Sides, isReplica: (node: number) => boolean): boolean {
   return sides.every((side) => side.some(isReplica));
 }
@@ -51,7 +51,7 @@ export function partitionYaml(
   return `{ partition: [${groups}]${lasts === "" ? "" : `, for: ${lasts}`} }`;
 }
 
-/** `n1 n2 | n3 n4 n5`, `store people | backup` */
+/** Formats the sides, such as `n1 n2 | n3 n4 n5` or `store people | backup`. */
 export function sidesText(
   sides: Sides,
   names: readonly string[],
@@ -60,7 +60,7 @@ export function sidesText(
   return sides.map((side) => wordsOf(side, names, systems).join(" ")).join(" | ");
 }
 
-/** A group that is on a side as a whole has one name. */
+/** Returns the names on one side, using the group name for a group that is entirely on that side. */
 function wordsOf(
   side: readonly number[],
   names: readonly string[],

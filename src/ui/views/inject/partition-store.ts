@@ -2,9 +2,12 @@ import { create } from "zustand";
 import type { Point } from "../topology/layout/stage-layout.ts";
 
 interface Partitioning {
-  /** `line`: the next drag across the stage partitions its nodes. `list`: a dialog asks for the sides. */
+  /**
+   * Input mode. With `line`, the next drag across the topology view partitions the nodes. With `list`, a dialog prompts
+   * for the sides.
+   */
   readonly by: "line" | "list" | undefined;
-  /** Start of the line, when it was begun before the mode: with Shift held, from empty stage. */
+  /** Start of the line, if the mode was entered by Shift-dragging from the background. */
   readonly from: Point | undefined;
 }
 

@@ -18,7 +18,7 @@ interface Props {
   readonly near: readonly number[];
 }
 
-/** Edits of an entry of the plan: each makes a branch and can be undone. */
+/** Menu items that edit a scheduled fault. Each edit creates a branch and can be undone. */
 export function PlanItems({ fault, near }: Props): ReactNode {
   const planned = runNow().info?.faults.find(({ entry }) => entry === fault);
   if (planned === undefined) return null;
@@ -56,7 +56,7 @@ export function PlanItems({ fault, near }: Props): ReactNode {
   );
 }
 
-/** Marks of one moment overlap: the menu of one leads to those of the others. */
+/** Lists the faults whose markers overlap this one. Selecting one switches the menu to that fault. */
 function NearItems({ fault, near }: Props): ReactNode {
   const faults = runNow().info?.faults ?? [];
   const turnTo = (event: Event, other: number): void => {
@@ -81,7 +81,7 @@ function NearItems({ fault, near }: Props): ReactNode {
   );
 }
 
-/** To its event; to its time where it is muted, or not computed yet. */
+/** Seeks to the fault's event, or to its scheduled time if the fault is disabled or not yet simulated. */
 function goToFault(atUs: number): void {
   const columns = runNow().data?.columns;
   const record = columns === undefined ? -1 : recordOfFault(columns, atUs);

@@ -5,11 +5,13 @@ import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import type { FaultTarget } from "./fault-menu-store.ts";
 
-/** Limits of the lists of nodes and pairs: the others are found on the stage. */
+/** Maximum number of targets in a list. The others can be selected in the topology view. */
 export const MOST_NODES = 12;
 const MOST_LINKED = 8;
 
-/** Each pair of the first replicas once; of several systems, the pairs within each. */
+/**
+ * Returns each unordered pair among the first few replicas. With several systems, returns the pairs within each system.
+ */
 export function linkTargets(nodes: readonly NodeInfo[]): Extract<FaultTarget, { kind: "link" }>[] {
   const systems = groupsOf(nodes).filter(isSystem);
   if (systems.length > 0) return systems.flatMap((system) => pairsOf(system.nodes));
@@ -23,10 +25,10 @@ function pairsOf(replicas: readonly number[]): Extract<FaultTarget, { kind: "lin
   );
 }
 
-/** Of the messages sent last, some end too soon to be changed: this many are looked at. */
+/** Number of recent messages to examine. More are scanned than listed because some arrive too soon to be changed. */
 const MOST_ENDING = 200;
 
-/** The newest messages on their way at the playhead that can still be lost or delayed. */
+/** Returns the newest messages in flight at the playhead that can still be dropped or delayed. */
 export function flightsNow(): readonly Flight[] {
   const { data } = runNow();
   const { event, timeUs } = playheadNow();

@@ -1,8 +1,9 @@
 import type { RunInfo } from "../../../session/index.ts";
 
 /**
- * The parts of a scenario that the reader changed, in words that follow "you changed": `the drift of n1`, `the faults`.
- * `ownSeed` is the document's; a file from elsewhere has none that is known here.
+ * Returns the parts of the scenario that the user changed, as phrases that follow "you changed", such as `the faults`.
+ *
+ * @param ownSeed - The scenario's original seed. Unknown for scenarios outside the gallery.
  */
 export function changedThings(
   { params, set, seed, branch, branches }: Pick<RunInfo, "params" | "set" | "seed" | "branch" | "branches">,

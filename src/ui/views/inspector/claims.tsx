@@ -7,11 +7,14 @@ import { useRun } from "../../run/state/run-store.ts";
 import { Tries } from "./tries.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
-/** The lesson's sentences, held against the run as it is now. One that a reader's change undid was never wrong. */
+/**
+ * Shows the lesson's claims, checked against the current run. Claims written for other settings are marked as changed,
+ * not false.
+ */
 export function Claims({ claims }: Pick<Judgement, "claims">): ReactNode {
   const hasTries = useRun((state) => (state.info?.claimsElsewhere.length ?? 0) > 0);
   const seenUs = usePlayhead((state) => state.seenUs);
-  // They answer the lesson's question, which the run may not have shown yet.
+  // The claims give away the answer to the lesson's question, so they appear only with the explanation.
   const isTold = useLesson((state) => isExplained(state, seenUs));
   if (!isTold || (claims.length === 0 && !hasTries)) return null;
   const uniqueKey = createUniqueKeys();
@@ -57,7 +60,7 @@ function Failed({ failed }: { readonly failed: string | undefined }): ReactNode 
   return failed === undefined ? null : <span className="quiet"> Failed: {failed}.</span>;
 }
 
-/** A claim is a sentence: "valid: it is not linearizable" could be read either way. */
+/** Verdict labels for claims. A claim is a sentence, and "valid: it is not linearizable" would be ambiguous. */
 const TRUTH: Readonly<Record<Verdict, string>> = { valid: "true", invalid: "false", unknown: "unknown" };
 const CONDITION: Readonly<Record<Verdict, string>> = {
   valid: "met",

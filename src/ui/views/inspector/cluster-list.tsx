@@ -8,10 +8,10 @@ import { select, useSelection } from "../../run/state/selection-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 
 const MOST_NODES = 60;
-/** Of a name; its title has all of it. */
+/** Longer names are truncated. The tooltip shows the full name. */
 const MOST_LETTERS = 20;
 
-/** All nodes as buttons: the stage's marks for the keyboard, and a table of contents for the inspector. */
+/** Lists the nodes as buttons, giving keyboard access to the topology view and navigation within the inspector. */
 export function ClusterList(): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
@@ -69,7 +69,7 @@ interface GroupsProps {
   readonly button: (node: number) => ReactNode;
 }
 
-/** In a run with services a group is one thing; its nodes are listed once it or one of them is selected. */
+/** Shows one button per group in a run with services. A group expands when it or one of its nodes is selected. */
 function ServiceGroups({ groups, button }: GroupsProps): ReactNode {
   const selection = useSelection((state) => state.selection);
   const chosen = selection.kind === "group" ? selection.name : "";

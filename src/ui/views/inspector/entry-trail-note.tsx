@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { useRun } from "../../run/state/run-store.ts";
 import { goToEntry, useEntryTrail } from "./entry-trail.ts";
 
-/** Shown over an event that a log entry led to: the entry, with a link to its commit or its append. */
+/** Describes the log entry that the user followed to this event, with a link to its commit or append. */
 export function EntryTrailNote({ event }: { readonly event: number }): ReactNode {
   const trail = useEntryTrail((state) => state.trail);
   const name = useRun((state) => (trail === undefined ? "" : state.info?.nodes[trail.entry.node]?.name));

@@ -6,19 +6,19 @@ import { goToEvent } from "../../run/state/go-to.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 
-/** The log entry that the reader follows through the run. */
+/** The log entry that the user is following through the run. */
 interface Trail {
   readonly entry: LogEntry;
   readonly state: EntryState;
-  /** The event that brought it into that state. The trail is shown while this event is selected. */
+  /** The event that put the entry in `state`. The trail is shown while this event is selected. */
   readonly event: number;
-  /** The event at which the reader saw the entry; the next question is about this moment. */
+  /** The event at which the user picked the entry. Later lookups are relative to it. */
   readonly seenAt: number;
 }
 
 export const useEntryTrail = create<{ readonly trail: Trail | undefined }>(() => ({ trail: undefined }));
 
-/** To the moment at which a node came to hold an entry of its log, or to know that it is committed. */
+/** Seeks to the event at which a node appended a log entry or learned that it is committed. */
 export async function goToEntry(
   entry: LogEntry,
   state: EntryState,

@@ -44,7 +44,7 @@ export function EventChange({ event }: { readonly event: number }): ReactNode {
   );
 }
 
-/** Asked again after an edit, which changes the run's text. */
+/** Fetches an event's effects. Refetches when an edit changes the scenario text. */
 function useEffectOf(event: number): Effect | undefined {
   const [effect, setEffect] = useState<Effect>();
   const text = useRun((state) => state.info?.text);

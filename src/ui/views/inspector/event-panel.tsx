@@ -21,7 +21,7 @@ import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);
 
-/** An event; or the message whose flight it will end, as long as that is on its way. */
+/** Shows an event. If the event ends a message that is still in flight at the playhead, shows the message instead. */
 export function EventPanel({ event }: { readonly event: number }): ReactNode {
   const data = useRun((state) => state.data);
   const isOnWay = usePlayhead((state) => {
@@ -32,7 +32,7 @@ export function EventPanel({ event }: { readonly event: number }): ReactNode {
   return isOnWay ? <FlightPanel record={event} /> : <Happened event={event} />;
 }
 
-/** One event, what it changed, why it happened, and how much of the run it touches. */
+/** Shows an event with its effects, its causes, and the size of its causal cone. */
 function Happened({ event }: { readonly event: number }): ReactNode {
   const detail = useEventDetail(event);
   if (detail === undefined) return <p className="quiet">Looking…</p>;
@@ -60,7 +60,10 @@ function Happened({ event }: { readonly event: number }): ReactNode {
   );
 }
 
-/** Checks that this event shows to be violated: one story for all, since they have one witness or similar ones. */
+/**
+ * Explains the checks that this event violates. Their witnesses are the same or similar, so only the first is
+ * explained.
+ */
 function Violated({ event }: { readonly event: number }): ReactNode {
   const checks = useRun((state) => state.judgement?.checks);
   const isHidden = useLesson(isWithheld);
@@ -82,7 +85,7 @@ function Violated({ event }: { readonly event: number }): ReactNode {
   );
 }
 
-/** Logical times with the names of the nodes that the figures belong to. */
+/** Shows the event's Lamport time and vector time, with each component labeled by node name. */
 function LogicalTimes({ event }: { readonly event: number }): ReactNode {
   const times = useLogicalTimes(event);
   if (times?.vector === undefined) return null;
@@ -143,7 +146,7 @@ function Jump({ event }: { readonly event: number }): ReactNode {
 function Cone({ event }: { readonly event: number }): ReactNode {
   const data = useRun((state) => state.data);
   const nodes = useRun((state) => state.info?.nodes.length ?? 0);
-  // Counted when the selection changes and when playing stops.
+  // Recount when the selection changes or playback stops, but not during playback.
   usePlayhead((state) => (state.isPlaying ? -1 : state.seenEvent));
   const { seenEvent } = playheadNow();
   const isThere = data !== undefined && event < data.columns.length;
@@ -163,7 +166,7 @@ function useEventDetail(event: number): EventDetail | undefined {
   const [detail, setDetail] = useState<EventDetail>();
   const text = useRun((state) => state.info?.text);
   useEffect(() => {
-    // Asked again after an edit, which changes the run's text.
+    // Depending on `text` refetches the detail after an edit.
     if (text === undefined) return;
     let isStale = false;
     void eventDetail(event).then((answer) => {

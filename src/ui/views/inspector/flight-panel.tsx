@@ -8,7 +8,7 @@ import { goToEvent } from "../../run/state/go-to.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { Facts } from "../../shared/components/facts.tsx";
 
-/** A message that is on its way at the playhead: between the event that sent it and the one that ends its flight. */
+/** Shows a message that is in flight at the playhead: sent, but not yet handled or dropped. */
 export function FlightPanel({ record }: { readonly record: number }): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);

@@ -10,7 +10,7 @@ import "./inspector.css";
 
 const looking = <p className="quiet">Looking…</p>;
 
-// The stage is drawn first; the panels beside it are fetched meanwhile.
+// Load the panels in the background so that the topology view renders first.
 const NodePanel = soonOnDemand(async () => (await import("./node-panel.tsx")).NodePanel, looking);
 const Verdicts = soonOnDemand(async () => (await import("./verdicts.tsx")).Verdicts);
 const EventPanel = soonOnDemand(async () => (await import("./event-panel.tsx")).EventPanel, looking);
@@ -26,7 +26,7 @@ const ComponentPanel = soonOnDemand(
 );
 const MarksList = onDemand(async () => (await import("../bookmarks/marks-list.tsx")).MarksList);
 
-/** Selection, verdicts and parameters. */
+/** Side panel with the selection, verdicts, and parameters. */
 export function Inspector(): ReactNode {
   return (
     <aside className="inspector" aria-label="Inspector">
@@ -40,11 +40,11 @@ export function Inspector(): ReactNode {
 export function SelectionPanel(): ReactNode {
   const selection = useSelection((state) => state.selection);
   const hasServices = useRun((state) => state.data?.samples !== undefined);
-  // Who builds has systems on the stage, and their nodes are as many as wanted.
+  // Build mode hides the node list because it shows systems, whose node counts are adjustable.
   const isBuilding = useView((state) => state.isBuilding === true);
   const hasMarks = useMarks((state) => state.marks.length > 0);
   const panel = useRef<HTMLElement>(null);
-  // A new selection is shown from its top, however far the panel was scrolled.
+  // Scroll to the top when the selection changes.
   const chosen = JSON.stringify(selection);
   useEffect(() => {
     if (chosen !== "") panel.current?.closest(".inspector, .view-body")?.scrollTo({ top: 0 });

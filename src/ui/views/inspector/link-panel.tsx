@@ -18,7 +18,7 @@ interface Ends {
   readonly to: number;
 }
 
-/** The link between two nodes. Each direction has its own messages, delays and faults. */
+/** Shows the link between two nodes. Each direction has its own messages, delays, and faults. */
 export function LinkPanel({ from, to }: Ends): ReactNode {
   const names = useRun(useShallow((state) => [from, to].map((id) => state.info?.nodes[id]?.name ?? "")));
   return (
@@ -42,7 +42,7 @@ export function LinkPanel({ from, to }: Ends): ReactNode {
   );
 }
 
-/** The link settings that are parameters; the others are edited in the scenario. */
+/** Shows the link settings that are exposed as parameters. The others are edited in the scenario. */
 function Settings(): ReactNode {
   const params = useRun((state) => state.info?.params);
   const settings =
@@ -93,7 +93,7 @@ function Direction({ from, to }: Ends): ReactNode {
   );
 }
 
-/** Messages delivered so far, and their latency. */
+/** Shows message counts and recent latency for one direction of a link, up to the playhead. */
 function Traffic({ from, to, onWay }: Ends & { readonly onWay: number }): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);

@@ -12,11 +12,11 @@ const MOST_SHOWN = 8;
 interface Props {
   readonly title: string;
   readonly messages: readonly InFlight[];
-  /** The end of the link that each line names. */
+  /** The endpoint to name in each row. */
   readonly names: "from" | "to";
 }
 
-/** Messages in flight. Selecting one shows its latency and its fate. */
+/** Lists messages in flight. Selecting one shows its latency and outcome. */
 export function MessageList({ title, messages, names }: Props): ReactNode {
   if (messages.length === 0) return null;
   const soonest = messages.toSorted((a, b) => a.arrivesUs - b.arrivesUs);
@@ -46,7 +46,7 @@ export function MessageList({ title, messages, names }: Props): ReactNode {
 function Line({ message, names }: { readonly message: InFlight; readonly names: "from" | "to" }): ReactNode {
   const tag = useRun((state) => state.info?.tags[message.tag]?.name);
   const peer = useRun((state) => state.info?.nodes[message[names]]?.name);
-  // Told to a hundredth of its way: the panel is not drawn anew for every frame of the screen.
+  // Subscribe to whole percentages to avoid rerendering on every animation frame.
   usePlayhead((state) => shareLeft(message, state.timeUs));
   const leftUs = Math.max(0, message.arrivesUs - playheadNow().timeUs);
   return (
@@ -67,7 +67,7 @@ function shareLeft({ sentUs, arrivesUs }: InFlight, timeUs: number): number {
   return Math.round(((arrivesUs - timeUs) / Math.max(1, arrivesUs - sentUs)) * 100);
 }
 
-/** A message is selected by the event that ends its flight; until that is computed, by the event that sent it. */
+/** Selects the event that delivers or drops a message. Falls back to the send event if that is not yet simulated. */
 function selectFlight(message: InFlight): void {
   const { data } = runNow();
   const record = data === undefined ? -1 : recordOfFlight(data.columns, message);

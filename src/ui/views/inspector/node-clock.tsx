@@ -12,7 +12,7 @@ import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 const MOST_TIMERS = 8;
 
-/** A node's armed timers and its local clock. */
+/** Shows a node's pending timers and its local clock. */
 export function NodeClock({ node, frame }: { readonly node: number; readonly frame: NodeFrame }): ReactNode {
   const { driftPpm } = frame.clock;
   const timers = frame.timers.toSorted((a, b) => a.dueUs - b.dueUs);
@@ -59,7 +59,7 @@ function Timer({ node, name, dueUs }: TimerProps): ReactNode {
   );
 }
 
-/** Goes to the timer's event; for a timer that was set again before, to the time it was due. */
+/** Seeks to the event at which a timer fires, or to its due time if it was reset or canceled first. */
 function goToTimer(node: number, name: string, dueUs: number): void {
   const { info, data } = runNow();
   if (info === undefined || data === undefined) return;
@@ -75,8 +75,10 @@ function goToTimer(node: number, name: string, dueUs: number): void {
 }
 
 /**
- * Returns the virtual time that the panel describes, µs. A frame holds the state after the last event, which remains valid up to a
- * stopped playhead. During playback the frame lags behind, and its timers may have fired since, so the frame's own time applies.
+ * Returns the virtual time that the panel describes, in microseconds.
+ *
+ * A frame holds the state after the last event, which remains valid up to a paused playhead. During playback the frame
+ * lags behind and its timers may have fired since, so the frame's own time is used.
  */
 function useShownTimeUs(): number {
   const frameUs = useRun((state) => state.frame?.timeUs ?? 0);

@@ -3,7 +3,7 @@ import type { ReactNode } from "react";
 import type { NodeFrame } from "../../../session/index.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
-/** The durable state that a restart would find, and writes that it might lose. */
+/** Shows the durable state that survives a restart, and the unsynced writes that might not. */
 export function NodeDisk({ disk }: { readonly disk: NodeFrame["disk"] }): ReactNode {
   const rows: (readonly [string, string])[] = [
     ...disk.cells,

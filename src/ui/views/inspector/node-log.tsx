@@ -5,15 +5,15 @@ import { termColor } from "../../shared/components/term-color.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { goToEntry } from "./entry-trail.ts";
 
-/** Cells in a row, with short texts and with long ones. */
+/** Number of cells per row, for short and long labels respectively. */
 const SHORT_CELLS = 9;
 const LONG_CELLS = 6;
-/** Letters that fit into the narrower cell. */
+/** Number of characters that fit in a narrow cell. */
 const SHORT_TEXT = 3;
 
 type Cell = NonNullable<NodeFrame["log"]>[number];
 
-/** The newest entries of a node's log. Each leads to the moment at which the node appended it. */
+/** Shows the newest entries of a node's log. Each links to the event at which the node appended it. */
 export function NodeLog({ node, log }: { readonly node: number; readonly log: readonly Cell[] }): ReactNode {
   const termWord = useRun((state) => state.info?.nodes[node]?.termWord) ?? "term";
   const open = log.filter((cell) => !cell.committed).length;

@@ -13,7 +13,7 @@ import { NodeDisk } from "./node-disk.tsx";
 import { NodeLog } from "./node-log.tsx";
 import { NodeSteps } from "./node-steps.tsx";
 
-/** One node as it is right after the frame's event: state, log, disk, clock, timers, and what is on its way. */
+/** Shows a node just after the frame's event: its state, log, disk, clock, timers, and messages in flight. */
 export function NodePanel({ node }: { readonly node: number }): ReactNode {
   const side = useSide();
   const name = useRun((state) => state.info?.nodes[node]?.name);
@@ -31,7 +31,7 @@ export function NodePanel({ node }: { readonly node: number }): ReactNode {
       </small>
     </h2>
   );
-  // Its name and role are known from the trace; the rest is the engine's to tell.
+  // The name and role come from the trace. Everything else must wait for a frame from the engine.
   if (frame === undefined)
     return (
       <>
@@ -68,7 +68,7 @@ function OnTheirWay({ node }: { readonly node: number }): ReactNode {
 }
 
 const NONE: readonly never[] = [];
-/** More links are chosen on the stage, or by the name of the other node. */
+/** With more peers than this, links are selected in the topology view or by the peer's name. */
 const MOST_LINKS = 24;
 
 function Links({ node }: { readonly node: number }): ReactNode {

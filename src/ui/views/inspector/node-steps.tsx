@@ -3,7 +3,7 @@ import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { stepAndSay } from "../playback/step-and-say.ts";
 
-/** Steps along one node, as Shift and the arrow keys do. */
+/** Buttons that step through one node's events, equivalent to Shift plus an arrow key. */
 export function NodeSteps({ node }: { readonly node: number }): ReactNode {
   const name = useRun((state) => state.info?.nodes[node]?.name);
   const lanes = useRun((state) => state.data?.lanes);

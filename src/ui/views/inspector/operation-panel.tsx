@@ -10,7 +10,7 @@ import { useRun } from "../../run/state/run-store.ts";
 const Journey = soonOnDemand(async () => (await import("../services/data/journey.tsx")).Journey);
 const Waterfall = soonOnDemand(async () => (await import("../services/waterfall.tsx")).Waterfall);
 
-/** One call of a client: request, answer and duration. */
+/** Shows a client operation's request, result, and duration. */
 export function OperationPanel({ index }: { readonly index: number }): ReactNode {
   const operation = useRun((state) => state.data?.operations.all[index]);
   const names = useRun((state) => state.info?.nodes);

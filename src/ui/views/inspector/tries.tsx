@@ -11,7 +11,7 @@ import { useIsHidden } from "../../run/state/view-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { hasOtherChanges } from "./changed-things.ts";
 
-/** Items of a list: what the lesson says of runs with other settings, each with a button that makes such a run. */
+/** Renders list items for the lesson's claims about other settings, each with a button that runs those settings. */
 export function Tries(): ReactNode {
   const elsewhere = useRun((state) => state.info?.claimsElsewhere) ?? [];
   const isReadOnly = useIsHidden("changes");

@@ -2,7 +2,7 @@ import { openingNow } from "../../run/link/opened.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { changedThings } from "./changed-things.ts";
 
-/** The names of what the reader changed in the run. */
+/** Returns descriptions of the user's changes to the run. */
 export function useChanged(): readonly string[] {
   const info = useRun((state) => state.info);
   return info === undefined ? [] : changedThings(info, openingNow().entry?.seed);

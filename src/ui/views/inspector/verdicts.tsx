@@ -24,7 +24,7 @@ const StrongestLine = onDemand(
   async () => (await import("../consistency-map/strongest-line.tsx")).StrongestLine,
 );
 
-/** Verdicts over the whole run, each violation with the way to its evidence. */
+/** Shows the verdicts for the whole run, linking each violation to its evidence. */
 export function Verdicts(): ReactNode {
   const judgement = useRun((state) => state.judgement);
   const done = useRun((state) => state.done);
@@ -129,7 +129,10 @@ function Untriggered({ settings }: { readonly settings: NonNullable<Judgement["u
   );
 }
 
-/** To a search for faults that break what holds here. A frame has no other pages, and a class has those of its teacher. */
+/**
+ * Opens the fuzzer to search for faults that violate a check. Hidden when embedded or when a teacher's link restricts
+ * the UI.
+ */
 function SearchButton(): ReactNode {
   const isPrepared = useView((state) => state.hide !== undefined);
   if (isEmbedded || isPrepared) return null;
@@ -158,7 +161,7 @@ function Check({ check }: { readonly check: CheckView }): ReactNode {
   );
 }
 
-/** Where the verdict is not the expected one. That is no fault of a reader who changed the run. */
+/** Notes that a verdict differs from the expected one, and attributes the difference to the user's changes, if any. */
 function Unexpected({ check: { verdict, expected } }: { readonly check: CheckView }): ReactNode {
   const changed = useChanged();
   if (expected === undefined || verdict === "unknown" || verdict === expected) return null;
@@ -171,7 +174,7 @@ function Unexpected({ check: { verdict, expected } }: { readonly check: CheckVie
   );
 }
 
-/** The ways to the event and the operations that show a violation; its story, where no event does. */
+/** Links to the event and operations that show a violation. If there is no such event, shows the explanation inline. */
 function Evidence({ check }: { readonly check: CheckView }): ReactNode {
   const { event, witness } = check;
   if (event === undefined)
@@ -192,7 +195,7 @@ function Evidence({ check }: { readonly check: CheckView }): ReactNode {
 
 const MOST_WITNESSES = 6;
 
-/** The operations that cannot be explained together, each with its way there; all of them are marked in the history. */
+/** Links to the operations that are mutually inconsistent. The history view highlights all of them. */
 function Witness({ entries }: { readonly entries: readonly number[] }): ReactNode {
   const operations = useRun((state) => state.data?.operations);
   const names = useRun((state) => state.info?.nodes);
@@ -220,7 +223,7 @@ function Witness({ entries }: { readonly entries: readonly number[] }): ReactNod
   );
 }
 
-/** A client's answer is the evidence: the playhead goes to its completion. */
+/** Opens an operation in the history view. Seeks to its completion, if any, because the result is the evidence. */
 function showOperation({ index, invokeEvent, completeEvent }: Operation): void {
   setView({ tab: "history" });
   const event = Number.isFinite(completeEvent) ? completeEvent : invokeEvent;

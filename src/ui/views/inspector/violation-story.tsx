@@ -5,7 +5,7 @@ import { secondsText } from "../../shared/format/time.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
-/** The causes of a violation in order of time: calls, faults, leaders, and what the replicas held. */
+/** Lists the causes of a violation in chronological order: operations, faults, leader changes, and replica state. */
 export function ViolationStory({ check }: { readonly check: CheckView }): ReactNode {
   const lines = useStory(check);
   if (lines === undefined || lines.length === 0) return null;

@@ -9,16 +9,17 @@ import { askedAtUs, commitPrediction, useLesson } from "../../run/state/lesson-s
 
 type View = GalleryHead["view"];
 
-/** Time to read the line over the stage before anything moves, ms. */
+/** Delay before playback starts, so that the user can read the opening line. */
 const BREATH_MS = 900;
 
-/** The speed that a document asked for, until the reader or another document chooses one. */
+/** The playback speed requested by the scenario, until the user or another scenario overrides it. */
 let askedSpeed: number | undefined;
 
 /**
- * Begins a run where its document wants: at `view.from`, at `view.speed`. With an opening the stage stands alone, and
- * the selection waits for the end of it. Readers who want no motion find the run paused; an opening then begins at its
- * question.
+ * Starts playback at `view.from` and `view.speed`.
+ *
+ * During a lesson's opening, only the topology view is shown and the selection is deferred. If the user prefers reduced
+ * motion, the run stays paused and an opening starts at its question.
  */
 export function beginRun(view: View, isLeft: () => boolean): void {
   const fromUs = timeUs(view?.from) ?? 0;
@@ -45,18 +46,20 @@ export function beginRun(view: View, isLeft: () => boolean): void {
   }, BREATH_MS);
 }
 
-/** Before the run is there: shows the line that it opens with. */
+/** Shows the opening line while the run is still loading. */
 export function announceRun(view: View): void {
   useLesson.setState({ opening: openingLine(view) });
 }
 
-/** The line over the stage; undefined where nothing is asked, or the reader has answered. */
+/** Returns the line shown above the topology view, or undefined if there is no unanswered question. */
 function openingLine(view: View): string | undefined {
   const { predict, answer } = useLesson.getState();
   return predict !== undefined && answer === undefined ? view?.opening : undefined;
 }
 
-/** Ends the opening with an answer, or without one: lesson and panels come, and the run goes on at its usual pace. */
+/**
+ * Ends the opening with an answer or a skip. Reveals the lesson and panels, and resumes playback at the default speed.
+ */
 export function endOpening(answer: number | "skipped", selection: Selection): void {
   commitPrediction(answer, "");
   // The opening has already requested the lesson panel, which includes this module.

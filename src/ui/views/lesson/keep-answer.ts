@@ -4,7 +4,12 @@ import { openingNow } from "../../run/link/opened.ts";
 import { useLesson } from "../../run/state/lesson-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 
-/** Keeps a committed answer for the page of answers, to the open lesson's question unless another one is named. `choice` counts from 0. */
+/**
+ * Saves a submitted answer for the answers page.
+ *
+ * @param choice - Zero-based index of the choice. A skipped question is not saved.
+ * @param lesson - Defaults to the open lesson.
+ */
 export async function keepAnswer(choice: number | "skipped", reason: string, lesson?: string): Promise<void> {
   const asked = lesson === undefined ? openQuestion() : { lesson };
   if (asked === undefined || choice === "skipped") return;

@@ -1,6 +1,9 @@
 import type { RunInfo } from "../../../session/index.ts";
 
-/** A scenario and its lesson as the two files that a gallery has: the scenario names the lesson beside it. */
+/**
+ * Returns a scenario and its lesson as two files in gallery format, with the scenario's `lesson` key pointing to the
+ * Markdown file.
+ */
 export function lessonFiles(
   { fileName, text }: Pick<RunInfo, "fileName" | "text">,
   lesson: string,

@@ -7,7 +7,7 @@ import { isExplained, useLesson } from "../../run/state/lesson-store.ts";
 import { PredictionForm } from "./prediction.tsx";
 import "./lesson.css";
 
-// The parser is fetched with the first lesson: a run needs none.
+// Load the Markdown parser with the first lesson. A run without a lesson does not need it.
 const Reading = soonOnDemand(
   async () => (await import("./reading.tsx")).Reading,
   <p className="quiet">Fetching the lesson…</p>,
@@ -29,7 +29,7 @@ export function LessonPanel(): ReactNode {
   );
 }
 
-/** The lesson's question, and its text, which gives the answer and therefore comes after it. */
+/** Shows the lesson's question, then its text. The text comes second because it reveals the answer. */
 function Lesson(): ReactNode {
   const status = useLesson((state) => state.status);
   const text = useLesson((state) => state.text);
@@ -38,7 +38,7 @@ function Lesson(): ReactNode {
   const isRead = useLesson((state) => isExplained(state, seenUs));
   return (
     <aside className="lesson" aria-label="Lesson">
-      {/* Text that scrolls is reached by the keyboard. */}
+      {/* A scrollable region must be reachable by keyboard. */}
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex */}
       <div className="lesson-text" tabIndex={0}>
         {isWriting ? (

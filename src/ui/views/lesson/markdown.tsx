@@ -8,19 +8,22 @@ import { createElement, Fragment, type ReactNode } from "react";
 
 interface Props {
   readonly text: string;
-  /** Shows code in the paragraph that begins with "Try it."; undefined where it is as all other code. */
+  /** Renders inline code in the paragraph that begins with "Try it." Returns undefined to use the default rendering. */
   readonly codeToTry?: ((code: string) => ReactNode) | undefined;
 }
 
 /**
- * Markdown as elements. The text is read into tokens and each token becomes a React element, so nothing in a lesson
- * can be markup or script: HTML in it is shown as the text it is, and links go to the web or into this page only.
+ * Renders Markdown as React elements, one per token, so a lesson cannot inject markup or scripts. Raw HTML is shown as
+ * text, and links are limited to HTTP(S) URLs and fragments.
  */
 export function Markdown({ text, codeToTry }: Props): ReactNode {
   return <div className="prose">{elementsOf(text, codeToTry)}</div>;
 }
 
-/** Terms that the text being rendered has explained already; all of it is rendered in one go. */
+/**
+ * Glossary terms already explained in the current text. Module state is safe because each text is rendered
+ * synchronously.
+ */
 let known = new Set<Term>();
 let lesson = "";
 let toTry: Props["codeToTry"];
@@ -41,7 +44,7 @@ function block(token: Token): ReactNode {
   switch (token.type) {
     case "heading": {
       const { depth, tokens } = token as Tokens.Heading;
-      // The page's own title is the first heading: a lesson's headings begin below it.
+      // The page title is the h1, so lesson headings start at h2.
       return depth <= 2 ? <h2>{inline(tokens)}</h2> : <h3>{inline(tokens)}</h3>;
     }
     case "paragraph":
@@ -122,7 +125,7 @@ function withTerms(text: string): ReactNode {
   );
 }
 
-/** Names of invariants are terms; other code is not. */
+/** Renders inline code. Invariant names link to the glossary. */
 function code(text: string): ReactNode {
   const tried = isToTry ? toTry?.(text) : undefined;
   if (tried !== undefined) return tried;
@@ -131,14 +134,14 @@ function code(text: string): ReactNode {
   return term === undefined ? words : <TermWord term={term}>{words}</TermWord>;
 }
 
-/** A lesson that names another one by its title leads to it. */
+/** Renders emphasis. If the text is the title of another lesson, links to that lesson. */
 function emphasis({ text, tokens }: Tokens.Em): ReactNode {
   const other = scenarioTitled(text);
   const words = <em>{inline(tokens)}</em>;
   return other === undefined ? words : <a href={runHash({ name: other.name })}>{words}</a>;
 }
 
-/** Elements in a fixed order need no keys as arguments. */
+/** Wraps nodes in a fragment. Passing them as separate arguments avoids the need for keys. */
 function inOrder(nodes: readonly ReactNode[]): ReactNode {
   return createElement(Fragment, null, ...nodes);
 }
@@ -147,7 +150,7 @@ function isSafe(href: string): boolean {
   return /^(https?:\/\/|#)/.test(href);
 }
 
-/** The lexer escapes for HTML, which React does again. */
+/** Undoes the lexer's HTML escaping, because React escapes text itself. */
 function unescaped(text: string): string {
   return text.replace(/&(lt|gt|quot|#39|amp);/g, (_, name: string) => ENTITIES[name] ?? "");
 }

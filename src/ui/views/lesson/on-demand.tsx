@@ -8,10 +8,10 @@ const before = (
   </div>
 );
 
-/** Fetches the lesson's panel before it is shown. */
+/** Preloads the lesson panel. */
 export function loadLesson(): void {
   void load().catch(() => {});
 }
 
-/** The stage is drawn first; the lesson beside it is fetched meanwhile. */
+/** The lesson panel, loaded in the background so that the topology view renders first. */
 export const LessonPanel: ComponentType = soonOnDemand(async () => (await load()).LessonPanel, before);

@@ -8,7 +8,7 @@ import { loadLesson } from "./on-demand.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./opening.css";
 
-/** Over the stage, while it is shown alone: first a line that says what this is, then the question. */
+/** Shows an introductory line and then the question, above the topology view, while the rest of the UI is hidden. */
 export function Opening(): ReactNode {
   const line = useLesson((state) => state.opening);
   const predict = useLesson((state) => state.predict);
@@ -18,7 +18,7 @@ export function Opening(): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <section className="opening" aria-label="What this is" tabIndex={-1}>
-      {/* Without motion the run begins at its question. */}
+      {/* With reduced motion, the run starts at the question, so show the opening line too. */}
       {isAsked && prefersReducedMotion() && <p className="opening-line">{line}</p>}
       <h2>{isAsked ? predict.question : line}</h2>
       {isAsked && (

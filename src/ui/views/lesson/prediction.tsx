@@ -11,7 +11,10 @@ import { askedAtUs, commitPrediction, isExplained, useLesson } from "../../run/s
 import { SoFar } from "./so-far.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
-/** Predict, see, explain: the question comes at its moment, the explanation once the run has shown the answer. */
+/**
+ * Guides the user through predict, observe, explain. The question appears at its scheduled time, and the explanation
+ * after the run has shown the answer.
+ */
 export function PredictionForm(): ReactNode {
   const predict = useLesson((state) => state.predict);
   const answer = useLesson((state) => state.answer);
@@ -21,7 +24,7 @@ export function PredictionForm(): ReactNode {
   return isAsked ? <Question predict={predict} /> : <Announced predict={predict} />;
 }
 
-/** Announces a question without showing it, because the reader has not yet seen the events that it depends on. */
+/** Announces a question without showing it, because the user has not yet seen the events that it depends on. */
 function Announced({ predict }: { readonly predict: Prediction }): ReactNode {
   const hasText = useLesson((state) => state.status !== "none");
   return (

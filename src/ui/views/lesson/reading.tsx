@@ -11,7 +11,7 @@ import { Markdown } from "./markdown.tsx";
 import { ThingsToTry, valueToTry } from "./things-to-try.tsx";
 import "../courses/paths.css";
 
-/** The lesson's text, and the way on from it. */
+/** Shows the lesson text, followed by suggested experiments and a link to the next lesson. */
 export function Reading({ text }: { readonly text: string }): ReactNode {
   const { entry } = openingNow();
   const params = useRun((state) => state.info?.params) ?? [];
@@ -30,7 +30,7 @@ export function Reading({ text }: { readonly text: string }): ReactNode {
   );
 }
 
-/** `lesson`: a scenario's name, or the address of a lesson from elsewhere. */
+/** Links to the next lesson. `lesson` is a scenario name or the URL of an external lesson. */
 function Next({ lesson }: { readonly lesson: string }): ReactNode {
   const path = findPath(useView((state) => state.path));
   const place = placeIn(path, lesson) ?? placeOfAddress(lesson);

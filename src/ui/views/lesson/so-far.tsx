@@ -6,7 +6,7 @@ import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
-/** The run's story up to the playhead, to read while a question is still to come: the newest lines. */
+/** Lists the most recent key events up to the playhead. Shown until the question appears. */
 export function SoFar(): ReactNode {
   const data = useRun((state) => state.data);
   useRun((state) => state.version);

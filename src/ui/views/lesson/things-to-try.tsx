@@ -4,7 +4,10 @@ import { Tries, tryWith } from "../inspector/tries.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import "../inspector/inspector.css";
 
-/** A value in a lesson's text that one parameter alone can have: a button that makes a run with it. */
+/**
+ * Renders a value in the lesson text as a button that runs the scenario with it. Returns undefined unless exactly one
+ * parameter offers that value.
+ */
 export function valueToTry(params: readonly ParamInfo[], value: string): ReactNode {
   const [param, ...others] = params.filter(({ choices }) => choices?.includes(value) === true);
   if (param === undefined || others.length > 0) return undefined;
@@ -21,7 +24,7 @@ export function valueToTry(params: readonly ParamInfo[], value: string): ReactNo
   );
 }
 
-/** Below a lesson's text, which ends with what to try: the runs with other settings of which it says something. */
+/** Lists the lesson's claims about other settings, below the lesson text. */
 export function ThingsToTry(): ReactNode {
   const hasTries = useRun((state) => (state.info?.claimsElsewhere.length ?? 0) > 0);
   if (!hasTries) return null;

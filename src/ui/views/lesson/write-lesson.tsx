@@ -10,7 +10,7 @@ import { useLesson } from "../../run/state/lesson-store.ts";
 import { lessonFiles } from "./lesson-files.ts";
 import "./write-lesson.css";
 
-/** A lesson's text and question, written beside the run; its claims are part of the scenario. */
+/** Editor for a lesson's text and question, shown next to the run. Claims are edited in the scenario. */
 export function WriteLesson(): ReactNode {
   const text = useLesson((state) => state.text);
   return (
@@ -34,7 +34,7 @@ export function WriteLesson(): ReactNode {
   );
 }
 
-/** What is written here is the reader's own lesson from then on: links and files carry it. */
+/** Updates the lesson text and detaches it from the gallery, so links and saved files include the user's version. */
 function write(text: string): void {
   useLesson.setState({ status: "ready", text });
   setOpening({ ...openingNow(), entry: undefined, lesson: text });
@@ -115,7 +115,7 @@ interface MomentProps {
   readonly onValue: (value: string) => void;
 }
 
-/** A time in the run: written, or taken from the playhead. */
+/** Input for a virtual time, which can be typed or copied from the playhead. */
 function Moment({ words, value = "", onValue }: MomentProps): ReactNode {
   return (
     <div className="write-moment">

@@ -11,20 +11,20 @@ interface Props {
   readonly marks: readonly FaultMark[];
   readonly x: TimeScale;
   readonly rows: TimelineRows;
-  /** Fingers that scrub must not take a long fault along: it is held at its beginning alone. */
+  /** Whether to limit each handle to the fault's start, so that scrubbing by touch does not drag a long fault. */
   readonly isPhone: boolean;
 }
 
-/** A mark of the plan that can be taken hold of. */
+/** A fault marker that can be dragged. */
 type Handle = FaultMark & { readonly entry: number };
 
-/** Least size of a target, px. */
+/** Minimum size of a pointer target, in pixels. */
 const TARGET = 24;
-/** A press that moved less than this is a click, px. */
+/** Maximum pointer movement that still counts as a click. */
 const CLICK_PX = 4;
 const STEP_US = 1_000;
 
-/** A handle for each entry of the fault plan on the timeline, to move, edit, mute and delete it. */
+/** Renders a timeline handle for each scheduled fault, used to move, edit, disable, or delete it. */
 export function FaultHandles({ marks, x, rows, isPhone }: Props): ReactNode {
   const handles = marks
     .filter((mark): mark is Handle => mark.entry !== undefined)
@@ -83,7 +83,7 @@ export function FaultHandles({ marks, x, rows, isPhone }: Props): ReactNode {
 
 interface HandleProps {
   readonly handle: Handle;
-  /** Entries whose handles lie under this one's, or over it. */
+  /** Entries whose handles overlap this one. */
   readonly near: readonly number[];
   readonly x: TimeScale;
   readonly place: { readonly left: number; readonly width: number; readonly top: number };
@@ -96,7 +96,7 @@ interface HandleProps {
   readonly onKeyDown: (event: KeyboardEvent) => void;
 }
 
-/** Pressed and moved it takes the fault along the time; pressed and let go it opens the menu. */
+/** A single fault handle. Dragging moves the fault in time, and clicking opens its menu. */
 function HandleButton({ handle, near, x, place, isReachable, helpId, ...on }: HandleProps): ReactNode {
   const press = useRef<{ readonly x: number; readonly atUs: number; isDrag: boolean }>(undefined);
   const onPointerDown = (event: PointerEvent): void => {
@@ -142,7 +142,7 @@ function HandleButton({ handle, near, x, place, isReachable, helpId, ...on }: Ha
   );
 }
 
-/** The fault's new place while it is moved, with its time. */
+/** Previews a fault's new position and time while it is being moved. */
 function Ghost({ moved, x, rows }: { readonly moved: MovedFault } & Pick<Props, "x" | "rows">): ReactNode {
   return (
     <div
@@ -154,7 +154,7 @@ function Ghost({ moved, x, rows }: { readonly moved: MovedFault } & Pick<Props, 
   );
 }
 
-/** A fault is held from its beginning to the next one's: what overlaps in time must not hide what is to be pressed. */
+/** Returns a handle's horizontal extent. It ends where the next handle begins, so overlapping faults stay clickable. */
 function placeOf(
   { fromUs, toUs }: Handle,
   nextUs: number | undefined,
@@ -177,7 +177,7 @@ function nameOf({ text, fromUs, isMuted, byHand, isOperation }: Handle): string 
   return `${what} at ${secondsText(fromUs)} seconds${notes}`;
 }
 
-/** The time that a key moves a fault to; undefined for other keys. */
+/** Returns the time to which a key press moves a fault, or undefined if the key does not move faults. */
 function movedBy(event: KeyboardEvent, atUs: number, untilUs: number): number | undefined {
   const steps: Readonly<Record<string, number>> = {
     ArrowLeft: event.shiftKey ? -10 : -1,

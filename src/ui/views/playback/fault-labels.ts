@@ -1,7 +1,7 @@
 import type { FaultMark } from "./fault-mark-list.ts";
 import { textWidth } from "../timeline/timeline-scale.ts";
 
-/** The words of a fault, and where they stand: in row 0 right over its bar, in row 1 over that. */
+/** A fault's label and position. Row 0 is directly above the bar, and row 1 is above row 0. */
 export interface FaultLabel {
   readonly text: string;
   readonly x: number;
@@ -14,13 +14,14 @@ export interface FaultLabels {
 }
 
 const MOST_ROWS = 2;
-/** Space between two labels, px. */
+/** Gap between labels, in pixels. */
 const GAP = 8;
 
 /**
- * Places the labels of faults: one row where all have room there, otherwise two. There everyone gets one word first, and
- * then as many as have room: the ones that last longest before the others, and partitions before all, for they say how
- * the rest is to be read.
+ * Lays out fault labels in one row if they all fit, and otherwise in two.
+ *
+ * With two rows, each fault first gets its first word, and labels are then expanded while space remains. Partitions
+ * have the highest priority because they give context for the other faults, followed by the longest faults.
  */
 export function faultLabels(
   marks: readonly FaultMark[],
@@ -51,7 +52,9 @@ class LabelRows {
     this.#right = right;
   }
 
-  /** Gives a mark this text in the first row with room for it; otherwise it keeps its text. */
+  /**
+   * Puts the label in the first row where it fits. If none does, returns false and leaves any previous label in place.
+   */
   place(mark: FaultMark, text: string): boolean {
     const width = textWidth(text, this.#size);
     const x = Math.max(0, Math.min(this.#xOf(mark.fromUs), this.#right - width));

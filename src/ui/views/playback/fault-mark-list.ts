@@ -8,14 +8,14 @@ export interface FaultMark {
   readonly fromUs: number;
   readonly toUs: number;
   readonly text: string;
-  /** The same in fewer words. */
+  /** Short form of `text`. */
   readonly label: string;
-  /** An operation that was asked for in the plan: it breaks nothing. */
+  /** Whether this is a scheduled client operation rather than a failure. */
   readonly isOperation: boolean;
   readonly isInstant: boolean;
   readonly byHand: boolean;
   readonly isMuted: boolean;
-  /** Index of its entry in the document, and the entry's text: on the first mark of the entry alone. */
+  /** The entry's index in the scenario, and its YAML. Set only on the entry's first mark. */
   readonly entry?: number;
   readonly yaml?: string;
 }
@@ -24,8 +24,8 @@ export interface FaultMark {
 const MAX_MARKS = 400;
 
 /**
- * The plan as marks: faults that affected as long as they lasted, those ahead and muted ones as points in time; behind
- * them what only the run knows.
+ * Returns timeline marks for the scheduled faults, followed by faults known only from the run. Faults that took effect
+ * span their duration. Future and disabled faults are single points.
  */
 export function faultMarks(
   faults: readonly FaultInfo[],
@@ -56,8 +56,8 @@ export function faultMarks(
 }
 
 /**
- * Limits the cost of drawing many marks without leaving a part of the run empty. Of the marks of one kind that start in the same
- * few pixels, it keeps the one that ends last. The first `MAX_MARKS` entries always keep their handles.
+ * Reduces the number of marks to draw without leaving gaps in the timeline. Among marks of one kind that start within a
+ * few pixels of each other, keeps the one that ends last. The first `MAX_MARKS` entries always keep their handles.
  */
 export function thinMarks(marks: readonly FaultMark[], untilUs: number): readonly FaultMark[] {
   if (marks.length <= MAX_MARKS) return marks;
@@ -83,7 +83,10 @@ function unplanned(span: FaultSpan, computedUs: number): FaultMark {
   };
 }
 
-/** Whom a word such as `leader` meant stands on the stage; here there is no room for it. */
+/**
+ * Returns a fault's long and short labels. Omits the nodes that a selector such as `leader` resolved to, which the
+ * topology view shows.
+ */
 function wordsOf(text: string): Pick<FaultMark, "text" | "label" | "isOperation"> {
   const isOperation = firstWord(text) === "operation";
   return { text: faultWords(text.replace(/ \[.*\]$/, "")), label: shortText(text), isOperation };
@@ -92,7 +95,10 @@ function wordsOf(text: string): Pick<FaultMark, "text" | "label" | "isOperation"
 const MESSAGE_FAULT =
   /^(drop|delay)-message (.*?)(\S+) to (\S+) sent at \S+(?: no\. \d+)?( by \S+)?(?: \[(.*)\])?$/;
 
-/** `drop-message n1 to n2 sent at 2.097331s [AppendEntries]` → `drop AppendEntries n1→n2`. */
+/**
+ * Shortens a fault description. For example, `drop-message n1 to n2 sent at 2.097331s [AppendEntries]` becomes `drop
+ * AppendEntries n1→n2`.
+ */
 function shortText(text: string): string {
   const [, what, type, from, to, by = "", hit = ""] = MESSAGE_FAULT.exec(text) ?? [];
   if (what === undefined) return faultWords(text.replace(/ \[.*\]$/, "")).replace(/^operation /, "");
@@ -110,7 +116,7 @@ function push<T>(lists: Map<string, T[]>, key: string, item: T): void {
   else list.push(item);
 }
 
-/** Bars that overlap in time go to rows of their own: the first row that is free at their beginning. */
+/** Assigns each bar to the first row that is free at its start, so bars never overlap. */
 export function stackBars(marks: readonly FaultMark[]): Map<FaultMark, number> {
   const freeFromUs: number[] = [];
   const rowOf = new Map<FaultMark, number>();

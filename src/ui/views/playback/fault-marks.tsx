@@ -13,7 +13,10 @@ interface Props {
 const BAR = 8;
 const MOST_ROWS = 3;
 
-/** Faults are input, so future ones are shown too: as bars if their end is known, otherwise as marks. */
+/**
+ * Draws faults as bars if their end is known, and otherwise as ticks. Future faults are included because they are
+ * inputs to the run.
+ */
 export function FaultMarks({ marks, labels, x, rows }: Props): ReactNode {
   const rowOf = stackBars(marks);
   const rowCount = Math.min(MOST_ROWS, 1 + Math.max(0, ...rowOf.values()));
@@ -56,7 +59,7 @@ export function FaultMarks({ marks, labels, x, rows }: Props): ReactNode {
   });
 }
 
-/** Hollow and muted-mark through: it is in the plan and does not happen. */
+/** Draws a disabled fault as a hollow, struck-through square. */
 function MutedMark({ x, y }: { readonly x: number; readonly y: number }): ReactNode {
   return (
     <path className="fault-muted" d={`M${x - 4} ${y - 4}h8v8h-8zM${x - 7} ${y + 6}L${x + 7} ${y - 6}`} />

@@ -1,4 +1,4 @@
-/** One line of the table of keys that Help shows. `single`: only where the timeline or the diagram has focus. */
+/** A row in the keyboard shortcut table. A `single` shortcut works only while the timeline or diagram has focus. */
 interface KeyLine {
   readonly keys: string;
   readonly does: string;

@@ -12,7 +12,7 @@ import { keepsKey } from "./own-keys.ts";
 import { playBack, playOn, playOrPause } from "./play-or-ask.ts";
 import { stepAndSay, stepMomentAndSay } from "./step-and-say.ts";
 
-/** Keys that act wherever the focus is, unless the focused control uses them itself. */
+/** Global shortcuts. They apply unless the focused control handles the key itself. */
 const everywhere: Readonly<Record<string, (event: KeyboardEvent) => void>> = {
   " ": playOrPause,
   ArrowLeft: (event) => stepAndSay(-1, event.shiftKey ? selectedNode() : undefined),
@@ -24,7 +24,7 @@ const everywhere: Readonly<Record<string, (event: KeyboardEvent) => void>> = {
   Escape: () => select({ kind: "none" }),
 };
 
-/** Single characters: only with the focus on the timeline or the diagram (WCAG 2.1.4). */
+/** Single-character shortcuts. They apply only while the timeline or diagram has focus (WCAG 2.1.4). */
 const singles: Readonly<Record<string, (isPhone: boolean) => void>> = {
   j: playBack,
   k: pause,
@@ -54,12 +54,12 @@ export function useKeys(isPhone: boolean): void {
         setView({ isPaletteOpen: true });
         return;
       }
-      // On the map nothing plays: it has keys of its own.
+      // The consistency map has no playback and defines its own shortcuts.
       if (useView.getState().models !== undefined) return;
       if (undoOrRedo(event) || event.ctrlKey || event.metaKey || event.altKey) return;
       const target = event.target instanceof Element ? event.target : document.body;
       const isTimeline = target.closest("[data-keys]") !== null;
-      // The browser closes what is open over the page.
+      // Let the browser close the open popover.
       if (event.key === "Escape" && document.querySelector(":popover-open") !== null) return;
       if (!isTimeline && keepsKey(target, event.key)) return;
       const single =
@@ -75,12 +75,12 @@ export function useKeys(isPhone: boolean): void {
   }, [isPhone]);
 }
 
-/** Ctrl+K, and ⌘K where that is the custom: with a modifier it may act in fields too. */
+/** Returns whether the event is Ctrl+K or ⌘K. The modifier makes it safe to handle in text fields too. */
 function isPaletteKey(event: KeyboardEvent): boolean {
   return (event.ctrlKey || event.metaKey) && !event.altKey && !event.shiftKey && event.key === "k";
 }
 
-/** As everywhere; a field of text undoes its own typing. */
+/** Handles the undo and redo shortcuts and returns whether it did. Text fields keep their native undo. */
 function undoOrRedo(event: KeyboardEvent): boolean {
   const key = event.key.toLowerCase();
   const isOurs = event.ctrlKey || event.metaKey;

@@ -14,7 +14,7 @@ const TITLES: Readonly<Record<MomentKind, string>> = {
   operation: "an operation is completed",
 };
 
-/** The moments that stepping goes to, and what playing does at them. */
+/** Options for which key events stepping stops at, and how playback treats them. */
 export function MomentChoice(): ReactNode {
   return (
     <>

@@ -6,7 +6,7 @@ import { stepMomentAndSay } from "./step-and-say.ts";
 
 const MomentChoice = soonOnDemand(async () => (await import("./moment-choice.tsx")).MomentChoice);
 
-/** Steps between moments, and the choice of moments. */
+/** Buttons for stepping between key events, and a filter for their kinds. */
 export function MomentControls(): ReactNode {
   return (
     <div className="moment-controls">

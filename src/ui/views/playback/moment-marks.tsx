@@ -15,16 +15,16 @@ interface Props {
   readonly x: TimeScale;
   readonly rows: TimelineRows;
   readonly isPhone: boolean;
-  /** A mark is pressed: where it leads. */
+  /** Called when a marker is pressed, with a callback that seeks to it. */
   readonly onPress: (jump: () => void) => void;
 }
 
-/** The reader's own marks are not written over, px. */
+/** Width reserved for each bookmark so that labels do not cover it, in pixels. */
 const PENNANT = 10;
 
 /**
- * New leaders and faults, as far as the run was played: later ones would spoil the prediction. Over them
- * the reader's own marks.
+ * Marks leader changes and violations on the timeline, with the user's bookmarks on top. Events not yet played are
+ * hidden to avoid spoiling the prediction.
  */
 export function MomentMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
   const moments = useRun((state) => state.data?.moments);
@@ -89,7 +89,8 @@ const Mark = memo(function Mark({
   rows,
   onPress,
 }: MarkProps): ReactNode {
-  // To the very event, where a click on the line beside it goes to about there. The palette has it for the keyboard.
+  // A marker seeks to its exact event, whereas a click on the timeline is approximate. Keyboard users can use the
+  // command palette.
   return (
     <g className="moment-mark" onPointerDown={() => onPress(() => goToEvent(event))}>
       <title>{title}</title>

@@ -2,8 +2,8 @@ const REMOTE = ["PageUp", "PageDown"];
 const STEPS = ["ArrowLeft", "ArrowRight", "Home", "End"];
 
 /**
- * Controls that use keys of the transport themselves, by selector, and the keys that they keep. Every other key plays and
- * steps, also right after a click on a button: a presenter's remote sends PageUp and PageDown, and nobody aims it.
+ * Playback keys that controls handle themselves, by selector. All other keys control playback even right after a button
+ * click, because a presentation remote sends PageUp and PageDown regardless of focus.
  */
 const OWN_KEYS: readonly (readonly [
   selector: string,
@@ -18,7 +18,7 @@ const OWN_KEYS: readonly (readonly [
   ["button, summary, [type=checkbox], [role=button]", [" "]],
 ];
 
-/** Whether the control that has the focus uses this key itself. */
+/** Returns whether the focused control handles this key itself. */
 export function keepsKey(focused: Pick<Element, "closest">, key: string): boolean {
   return OWN_KEYS.some(([selector, keys]) => {
     const isOwn = typeof keys === "string" ? keys === "all" || !REMOTE.includes(key) : keys.includes(key);

@@ -5,13 +5,13 @@ import { setView } from "../../run/state/view-store.ts";
 
 export const WAITS = "The run waits for your prediction";
 
-/** Plays or pauses, whichever way it plays. */
+/** Pauses playback in either direction, or starts playing forward if paused. */
 export function playOrPause(): void {
   if (playheadNow().isPlaying) pause();
   else playOn();
 }
 
-/** Plays; where a question stops the run, leads the reader to it instead. */
+/** Starts playback. If a question is blocking the run, focuses the question instead. */
 export function playOn(): void {
   if (!isAtGate()) {
     play();
@@ -22,7 +22,7 @@ export function playOn(): void {
   requestAnimationFrame(() => document.querySelector<HTMLElement>(".predict, .opening")?.focus());
 }
 
-/** Plays back in time, or pauses when it does already. */
+/** Plays backward, or pauses if already playing backward. */
 export function playBack(): void {
   if (isPlayingTo(-1)) pause();
   else play(-1);

@@ -1,7 +1,10 @@
-/** A press that moved less than this is a click, px. */
+/** Maximum pointer movement that still counts as a click. */
 const CLICK_PX = 4;
 
-/** One press on the timeline: it takes the playhead along; on a mark it goes to what is marked, unless it is moved. */
+/**
+ * Tracks one press on the timeline. Dragging moves the playhead. Clicking a marker without dragging jumps to that
+ * marker.
+ */
 export class Scrub {
   readonly #seek: (px: number) => void;
   readonly #fromPx: number;

@@ -5,7 +5,7 @@ import { useIsPhone } from "../../shared/components/use-media.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { setSpeed } from "../../run/state/player.ts";
 
-/** The speed, on a logarithm: a phone has the figure in its bar, and the slider behind it. */
+/** Logarithmic playback speed slider. On phones, the bar shows only the value and the slider opens in a popover. */
 export function SpeedControl(): ReactNode {
   const speed = usePlayhead((state) => roundSpeed(state.speed));
   const isAuto = usePlayhead((state) => state.pace === "auto");
@@ -30,7 +30,7 @@ export function SpeedControl(): ReactNode {
 
 interface SliderProps {
   readonly speed: number;
-  /** It changes by itself as long as playing goes slowly near moments. */
+  /** Whether playback slows down automatically near key events. */
   readonly isAuto: boolean;
 }
 
@@ -53,7 +53,7 @@ function Slider({ speed, isAuto }: SliderProps): ReactNode {
   );
 }
 
-/** Two figures: while the pace changes by itself the control is not drawn anew for every thousandth. */
+/** Rounds to two significant digits, so automatic pacing does not rerender the control on every small change. */
 function roundSpeed(speed: number): number {
   return speed >= 1 ? Number(speed.toPrecision(2)) : 1 / Number((1 / speed).toPrecision(2));
 }

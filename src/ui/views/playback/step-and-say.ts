@@ -7,8 +7,8 @@ import { runNow } from "../../run/state/run-store.ts";
 import { select, selectionNow } from "../../run/state/selection-store.ts";
 
 /**
- * Steps, and tells screen readers what the step brought. Along a node the selection goes with the playhead where it
- * was an event: whoever reads one reads on.
+ * Steps one event and announces it to screen readers. When stepping through one node's events with an event selected,
+ * the selection follows the playhead.
  */
 export function stepAndSay(direction: Direction, node?: number): void {
   step(direction, node);
@@ -19,7 +19,7 @@ export function stepAndSay(direction: Direction, node?: number): void {
   announce(event < 0 ? "Before the first event" : `${nowText()}: ${eventWords(info, data, event)}`);
 }
 
-/** The same for moments. */
+/** Steps to the next or previous key event and announces it to screen readers. */
 export function stepMomentAndSay(direction: Direction): void {
   const moment = stepMoment(direction);
   const none = direction > 0 ? "No later moment is computed" : "No earlier moment";

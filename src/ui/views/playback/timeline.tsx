@@ -23,12 +23,15 @@ import {
 } from "../timeline/timeline-scale.ts";
 import { useScrub, type ScrubHandlers } from "./use-scrub.ts";
 
-// The marks are drawn first; they can be moved a moment later.
+// Load the drag handles lazily so that the markers render first.
 const FaultHandles = onDemand(async () => (await import("./fault-handles.tsx")).FaultHandles);
 
 const NO_LABELS: FaultLabels = { of: new Map(), rows: 1 };
 
-/** The whole run on one line: faults, moments, how far it is played and computed; under it the other branches. */
+/**
+ * Shows the whole run on one axis: faults, key events, and playback and simulation progress. Other branches appear
+ * below it.
+ */
 export function Timeline(): ReactNode {
   const box = useRef<HTMLDivElement>(null);
   const { width } = useSize(box);
@@ -40,7 +43,7 @@ export function Timeline(): ReactNode {
   const x = clampedScale([0, Math.max(1, untilUs)], timelineEnds(width, isPhone, textSize));
   const labels = useMemo(
     () => (isPhone || width === 0 ? NO_LABELS : faultLabels(marks, x, textSize, width)),
-    // The scale is made of what is named here.
+    // The scale is derived from the listed dependencies.
     // oxlint-disable-next-line react/exhaustive-deps
     [marks, untilUs, width, isPhone, textSize],
   );
@@ -78,7 +81,7 @@ function useFaultMarks(untilUs: number): readonly FaultMark[] {
   const version = useRun((state) => state.version);
   return useMemo(
     () => thinMarks(faultMarks(faults ?? [], spans ?? [], computedUs), untilUs),
-    // `version` says that the spans grew in place.
+    // `spans` is mutated in place, and `version` signals the change.
     // oxlint-disable-next-line react/exhaustive-deps
     [faults, spans, computedUs, untilUs, version],
   );
@@ -90,15 +93,16 @@ interface ScrubberProps {
   readonly children: ReactNode;
 }
 
-/** A drawing that is a slider over time. */
+/** An SVG that acts as a slider over virtual time. */
 function Scrubber({ untilUs, scrub, children }: ScrubberProps): ReactNode {
   const timeUs = usePlayhead((state) => Math.round(state.timeUs));
-  // After a key was pressed browsers show the focus of a click as well; here the playhead already says where it went.
+  // After any key press, browsers also show the focus ring for clicks. Suppress it, because the playhead already gives
+  // feedback.
   const [isByPointer, setByPointer] = useState(false);
   return (
     <svg
       className={isByPointer ? "timeline by-pointer" : "timeline"}
-      // No input could show faults and moments.
+      // A native input cannot display faults and key events.
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="slider"
       tabIndex={0}
@@ -142,13 +146,13 @@ function Axis({ x, rows, isPhone }: PartProps): ReactNode {
   ));
 }
 
-/** Played: thick. Computed: a line. Still to compute: dots. */
+/** Draws the simulated part of the run as a solid line and the rest as a dotted line. */
 function Computed({ x, rows, untilUs, isPhone }: PartProps & { readonly untilUs: number }): ReactNode {
   const computedUs = useRun((state) => state.computedUs);
   const done = useRun((state) => state.done);
   const y = rows.line;
   const words = `computed to ${secondsText(computedUs, 1)}`;
-  // They end before the edge.
+  // Keep the label inside the right edge.
   const wordsX = Math.min(x(computedUs) + 8, x(untilUs) + 24 - textWidth(words, rows.wordPitch));
   return (
     <>
@@ -166,7 +170,7 @@ function Computed({ x, rows, untilUs, isPhone }: PartProps & { readonly untilUs:
 
 function Head({ x, rows }: Pick<PartProps, "x" | "rows">): ReactNode {
   const at = usePlayhead((state) => Math.round(x(state.timeUs) * 2) / 2);
-  // On the way to a moment that is not computed yet, only what there is was played.
+  // When seeking ahead of the simulation, draw the played segment only as far as has been simulated.
   const computedUs = useRun((state) => state.computedUs);
   return (
     <>

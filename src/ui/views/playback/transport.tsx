@@ -21,7 +21,7 @@ import { SpeedControl } from "./speed-control.tsx";
 import { Timeline } from "./timeline.tsx";
 import "./transport.css";
 
-/** Play, step, speed and the timeline: what moves the playhead. */
+/** The playback bar: play, step, and speed controls, and the timeline. */
 export function Transport(): ReactNode {
   return (
     <footer className="transport" aria-label="Transport">
@@ -73,7 +73,7 @@ export function Transport(): ReactNode {
   );
 }
 
-/** Before a class the keys stand where everybody sees which one was pressed. */
+/** Shows the main keyboard shortcuts to the audience in projector mode. */
 function ProjectedKeys(): ReactNode {
   const isProjector = useTheme((state) => state.isProjector);
   if (!isProjector) return null;
@@ -130,7 +130,10 @@ function PlayButton(): ReactNode {
   );
 }
 
-/** The playhead's event, or moment where a run only counts, the number of computed events, and the computed share of the run. */
+/**
+ * Shows the playhead's event number, the number of simulated events, and the simulation's progress. Metrics-only runs
+ * count key events instead.
+ */
 function Count(): ReactNode {
   const event = usePlayhead((state) => state.event);
   const computed = useRun((state) => (state.version > 0 ? (state.data?.columns.length ?? 0) : 0));

@@ -3,7 +3,7 @@ import { edit } from "../../run/engine/run-controller.ts";
 import { secondsText } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 
-/** The time to which a fault is being moved. */
+/** A fault being moved, and its new time. */
 export interface MovedFault {
   readonly entry: number;
   readonly atUs: number;
@@ -11,19 +11,19 @@ export interface MovedFault {
 
 interface Mover {
   readonly moved: MovedFault | undefined;
-  /** Shows the fault at another time; nothing is computed yet. */
+  /** Previews the fault at a new time without rerunning the simulation. */
   move(moved: MovedFault): void;
-  /** As `move`, and settles when no further key comes for a moment. */
+  /** Like `move`, but commits automatically after a short pause in key presses. */
   nudge(moved: MovedFault): void;
-  /** Edits the plan. */
+  /** Commits the move to the fault schedule. */
   settle(): void;
   cancel(): void;
 }
 
-/** Keys repeat: the run is computed anew when they pause, ms. */
+/** Debounce delay for key repeat. The simulation reruns once the key presses pause. */
 const PAUSE_MS = 600;
 
-/** One fault on its way to another time. The plan is edited once, when it is let go. */
+/** Tracks a fault while it is being moved. The schedule is edited once, on release. */
 export function useMovedFault(): Mover {
   const [moved, setMoved] = useState<MovedFault>();
   const latest = useRef<MovedFault>(undefined);

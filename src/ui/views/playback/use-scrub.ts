@@ -6,11 +6,11 @@ import { readable, type TimeScale } from "../timeline/timeline-scale.ts";
 export interface ScrubHandlers extends Readonly<
   Record<"onPointerDown" | "onPointerMove" | "onPointerUp" | "onPointerCancel", (event: PointerEvent) => void>
 > {
-  /** A mark that is pressed says where it leads, before the press reaches the timeline. */
+  /** Registers a pressed marker's jump action, before the pointer event bubbles to the timeline. */
   readonly offer: (jump: () => void) => void;
 }
 
-/** Scrubbing with the pointer, from anywhere on the timeline. */
+/** Returns pointer handlers for scrubbing from anywhere on the timeline. */
 export function useScrub(x: TimeScale): ScrubHandlers {
   const offered = useRef<() => void>(undefined);
   const scrub = useRef<Scrub>(undefined);

@@ -12,25 +12,25 @@ import { linearScale } from "../../shared/components/linear-scale.ts";
 import { groupsOf } from "../../run/data/groups.ts";
 import type { PreviewRun } from "./preview-engine.ts";
 
-/** Below this width words are short, px. */
+/** Labels are abbreviated below this width, in pixels. */
 const NARROW = 560;
 
 interface Surface {
   readonly width: number;
   readonly height: number;
-  /** With names, roles and an axis; a small one has marks only. */
+  /** Whether to draw names, roles, and an axis. A small preview has only marks. */
   readonly isLarge: boolean;
-  /** Names the theme, for its colours. */
+  /** Theme key, used to look up colors. */
   readonly theme: string;
   readonly textSize: number;
 }
 
-/** The diagram's own drawing, once, over a fixed stretch of time. */
+/** Draws a static space-time diagram of a fixed time window. */
 export function drawPreview(context: CanvasRenderingContext2D, run: PreviewRun, surface: Surface): void {
   const { width, height, isLarge, textSize } = surface;
   const { info, data, fromUs, toUs } = run;
   const isNarrow = width < NARROW;
-  // Names of several systems stand beside those of their nodes.
+  // With several systems, leave space for system names next to the node names.
   const left =
     groupsOf(info.nodes).length > 0 || textSize > 12
       ? nameRoom(info.nodes, textSize, isNarrow, width)

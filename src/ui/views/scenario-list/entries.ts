@@ -4,14 +4,14 @@ import { shownScenarios, type GalleryHead } from "../../shared/catalog/scenarios
 import { hasWords } from "./search.ts";
 import { compareScenarios, compareTopics } from "./topics.ts";
 
-/** A scenario as the gallery shows it. */
+/** A scenario's gallery entry. */
 export type GalleryEntry = GalleryHead & GalleryDetails;
 
 export const shownEntries: readonly GalleryEntry[] = shownScenarios
   .toSorted((a, b) => compareScenarios(a.name, b.name))
   .map(entryOf);
 
-/** Deliberate mistakes in protocols, each with the schedule that exposes it. */
+/** Protocols with deliberate bugs, each with a schedule that exposes the bug. */
 export const knownBad: readonly GalleryEntry[] = gallery
   .filter(({ name }) => name.startsWith("known-bad/"))
   .map(entryOf);
@@ -20,7 +20,7 @@ export function entryOf(head: GalleryHead): GalleryEntry {
   return { ...head, ...details[head.name] };
 }
 
-/** The topics in the gallery's order, each with what belongs to it. */
+/** Groups entries by topic, in gallery order. */
 export function byTopic(entries: readonly GalleryEntry[]): [topic: string, entries: GalleryEntry[]][] {
   const topics = new Map<string, GalleryEntry[]>();
   for (const entry of entries) {
@@ -32,7 +32,7 @@ export function byTopic(entries: readonly GalleryEntry[]): [topic: string, entri
   return [...topics].sort(([a], [b]) => compareTopics(a, b));
 }
 
-/** True when every word of a search occurs in a scenario's names, concept, summary or program. */
+/** Returns whether every search word occurs in the scenario's name, title, keywords, concept, summary, or program. */
 export function matches(entry: GalleryEntry, search: string): boolean {
   const { name, title, keywords = [], concept, summary, program } = entry;
   return hasWords([name, title, ...keywords, concept, summary, program], search);

@@ -5,7 +5,7 @@ import type { RunInfo, Summary } from "../../../session/index.ts";
 import type { GalleryEntry } from "./entries.ts";
 import { scenarioFile } from "../../shared/catalog/scenarios.ts";
 
-/** A run computed far enough for its picture, and the stretch of it that the picture shows. */
+/** A run simulated far enough for a preview, and the time window to draw. */
 export interface PreviewRun {
   readonly info: RunInfo;
   readonly data: RunData;
@@ -13,10 +13,10 @@ export interface PreviewRun {
   readonly toUs: number;
 }
 
-/** Before the fault, and from it on, in usual flights of a message. */
+/** Length of the preview window before and after the fault, in multiples of the typical message latency. */
 const BEFORE = 8;
 const AFTER = 56;
-/** Most processor time for a picture, ms. */
+/** Wall-clock limit for computing one preview. */
 const LONGEST_MS = 1_500;
 const ADVANCE_MS = 25;
 
@@ -25,7 +25,10 @@ let users = 0;
 let queue: Promise<unknown> = Promise.resolve();
 const made = new Map<string, PreviewRun | undefined>();
 
-/** One worker computes all pictures, one after another, and ends when none is wanted any more. */
+/**
+ * Acquires the shared preview worker and returns a release function. The worker computes previews sequentially and
+ * stops when its last user releases it.
+ */
 export function holdPreviewEngine(): () => void {
   users++;
   return () => {
@@ -38,8 +41,10 @@ export function holdPreviewEngine(): () => void {
 }
 
 /**
- * Undefined when the document does not run: the gallery then shows no picture, and opening it shows why. `beforeQuestion`: the time
- * that leads up to the lesson's question, where it has a moment.
+ * Computes a scenario's preview. Resolves to undefined if the scenario fails to run; the gallery then omits the
+ * preview, and opening the scenario shows the error.
+ *
+ * @param beforeQuestion - Whether to show the period leading up to the lesson's question, if the question has a time.
  */
 export function previewOf(
   entry: GalleryEntry,
@@ -59,7 +64,7 @@ export function previewOf(
   return answer;
 }
 
-/** Runs a scenario to its end and returns its main result; undefined if it does not run or is no longer wanted. */
+/** Runs a scenario to completion and returns its summary, or undefined if it fails to run or is no longer wanted. */
 export function summaryOf(entry: GalleryEntry, isWanted: () => boolean): Promise<Summary | undefined> {
   const run = async (): Promise<Summary | undefined> => {
     const opened = await open(entry, isWanted);
@@ -82,7 +87,7 @@ async function open(
   isWanted: () => boolean,
 ): Promise<{ mine: Engine; info: RunInfo } | undefined> {
   const file = await scenarioFile(entry.name);
-  // Whoever left the gallery meanwhile would share the engine of its next visitor.
+  // If the user has left the gallery in the meantime, this stale request must not share the next visit's engine.
   if (file === undefined || !isWanted()) return undefined;
   engine ??= startEngine(() => (engine = undefined));
   const mine = engine;
@@ -112,7 +117,9 @@ async function compute(
   return { info, data, ...window() };
 }
 
-/** The time around the first fault; without one, around the first election; otherwise the start. */
+/**
+ * Returns the time window around the first fault, falling back to the first election and then to the start of the run.
+ */
 function windowOf(data: RunData, focusUs: number | undefined): { fromUs: number; toUs: number } {
   const leader = data.moments.at("leader", 0);
   const at = focusUs ?? leader?.timeUs ?? 0;

@@ -10,13 +10,16 @@ import "./preview.css";
 interface Props {
   readonly entry: GalleryEntry;
   readonly isLarge?: boolean;
-  /** Shows what leads up to the lesson's question, not the first fault. */
+  /** Whether to show the period before the lesson's question instead of the first fault. */
   readonly beforeQuestion?: boolean;
-  /** Has it computed out of sight as well, and is told when it is there: for paper, which is not scrolled. */
+  /** Called when the preview is ready. If set, the preview is computed even while offscreen, as printing requires. */
   readonly onMade?: () => void;
 }
 
-/** A part of the scenario's own run, computed when it scrolls into sight. Decoration, hidden from screen readers. */
+/**
+ * Draws an excerpt of a scenario's run, computed when it scrolls into view. It is decorative and hidden from screen
+ * readers.
+ */
 export function Preview({ entry, isLarge = false, beforeQuestion = false, onMade }: Props): ReactNode {
   const canvas = useRef<HTMLCanvasElement>(null);
   const run = usePreview(canvas, entry, beforeQuestion, onMade);

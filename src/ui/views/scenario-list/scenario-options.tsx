@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { byTopic, shownEntries } from "./entries.ts";
 import { topicText } from "./topics.ts";
 
-/** The gallery's scenarios by topic, to choose one from; `without` is not offered. */
+/** Renders the gallery's scenarios as options grouped by topic, excluding `without`. */
 export function ScenarioOptions({ without }: { readonly without?: string | undefined }): ReactNode {
   return byTopic(shownEntries.filter(({ name }) => name !== without)).map(([topic, entries]) => (
     <optgroup key={topic} label={topicText(topic).title}>

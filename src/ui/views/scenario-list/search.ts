@@ -1,4 +1,4 @@
-/** Names by which people look for what the lessons call otherwise: products by what they are built on. */
+/** Maps common search terms to the terms that the lessons use. Product names map to their underlying design. */
 const SAME: Readonly<Record<string, string>> = {
   pacelc: "cap",
   dynamodb: "dynamo",
@@ -22,7 +22,7 @@ const SAME: Readonly<Record<string, string>> = {
 
 const anySame = new RegExp(`\\b(?:${Object.keys(SAME).join("|")})\\b`, "g");
 
-/** True when every word of a search, or what the lessons call it, occurs in one of the texts: a part of a word is enough. */
+/** Returns whether every search word, or its synonym, is a substring of one of the texts. */
 export function hasWords(texts: readonly (string | undefined)[], search: string): boolean {
   const text = plain(texts.join(" "));
   const has = (words: string): boolean => words.split(/\s+/).every((word) => text.includes(stemOf(word)));
@@ -30,12 +30,12 @@ export function hasWords(texts: readonly (string | undefined)[], search: string)
   return has(asked) || has(asked.replace(anySame, (name) => SAME[name]!));
 }
 
-/** `Split-brain` and `split brain` are the same. */
+/** Normalizes case and hyphens, so `Split-brain` matches `split brain`. */
 function plain(text: string): string {
   return text.toLowerCase().replaceAll("-", " ");
 }
 
-/** `linearizability` finds `linearizable`, and `serializability` finds `serializable`. */
+/** Stems a word so that `linearizability` matches `linearizable` and `serializability` matches `serializable`. */
 function stemOf(word: string): string {
   return word.replace(/(?<=..ab)ility$/, "");
 }

@@ -1,8 +1,8 @@
 import { findPath } from "../courses/paths.ts";
 
 /**
- * Topics are folders of `scenarios/`, in the order of the gallery. `courses/` has the title of each and the order of its
- * lessons. A folder that is missing here keeps its own name and comes last.
+ * Folders of `scenarios/`, in gallery order. `courses/` defines each topic's title and lesson order. An unlisted folder
+ * sorts last and uses its name as the title.
  */
 const TOPICS = [
   "consensus",
@@ -17,7 +17,7 @@ const TOPICS = [
 
 const ORDER = TOPICS.flatMap((topic) => findPath(topic)?.steps.map(({ lesson }) => lesson) ?? []);
 
-/** Negative when the first of two scenarios, given by name, stands before the other. */
+/** Compares two scenario names by gallery order. */
 export function compareScenarios(a: string, b: string): number {
   return rankIn(ORDER, a) - rankIn(ORDER, b);
 }
@@ -27,7 +27,7 @@ export function topicText(topic: string): { readonly title: string; readonly say
   return findPath(topic) ?? { title: topic === "" ? "Scenarios" : ownName };
 }
 
-/** Negative when the first of two topics stands before the other. */
+/** Compares two topics by gallery order. */
 export function compareTopics(a: string, b: string): number {
   return rankIn(TOPICS, a) - rankIn(TOPICS, b);
 }

@@ -14,13 +14,13 @@ interface Props {
   readonly x: TimeScale;
   readonly rows: TimelineRows;
   readonly isPhone: boolean;
-  /** Where other words stand, px. */
+  /** Pixel ranges occupied by other labels. */
   readonly taken: readonly (readonly [from: number, to: number])[];
-  /** A mark is pressed: where it leads. */
+  /** Called when a marker is pressed, with a callback that seeks to it. */
   readonly onPress: (jump: () => void) => void;
 }
 
-/** Alerts on the timeline, as far as the run was played. */
+/** Marks alerts on the timeline, up to the furthest time played. */
 export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);

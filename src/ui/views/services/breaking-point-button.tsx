@@ -2,7 +2,10 @@ import type { ReactNode } from "react";
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 import { openExperiment } from "../experiments/open-experiment.ts";
 
-/** Leads to the page that searches for the load up to which this run comes back. A frame has no other pages. */
+/**
+ * Opens the search for the highest load at which the system recovers. Hidden when embedded, where there are no other
+ * pages.
+ */
 export function BreakingPointButton(): ReactNode {
   if (isEmbedded) return null;
   return (

@@ -2,15 +2,15 @@ import { countText, formatMean } from "../../shared/format/time.ts";
 import type { CallGroup } from "./data/call-graph.ts";
 import { MEAN_US, type RunLoad } from "./data/run-load.ts";
 
-/** What clients and the system that they call exchange, a second. */
+/** Traffic between a client group and the system that it calls, per second. */
 export interface Exchange {
-  /** Operations that begin. */
+  /** New operations. */
   readonly first: number;
-  /** Requests that were sent before. */
+  /** Retries. */
   readonly again: number;
   /** Attempts that leave the clients. */
   readonly sent: number;
-  /** Attempts that a load balancer sends on to the system; undefined without one. */
+  /** Attempts that a load balancer forwards to the system. Undefined if there is no load balancer. */
   readonly forwarded: Attempts | undefined;
   readonly refused: number;
   /** The part of `refused` that found the queue full. */
@@ -19,7 +19,7 @@ export interface Exchange {
   readonly late: number;
   readonly inTime: number;
   readonly hasTimeout: boolean;
-  /** Operations that end without an answer. */
+  /** Operations that end without a successful response. */
   readonly errors: number;
 }
 
@@ -31,7 +31,7 @@ export function formatAnswered({ inTime, hasTimeout }: Exchange, isWide = true):
   return `${formatMean(inTime)} answered${isWide && hasTimeout ? " in time" : ""}`;
 }
 
-/** Says why a service rejects requests. */
+/** Describes why a service rejects requests. */
 export function rejectionCause({ refused, overflowed }: Exchange): string {
   if (refused === overflowed) return "no room left";
   return overflowed === 0 ? "throttled or shed" : "full, throttled or shed";
@@ -60,7 +60,7 @@ export function roundAttempts({
  */
 export function formatSent(exchange: Exchange, isWide: boolean): string | undefined {
   const forwarded = exchange.forwarded?.sent ?? exchange.sent;
-  // Requests on their way to the load balancer cause small differences.
+  // Requests in flight to the load balancer cause small differences.
   if (Math.abs(forwarded - exchange.sent) > Math.max(1, 0.05 * exchange.sent))
     return `${formatMean(forwarded)} forwarded`;
   const { again, heldBack, sent } = roundAttempts(exchange);
@@ -77,8 +77,10 @@ export function formatSent(exchange: Exchange, isWide: boolean): string | undefi
 }
 
 /**
- * The exchange of a group of clients at a row. A service does not know whose request it repeats or refuses: where several call it, each
- * has its part in proportion to what it asks for. Of any other system, and of a service that other systems call too, only what the clients count is known.
+ * Returns a client group's traffic at a row.
+ *
+ * A service does not count retries or rejections by caller, so they are apportioned by each group's request rate. If
+ * the target is not a service, or other systems also call it, only client-side counts are available.
  */
 export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exchange {
   const target = clients.calls[0]!;
@@ -113,7 +115,10 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
   };
 }
 
-/** Estimates what a load balancer forwards from its own counts: what it admits while it has a server, plus its retries. */
+/**
+ * Estimates a load balancer's forwarded traffic from its own counters: the requests admitted while it has a server,
+ * plus its retries.
+ */
 function estimateForwarded(
   load: RunLoad,
   balancer: string,

@@ -7,7 +7,7 @@ import type { Box } from "./graph/graph-layout.ts";
 
 interface Props {
   readonly group: CallGroup;
-  /** What it does now, for whoever cannot see it. */
+  /** The group's current status, for screen readers. */
   readonly says: string;
   readonly box: Box;
   readonly children: ReactNode;
@@ -16,7 +16,10 @@ interface Props {
 const SAMPLE_NOTE =
   "The queue length is sampled every 100 ms (less often after 10 minutes), so it can differ from the exact value in the node inspector.";
 
-/** A group on the stage: the first click selects it, a click on what is selected opens the faults of a system. */
+/**
+ * Makes a group in the topology view clickable. The first click selects it, and clicking a selected system opens its
+ * fault menu.
+ */
 export function GroupButton({ group, says, box, children }: Props): ReactNode {
   const { name, kind } = group;
   const side = useSide();
@@ -28,11 +31,11 @@ export function GroupButton({ group, says, box, children }: Props): ReactNode {
   };
   return (
     <g className={`call-group ${isSelected ? "selected" : ""}`} data-group={name}>
-      {/* The button's name says what these words say. */}
+      {/* The button's accessible name already contains this text. */}
       <g aria-hidden="true">{children}</g>
       <g
         className="call-press"
-        // An SVG group cannot be a button element; role and keys make it one.
+        // An SVG group cannot be a button element, so it gets the role and key handling instead.
         // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
         role="button"
         tabIndex={0}

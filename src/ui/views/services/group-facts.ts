@@ -7,7 +7,7 @@ import { queueFacts, queueLoad } from "./data/queue-load.ts";
 import type { RunLoad, SampledFact } from "./data/run-load.ts";
 import { streamFacts, streamLoad } from "./data/stream-load.ts";
 
-/** Returns the measurements of a group from the last sample at a time. The levels of a stale sample are unknown. */
+/** Returns a group's metrics from the last sample at or before a time. Gauges are unknown if the sample is stale. */
 export function groupFacts(load: RunLoad, group: CallGroup, timeUs: number): readonly Fact[] {
   const row = load.rowAt(timeUs);
   const facts = ownFacts(load, group, row);
@@ -16,7 +16,7 @@ export function groupFacts(load: RunLoad, group: CallGroup, timeUs: number): rea
     : [...facts, ...waitFacts(load, group, row)];
 }
 
-/** Lists the waits that `ownFacts` does not show separately, while there are any. */
+/** Returns the nonzero counts of waiting requests that `ownFacts` does not show separately. */
 function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): readonly Fact[] {
   const level = (measure: string): number | undefined => load.series(name).at(measure, row);
   const [queued = 0, waiting] = [level("queued"), level("queue-length")];
@@ -72,7 +72,7 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Sample
     load.service(name, row);
   const law =
     staysUs === undefined || !isSteady ? "" : ` = ${rate((inside / staysUs) * 1e6)} × ${formatTime(staysUs)}`;
-  // Requests that wait for the CPU or for a pause to end do not count toward the concurrency limit.
+  // Requests waiting for the CPU or for a pause to end do not count toward the concurrency limit.
   const most = room > 0 && waiting <= room - slots ? ` of ${countText(room - slots)}` : "";
   return [
     {

@@ -20,8 +20,8 @@ import { useLoad, type LoadNow } from "./data/use-load.ts";
 import "./group-panel.css";
 
 /**
- * A system or a group of clients at the playhead: the selected one, or the first that is measured. Whoever has `tools` to change it finds them, and
- * its load, before the figures.
+ * Shows a system or client group at the playhead: the selected one, or else the first with load metrics. If `tools` are
+ * given, they and the load sliders come before the metrics.
  */
 export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode {
   const now = useLoad();
@@ -52,7 +52,7 @@ export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode
   );
 }
 
-/** Selects any group, including those that the stage and the lists omit. */
+/** Dropdown of all groups, including those omitted from the topology view and the lists. */
 function GroupSelect({
   groups,
   selected,
@@ -60,7 +60,7 @@ function GroupSelect({
   readonly groups: readonly CallGroup[];
   readonly selected: string;
 }): ReactNode {
-  // The panel renders with every sample, but the options do not depend on it.
+  // The panel rerenders on every sample, but the options do not change.
   return useMemo(
     () => (
       <select
@@ -80,7 +80,7 @@ function GroupSelect({
 
 const MAX_DIALS = 12;
 
-/** The load sliders of a client group, or of the client groups that call a system. */
+/** Shows the load sliders for a client group, or for the client groups that call a system. */
 function LoadDials({ load, group, row }: GroupProps): ReactNode {
   const all = group.kind === "clients" ? [group] : clientsOf(load, group.name);
   return (
@@ -135,10 +135,10 @@ interface GroupProps extends LoadNow {
   readonly group: CallGroup;
 }
 
-/** More are too many to tell apart. */
+/** Limit that keeps the table readable. */
 const MOST_REPLICAS = 12;
 
-/** Each node by itself: one that is slow has the longest queue. */
+/** Shows the load per replica, where a slow replica stands out by its queue length. */
 function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): ReactNode {
   const names = useRun((state) => state.info?.nodes);
   const busy = load.levels("active", nodes, row);

@@ -10,13 +10,15 @@ import type { Selection } from "../../run/state/selection-store.ts";
 interface Props {
   readonly label: string;
   readonly hops: readonly HopInfo[];
-  /** They are several operations: each says what was asked and answered, and not how long it took. */
+  /**
+   * Whether the hops belong to different operations. If so, each shows its request and response instead of its latency.
+   */
   readonly hasAsks: boolean;
-  /** Stays selected when a hop is pressed. */
+  /** The selection to keep when a hop is clicked. */
   readonly selection: Selection;
 }
 
-/** Requests from node to node, each with its answer, as far as they were played. A click goes to where it was sent. */
+/** Lists the requests played so far between nodes, with their responses. Clicking one seeks to its send event. */
 export function HopList({ label, hops, hasAsks, selection }: Props): ReactNode {
   const names = useRun((state) => state.info?.nodes);
   const seenUs = usePlayhead((state) => state.seenUs);
@@ -24,7 +26,7 @@ export function HopList({ label, hops, hasAsks, selection }: Props): ReactNode {
   return (
     <ol className="why" aria-label={label}>
       {hops.map((hop, index) => (
-        // One event may send several, and a link may double them: only the place tells them apart.
+        // An event may send several requests and a link may duplicate them, so only the index is unique.
         // oxlint-disable-next-line react/no-array-index-key
         <li key={index}>
           <button

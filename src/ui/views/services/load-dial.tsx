@@ -20,14 +20,19 @@ interface Props {
 }
 
 const STEPS = 75;
-/** A limit that is so many times the load is not on its scale: the load would be a point at the scale's beginning. */
+/**
+ * A limit more than this many times the load is left off the scale, because the load would be squeezed against zero.
+ */
 const FAR = 10;
-/** The scale goes on beyond the limit. */
+/** Factor by which the scale extends beyond the limit. */
 const BEYOND = 1.25;
-/** Keys turn in steps: what they turn to counts when no further one follows, ms. */
+/** Debounce delay for keyboard changes to the slider. */
 const QUIET_MS = 600;
 
-/** The load of clients at the playhead, to be turned while the run plays: each turn is a fault `load` there, and a branch. */
+/**
+ * Slider for a client group's load, adjustable during playback. Each change injects a `load` fault at the playhead and
+ * creates a branch.
+ */
 export function LoadDial({ load, clients, row }: Props): ReactNode {
   const { isPage } = useSide();
   const isReadOnly = useIsHidden("changes");
@@ -48,7 +53,7 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
   const hasRate = runNow().info?.nodes[clients.nodes[0]!]?.hasRate === true;
   if (!hasRate || !isPage) return null;
   const most = load.mostLoad(clients.name);
-  // The scale follows the limit at the start, so that it does not change under the pointer.
+  // Base the scale on the initial limit so that it does not change during a drag.
   const initial = limitAt(-1)?.perSecond ?? 0;
   const top = scaleTop(Math.max(2 * most, initial <= FAR * most ? BEYOND * initial : 0));
   const limit = limitAt(row);
@@ -101,21 +106,21 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
   );
 }
 
-/** 1, 2 or 5, or a tenfold of them. */
+/** Returns a slider step of 1, 2, or 5 times a power of ten. */
 function stepOf(top: number): number {
   const least = top / STEPS;
   const decade = 10 ** Math.floor(Math.log10(least));
   return decade * [1, 2, 5, 10].find((step) => step * decade >= least)!;
 }
 
-/** The entry that turns the load of some clients, as far as it is written here. */
+/** Formats the fault entry that sets a client group's load. */
 const entryOf = (name: string, rate: string): string => `{ load: ${name}, to: ${rate} }`;
 const RATE = /to: ([\d.]+)\/s/;
 
 const isTurnOf = (name: string, { yaml = "" }: FaultInfo): boolean =>
   yaml.includes(`load: ${name},`) && RATE.test(yaml);
 
-/** What the load was turned to since the last sample: the next one has it. */
+/** Returns the load set since the last sample, if any. Samples do not reflect it yet. */
 function justTurned(name: string, sampledUs: number): number | undefined {
   const { timeUs } = playheadNow();
   const last = runNow().info?.faults.findLast(
@@ -124,7 +129,7 @@ function justTurned(name: string, sampledUs: number): number | undefined {
   return last && Number(RATE.exec(last.yaml!)![1]);
 }
 
-/** A second turn at the same moment replaces the first. */
+/** Sets a client group's load at the playhead. A second change at the same time replaces the first. */
 async function turn(name: string, perSecond: number): Promise<void> {
   const atUs = Math.ceil(playheadNow().timeUs);
   const yaml = entryOf(name, `${Number(perSecond.toPrecision(6))}/s`);

@@ -15,7 +15,9 @@ interface Props extends LoadNow {
   readonly service: string;
 }
 
-/** Why a service is as it is: the last faults and what they led to, the newest first. A click goes to the moment. */
+/**
+ * Explains a service's state by listing recent faults and their effects, newest first. Clicking an entry seeks to it.
+ */
 export function LoadStory({ load, service, row, timeUs: nowUs }: Props): ReactNode {
   const data = useRun((state) => state.data);
   const judgement = useRun((state) => state.judgement);

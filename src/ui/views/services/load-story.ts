@@ -8,25 +8,25 @@ import { formatCovered } from "./data/latencies.ts";
 import { MEAN_US, type RunLoad } from "./data/run-load.ts";
 import { servicePoint } from "./data/service-point.ts";
 
-/** One turn for the worse or the better in the life of a service. */
+/** A notable change in a service's health. */
 export interface Turn {
   readonly kind: "fault" | "leader" | "load" | "alert";
   readonly timeUs: number;
   readonly text: string;
 }
 
-/** Faults that follow each other within this time have one story, µs. */
+/** Faults separated by less than this are treated as one incident. */
 const TOGETHER_US = 5_000_000;
-/** What lasts for fewer samples is chance. */
+/** Conditions that last fewer samples than this are treated as noise. */
 const LASTING = 5;
-/** Of the requests, the share of repeated ones that is worth a word. */
+/** Minimum fraction of retries worth reporting. */
 const REPEATED = 0.05;
 
 /**
- * What the last faults up to a time did to a service, in order of time: faults and leaders, and from the samples when slots, room and
- * patience ran out. Before the first fault there are alerts at most.
+ * Returns the chronology of a service's latest incident up to a time: faults, leader changes, alerts, and the onset of
+ * saturation, retries, and rejections. Before the first fault, it contains only alerts.
  *
- * @param missedIds - The faults that had no effect, which are left out.
+ * @param missedIds - Faults that had no effect, which are omitted.
  */
 export function loadStory(
   load: RunLoad,
@@ -49,7 +49,7 @@ export function loadStory(
   return turns.sort((a, b) => a.timeUs - b.timeUs);
 }
 
-/** The last fault and those before it, back to one that found the service well. */
+/** Returns the faults of the latest incident, back to one that began while the service was healthy. */
 function lastFaults(
   load: RunLoad,
   data: RunData,
@@ -101,7 +101,7 @@ function loadTurns(load: RunLoad, service: string, from: number, to: number): re
   const hasSlots = load.groups.some(({ name, kind }) => name === service && kind === "service");
   const level = (name: string, at: number): number => series.at(name, at) ?? 0;
   const growth = (name: string, at: number): number => series.between(name, at - LASTING, at);
-  /** The first row from which on something holds for a while, if it did not hold before the faults. */
+  /** Returns the first row from which a condition holds persistently, unless it already held before the faults. */
   const since = (holds: (at: number) => boolean): number | undefined => {
     if (holds(from)) return undefined;
     for (let at = from + 1, lasts = 0; at <= to; at++) {
@@ -131,7 +131,10 @@ function loadTurns(load: RunLoad, service: string, from: number, to: number): re
   ];
 }
 
-/** Returns the median latency of all clients of a service, with its time span and coverage, at a row and before the first fault; undefined if no request succeeded. */
+/**
+ * Formats the median latency of a service's clients, with its time span and coverage, both at a row and before the
+ * first fault. Returns undefined if no request succeeded.
+ */
 export function answerTimes(
   load: RunLoad,
   data: RunData,
@@ -139,7 +142,7 @@ export function answerTimes(
   row: number,
   { missedFaultIds, baselineEndUs }: Pick<Judgement, "missedFaultIds" | "baselineEndUs"> = {},
 ): { readonly now: string; readonly before: string | undefined } | undefined {
-  // The time before a later fault may lie in the outage that an earlier one caused.
+  // Use the first fault, because the time before a later one may fall within an earlier outage.
   const firstUs =
     baselineEndUs ?? data.faults.spans.find(({ id }) => !missedFaultIds?.includes(id))?.startUs ?? Infinity;
   const medianAt = (at: number): string | undefined => {

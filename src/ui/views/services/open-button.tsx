@@ -3,7 +3,7 @@ import { useSide } from "../../run/state/sides.ts";
 import type { CallGroup } from "./data/call-graph.ts";
 import { openGroup } from "./opened-store.ts";
 
-/** Letters of the button that opens a system, and of the space before it. */
+/** Width of the "open" button and the space before it, in characters. */
 export const OPEN = 5;
 
 interface Props {
@@ -14,14 +14,14 @@ interface Props {
   readonly anchor: "mid" | "end";
 }
 
-/** Shows a system's nodes in the stage's place. */
+/** Button that switches the topology view to a system's nodes. */
 export function OpenButton({ group: { name }, x, y, textSize, anchor }: Props): ReactNode {
   const { isPage } = useSide();
   const width = textSize * 3;
   return (
     <g
       className="call-open"
-      // An SVG group cannot be a button element; role and keys make it one.
+      // An SVG group cannot be a button element, so it gets the role and key handling instead.
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="button"
       tabIndex={0}

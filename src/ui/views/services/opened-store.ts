@@ -1,6 +1,6 @@
 import { create } from "zustand";
 
-/** The system whose nodes the stage shows in place of all systems; "" for none. */
+/** Name of the system whose nodes the topology view shows, or "" to show all systems. */
 export const useOpened = create<{ readonly name: string }>(() => ({ name: "" }));
 
 export const openGroup = (name: string): void => useOpened.setState({ name });

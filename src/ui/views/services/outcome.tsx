@@ -9,7 +9,7 @@ import { useIsHidden } from "../../run/state/view-store.ts";
 import { BreakingPointButton } from "./breaking-point-button.tsx";
 import { outcomeAt } from "./data/outcome-at.ts";
 
-/** The recovery verdict and its reason, once the playhead has reached it. */
+/** Shows the recovery verdict and its reason once the playhead has reached it. */
 export function Outcome(): ReactNode {
   const judgement = useRun((state) => state.judgement);
   const recovery = judgement?.recovery;

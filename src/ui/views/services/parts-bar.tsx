@@ -6,7 +6,7 @@ interface Part {
   readonly text: string;
 }
 
-/** Parts of a whole in one bar, and what each is. */
+/** Draws a stacked bar with a legend. */
 export function PartsBar({ parts }: { readonly parts: readonly Part[] }): ReactNode {
   return (
     <>

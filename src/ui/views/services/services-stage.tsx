@@ -11,10 +11,10 @@ import { openGroup, useOpened } from "./opened-store.ts";
 import { Outcome } from "./outcome.tsx";
 import "./services.css";
 
-/** The stage of a run with services: how its systems call each other, or the nodes of the one that is opened. */
+/** Topology view for a run with services. Shows the call graph, or the nodes of the opened system. */
 export function ServicesStage({ info, data }: { readonly info: RunInfo; readonly data: RunData }): ReactNode {
   const { isPage } = useSide();
-  // What is edited or partitioned are nodes.
+  // Editing and partitioning operate on nodes, so they need the node view.
   const isEditing = useStageEdit((state) => state.isEditing) && isPage;
   const isParting = usePartitioning((state) => state.by === "line") && isPage;
   const name = useOpened((state) => state.name);

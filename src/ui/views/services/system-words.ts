@@ -5,7 +5,9 @@ import { queueLoad, queueWords } from "./data/queue-load.ts";
 import type { RunLoad } from "./data/run-load.ts";
 import { streamLoad, streamWords } from "./data/stream-load.ts";
 
-/** What a cache, a queue or a stream does at a row, the most important first; undefined of any other group. */
+/**
+ * Returns the labels of a cache, queue, or stream at a row, most important first. Returns undefined for other groups.
+ */
 export function systemWords(load: RunLoad, group: CallGroup, row: number): readonly Wordings[] | undefined {
   if (group.kind === "cache") return cacheWords(cacheLoad(load, group, row));
   if (group.kind === "queue") return queueWords(queueLoad(load, group, row));

@@ -11,7 +11,7 @@ interface Props {
   readonly row: number;
 }
 
-/** Why answers take as long as they do, in parts of the mean; where nobody is answered, why requests stay in a service. */
+/** Shows a breakdown of mean latency. If no request succeeds, shows a breakdown of the time in the service instead. */
 export function TimeSharesBar({ load, group, row }: Props): ReactNode {
   const answer = answerShares(load, group, row);
   const shares = answer.length > 0 || group.kind === "clients" ? answer : insideShares(load, group, row);

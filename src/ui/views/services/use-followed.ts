@@ -3,7 +3,7 @@ import type { Followed, FollowOf } from "../../../session/index.ts";
 import { followed } from "../../run/engine/run-controller.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 
-/** The engine's answer to a question that stays the same object, part by part as far as the run was played. */
+/** Fetches a request's hops incrementally as playback advances. `of` must be referentially stable. */
 export function useFollowed(of: FollowOf): Followed | undefined {
   const [found, setFound] = useState<{ readonly of: FollowOf; readonly answer: Followed }>();
   const before = found?.of === of ? found.answer : undefined;

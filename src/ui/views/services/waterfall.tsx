@@ -7,7 +7,7 @@ import { goToEvent } from "../../run/state/go-to.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import "./waterfall.css";
 
-/** What became of one request to a service: each attempt as a bar on one axis from the call's beginning, a click goes to its arrival. */
+/** Shows a request's attempts as bars on a shared time axis. Clicking an attempt seeks to its arrival. */
 export function Waterfall({ operation }: { readonly operation: Operation }): ReactNode {
   const all = useAttempts(operation);
   const seenUs = usePlayhead((state) => state.seenUs);
@@ -28,7 +28,7 @@ export function Waterfall({ operation }: { readonly operation: Operation }): Rea
         {attempts.map((attempt, index) => {
           const { number, event, sentUs, to } = attempt;
           const answeredUs = (attempt.answeredUs ?? Infinity) <= seenUs ? attempt.answeredUs : undefined;
-          // Whoever asks again has given up the attempt before, unless both are under way at once.
+          // A retry means that the previous attempt was abandoned, unless the two run concurrently.
           const givenUpUs = Math.min(attempts[index + 1]?.sentUs ?? Infinity, overUs);
           const heardUs = Math.min(answeredUs ?? Infinity, givenUpUs);
           return (

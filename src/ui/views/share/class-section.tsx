@@ -13,7 +13,7 @@ import { DownloadRun } from "./download-run.tsx";
 import { onlyShownBranch } from "./shown-branch.ts";
 import { absolute } from "./use-shared.ts";
 
-/** What a class may see and do, each with the word for it in a link. */
+/** Student permissions, as pairs of URL keyword and label. */
 const PARTS = [
   ["changes", "change the run"],
   ["lesson", "read the lesson and answer its question"],
@@ -21,7 +21,7 @@ const PARTS = [
   ["views", "see diagram, events and history"],
 ] as const;
 
-/** A link for a class, or a file: it has only what is ticked. */
+/** Creates a link or file for a class, limited to the checked permissions. */
 export function ClassSection({ state }: { readonly state: LinkState }): ReactNode {
   const [hidden, setHidden] = useState<readonly string[]>(["changes"]);
   const [group, setGroup] = useState("");
@@ -106,7 +106,7 @@ function prepare(start: LinkState, hide: string, group: string): LinkState {
   return { ...start, place: { ...start.place, view } };
 }
 
-/** A link; the run as a file where a link would open nothing, or would be cut on its way. */
+/** Offers a link, or a file download if the link would not work elsewhere or is long enough to be truncated. */
 function GiveOn({ state }: { readonly state: LinkState }): ReactNode {
   const [link, setLink] = useState("");
   useEffect(() => {

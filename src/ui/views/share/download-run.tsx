@@ -10,7 +10,7 @@ interface Props {
   readonly className?: string;
 }
 
-/** Saves the run with all its branches, and with what the page shows of it. */
+/** Button that downloads the run with all its branches and the current view state. */
 export function DownloadRun({ state, children, className = "primary" }: Props): ReactNode {
   const info = useRun((run) => run.info);
   const fileName = info === undefined ? "run.json" : runFileName(info);

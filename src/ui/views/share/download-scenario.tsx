@@ -2,7 +2,10 @@ import type { ReactNode } from "react";
 import { useRun } from "../../run/state/run-store.ts";
 import { saveScenario } from "./save-scenario.ts";
 
-/** Saves the shown run's scenario with its seed: the command finds it under that name, and it gives the same run alone. */
+/**
+ * Button that downloads the current scenario with its seed. The file reproduces the run on its own, and its name
+ * matches the displayed command.
+ */
 export function DownloadScenario({ className }: { readonly className: string }): ReactNode {
   const info = useRun((state) => state.info);
   if (info === undefined) return null;

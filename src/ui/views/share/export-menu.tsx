@@ -24,14 +24,14 @@ const PICTURES: readonly (readonly [what: PictureOf, name: string])[] = [
 ];
 const PICTURE_FORMATS: readonly PictureFormat[] = ["svg", "png"];
 
-/** The run as files for other tools and for slides. Everything is made here, on this device. */
+/** Exports the run for other tools or as images. All files are generated locally. */
 export function ExportMenu(): ReactNode {
   const [told, setTold] = useState("");
   const [isBusy, setBusy] = useState(false);
   const side = useSide();
   const isPhone = useIsPhone();
 
-  /** One file at a time; errors appear beside the buttons. */
+  /** Runs one export at a time and shows any error next to the buttons. */
   const make = async (what: string, write: () => Promise<string>): Promise<void> => {
     setBusy(true);
     setTold(`Writing ${what}…`);
@@ -96,7 +96,7 @@ async function trace(format: ExportFormat): Promise<string> {
   return `Saved ${file.name}.`;
 }
 
-/** Said only as long as the engine is under way: a file holds what is computed. */
+/** Warns that exports are partial while the simulation is still running. */
 function HowMuch(): ReactNode {
   const done = useRun((state) => state.done);
   const text = useRun(({ computedUs }) => secondsText(computedUs, 1));

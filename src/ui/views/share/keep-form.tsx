@@ -4,7 +4,7 @@ import type { LinkState } from "../../run/link/link-state.ts";
 import { entryNote } from "../../shared/navigation/address.ts";
 import { useRun } from "../../run/state/run-store.ts";
 
-/** Gives the run a name and keeps it in this browser. */
+/** Form that saves the run in this browser under a name. */
 export function KeepForm({ state }: { readonly state: LinkState }): ReactNode {
   const title = useRun((run) => run.info?.title ?? "");
   const [names, setNames] = useState<readonly (string | undefined)[]>([]);
@@ -24,7 +24,7 @@ export function KeepForm({ state }: { readonly state: LinkState }): ReactNode {
     void keepAs(wanted, state, entryNote().unsaved).then((kept) => {
       setOutcome(kept.ok ? { kept: wanted } : { trouble: kept.error });
       if (kept.ok) setNames([...names, wanted]);
-      // Without this the free name would change under the reader.
+      // Otherwise the field would switch to the next unused name.
       setTyped(wanted);
     });
   };

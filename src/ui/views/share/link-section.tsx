@@ -7,7 +7,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { DownloadRun } from "./download-run.tsx";
 import type { Shared } from "./use-shared.ts";
 
-/** The link, and what a page needs to show the run in a frame. One that would not open elsewhere is not offered. */
+/** Offers the run's link and embed code. If the link would not work elsewhere, offers a file instead. */
 export function LinkSection({ shared }: { readonly shared: Shared }): ReactNode {
   const [isHere, setHere] = useState(true);
   const title = useRun((state) => state.info?.title ?? "");
@@ -71,7 +71,7 @@ function branchWords(branches: number): string {
   return branches === 0 ? "" : `, ${branches + 1} branches`;
 }
 
-/** HTML that shows this run in another page. It runs without access to that page, and without storage. */
+/** Returns an iframe that embeds the run. It is sandboxed, with no access to the host page or to storage. */
 function frameFor(link: string, title: string): string {
   const source = new URL(link);
   source.searchParams.set("embed", "1");

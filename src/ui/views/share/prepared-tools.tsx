@@ -3,7 +3,7 @@ import { entryNote, goTo, visitNow } from "../../shared/navigation/address.ts";
 import { setView } from "../../run/state/view-store.ts";
 import "./prepared.css";
 
-/** While a run is prepared for a class the page shows what the teacher has left in it. Leaving that is a step of its own. */
+/** Toolbar for a run that a teacher has restricted for a class. Lifting the restrictions is an explicit action. */
 export function PreparedTools(): ReactNode {
   return (
     <span className="prepared">

@@ -2,7 +2,7 @@ import type { RunInfo } from "../../../session/index.ts";
 import { exportRun } from "../../run/engine/run-controller.ts";
 import { saveFile } from "../../shared/components/save-file.ts";
 
-/** Saves the shown run's scenario as a file. */
+/** Saves the current run's scenario as a file. */
 export async function saveScenario({ fileName, text }: RunInfo): Promise<void> {
   const file = await exportRun("scenario");
   // If the engine has stopped and cannot export the scenario, save its source text.

@@ -3,7 +3,7 @@ import { ShareIcon } from "../../shared/components/icons.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { setShareOpen } from "./share-store.ts";
 
-/** Opens what there is to share and to keep of the run on the page. */
+/** Button that opens the dialog for sharing and saving the run. */
 export function ShareButton({ className = "" }: { readonly className?: string }): ReactNode {
   const isOpened = useRun((state) => state.info !== undefined);
   if (!isOpened) return null;

@@ -13,7 +13,7 @@ import { setShareOpen } from "./share-store.ts";
 import { useShared, type Shared } from "./use-shared.ts";
 import "./share-dialog.css";
 
-/** Links, files and data to share this run or to keep it. */
+/** Dialog for sharing, saving, and exporting the run. */
 export function ShareDialog(): ReactNode {
   const shared = useShared();
   return (
@@ -69,7 +69,7 @@ function Files({ shared: { state } }: { readonly shared: Shared }): ReactNode {
   );
 }
 
-/** Command, seed, fingerprint and state: equal ones mean the same run, anywhere. */
+/** Shows the command, seed, fingerprint, and state hash, which identify the run on any machine. */
 function SameRun({ shared: { state } }: { readonly shared: Shared }): ReactNode {
   const info = useRun((run) => run.info);
   const fingerprint = useRun((run) => run.fingerprint);

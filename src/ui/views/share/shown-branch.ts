@@ -4,11 +4,11 @@ import { scenarioName } from "../../shared/catalog/scenarios.ts";
 type Branches = SavedRun["branches"];
 
 /**
- * Reduces a saved tree to the run that is shown. A variation of a gallery lesson stays a branch of that lesson, which keeps the
- * lesson's text. Any other run becomes a scenario of its own.
+ * Reduces a saved branch tree to the current run. A variation of a gallery lesson remains a branch of that lesson,
+ * which preserves the lesson text. Any other run becomes a standalone scenario.
  *
- * Changes made after the question was written stay in separate branches. Merging them into the question's run would grade it with
- * an answer that was written for other settings.
+ * Changes made after the question was written stay in separate branches. Merging them into the question's run would
+ * grade it against an answer written for other settings.
  */
 export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: boolean): SavedRun {
   if (run.shown === 0) return { ...run, branches: [] };
@@ -20,14 +20,15 @@ export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: 
   const after = pathTo(run, run.shown).slice(before.length);
   if (hasGalleryLesson && info.isLessonDetached !== true)
     return withPath(run, [...merged(before), ...merged(after)]);
-  // The name of a gallery file would bring back that file's lesson.
+  // A gallery file name would reload that file's lesson.
   const file = scenarioName(run.file) === undefined ? run.file : "scenario.yaml";
   const source = before.length === 0 ? {} : { text: base.text, seed: base.seed, set: [] };
-  // These are not merged: a new title and a new setting in one branch would count as a new scenario with its own question.
+  // Do not merge these branches. A new title and a new setting in one branch would count as a new scenario with its own
+  // question.
   return withPath({ ...run, file, ...source }, after);
 }
 
-/** Returns the branches that lead from `main` (excluded) to the one at `place`. */
+/** Returns the path of branches from `main` (exclusive) to the branch with the given index. */
 function pathTo(run: SavedRun, place: number): Branches {
   const branch = run.branches[place - 1];
   return branch === undefined ? [] : [...pathTo(run, branch.parent), branch];

@@ -4,20 +4,23 @@ import { addressOf, stateNow } from "../../run/link/state-now.ts";
 import { linkWithoutPlace } from "../../run/link/without-place.ts";
 import { pause } from "../../run/state/player.ts";
 
-/** The dialog's data: taken once, when it opens, from a paused run. */
+/** A snapshot of the paused run, taken when the dialog opens. */
 export interface Shared {
   readonly state: LinkState;
-  /** Opens at the moment that is shown. */
+  /** URL that opens at the playhead. */
   readonly here: string;
-  /** Opens at the start of the same run, with the same branches. */
+  /** URL that opens at the start of the same run, with the same branches. */
   readonly start: string;
 }
 
-/** Time the engine may take to reach the playhead before the dialog says that it is late, ms. */
+/** Time to wait for the engine to reach the playhead before the dialog reports a delay. */
 const PATIENCE_MS = 10_000;
 const AGAIN_MS = 100;
 
-/** Undefined as long as the engine has not answered; `late` when it takes long. */
+/**
+ * Pauses playback and returns the data to share. Returns undefined while waiting for the engine, or `late` once the
+ * wait is long.
+ */
 export function useShared(): Shared | "late" | undefined {
   const [shared, setShared] = useState<Shared | "late">();
   useEffect(() => {

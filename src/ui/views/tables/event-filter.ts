@@ -6,16 +6,19 @@ import { kindWord } from "../../run/data/event-words.ts";
 import { hasWord, searchWords, tokensOf } from "./search-words.ts";
 
 /**
- * A test of one record. Every word must be found in its node, its sender, its message or timer, its kind, or what is
- * told of it.
+ * A predicate over event records. Every search word must match the record's node, peer, message or timer name, kind, or
+ * description.
  */
 export type EventFilter = (columns: Columns, record: number) => boolean;
 
 const NOTHING_TOLD: ReadonlyMap<number, string> = new Map();
 
 /**
- * Undefined when there is nothing to filter by. Each word becomes four small tables, so a record costs four looks.
- * `texts` is told of single records, as of faults; without it records that are alike in the rest are alike.
+ * Builds a filter, or returns undefined for an empty search. Each word is precomputed into small tables, so it costs
+ * four lookups per record.
+ *
+ * @param texts - Descriptions of individual records, such as faults. Without them, only the record's columns are
+ *   searched.
  */
 export function eventFilter(
   info: RunInfo,

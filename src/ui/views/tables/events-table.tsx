@@ -16,7 +16,7 @@ import "./tables.css";
 
 const ROW = 28;
 
-/** Every event that was played, as text: what the diagram draws, for reading, searching and the keyboard. */
+/** Lists the events played so far. It is a searchable, keyboard-accessible alternative to the diagram. */
 export function EventsTable(): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
@@ -88,7 +88,7 @@ function Rows({ info, data, count, eventAt, isFiltered }: RowsProps): ReactNode 
     if (isFiltered && scroller.current !== null) revealRow(scroller.current, at + by, count, ROW, ROW);
   };
   return (
-    // Arrow keys move the selection, so the scrolling region itself takes the focus.
+    // The scroll container handles the arrow keys, which move the selection.
     // oxlint-disable-next-line jsx-a11y/no-static-element-interactions
     <div ref={scroller} className="table-scroll" onKeyDown={onKeyDown}>
       <table aria-label="Events" aria-rowcount={count + 1}>
@@ -159,7 +159,7 @@ function EventRow({ info, data, event, row, isSelected, isNow, onChoose }: RowPr
   );
 }
 
-/** Rows are in order of their events. */
+/** Returns an event's row by binary search. Rows are sorted by event. */
 function rowOf(event: number, count: number, eventAt: (row: number) => number): number {
   return countLeading(count, (index) => eventAt(index) < event);
 }

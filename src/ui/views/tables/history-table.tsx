@@ -25,7 +25,7 @@ import "./tables.css";
 
 const ROW = 28;
 
-/** The clients' history: every operation invoked so far, its outcome, and the witness of a verdict. */
+/** Lists the client operations invoked so far with their outcomes, and highlights the witness of a violation. */
 export function HistoryTable(): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
@@ -38,7 +38,7 @@ export function HistoryTable(): ReactNode {
     () => (info === undefined ? undefined : operationFilter(info, search)),
     [info, search],
   );
-  // An outcome is known only once it was played: what is asked of outcomes is looked for again as that goes on.
+  // An outcome is known only once it has been played, so outcome filters are reevaluated as playback advances.
   const outcomesAt = filter === undefined || filter.outcomes.length === 0 ? Infinity : seenEvent;
   const isMatch = useMemo(() => {
     if (filter === undefined) return undefined;
@@ -75,7 +75,7 @@ export function HistoryTable(): ReactNode {
 
 const NONE: readonly Operation[] = [];
 
-/** The verdicts alone: why is a paragraph, and stands in the inspector. */
+/** Shows only the verdicts. The inspector has the explanations. */
 function Summary(): ReactNode {
   const judgement = useRun((state) => state.judgement);
   const isHidden = useIsHidden("details");
@@ -192,7 +192,7 @@ function HistoryRow({ operation, row, event, isSelected, isWitness }: RowProps):
   );
 }
 
-/** Drawn, since the bundled type has no tick and no cross; the word beside them says the same. */
+/** Uses icons because the bundled font has no check mark or cross. The adjacent text conveys the same information. */
 const SIGNS: Readonly<Record<Outcome, ReactNode>> = {
   ok: <DoneIcon />,
   fail: <CloseIcon />,
@@ -200,7 +200,7 @@ const SIGNS: Readonly<Record<Outcome, ReactNode>> = {
   open: <span aria-hidden="true">…</span>,
 };
 
-/** The operations that make up the witness of whatever was found invalid. */
+/** Returns the indexes of the operations in the witnesses of all violations. */
 function useWitness(): ReadonlySet<number> {
   const judgement = useRun((state) => state.judgement);
   const data = useRun((state) => state.data);

@@ -1,13 +1,13 @@
-/** Things looked at between two looks at the clock. */
+/** Number of items to scan between deadline checks. */
 const SLICE = 1_024;
 
-/** The indexes of what passes a test, ascending; looked for in portions, and on where the list has grown. */
+/** The ascending indexes of the items that match a predicate. The scan runs in slices and resumes as the list grows. */
 export class Matches {
   length = 0;
   #found = new Uint32Array(1_024);
   #next = 0;
 
-  /** Looks through what is below `end`. False: it was late, there is more to look at. */
+  /** Scans the items before `end`. Returns false if it ran out of time before finishing. */
   extend(end: number, isMatch: (index: number) => boolean, isLate: () => boolean): boolean {
     while (this.#next < end) {
       const stop = Math.min(end, this.#next + SLICE);
@@ -17,7 +17,7 @@ export class Matches {
     return true;
   }
 
-  /** −1 where there is none. */
+  /** Returns the index of the match at `row`, or -1 if there is none. */
   at(row: number): number {
     return row < this.length ? this.#found[row]! : -1;
   }

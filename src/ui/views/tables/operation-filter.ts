@@ -1,7 +1,7 @@
 import type { RunInfo } from "../../../session/index.ts";
 import { operationText, outcomeAt, type Operation } from "../../run/data/operations.ts";
 
-/** Words for outcomes as the table has them. */
+/** Maps the outcome names in the table to outcomes. */
 const OUTCOMES: ReadonlyMap<string, ReturnType<typeof outcomeAt>> = new Map([
   ["ok", "ok"],
   ["fail", "fail"],
@@ -11,13 +11,15 @@ const OUTCOMES: ReadonlyMap<string, ReturnType<typeof outcomeAt>> = new Map([
 ]);
 
 export interface OperationFilter {
-  /** The outcome asked for: it depends on how far the run was played. */
+  /**
+   * The requested outcomes. They are matched separately because an operation's outcome depends on playback progress.
+   */
   readonly outcomes: readonly ReturnType<typeof outcomeAt>[];
-  /** Whether every other word is found in its client or in what it asks. */
+  /** Returns whether all other search words match the operation's client or request. */
   readonly isMatch: (operation: Operation) => boolean;
 }
 
-/** Undefined when there is nothing to filter by. */
+/** Builds a filter, or returns undefined for an empty search. */
 export function operationFilter(info: RunInfo, search: string): OperationFilter | undefined {
   const words = search.toLowerCase().split(/\s+/).filter(Boolean);
   if (words.length === 0) return undefined;

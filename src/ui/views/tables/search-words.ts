@@ -1,14 +1,17 @@
-/** The words of a search: all of them must be found. */
+/** Splits a search into lowercase words, all of which must match. */
 export function searchWords(search: string): string[] {
   return search.toLowerCase().split(/\s+/).filter(Boolean);
 }
 
-/** The words of a text that may be found. */
+/** Splits text into searchable tokens. */
 export function tokensOf(text: string): string[] {
   return text.toLowerCase().split(/[\s|[\]]+/);
 }
 
-/** A short word is the whole of what it means (`k1` is not `k10`), a longer one may be part of it. */
+/**
+ * Returns whether a word matches any token. Short words must match exactly, so `k1` does not match `k10`. Longer words
+ * may match a substring.
+ */
 export function hasWord(tokens: readonly string[], word: string): boolean {
   return tokens.some((token) => token === word || (word.length > 2 && token.includes(word)));
 }

@@ -3,16 +3,19 @@ import { Matches } from "./matches.ts";
 
 export interface Found {
   readonly count: number;
-  /** The index that stands in a row; −1 where there is none. */
+  /** Returns the item index at a row, or -1 if there is none. */
   readonly at: (row: number) => number;
-  /** False while there is more to look through. */
+  /** Whether the scan has finished. */
   readonly isComplete: boolean;
 }
 
-/** No key stroke waits for a walk over the run, ms. */
+/** Time limit for one slice of the scan, so that typing stays responsive. */
 const LONGEST_MS = 8;
 
-/** The items below `end`, which grows, that pass a test. Another test starts again; without one all pass. */
+/**
+ * Incrementally finds the matching items before `end`, which may grow. Changing the predicate restarts the scan.
+ * Without a predicate, all items match.
+ */
 export function useMatches(isMatch: ((index: number) => boolean) | undefined, end: number): Found {
   const search = useMemo(() => ({ isMatch, matches: new Matches() }), [isMatch]);
   const [told, setTold] = useState({ search, count: 0, isComplete: false });

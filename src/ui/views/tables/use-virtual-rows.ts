@@ -4,16 +4,16 @@ import { useSize } from "../../shared/components/use-size.ts";
 export interface VirtualRows {
   readonly first: number;
   readonly last: number;
-  /** Heights of what is not drawn above and below, px. */
+  /** Heights of the unrendered rows above and below, in pixels. */
   readonly above: number;
   readonly below: number;
 }
 
 const OVERSCAN = 6;
-/** Browsers lose precision in taller elements than this: a longer list is scrolled faster than its rows are high. */
+/** Browsers lose precision in elements taller than this. A longer list scrolls by less than one row height per row. */
 export const TALLEST = 12_000_000;
 
-/** The rows in sight of a scrolling element, of `count` rows of equal height. */
+/** Returns the visible range of a scrolling list with `count` rows of equal height. */
 export function useVirtualRows(
   ref: RefObject<HTMLElement | null>,
   count: number,
@@ -39,7 +39,7 @@ export function rowsInSight(
 ): VirtualRows {
   const total = Math.min(TALLEST, count * rowHeight);
   const top = scrollTop / pxPerRow(count, height, rowHeight);
-  // A list that scrolls faster than its rows are high leaves less room for rows near its ends.
+  // When scrolling is compressed, fewer overscan rows fit near the ends of the list.
   const highest = Math.ceil(top - scrollTop / rowHeight - ROUNDING);
   const lowest = Math.floor(top + (total - scrollTop) / rowHeight + ROUNDING);
   const first = Math.max(0, Math.min(count, Math.max(highest, Math.floor(top) - OVERSCAN)));
@@ -50,7 +50,10 @@ export function rowsInSight(
 
 const ROUNDING = 1e-6;
 
-/** Scroll position that brings a row into sight; undefined when it is. `topPx` is the covered height at the upper edge. */
+/**
+ * Returns the scroll position that brings a row into view, or undefined if it is already visible. `topPx` is the height
+ * obscured at the top edge.
+ */
 export function scrollTopFor(
   row: number,
   count: number,
@@ -65,7 +68,7 @@ export function scrollTopFor(
   return row + 1 > top + inSight ? (row + 1 - inSight) * px : undefined;
 }
 
-/** Brings a row into sight if it is not. */
+/** Scrolls a row into view if needed. */
 export function revealRow(
   element: HTMLElement,
   row: number,
@@ -77,7 +80,7 @@ export function revealRow(
   if (to !== undefined) element.scrollTop = to;
 }
 
-/** Distance to scroll by a row: its height, or less where all rows together were too high. */
+/** Returns the scroll distance per row: the row height, or less if the list would exceed the maximum height. */
 function pxPerRow(count: number, height: number, rowHeight: number): number {
   if (count * rowHeight <= TALLEST) return rowHeight;
   return (TALLEST - height) / (count - height / rowHeight);

@@ -1,16 +1,19 @@
 import type { Moment, MomentKind, Moments } from "../../run/data/moments.ts";
 import type { TimeScale } from "./timeline-scale.ts";
 
-/** Moments of one kind that are one mark on the timeline. */
+/** Key events of one kind that share a timeline marker. */
 export interface MomentGroup {
   readonly first: Moment;
   readonly count: number;
 }
 
-/** Those of one kind that would touch each other are one mark, px. */
+/** Events of one kind within this many pixels share a marker. */
 const APART = 9;
 
-/** The moments of a kind with ranks in [`firstRank`, `count`), those side by side as one: a mark costs a search, whatever it stands for. */
+/**
+ * Groups nearby key events of one kind with ranks in [`firstRank`, `count`). Each group costs one binary search,
+ * regardless of its size.
+ */
 export function groupMoments(
   moments: Moments,
   kind: MomentKind,

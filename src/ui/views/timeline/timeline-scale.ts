@@ -3,27 +3,28 @@ import type { LinearScale } from "../../shared/components/linear-scale.ts";
 export type TimeScale = LinearScale;
 
 /**
- * Heights of the timeline's rows, px: words of faults, their bars, the line, words of moments, other branches, the axis.
+ * Vertical positions of the timeline's rows, in pixels. From the top: fault labels, fault bars, the main line, key
+ * event labels, other branches, and the axis.
  */
 export interface TimelineRows {
   readonly height: number;
   readonly top: number;
-  /** The row next to the bars, and from there to the one over it. */
+  /** Baseline of the lowest row of fault labels, and the spacing between label rows. */
   readonly faultWords: number;
   readonly wordPitch: number;
   readonly bars: number;
   readonly line: number;
   readonly words: number;
-  /** Middle of the first row of branches, and from one row to the next. */
+  /** Center of the first branch row, and the spacing between branch rows. */
   readonly branches: number;
   readonly pitch: number;
   readonly axis: number;
 }
 
-/** The ring of the focus, px: no word reaches under it. */
+/** Width of the focus ring, in pixels. Labels stay clear of it. */
 const RING = 3;
 
-/** On a phone there is no room for words: a list holds its branches. */
+/** Returns the row positions. The phone layout has no labels, and branches are shown in a separate list. */
 export function timelineRows(
   branchRows: number,
   isPhone: boolean,
@@ -55,13 +56,16 @@ export function timelineRows(
   };
 }
 
-/** Ends of the time axis on a timeline, px: the names of branches stand before it. */
+/** Returns the ends of the time axis, in pixels. The left margin holds the branch names. */
 export function timelineEnds(width: number, isPhone: boolean, textSize: number): readonly [number, number] {
   const left = isPhone ? 16 : textSize > 16 ? 216 : 152;
   return [left, Math.max(left, width - (isPhone ? 16 : 32))];
 }
 
-/** The time at a place, in as few figures as tell it from the next pixel's: what is injected there is to be read. */
+/**
+ * Returns the time at a pixel, rounded to the coarsest power of ten that still distinguishes adjacent pixels. This
+ * keeps injected fault times readable.
+ */
 export function readable(x: TimeScale, px: number): number {
   const perPx = x.invert(x.range[0] + 1) - x.invert(x.range[0]);
   let unit = 1;
@@ -76,8 +80,8 @@ export interface Placed<T> {
 }
 
 /**
- * The labels that fit on one line without touching, left to right; `widthOf` estimates a label's width. What does not
- * fit keeps its mark and loses its words.
+ * Greedily selects the labels that fit on one line without overlapping. An item whose label does not fit keeps its
+ * marker. `widthOf` estimates a label's width.
  */
 export function placeLabels<T>(
   items: readonly T[],
@@ -95,7 +99,7 @@ export function placeLabels<T>(
   });
 }
 
-/** Roughly: Inter at this size is a little over half as wide as it is high. */
+/** Estimates text width. An average Inter glyph is slightly wider than half the font size. */
 export function textWidth(text: string, size: number): number {
   return text.length * size * 0.56;
 }

@@ -2,28 +2,30 @@ import { LETTER } from "../../shared/components/short-name.ts";
 import type { GroupPart } from "./group-zones.ts";
 import type { Point } from "./layout/stage-layout.ts";
 
-/** The clients beside one system: groups below each other, each a few squares under its name. */
+/**
+ * Layout of the clients next to one system. Groups are stacked vertically, each as a grid of squares under its name.
+ */
 export interface ClientStrip {
   readonly width: number;
   readonly groups: readonly { readonly nodes: readonly number[]; readonly columns: number }[];
-  /** Of a square, px. */
+  /** Side length of a square, in pixels. */
   readonly side: number;
-  /** Of a square with what stands under it. */
+  /** Size of a grid cell: a square plus its label. */
   readonly pitch: Point;
-  /** Of a group's name. */
+  /** Height of a group's title. */
   readonly title: number;
 }
 
-/** Width and lines of the words under a square, in sizes of their text. */
+/** Width and height of the label under a square, as multiples of the font size. */
 const WORDS = 8;
 const WORD_LINES = 3.2;
 const TITLE = 1.5;
-/** Between squares without words, px. */
+/** Gap between unlabeled squares, in pixels. */
 const APART = 6;
-/** Longer names are shortened. */
+/** Longer names are truncated. */
 const MOST_LETTERS = 12;
 
-/** Undefined where they do not fit below each other with these squares. */
+/** Lays out client groups in a strip. Returns undefined if they do not fit the height, unless `must` is set. */
 export function stripOf(
   groups: readonly GroupPart[],
   height: number,
@@ -53,7 +55,7 @@ export function stripOf(
   };
 }
 
-/** The squares' middles, by node: in the middle of the strip's height. */
+/** Returns the center of each client's square, by node ID. The groups are centered vertically in the strip. */
 export function placeClients(
   { groups, side, pitch, title, width }: ClientStrip,
   x0: number,
@@ -81,17 +83,17 @@ export function placeClients(
 
 const MAX_LABEL_LINES = 4;
 
-/** Sizes in px. */
+/** Dimensions in pixels. */
 interface LabelSpace {
   readonly side: number;
-  /** Height of the stage. */
+  /** Height of the topology view. */
   readonly height: number;
   readonly line: number;
-  /** Height of a name above each square; 0 if names are inside the squares. */
+  /** Height of the name above each square, or 0 if names are inside the squares. */
   readonly above: number;
 }
 
-/** Returns the number of label lines that fit below each client. If one client has space for none, no client gets a label. */
+/** Returns the number of label lines that fit below each client. If any client has no space, all labels are omitted. */
 export function countLabelLines(
   points: readonly (Point | undefined)[],
   { side, height, line, above }: LabelSpace,

@@ -21,40 +21,40 @@ import type { Point } from "./layout/stage-layout.ts";
 interface Props {
   readonly clients: readonly number[];
   readonly names: readonly string[];
-  /** The names as they stand in the squares, beside those of their groups. */
+  /** Names shown in the squares, without the group prefix. */
   readonly marks: readonly string[];
   readonly points: readonly Point[];
   readonly selected: number;
   readonly isPhone: boolean;
-  /** Beside several systems each client has two lines as wide as on any other screen. */
+  /** Whether there are several systems. If so, each client gets two full-width label lines, even on a phone. */
   readonly isGrouped: boolean;
-  /** Of the stage, px: words that would reach beyond its edges begin or end there. */
+  /** Width of the topology view, in pixels. Labels that would overflow are aligned to its edges. */
   readonly width: number;
-  /** Of it, what the clients may use. */
+  /** Height available to the clients. */
   readonly height: number;
-  /** Of the square, px. */
+  /** Side length of a square, in pixels. */
   readonly side: number;
   readonly textSize: number;
-  /** Without it the squares are only pictures. */
+  /** If undefined, the squares are not interactive. */
   readonly onOpen: ((node: number, target: Element) => void) | undefined;
 }
 
-/** More clients on a phone stand so close to the nodes that their words would cover them. */
+/** On a phone, labels are hidden above this many clients because they would cover the nodes. */
 const MOST_ON_PHONE = 4;
 
-/** Letters that fit between the stage's edge and the nodes. */
+/** Number of characters that fit between the edge of the view and the nodes. */
 const LETTERS = 15;
 const LETTERS_ON_PHONE = 10;
-/** Height of a line, in sizes of its text. */
+/** Line height, as a multiple of the font size. */
 const LINE = 1.2;
 
-/** Clients are squares outside of the cluster; below each stand its latest operation and the answer. */
+/** Draws clients as squares outside the cluster, each labeled with its latest operation and result. */
 export function Clients(props: Props): ReactNode {
   const { clients, names, marks, points, selected, isGrouped, width, height, side, textSize, onOpen } = props;
   const isPhone = props.isPhone && !isGrouped;
   const sizeFor = (letters: number): number | undefined => nameSizeIn(side * 0.9, letters, side * 0.46);
   const common = sizeFor(Math.max(0, ...clients.map((id) => marks[id]!.length)));
-  // Small squares stand close together: their names and words are in the inspector.
+  // Small squares are too dense for labels. The inspector shows the details.
   const isCrowd = side < textSize * 1.5;
   const letters = isPhone ? LETTERS_ON_PHONE : LETTERS;
   const line = textSize * LINE;
@@ -68,7 +68,7 @@ export function Clients(props: Props): ReactNode {
   return clients.map((client, index) => {
     const point = points[client];
     if (point === undefined) return null;
-    // Beside the name of its group a number is enough, whatever others are called.
+    // Grouped clients usually show only a number, so size each name independently.
     const nameSize = marks === names ? common : sizeFor(marks[client]!.length);
     const edge = point.x < width / 2 ? 4 - point.x : width - 4 - point.x;
     return (
@@ -107,10 +107,10 @@ export function Clients(props: Props): ReactNode {
   });
 }
 
-/** Of a node's mark and its words, px. */
+/** Space taken by a node and its label, in pixels. */
 const NODE_ROOM = 110;
 
-/** Letters that fit between the stage's edge and the next node at this height. */
+/** Returns the number of characters that fit between the edge of the view and the nearest node at this height. */
 function lettersBeside({ x, y }: Point, points: readonly Point[], textSize: number, width: number): number {
   const isLeft = x < width / 2;
   const room = points
@@ -123,7 +123,7 @@ interface SquareProps {
   readonly name: string;
   readonly mark: string;
   readonly side: number;
-  /** Of the name; undefined when it stands over the square. */
+  /** Font size of the name, or undefined if the name is drawn above the square. */
   readonly nameSize: number | undefined;
   readonly isSelected: boolean;
   readonly onOpen: ((target: Element) => void) | undefined;
@@ -161,7 +161,7 @@ function Square({ name, mark, side, nameSize, isSelected, onOpen }: SquareProps)
   return (
     <g
       className="client-mark"
-      // An SVG group cannot be a button element; role and keys make it one.
+      // An SVG group cannot be a button element, so it gets the role and key handling instead.
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="button"
       tabIndex={0}
@@ -179,20 +179,20 @@ interface WordsProps {
   readonly client: number;
   readonly y: number;
   readonly textSize: number;
-  /** The stage's edge, seen from the square's middle. */
+  /** Offset of the view's nearest edge from the center of the square. */
   readonly edge: number;
-  /** Words begin or end at the edge, however short. */
+  /** Whether to align labels to the edge regardless of their length. */
   readonly isPhone: boolean;
-  /** In a line. */
+  /** Maximum characters per line. */
   readonly letters: number;
-  /** Lines. */
+  /** Maximum number of lines. */
   readonly most: number;
 }
 
 function ClientWords({ client, y, textSize, edge, isPhone, letters, most }: WordsProps): ReactNode {
   const data = useRun((state) => state.data);
   const event = usePlayhead((state) => state.event);
-  // Whole milliseconds: no need to draw more often than the words change.
+  // Subscribe to whole milliseconds, the resolution of the label, to avoid needless renders.
   const timeMs = usePlayhead((state) => Math.floor(state.timeUs / 1_000));
   const list = data?.operations.ofNode(client) ?? [];
   const operation = list[Operations.countUntil(list, event) - 1];
@@ -202,7 +202,7 @@ function ClientWords({ client, y, textSize, edge, isPhone, letters, most }: Word
     most === 1
       ? []
       : wrapWords(answerText(operation, event, timeMs, isPhone || most === 2), letters, most > 2 ? 2 : 1);
-  // Text that does not fit is complete in the inspector and in the history.
+  // The inspector and the history show any text that is truncated here.
   const asked = wrapWords(askedText(operation, outcome), letters, most - answer.length);
   const classOf = (line: number): string => (line < asked.length ? "t2" : "t3");
   return <Words lines={[...asked, ...answer]} {...{ y, textSize, edge, isPhone, classOf }} />;
@@ -213,14 +213,14 @@ interface LinesProps extends Pick<WordsProps, "y" | "textSize" | "edge" | "isPho
   readonly classOf: (line: number) => string;
 }
 
-/** Lines in the middle of a client's square; where the stage ends too soon for that, from its edge. */
+/** Draws lines centered on a client's square, or aligned to the edge of the view if they would overflow. */
 function Words({ lines, y, textSize, edge, isPhone, classOf }: LinesProps): ReactNode {
   const longest = Math.max(...lines.map(({ length }) => length));
   const isCentred = !isPhone && longest * (textSize - 1) * GLYPH <= Math.abs(edge) * 2;
   const anchor = isCentred ? "mid" : edge < 0 ? "" : "end";
   return lines.map((line, index) => (
     <text
-      // Lines have no other name than their place.
+      // A line is identified by its index.
       // oxlint-disable-next-line react/no-array-index-key
       key={index}
       className={`${anchor} ${classOf(index)} halo`}
@@ -233,16 +233,16 @@ function Words({ lines, y, textSize, edge, isPhone, classOf }: LinesProps): Reac
   ));
 }
 
-/** Width of a letter, in sizes of its text. */
+/** Average character width, as a fraction of the font size. */
 const GLYPH = 0.54;
 
-/** Of a transaction no step is broken: lines end between two. */
+/** Formats a request. A transaction wraps only between its steps. */
 function askedText(operation: Operation, outcome: Outcome): string {
   const text = operationText(operation, outcome);
   return operation.f === TRANSACTION ? text.replaceAll(/(?<!,) /g, "\u00A0") : text;
 }
 
-/** A figure and its unit stay together. */
+/** Formats a duration with a nonbreaking space before the unit. */
 const amountText = (us: number): string => formatTime(us).replaceAll(" ", "\u00A0");
 
 function answerText(operation: Operation, event: number, timeMs: number, isShort: boolean): string {

@@ -9,14 +9,17 @@ import type { Point } from "./layout/stage-layout.ts";
 interface Props {
   readonly groups: readonly NodeGroup[];
   readonly points: readonly Point[];
-  /** Of marks, px. */
+  /** Node radius, in pixels. */
   readonly radius: number;
   readonly conditions: readonly LinkFrame[];
-  /** -1 where a node stands on no side. Links across a wall need no mark of their own. */
+  /** Returns a node's partition side, or -1 if it has none. Links that cross a partition wall need no marker. */
   readonly sideOf: (node: number) => number;
 }
 
-/** Between systems only links with a fault are drawn: one line for all links from one group to another, if all have it. */
+/**
+ * Draws the faulty links between systems. If all links from one group to another share a fault, they are drawn as one
+ * line.
+ */
 export function CrossLinks({ groups, points, radius, conditions, sideOf }: Props): ReactNode {
   const isWalled = (a: number, b: number): boolean =>
     sideOf(a) !== sideOf(b) && sideOf(a) !== -1 && sideOf(b) !== -1;
@@ -40,12 +43,12 @@ export function CrossLinks({ groups, points, radius, conditions, sideOf }: Props
   });
 }
 
-/** Shares of a way at which its word may stand, the best first. */
+/** Candidate label positions as fractions of the link's length, best first. */
 const SHARES = [0.62, 0.5, 0.74, 0.38, 0.86, 0.26, 0.14];
-/** Room of a client with the words under it, px: to each side, above and below its middle. */
+/** Extent of a client and its label from its center, in pixels. */
 const CLIENT = { aside: 62, above: 36, below: 60 };
 
-/** Where a word stands over no client that it does not concern; the usual place when there is none. */
+/** Returns the first label position that covers no unrelated client, or undefined to use the default. */
 export function freeShare(from: Point, to: Point, clients: readonly Point[]): number | undefined {
   return SHARES.find((share) => {
     const { x, y } = between(from, to, share, 0, 0);
@@ -61,7 +64,9 @@ export interface Crossing {
   readonly kind: LinkFrame["kind"];
 }
 
-/** Faulty links from one group to another: all of them as one, or each by itself. */
+/**
+ * Returns the faulty links between groups, merged into one when all links from one group to another share the fault.
+ */
 export function crossings(groups: readonly NodeGroup[], conditions: readonly LinkFrame[]): Crossing[] {
   const groupOf = new Map(groups.flatMap((group) => group.nodes.map((node) => [node, group] as const)));
   const found = new Map<string, LinkFrame[]>();
@@ -97,7 +102,7 @@ function boxOf(nodes: readonly number[], points: readonly Point[], radius: numbe
   };
 }
 
-/** The point at which the way to another box leaves this one. */
+/** Returns the point where a line toward `to` leaves the box. */
 function edgeOf({ x, y, halfWidth, halfHeight }: Box, to: Point): Point {
   const [dx, dy] = [to.x - x, to.y - y];
   const share = Math.min(1, halfWidth / Math.max(1, Math.abs(dx)), halfHeight / Math.max(1, Math.abs(dy)));

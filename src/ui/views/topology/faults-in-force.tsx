@@ -10,7 +10,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 
-/** Every fault in force at the playhead, the newest first: names in two lines, the rest behind a word. */
+/** Lists the faults active at the playhead, newest first. Those that do not fit in two lines go in a popover. */
 export function FaultsInForce(): ReactNode {
   const data = useRun((state) => state.data);
   useRun((state) => state.version);
@@ -18,7 +18,7 @@ export function FaultsInForce(): ReactNode {
   const { width } = useSize(line);
   const letterWidth = useTheme((state) => (state.isProjector ? 10 : 6.4));
   const { playhead } = useSide();
-  // Faults change seldom: their list is drawn anew when this key does.
+  // Faults rarely change, so rerender only when this key does.
   usePlayhead((state) =>
     data === undefined
       ? ""

@@ -1,4 +1,4 @@
-/** All that the stage needs for several systems only: fetched when a run has them. */
+/** Topology code that only multi-system runs need. It is loaded on demand. */
 export { CrossLinks } from "./cross-links.tsx";
 export { layoutGroups, nameSizeOf } from "./layout/group-layout.ts";
 export { GroupTitles } from "./group-titles.tsx";

@@ -14,24 +14,27 @@ interface Props {
   readonly layout: GroupLayout;
   readonly points: readonly Point[];
   readonly phases: readonly NodePhase[];
-  /** By node; undefined until the engine has answered. */
+  /** Frames by node ID, or undefined until the engine responds. */
   readonly frames: readonly Pick<NodeFrame, "brief">[] | undefined;
-  /** By node, as they stand in the marks. */
+  /** Displayed names, by node ID. */
   readonly marks: readonly string[];
   readonly nodes: readonly NodeInfo[];
-  /** A majority would answer what the reader is asked. */
+  /** Whether a lesson question is pending. If so, majorities are hidden because they would reveal the answer. */
   readonly isAsked: boolean;
   readonly textSize: number;
-  /** Opens the faults of a system; without it the names are only words. */
+  /** Opens a system's fault menu. If undefined, the titles are not interactive. */
   readonly onOpen: ((system: string, target: Element) => void) | undefined;
 }
 
-/** Between a name and the marks below it: room for the ring of a selected one, px. */
+/** Gap between a title and the nodes below it, in pixels. It leaves space for the selection ring. */
 const OVER = 10;
-/** Size of a name as a target, px. */
+/** Size of a title's pointer target, in pixels. */
 const HIT = { width: 56, height: 24 };
 
-/** Over each group its name; beside it how much of the group a partition left together, or who leads where no label says so. */
+/**
+ * Draws each group's name above it, followed by its size on this side of a partition, or by its leader if no node label
+ * shows that.
+ */
 export function GroupTitles(props: Props): ReactNode {
   const { layout, points, phases, frames, marks, isAsked, textSize, onOpen } = props;
   const titles = layout.parts.map((part) => {
@@ -87,12 +90,12 @@ export function GroupTitles(props: Props): ReactNode {
         key={key}
         transform={transform}
         className="group-title"
-        // An SVG group cannot be a button element; role and keys make it one.
+        // An SVG group cannot be a button element, so it gets the role and key handling instead.
         // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
         role="button"
         tabIndex={0}
         aria-haspopup="menu"
-        // What is to be read stands in the name, too: who speaks to the page says what is to be seen.
+        // The accessible name includes the visible text so that voice control users can speak it.
         aria-label={`${[group.name, detail].filter(Boolean).join(" ")}: faults`}
         onClick={open}
         onKeyDown={(event) => {
@@ -110,12 +113,12 @@ export function GroupTitles(props: Props): ReactNode {
   return titles;
 }
 
-/** The words of a system's nodes where they have no room of their own: each once. */
+/** Joins the distinct summaries of a system's nodes, for layouts with no space for node labels. */
 function briefOf(nodes: readonly number[], frames: Props["frames"]): string {
   return Array.from(new Set(nodes.flatMap((node) => frames?.[node]?.brief ?? []))).join(", ");
 }
 
-/** Over the middle of the marks, and of the labels that stand above them. */
+/** Returns the title position, centered above the nodes and any labels above them. */
 function titlePoint(
   { group, nodes }: GroupPart,
   points: readonly Point[],

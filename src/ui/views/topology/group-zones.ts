@@ -1,16 +1,19 @@
 import { isSystem, type NodeGroup } from "../../run/data/groups.ts";
 
-/** Division of the stage among systems: sides of a partition from left to right, and in each side a cell for each system. */
+/**
+ * Divides the topology view among systems. Partition sides run from left to right, and each side has one cell per
+ * system.
+ */
 
-/** A part of a group that stands together, under the group's name. */
+/** The nodes of a group that are drawn together under its name. */
 export interface GroupPart {
   readonly group: NodeGroup;
   readonly nodes: readonly number[];
 }
 
-/** A system, or the part of it on one side, with the clients that stand beside it. */
+/** A system, or its part on one side of a partition, with its adjacent clients. */
 export interface Cell {
-  /** Undefined where only clients are: a partition cuts them off from all of their system. */
+  /** Undefined if a partition separates these clients from their entire system. */
   readonly system: GroupPart | undefined;
   readonly clients: readonly GroupPart[];
 }
@@ -21,26 +24,29 @@ export interface Zone {
   readonly x1: number;
   readonly y0: number;
   readonly y1: number;
-  /** It begins at the stage's left edge; it ends at its right edge. */
+  /** Whether the zone touches the left and right edges of the view, respectively. */
   readonly isFirst: boolean;
   readonly isLast: boolean;
 }
 
 export interface Sides {
-  /** All nodes that a partition keeps apart, clients too; one side where nothing is partitioned. */
+  /** The nodes on each side of a partition, including clients. Without a partition, there is one side. */
   readonly sides: readonly (readonly number[])[];
-  /** Nodes that reach several sides. */
+  /** Nodes that can reach more than one side. */
   readonly bridges: readonly number[];
 }
 
-/** Between two sides: room for the wall, px. */
+/** Gap for the wall between two sides, in pixels. */
 const WALL_ROOM = 32;
-/** A small side has room for its names, too: it counts as if it had so many nodes more. */
+/** Added to each side's node count when dividing the width, so that a small side still has space for its names. */
 const LEAST_NODES = 8;
-/** Least share of the height for systems that no partition divides: they stand under the wall's end. */
+/** Minimum fraction of the height for unpartitioned systems, which are drawn below the walls. */
 const LEAST_UNDER = 0.4;
 
-/** Zones of the sides from the left, as wide as they are full; last one for the bridges, under the walls. */
+/**
+ * Returns a zone per side, from left to right, with widths weighted by node count. Bridge nodes get a zone below the
+ * walls.
+ */
 export function zonesOf(
   groups: readonly NodeGroup[],
   partitioned: Sides,
@@ -65,11 +71,11 @@ export function zonesOf(
   return { sides: zones, under: { ...under, cells: cellsOf(groups, bridges) } };
 }
 
-/** Clients that reach every side stand where most of their system is. */
+/** Assigns clients that reach every side to the zone that holds most of their system. */
 function withClients(groups: readonly NodeGroup[], { sides, bridges }: Sides): Sides {
   const all = sides.map((side) => [...side]);
   const under: number[] = [];
-  // Systems come first, so that their places are known.
+  // Systems precede clients in `groups`, so their zones are already assigned.
   for (const group of groups) {
     const system = groups.find(({ name }) => name === group.calls);
     const near = (nodes: readonly number[]): number =>

@@ -10,22 +10,22 @@ interface Props {
   readonly points: readonly Point[];
   readonly radius: number;
   readonly conditions: readonly LinkFrame[];
-  /** On their way; asked for only where not every link is drawn. */
+  /** Messages in flight. Needed only when not all links are drawn. */
   readonly messages: readonly Ends[] | undefined;
-  /** -1 where a node stands on no side: its cut links are marked one by one. */
+  /** Returns a node's partition side, or -1 if it has none. The cut links of such a node are marked individually. */
   readonly sideOf: (node: number) => number;
   readonly selected: string;
   readonly onOpen: (from: number, to: number, target: Element) => void;
 }
 
-/** The two nodes of a link. */
+/** The endpoints of a link. */
 type Ends = Pick<LinkFrame, "from" | "to">;
 
-/** Above this many replicas a web of all links says nothing: those in use are drawn, and those with a fault. */
+/** Above this many replicas, a full mesh is unreadable, so only active or faulty links are drawn. */
 export const MOST_REPLICAS = 12;
 const MOST_BUSY_LINKS = 200;
 
-/** A hairline for each pair of replicas; broken where nothing passes, with a word where a fault is on it. */
+/** Draws a thin line between each pair of replicas. Partitioned links are dashed, and faulty links are marked. */
 export const Links = memo(function Links(props: Props): ReactNode {
   const { replicas, points, radius, conditions, messages, sideOf, selected, onOpen } = props;
   const pairs =
@@ -52,7 +52,7 @@ export const Links = memo(function Links(props: Props): ReactNode {
               className={`link ${isPartitioned ? "partitioned" : ""} ${selected === `${a}-${b}` ? "selected" : ""}`}
             />
             {!isPartitioned && <LinkFaults faults={faults} points={points} radius={radius} />}
-            {/* The same menu is reached by keyboard from "Inject a fault". */}
+            {/* Keyboard users reach the same menu through "Inject a fault". */}
             <line {...line} className="link-hit" onClick={open} />
           </g>
         );
@@ -61,7 +61,7 @@ export const Links = memo(function Links(props: Props): ReactNode {
   );
 });
 
-/** Each pair of replicas once, lower id first, in the order in which they are wanted. */
+/** Returns the distinct replica pairs in `wanted`, in order, with the lower ID first. */
 export function busyPairs(
   replicas: readonly number[],
   wanted: readonly Ends[],
@@ -104,11 +104,13 @@ interface FaultProps {
   readonly kind: LinkFrame["kind"];
   readonly from: Point;
   readonly to: Point;
-  /** Of the way, where a word stands. */
+  /** Label position, as a fraction of the link's length. */
   readonly share?: number | undefined;
 }
 
-/** One mark a direction: a cut ends in a cross before its receiver; what only hampers is named. */
+/**
+ * Marks a fault in one direction of a link. A cut ends in a cross before the receiver, and other faults get a label.
+ */
 export function LinkFault({ kind, from, to, share = 0.62 }: FaultProps): ReactNode {
   const isCut = kind === "cut" || kind === "partition";
   const at = between(from, to, isCut ? 0.78 : share, 0, 0);

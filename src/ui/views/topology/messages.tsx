@@ -17,19 +17,19 @@ interface Props {
   readonly isClient: (node: number) => boolean;
   readonly isPhone: boolean;
   readonly textSize: number;
-  /** Of the stage, px. */
+  /** Size of the topology view, in pixels. */
   readonly width: number;
   readonly height: number;
 }
 
-/** Beyond this a stage is a cloud: those sent last are drawn, and the rest is counted. */
+/** Only this many of the newest messages are drawn. The rest are counted. */
 const MOST_MESSAGES = 160;
-/** Length of the line behind a message, px. */
+/** Length of the trail behind a message, in pixels. */
 const TAIL = 30;
-/** Both directions of a link are drawn side by side, px. */
+/** Sideways offset that separates the two directions of a link, in pixels. */
 const ASIDE = 4;
 
-/** Messages on their way, where they are at the playhead's very time. Drawn anew with every frame of the screen. */
+/** Draws the messages in flight at the playhead's exact time. Rerenders on every animation frame. */
 export function Messages(props: Props): ReactNode {
   const { layout, points, isClient, isPhone, textSize, width, height } = props;
   const timeUs = usePlayhead((state) => state.timeUs);
@@ -46,7 +46,7 @@ export function Messages(props: Props): ReactNode {
   return (
     <g className="messages">
       {all > flights.length && (
-        // Between the columns of clients, which reach from top to bottom where there are so many messages.
+        // Center the caption, because with this many messages the client columns span the full height.
         <text className="t3 mid halo" x={width / 2} y={height - 4} style={{ fontSize: textSize - 1 }}>
           {flights.length} newest of {countText(all)} messages
         </text>
@@ -60,7 +60,7 @@ export function Messages(props: Props): ReactNode {
         const size = isPhone ? 4.5 : Math.max(5, layout.radius * 0.22);
         const { x, y } = place.head;
         return (
-          // "Inject a fault" offers the same to the keyboard, and the events table what it is.
+          // Keyboard users have "Inject a fault" for the same actions, and the events table for details.
           <g
             key={flight.record}
             className={`message ${tag.family} ${place.isDead ? "dead" : ""}`}
@@ -102,7 +102,7 @@ function placeOf(
   const share = Math.min(wanted, end);
   const head = between(a, b, share, ...radii);
   const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
-  // A message that waits at its receiver does not move, so it has no tail.
+  // A message queued at its receiver is not moving, so it has no trail.
   const tail =
     timeUs > flight.arrivalUs && share === 1
       ? head
@@ -110,14 +110,17 @@ function placeOf(
   return { head, tail, isDead: wanted > end };
 }
 
-/** The share of its way at which a dropped message stops: before the wall, or out on a link that loses it. */
+/**
+ * Returns the fraction of its path at which a dropped message stops: just before a partition wall, or partway along a
+ * lossy link.
+ */
 function shareAtDeath(flight: Flight, a: Point, b: Point, layout: StageLayout): number {
   if (!isDrop(flight.endKind) || flight.endKind === EventKind.dropDown) return 1;
   if (flight.endKind === EventKind.dropCut) return shareAtWall(a, b, layout.walls, 9) ?? 0.72;
   return 0.6;
 }
 
-/** Moves a link to its right-hand side, so that a request and the reply it meets do not collide. */
+/** Offsets a path to its right, so that messages traveling in opposite directions do not collide. */
 function aside(a: Point, b: Point): readonly [Point, Point] {
   const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
   const dx = (-(b.y - a.y) / length) * ASIDE;

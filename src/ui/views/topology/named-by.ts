@@ -4,14 +4,17 @@ import { listed } from "../../shared/format/listed.ts";
 
 type Path = readonly (string | number)[];
 
-/** Lists whose entries are counted: what one is called, and several. */
+/** Singular and plural nouns for the lists whose entries are counted rather than named. */
 const COUNTED: Readonly<Record<string, readonly [one: string, many: string]>> = {
   claims: ["claim", "claims"],
   script: ["step of the script", "steps of the script"],
 };
 const NUMBERS = ["no", "a", "two", "three", "four", "five", "six"];
 
-/** The subject of each error in words, each once: `initialLeader`, `c1's target`, `two claims`. */
+/**
+ * Describes the distinct scenario elements that the errors point to, such as `initialLeader`, `c1's target`, or
+ * `two claims`.
+ */
 export function namedBy(text: string, errors: readonly Pick<InputError, "line" | "column">[]): string {
   const paths = errors.flatMap(({ line, column }) => pathAt(text, line, column) ?? []);
   const counts = new Map<string, Set<string>>();
@@ -46,7 +49,7 @@ function placeWords(path: Path, data: unknown): string {
   return at >= 0 && keys.length > at + 2 ? `${keys[at + 1]}'s ${last}` : last;
 }
 
-/** The key of a fault's entry that says what it is. */
+/** Returns the key that identifies a fault entry's kind. */
 function kindOf(path: Path, data: unknown): string | undefined {
   const key = path[2];
   const { faults = [] } = data as { readonly faults?: readonly object[] };

@@ -9,24 +9,27 @@ import { NAME_LINE, type LabelSide } from "./layout/stage-layout.ts";
 type LogCells = NonNullable<NodeFrame["log"]>;
 
 interface Props {
-  /** The node's name, if it does not fit into the mark. */
+  /** The node's name, if it does not fit inside the node. */
   readonly name: string | undefined;
   readonly phase: NodePhase;
-  /** Stands where a role would. */
+  /** State summary, shown if the node has no role. */
   readonly brief: string | undefined;
   readonly log: LogCells | undefined;
   readonly side: LabelSide;
   readonly radius: number;
-  /** Room for few words and a short strip. */
+  /** Whether to use abbreviated text and a shorter log strip. */
   readonly isShort: boolean;
   readonly textSize: number;
 }
 
-/** A replica's document has more words than there is room for in one line. */
+/** Wrapping limits for a replica's state summary, which may not fit on one line. */
 const BRIEF_LETTERS = 16;
 const BRIEF_LINES = 3;
 
-/** A long name, role and term in words, and the newest entries of the node's log: a square an entry, dashed if not committed. */
+/**
+ * Draws a node's label: its name if long, its role and term, and a square for each recent log entry. Uncommitted
+ * entries are dashed.
+ */
 export const NodeLabel = memo(function NodeLabel(props: Props): ReactNode {
   const { name, phase, brief, log, side, radius, isShort, textSize } = props;
   const cell = Math.max(6, Math.round(textSize * (isShort ? 0.5 : 0.62)));
@@ -36,7 +39,7 @@ export const NodeLabel = memo(function NodeLabel(props: Props): ReactNode {
   const words = phaseText(phase, isShort);
   const lines = words === "" ? wrapWords(brief ?? "", BRIEF_LETTERS, BRIEF_LINES) : [words];
   const step = textSize * 1.2;
-  // What has several lines has no log, so that there is room for two where one and the log's strip would be.
+  // A multiline label has no log strip, so its second line can use that space.
   const first = text - (side === "above" ? Math.max(0, lines.length - 2) : 0) * step;
   const stripX = anchor === "mid" ? -width / 2 : anchor === "end" ? x - width : x;
   return (
@@ -70,9 +73,9 @@ export const NodeLabel = memo(function NodeLabel(props: Props): ReactNode {
 
 interface LabelPlace {
   readonly x: number;
-  /** A class: `mid`, `end`, or none for text that begins at x. */
+  /** CSS class for the text anchor. An empty string means that the text starts at `x`. */
   readonly anchor: "mid" | "end" | "";
-  /** Base line of the words, upper edge of the strip. */
+  /** Baseline of the text, and top edge of the log strip. */
   readonly text: number;
   readonly strip: number;
 }

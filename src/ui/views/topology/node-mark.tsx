@@ -10,25 +10,28 @@ import { useSide } from "../../run/state/sides.ts";
 interface Props {
   readonly id: number;
   readonly name: string;
-  /** Its name as it stands in the mark, beside that of its group. */
+  /** Name shown inside the node, without the group prefix. */
   readonly mark: string;
   readonly phase: NodePhase;
   readonly radius: number;
-  /** Of its name; undefined when that does not fit into the mark. */
+  /** Font size of the name, or undefined if it does not fit inside the node. */
   readonly nameSize: number | undefined;
   readonly isSelected: boolean;
-  /** Its state is another one in the run beside this one. */
+  /** Whether the node's state differs in the compared run. */
   readonly isDifferent: boolean;
-  /** Without it the mark is only a picture: an element above it takes the pointer and the keys. */
+  /** If undefined, the node is not interactive and an overlay handles input. */
   readonly onOpen: ((node: number, target: Element) => void) | undefined;
 }
 
-/** A smaller leader needs all of its disc for its number, px. */
+/** Below this radius, in pixels, a leader's number needs the whole disc. */
 const SMALL = 12;
-/** Letters of a name that stands above a mark. */
+/** Maximum length of a name drawn above a node. */
 const MOST_LETTERS = 20;
 
-/** One replica: leader is a disc in a ring, candidate dashed, follower a thin ring; crashed is crossed out. */
+/**
+ * Draws a replica. A leader is a disc in a ring, a candidate is dashed, a follower is a thin ring, and a crashed node
+ * is crossed out.
+ */
 export const NodeMark = memo(function NodeMark(props: Props): ReactNode {
   const { id, name, mark, phase, radius, isSelected, isDifferent, onOpen } = props;
   const { isPage } = useSide();
@@ -47,7 +50,7 @@ export const NodeMark = memo(function NodeMark(props: Props): ReactNode {
       </g>
     );
   return (
-    // An SVG group cannot be a button element; role and keys make it one.
+    // An SVG group cannot be a button element, so it gets the role and key handling instead.
     <g
       className="node"
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
@@ -96,7 +99,10 @@ interface NameProps extends Pick<Props, "mark" | "radius" | "isSelected"> {
   readonly phase: NodePhase | undefined;
 }
 
-/** Where names fit neither into marks nor beside them: that of the leader and of the selected node, over all marks. */
+/**
+ * Draws the name of the leader or selected node on top of all nodes. Used when names fit neither inside nor next to the
+ * nodes.
+ */
 export function NameAbove({ point, mark, phase, radius, isSelected }: NameProps): ReactNode {
   if (point === undefined || phase === undefined || !(isSelected || isFilled(phase))) return null;
   return (
@@ -107,7 +113,7 @@ export function NameAbove({ point, mark, phase, radius, isSelected }: NameProps)
 }
 
 interface BodyProps extends Pick<Props, "phase" | "radius"> {
-  /** Between a leader's disc and the edge of its mark, px. */
+  /** Gap between a leader's disc and the edge of the node, in pixels. */
   readonly rim: number;
 }
 

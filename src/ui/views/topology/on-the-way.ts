@@ -1,6 +1,9 @@
 import type { Point, Wall } from "./layout/stage-layout.ts";
 
-/** Part of the way from `a` to `b`, from edge to edge of marks with these radii. */
+/**
+ * Returns the point at a fraction of the path from `a` to `b`, measured between the edges of circles with the given
+ * radii.
+ */
 export function between(a: Point, b: Point, share: number, radiusA: number, radiusB: number): Point {
   const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
   const from = radiusA / length;
@@ -9,7 +12,9 @@ export function between(a: Point, b: Point, share: number, radiusA: number, radi
   return { x: a.x + (b.x - a.x) * at, y: a.y + (b.y - a.y) * at };
 }
 
-/** The share of the way from `a` to `b` at which the first wall stands; undefined when none is in between. */
+/**
+ * Returns the fraction of the path from `a` to `b` at which it meets the first wall, or undefined if it crosses none.
+ */
 export function shareAtWall(
   a: Point,
   b: Point,

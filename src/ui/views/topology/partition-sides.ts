@@ -1,17 +1,17 @@
 import { addToGroup } from "../../../base/index.ts";
 import type { StageInput } from "./layout/stage-layout.ts";
 
-/** The sides of one partition in force: nodes in none of them reach all of them. */
+/** The sides of one active partition. A node on none of the sides can reach all of them. */
 type Partition = readonly (readonly number[])[];
 
 export interface PartitionSides {
-  /** Replicas that reach each other and nobody on another side; all of them when no wall stands. */
+  /** Sets of replicas that reach each other but no other side. Without a partition, one set holds all replicas. */
   readonly sides: readonly (readonly number[])[];
-  /** Replicas that reach nodes of several sides: they stand on none. */
+  /** Replicas that reach several sides and belong to none. */
   readonly bridges: readonly number[];
 }
 
-/** Whether a partition in force puts two nodes on different sides. */
+/** Returns whether an active partition puts two nodes on different sides. */
 function isCut(a: number, b: number, partitions: readonly Partition[]): boolean {
   return partitions.some((sides) => {
     const [sideA, sideB] = [a, b].map((node) => sides.findIndex((side) => side.includes(node)));
@@ -36,14 +36,14 @@ export function partitionSides(
       bridges.push(node);
       continue;
     }
-    // Two that reach each other without being a bridge reach the same nodes.
+    // Two non-bridge nodes that reach each other have the same reachable set, so it identifies their side.
     const key = near.join();
     addToGroup(sides, key, node);
   }
   return sides.size < 2 ? { sides: [replicas], bridges: [] } : { sides: [...sides.values()], bridges };
 }
 
-/** The bridges that all nodes of a side reach: they count with it. */
+/** Returns the bridges that every node of a side can reach. They count toward that side's majority. */
 export function bridgesOf(
   side: readonly number[],
   bridges: readonly number[],
@@ -52,7 +52,10 @@ export function bridgesOf(
   return bridges.filter((bridge) => !side.some((node) => isCut(node, bridge, partitions)));
 }
 
-/** The clients that the first partition in force puts beside the first side, and those beside the others. */
+/**
+ * Splits clients into those on the first side and those on other sides, by the first active partition that names each
+ * client.
+ */
 export function clientSides(
   clients: readonly number[],
   sides: readonly (readonly number[])[],

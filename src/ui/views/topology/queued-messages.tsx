@@ -10,10 +10,10 @@ interface Props {
   readonly textSize: number;
 }
 
-/** A node that is up shows its queue only from this length on, so that the label does not flicker under normal load. */
+/** Minimum queue length shown for a running node, so that the label does not flicker under normal load. */
 const MIN_BUSY_QUEUE = 10;
 
-/** Shows how many messages wait at each paused or overloaded node, on the side without its label. */
+/** Shows the number of messages queued at each paused or overloaded node, on the side without its label. */
 export function QueuedMessages({ frames, layout, points, textSize }: Props): ReactNode {
   const { radius, labelSides } = layout;
   return Array.from(frames?.entries() ?? [], ([node, { status, queuedFrom = {} }]) => {

@@ -9,7 +9,7 @@ import { useRun } from "../../run/state/run-store.ts";
 
 const NO_NODES: readonly NodeInfo[] = [];
 
-/** Over the stage: the nodes of one system that all lead at the playhead; nothing while none has a rival. */
+/** Names the leaders of any system that has more than one at the playhead. */
 export function RivalLeaders(): ReactNode {
   const nodes = useRun((state) => state.info?.nodes) ?? NO_NODES;
   const data = useRun((state) => state.data);
@@ -24,7 +24,7 @@ export function RivalLeaders(): ReactNode {
   return words === "" ? null : <strong className="rival-leaders">{words}</strong>;
 }
 
-/** For each system in which several nodes lead: these nodes. */
+/** Returns the leaders of each system that has more than one. */
 export function rivalsOf(
   systems: readonly NodeGroup[],
   phaseOf: (node: number) => Pick<NodePhase, "role" | "status">,

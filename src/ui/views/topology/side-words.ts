@@ -1,25 +1,27 @@
-/** The words under a side of a partition: how many nodes it can count on, and where that matters whether they are a majority. */
+/**
+ * Caption for one side of a partition: how many replicas are available and, if relevant, whether they form a majority.
+ */
 export interface SideWords {
   readonly count: string;
-  /** Empty where a majority can do no more than a minority. */
+  /** Empty if the protocol does not need a majority. */
   readonly verdict: string;
 }
 
-/** The replicas that one side can count on. Those that are down or paused answer nobody. */
+/** The replicas available to one side. Down and paused replicas are unavailable. */
 export interface SideCount {
-  /** Replicas of the side, and those of them that are up. */
+  /** Number of replicas on the side, and how many of them are up. */
   readonly own: number;
   readonly ownUp: number;
   /** Names of the bridges that are up. */
   readonly bridges: readonly string[];
-  /** Replicas of the whole cluster. */
+  /** Number of replicas in the cluster. */
   readonly total: number;
   readonly needsMajority: boolean;
 }
 
 export const NO_MAJORITY = "no majority";
 
-/** More bridges than these are counted, not named. */
+/** More bridges than this are counted instead of named. */
 const MOST_NAMED = 2;
 
 export function sideWords({ own, ownUp, bridges, total, needsMajority }: SideCount): SideWords {
@@ -31,7 +33,7 @@ export function sideWords({ own, ownUp, bridges, total, needsMajority }: SideCou
   };
 }
 
-/** The lines that fit: one, two if `most` allows, or only the count. None where even that does not fit. */
+/** Fits a caption into one line, or two if allowed. Falls back to the count alone, and then to no lines. */
 export function linesOf(
   { count, verdict }: SideWords,
   most: number,
@@ -45,5 +47,5 @@ export function linesOf(
   return fits(count) ? [count] : [];
 }
 
-/** Width of a letter, in sizes of its text. */
+/** Average character width, as a fraction of the font size. */
 const GLYPH = 0.56;

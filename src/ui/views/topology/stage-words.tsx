@@ -14,13 +14,13 @@ import { useStageEdit } from "./editing/edit-store.ts";
 import { FaultsInForce } from "./faults-in-force.tsx";
 import { useGroupStage } from "./use-group-stage.ts";
 
-/** The row above the drawing: the clock, the last moment, faults in force, and the tools to inject them. */
+/** Header of the topology view, with the clock, the latest key event, active faults, and fault injection tools. */
 export function StageWords({ children }: { readonly children?: ReactNode }): ReactNode {
   const { isPage } = useSide();
   const isPhone = useIsPhone();
   const hasRun = useRun((state) => state.info !== undefined);
   const isEditing = useStageEdit((state) => state.isEditing) && isPage;
-  // Compared runs are not edited; on a phone the button stands among the settings.
+  // Compared runs cannot be edited. On phones, the button appears in the settings.
   const hasEdit = hasRun && isPage && children === undefined && !isPhone && !isEmbedded;
   return (
     <div className="stage-words">
@@ -54,16 +54,19 @@ function Clock(): ReactNode {
   );
 }
 
-/** More names than this many letters are on the stage, and in the event's panel. */
+/** Longer node lists are omitted. The topology view and the event panel still show the nodes. */
 const LONGEST_LIST = 40;
 
-/** A fault's text ends with the nodes that it affected: `partition store | rest [store1 store2 | …]`. */
+/**
+ * Removes a long trailing list of affected nodes from a fault's text, as in `partition store | rest [store1 store2 |
+ * …]`.
+ */
 function withoutLongList(text: string): string {
   const from = text.lastIndexOf(" [");
   return from > 0 && text.endsWith("]") && text.length - from > LONGEST_LIST ? text.slice(0, from) : text;
 }
 
-/** The last thing worth telling at or before the playhead. */
+/** Shows the latest key event at or before the playhead. */
 function LastMoment(): ReactNode {
   const data = useRun((state) => state.data);
   useRun((state) => state.version);
@@ -77,7 +80,7 @@ function LastMoment(): ReactNode {
       <span className="quiet">{secondsText(moment.timeUs)}</span> {withoutLongList(moment.text)}
     </>
   );
-  // The playhead counts the events of the page's run.
+  // Playhead event numbers refer to the primary run, so only its events are links.
   const isPage = run.getState === useRun.getState;
   return (
     <p className={`last-moment ${moment.kind === "violation" ? "broken" : ""}`}>

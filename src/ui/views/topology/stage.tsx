@@ -39,7 +39,7 @@ import { useGroupStage } from "./use-group-stage.ts";
 import { Walls } from "./walls.tsx";
 import "./stage.css";
 
-/** The cluster at the playhead: roles, partitions, and messages in flight. */
+/** Shows the cluster at the playhead: roles, partitions, and messages in flight. */
 export function Stage(): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
@@ -57,7 +57,7 @@ export function Stage(): ReactNode {
 
 const NO_GROUPS: readonly NodeGroup[] = [];
 const NO_LINKS: readonly LinkFrame[] = [];
-/** A stage beside another one has no more room than a phone, and the same drawing; in heights of its text. */
+/** Views narrower than this multiple of the font size, such as in a side-by-side comparison, use the phone layout. */
 const NARROW = 37;
 
 interface DrawingProps {
@@ -71,12 +71,12 @@ const ServicesStage = soonOnDemand(
 
 const QueuedMessages = soonOnDemand(async () => (await import("./queued-messages.tsx")).QueuedMessages);
 
-/** The drawing alone: of the run that the stores around it hold. */
+/** Draws the topology of the run in the enclosing stores, without the header. */
 export function StageDrawing(props: DrawingProps): ReactNode {
   return props.data.samples === undefined ? <ClusterDrawing {...props} /> : <ServicesStage {...props} />;
 }
 
-/** Nodes and what is between them; with `only`, those of one system. */
+/** Draws nodes, links, and messages. `only` limits the drawing to the nodes of one system. */
 export function ClusterDrawing({
   info,
   data,
@@ -85,7 +85,7 @@ export function ClusterDrawing({
   const svg = useRef<SVGSVGElement>(null);
   const { width, height } = useSize(svg);
   const isOnPhone = useIsPhone();
-  // What clients ask stands in letters one pixel smaller.
+  // Client labels are one pixel smaller than this.
   const textSize = useTheme((state) => state.isProjector) ? 21 : isOnPhone ? 12 : 13;
   const isPhone = isOnPhone || (width > 0 && width < textSize * NARROW);
   const replicas = useMemo(() => only ?? idsOf(info, "replica"), [info, only]);
@@ -98,7 +98,7 @@ export function ClusterDrawing({
     () => (groups.length === 0 ? names : info.nodes.map(nameInGroup)),
     [groups, names, info],
   );
-  // Phases, groups and links change seldom: what draws them listens to these keys, not to the playhead.
+  // Phases, partitions, and links rarely change, so subscribe to these derived keys instead of the playhead.
   useRun((state) => state.version);
   const phaseKey = usePlayhead((state) =>
     info.nodes.map((_, id) => data.nodes.indexAt(id, state.event)).join(),
@@ -108,7 +108,7 @@ export function ClusterDrawing({
   const { event } = playhead.getState();
   const isEditing = useStageEdit((state) => state.isEditing) && isPage;
   const isParting = usePartitioning((state) => state.by === "line") && isPage;
-  // Majorities answer many a question before the reader does.
+  // Showing majorities would often reveal the answer to the lesson's question.
   const isAsked = useLesson(isWithheld);
   const isCrowd = replicas.length > MOST_REPLICAS;
   const { frames, links, messages } = useRun(
@@ -125,7 +125,7 @@ export function ClusterDrawing({
   const selectedLink = selection.kind === "link" ? `${selection.from}-${selection.to}` : "";
 
   const partitions = useMemo(() => JSON.parse(groupKey) as number[][][], [groupKey]);
-  // While the cluster is edited it is drawn whole, whatever partitions it.
+  // Ignore partitions while the cluster is being edited.
   const partitioned = useMemo(
     () =>
       partitionSides(groups.length === 0 ? replicas : [...replicas, ...clients], isEditing ? [] : partitions),
@@ -148,7 +148,7 @@ export function ClusterDrawing({
   const points = useAnimatedPoints(layout.points, `${info.file} ${groupKey}`);
   const phases = useMemo(
     () => (phaseKey === "" ? [] : info.nodes.map((_, id) => data.nodes.at(id, event))),
-    // `phaseKey` stands for what `event` changes of it.
+    // `phaseKey` captures the relevant changes to `event`.
     // oxlint-disable-next-line react/exhaustive-deps
     [phaseKey, info, data],
   );
@@ -168,7 +168,7 @@ export function ClusterDrawing({
   );
 
   return (
-    // Labels of the marks say the same; the drawing has a summary for whoever cannot see it.
+    // The label summarizes the drawing for screen readers.
     <svg
       ref={svg}
       className="stage-drawing"
@@ -194,7 +194,7 @@ export function ClusterDrawing({
       )}
       <Walls
         layout={layout}
-        // While a partition is drawn its own words stand there.
+        // While the user draws a partition, its own captions appear here.
         words={isPhone || isParting || groups.length > 0 ? [] : words}
         width={width}
         height={height}
@@ -333,7 +333,7 @@ function selectNode(node: number): void {
   select({ kind: "node", node });
 }
 
-/** The first click selects and leaves the panel in sight; a click on what is selected opens its faults. */
+/** Selects a node on the first click, leaving the inspector visible. Clicking a selected node opens its fault menu. */
 function openNode(node: number, target: Element): void {
   const selection = selectionNow();
   if (selection.kind === "node" && selection.node === node) openFaultMenu({ kind: "node", node }, target);
@@ -348,7 +348,7 @@ function selectLink(from: number, to: number): void {
   select({ kind: "link", from, to });
 }
 
-/** With Shift a drag from where nothing is draws a partition, without asking for it first. */
+/** Starts drawing a partition when the user Shift-drags from the background. */
 function beginLine(event: PointerEvent<SVGSVGElement>): void {
   if (!event.shiftKey || event.target !== event.currentTarget) return;
   holdText();

@@ -4,7 +4,10 @@ import type { Point } from "./layout/stage-layout.ts";
 
 const DURATION_MS = 320;
 
-/** The points on their way to a new layout: at once when the reader wants no motion or the stage was resized. */
+/**
+ * Animates points to a new layout when `layoutKey` changes. They move immediately on a resize or if the user prefers
+ * reduced motion.
+ */
 export function useAnimatedPoints(target: readonly Point[], layoutKey: string): readonly Point[] {
   const [points, setPoints] = useState(target);
   const shown = useRef(target);

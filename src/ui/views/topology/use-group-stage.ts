@@ -4,7 +4,10 @@ type GroupStage = typeof import("./group-stage.ts");
 
 let fetched: GroupStage | undefined;
 
-/** The drawing of several systems once it is there; until then, and without a network, they are drawn as one. */
+/**
+ * Lazily loads the multi-system drawing code. Until it loads, or if loading fails, the systems are drawn as one
+ * cluster.
+ */
 export function useGroupStage(isWanted: boolean): GroupStage | undefined {
   const [stage, setStage] = useState(fetched);
   useEffect(() => {

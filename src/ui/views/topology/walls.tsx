@@ -5,17 +5,20 @@ import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 interface Props {
   readonly layout: StageLayout;
-  /** Under each side, from the left; none where others stand there, or no room is. */
+  /** Captions for the sides, from left to right. Empty if the space is unavailable. */
   readonly words: readonly SideWords[];
   readonly width: number;
   readonly height: number;
   readonly textSize: number;
 }
 
-/** Between a wall, or the stage's edge, and words. */
+/** Gap between a caption and a wall or the edge of the view. */
 const CLEARANCE = 12;
 
-/** A partition is a hatched wall between the sides; below each side stands whether it has a majority. */
+/**
+ * Draws a partition as hatched walls between the sides, with a caption under each side that states whether it has a
+ * majority.
+ */
 export function Walls({ layout, words, width, height, textSize }: Props): ReactNode {
   const { walls, columns, footLines } = layout;
   if (walls.length === 0) return null;

@@ -4,7 +4,9 @@ import { announce } from "../../../shared/components/announcer.tsx";
 import { runNow } from "../../../run/state/run-store.ts";
 import type { PaletteItem } from "./item.ts";
 
-/** The other branches: to be shown at the same time, or put beside the one that is shown. */
+/**
+ * Returns palette items that switch to each other branch at the current time, or compare it with the current branch.
+ */
 export function branchItems(): PaletteItem[] {
   const { info } = runNow();
   const others = info?.branches.filter(({ id }) => id !== info.branch) ?? [];

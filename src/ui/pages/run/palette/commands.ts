@@ -17,7 +17,7 @@ import { playBack, playOn } from "../../../views/playback/play-or-ask.ts";
 import { stepAndSay, stepMomentAndSay } from "../../../views/playback/step-and-say.ts";
 import type { PaletteItem } from "./item.ts";
 
-/** Commands of the page, with their keys. */
+/** Returns the app's commands with their keyboard shortcuts. */
 export function commandItems(isPhone: boolean): PaletteItem[] {
   const { info } = runNow();
   const lines: readonly (readonly [title: string, run: () => void, keys?: string])[] = [
@@ -66,7 +66,7 @@ export function commandItems(isPhone: boolean): PaletteItem[] {
   }));
 }
 
-/** On a phone they are a view; elsewhere they stand beside the stage, perhaps out of sight. */
+/** Selects the verdicts tab on a phone. On larger screens, scrolls the verdicts into view. */
 function showVerdicts(isPhone: boolean): void {
   if (isPhone) setView({ tab: "verdicts" });
   else document.querySelector("#verdicts")?.scrollIntoView({ block: "start" });

@@ -7,7 +7,7 @@ import { groupsOf, isSystem } from "../../../run/data/groups.ts";
 import { runNow } from "../../../run/state/run-store.ts";
 import type { PaletteItem } from "./item.ts";
 
-/** All faults that can be injected at the playhead, as the menus of nodes, links and messages offer them. */
+/** Returns every fault that can be injected at the playhead, as listed in the node, link, and message menus. */
 export function faultItems(): PaletteItem[] {
   const { info } = runNow();
   if (info === undefined) return [];
@@ -28,7 +28,7 @@ export function faultItems(): PaletteItem[] {
     ...targets.flatMap((target) => choicesFor(target, names).flat()),
     { label: "Heal all", yaml: "heal: all" },
   ];
-  // Many menus offer to heal the network: it is listed once.
+  // Deduplicate by label, since many menus offer to heal the network.
   const byTitle = new Map(choices.map((choice) => [wholeLabel(choice), choice]));
   return Array.from(byTitle, ([title, choice]) => ({
     id: `fault ${title}`,

@@ -1,7 +1,8 @@
 /**
- * Scores a text against a search: every word of the search must be found, in any order. A word that stands at the
- * beginning of a word counts most, then one inside a word, then its letters in order with gaps.
- * −Infinity: it does not answer.
+ * Scores a text against a query. Every query word must match, in any order. A word prefix scores highest, then a
+ * substring, then a subsequence.
+ *
+ * @returns -Infinity if the text does not match.
  */
 export function fuzzyScore(search: string, text: string): number {
   const where = text.toLowerCase();
@@ -12,14 +13,14 @@ export function fuzzyScore(search: string, text: string): number {
     if (score === -Infinity) return -Infinity;
     sum += score;
   }
-  // Of two that answer alike the shorter one was meant.
+  // Break ties in favor of the shorter text.
   return sum - where.length / 1_000;
 }
 
 const AT_START = 3;
 const INSIDE = 2;
 const WITH_GAPS = 1;
-/** A gap must not make a word out of letters that stand anywhere. */
+/** Maximum distance between matched letters. Without a limit, unrelated letters would match. */
 const LONGEST_GAP = 8;
 
 function scoreOf(word: string, text: string): number {
@@ -39,7 +40,10 @@ function isWordStart(text: string, at: number): boolean {
   return at === 0 || !/[\p{L}\p{N}]/u.test(text[at - 1]!);
 }
 
-/** The letters in order, the first at the start of a word, none far from the one before. */
+/**
+ * Returns whether `word` is a subsequence of `text` that starts at a word boundary and has no gap longer than
+ * `LONGEST_GAP`.
+ */
 function hasLetters(word: string, text: string): boolean {
   if (word.length < 2) return false;
   for (let start = text.indexOf(word[0]!); start >= 0; start = text.indexOf(word[0]!, start + 1)) {

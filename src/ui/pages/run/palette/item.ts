@@ -1,19 +1,19 @@
 import { fuzzyScore } from "./fuzzy.ts";
 
-/** One thing that the palette can do or go to. */
+/** A command or destination in the command palette. */
 export interface PaletteItem {
   readonly id: string;
-  /** Kind of the item in one word: `node`, `moment`. */
+  /** One-word category, such as `node` or `moment`. */
   readonly kind: string;
   readonly title: string;
-  /** More text to search and show: a time, a role, a key. */
+  /** Additional text to display and search, such as a time, a role, or a shortcut. */
   readonly detail?: string;
   readonly run: () => void;
 }
 
 const MOST_SHOWN = 60;
 
-/** Those that answer a search, best first; those that answer alike in the order in which they came. */
+/** Returns the items that match a query, best first. Ties keep their original order. */
 export function itemsFor(search: string, items: readonly PaletteItem[]): PaletteItem[] {
   return items
     .map((item, order) => ({ item, order, score: scoreOf(search, item) }))

@@ -4,7 +4,7 @@ import { runHash } from "../../../shared/navigation/route.ts";
 import { setView } from "../../../run/state/view-store.ts";
 import type { PaletteItem } from "./item.ts";
 
-/** The views of a run and the scenarios of the gallery. */
+/** Returns palette items for the run's views, the app's pages, and the gallery scenarios. */
 export function pageItems(isPhone: boolean): PaletteItem[] {
   const views = VIEWS.filter((view) => view.narrowOnly !== true || isPhone).map(
     ({ id, title }): PaletteItem => ({

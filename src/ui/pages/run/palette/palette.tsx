@@ -12,7 +12,7 @@ import { shareItems } from "./share-items.ts";
 import "../../../shared/components/dialog.css";
 import "./palette.css";
 
-/** Everything that can be done or gone to, found by a few letters. */
+/** Command palette with fuzzy search over all commands and destinations. */
 export function Palette(): ReactNode {
   const [opener] = useState(() => document.activeElement);
   const giveFocusBack = (event: Event): void => {
@@ -32,7 +32,7 @@ export function Palette(): ReactNode {
   );
 }
 
-/** A combobox: the focus stays in the field, arrow keys move the choice, Enter takes it. */
+/** A combobox. Focus stays in the input, the arrow keys move the selection, and Enter runs the selected item. */
 function Search(): ReactNode {
   const isPhone = useIsPhone();
   const [search, setSearch] = useState("");
@@ -101,7 +101,7 @@ function Found({ items, at, listId }: FoundProps): ReactNode {
     list.current?.children[at]?.scrollIntoView({ block: "nearest" });
   }, [at]);
   return (
-    // The field before it has the focus and moves the choice.
+    // The preceding input keeps focus and handles keyboard selection.
     // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
     <div ref={list} id={listId} className="palette-list" role="listbox" aria-label="Found">
       {items.map((item, index) => (
@@ -126,7 +126,7 @@ function Found({ items, at, listId }: FoundProps): ReactNode {
   );
 }
 
-/** Closes first: the command may open a dialog or move the focus. */
+/** Closes the palette before running the command, which may open a dialog or move the focus. */
 function take(item: PaletteItem): void {
   setView({ isPaletteOpen: false });
   requestAnimationFrame(item.run);

@@ -1,9 +1,9 @@
 import { parseDuration } from "../../../../base/index.ts";
 
-/** A place in the run that somebody typed. */
+/** A position in the run, as typed by the user. */
 export type Place = { readonly timeUs: number } | { readonly event: number };
 
-/** `2.1s`, `2.1`, `120ms` are times; `#12,431` is the event of that number. Undefined: neither. */
+/** Parses a time (`2.1s`, `2.1`, `120ms`) or an event number (`#12,431`). Returns undefined for any other text. */
 export function placeOf(text: string): Place | undefined {
   const typed = text.trim();
   const number = /^#\s*(\d[\d,]*)$/.exec(typed)?.[1];

@@ -19,11 +19,14 @@ import { select } from "../../../run/state/selection-store.ts";
 import type { PaletteItem } from "./item.ts";
 import { placeOf } from "./place.ts";
 
-/** A million of them could not be searched at a key's pace: the newest that were played are, more of what is rare. */
+/**
+ * Limits on the items per kind, which keep the search fast enough for every keystroke. Only the most recently played
+ * items are included, and rare kinds have the higher limit.
+ */
 const MOST_OF_A_KIND = 2_000;
 const MOST_ORDINARY = 500;
 
-/** The place that the reader typed, if it is one of this run. */
+/** Returns an item that seeks to the typed position, if it lies within the run. */
 export function placeItems(search: string): PaletteItem[] {
   const place = placeOf(search);
   const { info, data } = runNow();
@@ -42,7 +45,7 @@ export function placeItems(search: string): PaletteItem[] {
   ];
 }
 
-/** Nodes, marks, moments and operations of the run, as far as it was played. */
+/** Returns items for the nodes, links, bookmarks, key events, and operations in the part of the run played so far. */
 export function runItems(): PaletteItem[] {
   const { info, data } = runNow();
   if (info === undefined || data === undefined) return [];
@@ -68,7 +71,7 @@ export function runItems(): PaletteItem[] {
   ];
 }
 
-/** Of a crowd they are chosen at a node. */
+/** Maximum number of nodes for which links are listed. In a larger cluster, the user selects a link from its node. */
 const MOST_LINKED = 12;
 
 function linkItems(nodes: RunInfo["nodes"]): PaletteItem[] {

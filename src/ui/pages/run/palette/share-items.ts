@@ -15,7 +15,7 @@ import { pause } from "../../../run/state/player.ts";
 import { runNow } from "../../../run/state/run-store.ts";
 import type { PaletteItem } from "./item.ts";
 
-/** Links, files, commands and the seed. */
+/** Returns items that open files, copy links and commands, download the run, and change the seed. */
 export function shareItems(): PaletteItem[] {
   const { info, fingerprint } = runNow();
   const lines: readonly (readonly [title: string, detail: string, run: () => void])[] = [
@@ -50,7 +50,10 @@ function copy(text: string, what: string): void {
   void copyText(text, `the ${what}`).then((isCopied) => isCopied && announce(`The ${what} is copied`));
 }
 
-/** While the run still moves, or when the link would open nothing elsewhere, the dialog opens instead. */
+/**
+ * Copies a link to the current state. Opens the share dialog instead if the run is still changing or the link would not
+ * work elsewhere.
+ */
 async function copyLink(): Promise<void> {
   pause();
   const state = await stateNow();

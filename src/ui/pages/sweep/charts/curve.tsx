@@ -19,7 +19,7 @@ import type { SweepRuns } from "../sweep-runs.ts";
 
 interface Props {
   readonly vary: Variations;
-  /** The parameter along the axis, by its place among those that vary; the others stay as selected. */
+  /** Index in `vary` of the x-axis parameter. The other parameters keep their selected values. */
   readonly axis: number;
   readonly runs: SweepRuns;
   readonly measure: Measure;
@@ -32,10 +32,10 @@ interface Props {
 const RIGHT = 24;
 /** Minimum gap between two x-axis labels, in pixels. */
 const BETWEEN = 12;
-/** More values leave no room for a word at each. */
+/** Maximum number of values for which a missing point is labeled with a word instead of a dash. */
 const MOST_WORDS = 8;
 
-/** A measure over the values of one parameter, with the band that covers its mean with 95% confidence. */
+/** Plots a measure against one parameter, with a 95% confidence band for the mean. */
 export function Curve(props: Props): ReactNode {
   const { vary, axis, runs, measure, units, selected, onSelect, height } = props;
   const frame = useRef<HTMLDivElement>(null);
@@ -145,7 +145,9 @@ function lineOf(points: readonly (readonly number[])[]): string {
   return points.map(([x, y], index) => `${index === 0 ? "M" : "L"}${x!} ${y!}`).join("");
 }
 
-/** From 0, so that the height of a point is its size; shares up to all. */
+/**
+ * Returns the y-axis scale. It includes 0 so that heights are proportional to values, and ends at 1 for proportions.
+ */
 export function scaleOver(
   told: readonly Told[],
   tenths: readonly (number | undefined)[],
@@ -155,7 +157,7 @@ export function scaleOver(
   const means = told.flatMap(({ value }) => value ?? []);
   const tops = [...told.map(({ high }) => high), ...tenths].flatMap((end) => end ?? []);
   const high = isOfAll ? 1 : Math.max(0, ...means, ...tops);
-  // An interval may go below what is possible.
+  // Ignore the lower confidence bounds, which may be below the possible range.
   const low = Math.min(0, ...means);
   return linearScale([low, high === low ? low + 1 : high], range);
 }
@@ -166,7 +168,7 @@ interface BandProps {
   readonly toY: LinearScale;
 }
 
-/** Between neighbours that have an interval. */
+/** Draws the confidence band between adjacent points that both have an interval. */
 function Band({ told, xs, toY }: BandProps): ReactNode {
   return told.slice(1).map((next, index) => {
     const before = told[index]!;
@@ -180,7 +182,7 @@ function Band({ told, xs, toY }: BandProps): ReactNode {
   });
 }
 
-/** Of values that are no numbers each for itself. */
+/** Draws separate error bars for values that are not numeric. */
 function Intervals({ told, xs, toY }: BandProps): ReactNode {
   const d = told.flatMap(({ low, high }, index) => {
     if (low === undefined || high === undefined) return [];
@@ -199,7 +201,7 @@ interface AxisValuesProps {
   readonly y: number;
 }
 
-/** The selected value first, then as many as there is room for. */
+/** Draws as many x-axis labels as fit, giving priority to the selected value. */
 export function AxisValues({ values, xs, here, width, textSize, y }: AxisValuesProps): ReactNode {
   const taken: (readonly [from: number, to: number])[] = [];
   const order = [here, 0, values.length - 1, ...values.keys()];

@@ -8,20 +8,20 @@ interface Props {
   readonly cell: number;
   readonly set: SweepSet;
   readonly told: Told;
-  /** Its runs so far. */
+  /** Number of completed runs in this cell. */
   readonly all: number;
   readonly measure: Measure;
   readonly units: PreparedSweep["units"];
-  /** Of the colours; undefined without a number. */
+  /** Index in the color scale, or undefined if the cell has no value. */
   readonly step: number | undefined;
   readonly isSelected: boolean;
-  /** The one that the keyboard comes to. */
+  /** Whether this cell is the heat map's tab stop. */
   readonly isFirst: boolean;
   readonly onSelect: (cell: number) => void;
   readonly onKeyDown: (event: KeyboardEvent<HTMLElement>) => void;
 }
 
-/** One combination. Of thousands only those are drawn again that have news. */
+/** Renders one parameter combination. Memoized because a heat map can have thousands of cells. */
 export const HeatCell = memo(function HeatCell(props: Props): ReactNode {
   const { cell, set, told, all, measure, units, step, isSelected, isFirst, onSelect, onKeyDown } = props;
   return (

@@ -14,20 +14,23 @@ interface Props {
   readonly measure: Measure;
   readonly units: PreparedSweep["units"];
   readonly scale: HeatScale;
-  /** The place of each further parameter's value. */
+  /** Value index of each parameter after the first two. */
   readonly rest: readonly number[];
   readonly selected: number;
   readonly onSelect: (cell: number) => void;
 }
 
-/** Widths of a column, px: for a figure, for each letter of its value, and at most. */
+/** Column sizing in pixels: minimum width, width per character, and maximum width. */
 const LEAST_CELL = 40;
 const LETTER = 8;
 const MOST_CELL = 96;
-/** Room for the second parameter's values. */
+/** Width of the row headers, which show the second parameter's values. */
 const UP = 72;
 
-/** The first parameter from left to right, the second upwards. Arrow keys go from cell to cell. */
+/**
+ * Renders a heat map with the first parameter increasing to the right and the second upward. The arrow keys move
+ * between cells.
+ */
 export function HeatMap(props: Props): ReactNode {
   const { vary, runs, measure, units, scale, rest, selected, onSelect } = props;
   const table = useRef<HTMLTableElement>(null);

@@ -9,7 +9,10 @@ import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 
 type MapProps = Parameters<typeof HeatMap>[0];
 
-/** One heat map for two parameters; for more of them small ones, one for each of the further values, with one scale. */
+/**
+ * Renders one heat map for two parameters. For more, renders small multiples with a common scale, one per combination
+ * of the remaining values.
+ */
 export function HeatMaps(props: Omit<MapProps, "scale" | "rest">): ReactNode {
   const { vary, runs, measure, units } = props;
   const values = runs.points.flatMap((_, cell) => tellCell(runs.summaryOf(cell), measure).value ?? []);
@@ -40,7 +43,7 @@ export function HeatMaps(props: Omit<MapProps, "scale" | "rest">): ReactNode {
   );
 }
 
-/** The steps of colour with the numbers between them. */
+/** Renders the legend of the color scale. */
 function HeatKey({ scale, measure, units }: Pick<MapProps, "scale" | "measure" | "units">): ReactNode {
   if (!scale.bounds.every(Number.isFinite)) return null;
   const isFlat = scale.bounds[0] === scale.bounds.at(-1);

@@ -1,15 +1,15 @@
-/** Steps of colour over the numbers of a heat map. */
+/** A discrete color scale for a heat map. */
 export interface HeatScale {
-  /** The ends of the steps, ascending: one more than there are steps. */
+  /** Step boundaries in ascending order. There is one more boundary than there are steps. */
   readonly bounds: readonly number[];
   readonly isLogarithmic: boolean;
-  /** From 0 to {@link HEAT_STEPS} − 1. */
+  /** Returns the step of a value, from 0 to {@link HEAT_STEPS} − 1. */
   stepOf(value: number): number;
 }
 
 export const HEAT_STEPS = 8;
 
-/** Equal factors where all numbers are above 0, equal differences elsewhere and for shares of a whole. */
+/** Returns a logarithmic scale if all values are positive and are not proportions, and a linear scale otherwise. */
 export function heatScale(values: readonly number[], isShare: boolean): HeatScale {
   const low = isShare ? 0 : Math.min(...values);
   const high = isShare ? 1 : Math.max(...values);

@@ -1,12 +1,12 @@
 import type { Variations } from "../../../../experiments/index.ts";
 import { quantity } from "../../../views/inspector/parameters/parameter-scale.ts";
 
-/** The index of the combination that has these values, each by its place in its list. */
+/** Returns the index of a combination, given the value index of each parameter. */
 export function cellAt(vary: Variations, places: readonly number[]): number {
   return vary.reduce((index, [, values], at) => index * values.length + places[at]!, 0);
 }
 
-/** The way back. */
+/** Returns the value index of each parameter in a combination. Inverse of `cellAt`. */
 export function placesOf(vary: Variations, cell: number): number[] {
   let rest = cell;
   return vary
@@ -19,10 +19,13 @@ export function placesOf(vary: Variations, cell: number): number[] {
     .reverse();
 }
 
-/** From this ratio of their ends on, values above 0 lie by their logarithm. */
+/** Minimum ratio of the largest to the smallest value for a logarithmic axis. */
 const LOGARITHMIC_FROM = 50;
 
-/** Whether these are numbers of one kind that ascend: only between such values there is anything. */
+/**
+ * Returns whether the values are ascending numbers with compatible units, so that interpolating between them is
+ * meaningful.
+ */
 export function hasNumbers(values: readonly string[]): boolean {
   const numbers = values.map((text) => quantity(text));
   const [first] = numbers;
@@ -51,7 +54,7 @@ export function sharesOf(values: readonly string[], isLogarithmic = needsLogScal
   return line.map((value) => (value - line[0]!) / (line.at(-1)! - line[0]!));
 }
 
-/** Each value once: numbers by their size, others as they come. */
+/** Removes duplicates, and sorts the values if all are numeric. */
 export function ascending(values: readonly string[]): string[] {
   const each = Array.from(new Set(values));
   const sizes = new Map(each.map((value) => [value, quantity(value)?.value]));

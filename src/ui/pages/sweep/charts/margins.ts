@@ -3,7 +3,7 @@ import { useTheme } from "../../../shared/theme/theme-store.ts";
 
 /** Gap between a y-axis label and the plot, in pixels. */
 export const LABEL_GAP = 8;
-/** Charts with short labels share this margin, so their plots line up. */
+/** Minimum left margin, so that the plots of charts with short labels line up. */
 const MIN_LEFT = 48;
 
 /** Returns the font size of chart labels (`--text-xs`), in pixels. */

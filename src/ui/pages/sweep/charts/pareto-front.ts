@@ -1,4 +1,4 @@
-/** A combination by two numbers. */
+/** A parameter combination with its values for two measures. */
 export interface Weighed {
   readonly cell: number;
   readonly x: number;
@@ -6,8 +6,9 @@ export interface Weighed {
 }
 
 /**
- * The points than which no other is better in one number and as good in the other, from left to right. `isMore`: whether more
- * of x, and more of y, is better.
+ * Returns the non-dominated points in order of increasing x.
+ *
+ * @param isHigherBetter - Whether higher values are better, per axis.
  */
 export function paretoFront(points: readonly Weighed[], isMore: { x: boolean; y: boolean }): Weighed[] {
   const [toX, toY] = [isMore.x ? -1 : 1, isMore.y ? -1 : 1];

@@ -21,7 +21,7 @@ const HEIGHT = 320;
 const MIN_RIGHT = 24;
 const Y_TICKS = 4;
 
-/** Each combination by two measures, and the front of those to choose among: all others are worse in one and better in none. */
+/** Plots every combination by two measures and highlights the Pareto front. */
 export function TradeOff({ runs, measure, against, units, selected, onSelect }: Props): ReactNode {
   const frame = useRef<HTMLDivElement>(null);
   const { width } = useSize(frame);
@@ -123,7 +123,7 @@ function Axes({ toX, toY, measure, against, units, width, textSize }: AxesProps)
   );
 }
 
-/** With a little room around them; 0 is one of the ends where they are near it. */
+/** Returns a padded axis domain. It starts at 0 if the smallest value is close to 0. */
 function endsOf(values: readonly number[]): [number, number] {
   if (values.length === 0) return [0, 1];
   const [low, high] = [Math.min(...values), Math.max(...values)];

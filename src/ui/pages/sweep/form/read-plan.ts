@@ -2,13 +2,13 @@ import { err, type Result } from "../../../../base/index.ts";
 import { countCombinations, readValues, type Variations } from "../../../../experiments/index.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
 
-/** More than these take the command line: their rows would not fit into a page. */
+/** Maximum number of runs in the browser. Larger sweeps have too many rows and require the command line. */
 export const MOST_RUNS = 100_000;
-/** More have no picture: which of them matter is to be found out first. */
+/** Maximum number of parameters that the charts can show. With more, run a sensitivity analysis first. */
 export const MOST_VARIED = 4;
 const MOST_SCREENED = 12;
 
-/** The values of each parameter that varies; the problem of each that cannot be read. */
+/** Parses the values of each varied parameter. Returns one result per parameter. */
 export function readVary(vary: Settings): readonly Result<readonly string[], string>[] {
   return readEach(vary, (_, text) => {
     const values = readValues(text);
@@ -18,7 +18,7 @@ export function readVary(vary: Settings): readonly Result<readonly string[], str
   });
 }
 
-/** Reads what follows the name of each parameter, where that is one and no other's. */
+/** Parses each parameter's text with `read`, after checking that its name is nonempty and unique. */
 export function readEach<T>(
   vary: Settings,
   read: (name: string, text: string) => Result<T, string>,
@@ -30,7 +30,7 @@ export function readEach<T>(
   });
 }
 
-/** A plan that can be carried out in the page; undefined where a part of it is wrong, or where it is too large. */
+/** Parses a sweep plan. Returns undefined if it is invalid or too large to run in the browser. */
 export function readPlan(vary: Settings, seeds: number): Variations | undefined {
   if (vary.length > MOST_VARIED) return undefined;
   const variations: (readonly [string, readonly string[]])[] = [];

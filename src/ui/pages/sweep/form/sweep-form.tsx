@@ -16,17 +16,17 @@ import { usePreview, type Preview } from "./use-preview.ts";
 import { firstValues } from "./values-form.ts";
 import { VaryField } from "./vary-field.tsx";
 
-/** What a reader puts together before the runs begin. */
+/** State of the sweep form before the runs start. */
 export interface Draft {
   readonly vary: Settings;
   readonly seeds: number;
-  /** Absent where every combination is to be run. */
+  /** Sampling plan. Absent to run every combination. */
   readonly sample?: string;
-  /** Metrics as they are typed, with commas between them. */
+  /** Comma-separated metric names, as typed. */
   readonly metrics: string;
 }
 
-/** Metrics to be measured beside those of the document. */
+/** Returns the metrics to measure in addition to the scenario's own. */
 export function metricsOf({ metrics }: Pick<Draft, "metrics">): readonly string[] {
   return metrics.split(",").flatMap((name) => (name.trim() === "" ? [] : [name.trim()]));
 }
@@ -34,18 +34,18 @@ export function metricsOf({ metrics }: Pick<Draft, "metrics">): readonly string[
 interface Props {
   readonly document: SweptDocument;
   readonly draft: Draft;
-  /** The last question for the cheapest combination. */
+  /** The previous optimization constraint and cost. */
   readonly asked: Pick<SweepAddress, "keep" | "cost">;
   readonly onChange: (draft: Draft) => void;
   readonly onRun: (variations: Variations) => void;
-  /** Finds out which of the settings matter. */
+  /** Starts a sensitivity analysis. */
   readonly onScreen: () => void;
   readonly onCheapest: (question: { readonly keep: string; readonly cost: string }) => void;
-  /** Back to the results that are there. */
+  /** Returns to the existing results. */
   readonly onLeave?: (() => void) | undefined;
 }
 
-/** Which settings vary, over which values, and how often each combination runs. */
+/** Form for the varied parameters, their values, and the number of seeds per combination. */
 export function SweepForm({
   document,
   draft,
@@ -84,7 +84,7 @@ export function SweepForm({
       </datalist>
       {vary.map(([name, text], index) => (
         <VaryField
-          // The place is what a row is known by: its name changes with every key.
+          // Rows are keyed by index because the name changes with every keystroke.
           // oxlint-disable-next-line react/no-array-index-key
           key={index}
           {...{ name, text, params }}
@@ -184,7 +184,7 @@ interface ForecastProps extends Pick<Props, "document" | "draft"> {
   readonly isReadable: boolean;
 }
 
-/** How many runs that makes and how long they take, or why they cannot begin. */
+/** Shows the number of runs and their estimated duration, or the reason the sweep cannot start. */
 function Forecast({ document, draft, plan, preview, isReadable }: ForecastProps): ReactNode {
   const { vary, seeds, sample } = draft;
   const points = sample === undefined ? undefined : (readSample(sample)?.points ?? 0);
@@ -199,7 +199,7 @@ function Forecast({ document, draft, plan, preview, isReadable }: ForecastProps)
   const lengths =
     points === undefined
       ? readVary(vary).map((values) => (values.ok ? values.value.length : 0))
-      : // Two points of a sample may be the same.
+      : // A sample may contain duplicate points.
         [plan === undefined ? points : countCombinations(plan)];
   const runs = lengths.reduce((product, length) => product * length, seeds);
   if (runs > MOST_RUNS) {

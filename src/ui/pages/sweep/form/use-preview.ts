@@ -5,19 +5,19 @@ import { startCrew } from "../../../run/worker-pool/crew.ts";
 import { timeRuns } from "../run-sweep.ts";
 import { SweepRuns } from "../sweep-runs.ts";
 
-/** What is known of a sweep before it begins. */
+/** Validation result and time estimate for a sweep that has not started. */
 export interface Preview {
   readonly prepared?: Result<PreparedSweep, RefusedSweep>;
-  /** Wall time of a run, ms. */
+  /** Wall-clock time per run. */
   readonly runMs?: number;
-  /** The runs cannot even be tried. */
+  /** Set if the trial runs failed. */
   readonly error?: string;
 }
 
-/** Typing is over after that, ms. */
+/** Debounce delay for typing. */
 const QUIET_MS = 250;
 
-/** Reads the combinations of values, and tries out how long their runs take. `vary`: undefined while there is nothing to look at. */
+/** Validates the combinations and times a few trial runs. Does nothing while `vary` is undefined. */
 export function usePreview(
   source: SweepSource | undefined,
   vary: Variations | undefined,
@@ -50,7 +50,7 @@ export function usePreview(
       clearTimeout(timer);
       crew?.stop();
     };
-    // The values themselves, and not the list that holds them.
+    // Depend on the contents of the arrays instead of their identity.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [source, key]);
   return of === key ? preview : undefined;

@@ -1,7 +1,7 @@
 import type { Param } from "../../../../scenario/index.ts";
 import { quantity } from "../../../views/inspector/parameters/parameter-scale.ts";
 
-/** The values of a parameter as a form has them. */
+/** Form state for the values of a parameter. */
 export type ValuesForm =
   | { readonly kind: "list"; readonly text: string }
   | {
@@ -13,7 +13,7 @@ export type ValuesForm =
 
 const SERIES = /^(linear|log)\s*\(\s*(.*?)\s*\.\.\s*(.*?)\s*,\s*(\d*)\s*\)$/s;
 
-/** The form of a text that `readValues` takes; of one that is no single series, a list. */
+/** Converts text in the syntax of `readValues` to form state. Anything other than a single series becomes a list. */
 export function toValuesForm(text: string): ValuesForm {
   const [, kind, low = "", high = "", count = ""] = SERIES.exec(text.trim()) ?? [];
   return kind === "linear" || kind === "log" ? { kind, low, high, count } : { kind: "list", text };
@@ -23,7 +23,11 @@ export function fromValuesForm(form: ValuesForm): string {
   return form.kind === "list" ? form.text : `${form.kind}(${form.low}..${form.high}, ${form.count})`;
 }
 
-/** The same values in another form, as far as it can hold them. `values`: what the text stands for, if it can be read. */
+/**
+ * Converts the form to another kind, preserving its values where possible.
+ *
+ * @param values - The parsed values of the current form, if it is valid.
+ */
 export function changeForm(
   form: ValuesForm,
   kind: ValuesForm["kind"],
@@ -32,16 +36,19 @@ export function changeForm(
   if (kind === "list")
     return { kind, text: values.length > 0 && values.length <= 20 ? values.join(", ") : "" };
   if (form.kind !== "list") return { ...form, kind };
-  // A series has no place for a distribution or a word.
+  // A series cannot contain distributions or non-numeric values.
   const numbers = values.filter((value) => quantity(value) !== undefined);
   const [low = "", high = ""] = [numbers[0], numbers.at(-1)];
   return { kind, low, high, count: String(Math.max(2, values.length)) };
 }
 
-/** From this ratio of its ends on, equal steps of a range are equal ratios. */
+/** Minimum ratio of a range's upper to lower bound for logarithmic steps. */
 const LOGARITHMIC_FROM = 50;
 
-/** Values to begin with: all choices, a series over the range, or else what the document has. */
+/**
+ * Returns the initial values for a parameter: all of its choices, a series over its range, or its value in the
+ * scenario.
+ */
 export function firstValues({ range, choices, value }: Pick<Param, "range" | "choices" | "value">): string {
   if (choices !== undefined) return choices.join(", ");
   if (range === undefined) return value;
@@ -56,7 +63,7 @@ export function firstValues({ range, choices, value }: Pick<Param, "range" | "ch
   return `${isWide ? "log" : "linear"}(${low}..${high}, 5)`;
 }
 
-/** A number of values whose steps are whole, where there is one. */
+/** Returns a number of values that gives integer steps, or 2 if no small count does. */
 function wholeCount(steps: number): number {
   return [5, 4, 6, 7, 8, 3].find((count) => steps % (count - 1) === 0) ?? 2;
 }

@@ -6,14 +6,14 @@ import { shortValue } from "../measure-words.ts";
 import { changeForm, firstValues, fromValuesForm, toValuesForm, type ValuesForm } from "./values-form.ts";
 
 interface Props {
-  /** A parameter or a document path. */
+  /** A parameter name or a path in the scenario. */
   readonly name: string;
   readonly text: string;
   readonly values: Result<readonly string[], string>;
-  /** A sample takes any value between the ends of a series. */
+  /** Whether values are sampled, in which case a series stands for its whole range. */
   readonly isSampled: boolean;
   readonly params: readonly Param[];
-  /** The id of a list of names to choose from. */
+  /** ID of the `datalist` of suggested names. */
   readonly names: string;
   readonly onChange: (entry: readonly [name: string, text: string]) => void;
   readonly onRemove: () => void;
@@ -26,7 +26,7 @@ const KINDS = [
   ["log", "Log steps"],
 ] as const;
 
-/** One setting that varies, and its values. */
+/** Edits one varied parameter and its values. */
 export function VaryField({
   name,
   text,
@@ -116,7 +116,7 @@ export function VaryField({
   );
 }
 
-/** A series that is not filled in yet needs no more than its fields. */
+/** Formats a validation error. An incomplete form gets a prompt instead. */
 function problemWords(error: string, form: ValuesForm): string {
   if (form.kind === "list" && form.text.trim() === "") return "Which values?";
   const isOpen = form.kind !== "list" && [form.low, form.high, form.count].some((part) => part.trim() === "");
@@ -125,7 +125,7 @@ function problemWords(error: string, form: ValuesForm): string {
 
 const MOST_NAMED = 6;
 
-/** Of a series its values, as far as there is room; a list says them itself. */
+/** Summarizes the values: a count for a list, or the values of a series, abbreviated if there are many. */
 function valuesWords(values: readonly string[], kind: ValuesForm["kind"]): string {
   if (kind === "list") return values.length === 1 ? "1 value" : `${countText(values.length)} values`;
   const short = values.length <= MOST_NAMED ? values : values.slice(0, 3);

@@ -2,13 +2,13 @@ import { useState, type ReactNode } from "react";
 import type { SweepAddress } from "../../../views/experiments/sweep-address.ts";
 
 interface Props extends Pick<SweepAddress, "keep" | "cost"> {
-  /** An example of what varies. */
+  /** Name of a varied parameter, shown as an example of a cost. */
   readonly example: string;
   readonly isReady: boolean;
   readonly onAsk: (question: { readonly keep: string; readonly cost: string }) => void;
 }
 
-/** The question which combination is the cheapest that is good enough. */
+/** Form for finding the lowest-cost combination that meets a constraint. */
 export function AskCheapest({ example, isReady, onAsk, ...first }: Props): ReactNode {
   const [keep, setKeep] = useState(first.keep ?? "");
   const [cost, setCost] = useState(first.cost ?? "");

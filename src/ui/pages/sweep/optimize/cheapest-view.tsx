@@ -26,11 +26,11 @@ interface Props {
   readonly document: SweptDocument;
   readonly address: SweepAddress;
   readonly vary: Variations;
-  /** Back to the form. */
+  /** Returns to the form. */
   readonly onChange: () => void;
 }
 
-/** The cheapest combination of values that keeps an objective in nearly all runs. */
+/** Finds and shows the lowest-cost combination that meets a constraint in at least 95% of runs. */
 export function CheapestView({ document, address, vary, onChange }: Props): ReactNode {
   const { keep = "", cost = "" } = address;
   const { source } = document.from;
@@ -87,7 +87,7 @@ function costText(cost: number): string {
   return Math.abs(cost) >= 1_000 ? countText(cost) : String(Number(cost.toPrecision(4)));
 }
 
-/** Rows around the best one. */
+/** Maximum number of table rows, centered on the best combination. */
 const MOST_ROWS = 12;
 const VERDICTS = { holds: "valid", fails: "invalid", open: "unknown", undecided: "unknown" } as const;
 const WORDS = { holds: "kept", fails: "not kept", open: "not sure", undecided: "undecided" } as const;

@@ -15,12 +15,12 @@ import { inWords } from "../sensitivity/find-matter.ts";
 import { setText } from "../measure-words.ts";
 import { runAll } from "../use-work.ts";
 
-/** The objective, and what is to be small. */
+/** An optimization problem: a constraint and a cost to minimize. */
 export interface CheapestQuestion {
   readonly vary: Variations;
-  /** An expression as claims have it, or a metric that is 1 or 0. */
+  /** The constraint: a claim expression or a boolean metric. */
   readonly keep: string;
-  /** A formula over the parameters that vary, or a metric. */
+  /** A formula over the varied parameters, or a metric. */
   readonly cost: string;
 }
 
@@ -29,13 +29,13 @@ export interface Cheapest {
   readonly expected: number;
   readonly warnings: readonly string[];
   readonly result?: CheapestResult;
-  /** By combination: the seed of a run that did not keep the objective, where there is one. */
+  /** Seed of a run that violated the constraint, for each combination that has one. */
   readonly failed: ReadonlyMap<string, string>;
 }
 
 export const NOTHING_TRIED: Cheapest = { runs: 0, expected: 1, warnings: [], failed: new Map() };
 
-/** In which share of the runs the objective has to hold, and runs of one combination at most. */
+/** Fraction of runs in which the constraint must hold. */
 const SHARE = 0.95;
 export const MOST_OF_ONE = 400;
 

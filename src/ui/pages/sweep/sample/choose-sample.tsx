@@ -13,7 +13,7 @@ export const METHOD_WORDS = {
   random: "at random",
 } as const satisfies Readonly<Record<SampleMethod, string>>;
 
-/** Every combination, or points that are spread over all settings at once. */
+/** Selects between running every combination and sampling the parameter space. */
 export function ChooseSample({ sample, onChange }: Props): ReactNode {
   const known = sample === undefined ? undefined : (readSample(sample) ?? { ...USUAL_SAMPLE, points: 0 });
   return (

@@ -13,12 +13,12 @@ import { readEach } from "../form/read-plan.ts";
 
 export const USUAL_SAMPLE: SamplePlan = { method: "sobol", points: 64 };
 
-/** As the command line takes it: `sobol:64`. */
+/** Formats a sampling plan in command-line syntax, such as `sobol:64`. */
 export function sampleText({ method, points }: SamplePlan): string {
   return `${method}:${points}`;
 }
 
-/** The way back; undefined for anything else, and for fewer than two points. */
+/** Parses a sampling plan such as `sobol:64`. Returns undefined if it is malformed or has fewer than two points. */
 export function readSample(text: string): SamplePlan | undefined {
   const [, method, count] = /^([a-z]+):(\d{1,6})$/.exec(text) ?? [];
   const points = Number(count);
@@ -27,12 +27,12 @@ export function readSample(text: string): SamplePlan | undefined {
     : undefined;
 }
 
-/** The range or the list of each setting that varies: a sample takes any value between the ends of a series. */
+/** Parses each varied parameter as a range or a list. For sampling, a series stands for its whole range. */
 export function readFactors(vary: Settings): readonly Result<Factor, string>[] {
   return readEach(toFactorTexts(vary), readFactor);
 }
 
-/** The values of a list, or the ends of a range. */
+/** Returns the values of a list, or the bounds of a range. */
 export function valuesOfFactor(factor: Result<Factor, string>): Result<readonly string[], string> {
   if (!factor.ok) return factor;
   const { value } = factor;

@@ -10,7 +10,7 @@ import type { SweepRuns } from "../sweep-runs.ts";
 
 interface Props {
   readonly vary: Variations;
-  /** By setting: whether its values were drawn by their logarithm. */
+  /** Whether each parameter was sampled on a logarithmic scale. */
   readonly logarithmic: readonly boolean[];
   readonly runs: SweepRuns;
   readonly measure: Measure;
@@ -19,7 +19,9 @@ interface Props {
   readonly onSelect: (cell: number) => void;
 }
 
-/** The points of a sample by each setting: a slope shows one that matters, whatever the others are. */
+/**
+ * Renders one scatter plot per parameter. A trend indicates that the parameter has an effect regardless of the others.
+ */
 export function Scatters(props: Props): ReactNode {
   const { vary, logarithmic, measure, units } = props;
   const names = shortPaths(vary.map(([path]) => path));
@@ -52,7 +54,7 @@ const RIGHT = 16;
 interface ScatterProps extends Omit<Props, "vary" | "logarithmic"> {
   readonly isLogarithmic: boolean;
   readonly name: string;
-  /** Of each combination. */
+  /** The parameter's value in each combination. */
   readonly values: readonly string[];
 }
 

@@ -13,27 +13,27 @@ import { MOST_RUNS, readPlan } from "../form/read-plan.ts";
 import { readFactors, readSample } from "./read-sample.ts";
 
 interface Planned {
-  /** Undefined where a part of the question is wrong, where it is too large, and until it is known. */
+  /** Undefined if the plan is invalid, too large, or still pending. */
   readonly variations?: Variations;
-  /** Why the document does not take the ends of a range. */
+  /** The reason the scenario rejects the bounds of a range. */
   readonly error?: string;
 }
 
 interface Answer extends Planned {
-  /** It will be known soon. */
+  /** Whether the result is still being computed. */
   readonly isPending: boolean;
-  /** Tells what is known already of the next question. */
+  /** Caches variations that were already computed for the next inputs. */
   readonly accept: (vary: Settings, sample: string | undefined, variations: Variations) => void;
 }
 
-/** Typing is over after that, ms. */
+/** Debounce delay for typing. */
 const QUIET_MS = 250;
 
 const keyOf = (vary: Settings, sample: string | undefined): string => JSON.stringify([vary, sample]);
 
 /**
- * What a sweep goes through: all combinations, or the points of a sample. Those are known once a worker has found out which settings take
- * whole numbers only.
+ * Returns the points of a sweep: all combinations, or a sample. Sampling is asynchronous because a worker must first
+ * determine which parameters are integers.
  */
 export function useVariations(
   source: SweepSource,
@@ -69,7 +69,7 @@ export function useVariations(
       clearTimeout(timer);
       crew?.stop();
     };
-    // The values themselves, and not the list that holds them.
+    // Depend on the contents of the array instead of its identity.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [source, key]);
   const accept: Answer["accept"] = (next, points, variations) =>

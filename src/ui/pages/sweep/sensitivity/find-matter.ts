@@ -14,24 +14,27 @@ import type { Settings } from "../../../shared/navigation/route.ts";
 import { runAll } from "../use-work.ts";
 import { toFactorTexts } from "./factor-text.ts";
 
-/** What is known of how much each setting matters. */
+/** Progress and results of a sensitivity analysis. */
 export interface Matter {
   readonly factors: readonly Factor[];
   readonly units: PreparedSweep["units"];
   readonly warnings: PreparedSweep["warnings"];
   readonly runs: number;
   readonly expected: number;
-  /** After the first stage, and after the second. */
+  /** Updated after each of the two phases: Morris screening and Sobol indices. */
   readonly result?: SensitivityResult;
 }
 
 export const NOTHING_YET: Matter = { factors: [], units: {}, warnings: [], runs: 0, expected: 1 };
 
-/** Fewer than the command line's: somebody waits for the answer. */
+/** Lower than the command-line defaults, to keep the UI interactive. */
 export const WALKS = 32;
 export const POINTS = 64;
 
-/** Screens settings over their ranges: each metric's change by each of them, and what they explain together. `effort` multiplies the runs. */
+/**
+ * Estimates the effect of each parameter and of their interactions on each metric. `effort` multiplies the number of
+ * runs.
+ */
 export async function findMatter(
   crew: Crew,
   document: SweepSource,

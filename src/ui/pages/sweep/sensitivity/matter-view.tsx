@@ -16,14 +16,14 @@ import { findMatter, NOTHING_YET, POINTS, WALKS } from "./find-matter.ts";
 interface Props {
   readonly document: SweptDocument;
   readonly address: SweepAddress;
-  /** To the form, with these settings to vary. */
+  /** Opens the form with these parameters to vary. */
   readonly onVary: (vary: Settings) => void;
 }
 
-/** Settings that a picture shows well. */
+/** Number of top-ranked parameters suggested for a sweep. Two are easy to chart. */
 const TOP = 2;
 
-/** Which of many settings matter for each metric: to be known before a sweep over all of them would take for ever. */
+/** Ranks parameters by their effect on each metric, for when a full sweep would take too long. */
 export function MatterView(props: Props): ReactNode {
   const [effort, setEffort] = useState(1);
   const [shown, setShown] = useState(props.address.show);
@@ -39,7 +39,7 @@ export function MatterView(props: Props): ReactNode {
 }
 
 interface AnalysisProps extends Props {
-  /** Multiplies the number of runs. */
+  /** Multiplier for the number of runs. */
   readonly effort: number;
   readonly shown: string | undefined;
   readonly onShow: (metric: string) => void;

@@ -1,12 +1,12 @@
 import type { PlacedBar } from "./witness-layout.ts";
 
-/** The curves that join the bars of a witness. */
+/** Geometry of the arrows between the bars of a witness. */
 
 export const BAR_HEIGHT = 10;
-/** Between a bar and the base line of the words above it: the selected bar has a frame. */
+/** Gap between a bar and the baseline of its label. Leaves space for the selection outline. */
 export const WORDS_GAP = 7;
 
-/** Its two ends, and the control points between them. */
+/** A cubic Bézier curve: start point, two control points, end point. */
 type Curve = readonly [
   x0: number,
   y0: number,
@@ -18,20 +18,20 @@ type Curve = readonly [
   y3: number,
 ];
 
-/** A curve, and possible positions for its label: the end or the beginning of the text, and its base line. */
+/** A curve and candidate positions for its label, each with an x coordinate, alignment and baseline. */
 export interface Arrow {
   readonly curve: Curve;
   readonly at: readonly (readonly [x: number, align: "end" | "begin" | "middle", base: number])[];
 }
 
-/** Length of an arrow's head, px. */
+/** Length of an arrowhead, in pixels. */
 const HEAD = 14;
 
 export function pathOf([x0, y0, x1, y1, x2, y2, x3, y3]: Curve): string {
   return `M${x0} ${y0}C${x1} ${y1} ${x2} ${y2} ${x3} ${y3}`;
 }
 
-/** Points along a curve, close enough that no word fits between two of them. */
+/** Samples a curve densely enough that no label fits between two points. */
 export function pointsOf([x0, y0, x1, y1, x2, y2, x3, y3]: Curve): (readonly [x: number, y: number])[] {
   return Array.from({ length: 25 }, (_, index) => {
     const t = index / 24;
@@ -48,9 +48,9 @@ interface Sheet {
 export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Sheet): Arrow {
   if (from.y === to.y) return arrowBeside(from, to, textSize);
   const edge = (from.y < to.y ? 1 : -1) * (BAR_HEIGHT / 2);
-  // Right under the upper row: above the lower one are words.
+  // Directly below the upper row, because the lower row has labels above it.
   const middle = Math.min(from.y, to.y) + BAR_HEIGHT / 2 + textSize + 1;
-  // Above a bar are its words: downwards an arrow comes to the bar's left end, upwards it leaves from there.
+  // Labels are above the bars, so a downward arrow enters at a bar's left end and an upward arrow leaves from there.
   const outX = Math.max(from.x + 4, Math.min(from.x + from.width - 5, to.x - HEAD));
   if (edge > 0 && outX + 8 < to.x)
     return {
@@ -61,7 +61,7 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Sheet
         [outX - 8, "end", middle],
       ],
     };
-  // Straight up beside its words, where both were under way.
+  // If the operations overlap, go straight up next to the label.
   const upX = from.wordsEnd + 8;
   if (edge < 0 && upX >= to.x + 4 && upX <= Math.min(from.x + from.width, to.x + to.width) - 4)
     return {
@@ -98,7 +98,7 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Sheet
   };
 }
 
-/** Down to a bar that begins no later: around its label, from left end to left end. */
+/** Returns a downward arc to a bar that starts no later. It joins the left ends to avoid the label. */
 function arcToTheLeft(from: PlacedBar, to: PlacedBar, base: number): Arrow {
   const bend = Math.min(from.x, to.x) - HEAD;
   return {
@@ -110,7 +110,7 @@ function arcToTheLeft(from: PlacedBar, to: PlacedBar, base: number): Arrow {
   };
 }
 
-/** Up to a bar that was under way, too, where words fill the space between: around them, from right end to right end. */
+/** Returns an upward arc to an overlapping bar. It joins the right ends to avoid the labels in between. */
 function arcToTheRight(from: PlacedBar, to: PlacedBar, bend: number, middle: number): Arrow {
   const [fromEnd, toEnd] = [from.x + from.width, to.x + to.width];
   return {
@@ -122,7 +122,7 @@ function arcToTheRight(from: PlacedBar, to: PlacedBar, bend: number, middle: num
   };
 }
 
-/** On one row, below it. */
+/** Returns an arc below two bars in the same row. */
 function arrowBeside(from: PlacedBar, to: PlacedBar, textSize: number): Arrow {
   const y = from.y + BAR_HEIGHT / 2;
   const [x1, x2] = [from.x + Math.max(2, from.width - 5), to.x + Math.min(5, to.width)];

@@ -13,7 +13,7 @@ interface Props {
   readonly callerOf: (operation: Operation) => string;
 }
 
-/** The smallest witness: calls over time, and the relations between them. */
+/** Draws a minimal witness: its operations over time and the relations between them. */
 export function WitnessDrawing({ witness, callerOf }: Props): ReactNode {
   const area = useRef<HTMLDivElement>(null);
   const arrow = useId();
@@ -56,7 +56,7 @@ export function WitnessDrawing({ witness, callerOf }: Props): ReactNode {
             </g>
           ))}
           {layout.joins.map((join, index) => (
-            // Two of a kind may join the same two operations.
+            // Several relations of the same kind may join the same two operations.
             // oxlint-disable-next-line react/no-array-index-key
             <JoinLine key={index} join={join} arrow={arrow} />
           ))}
@@ -81,7 +81,7 @@ export function WitnessDrawing({ witness, callerOf }: Props): ReactNode {
   );
 }
 
-/** The answer that cannot be explained is solid, like every violation. */
+/** Draws an operation. The one with the anomalous result is solid, like all violations. */
 function Bar({
   bar: { x, y, width, wordsX },
   words,
@@ -121,7 +121,7 @@ function JoinLine({ join, arrow }: { readonly join: PlacedJoin; readonly arrow: 
   );
 }
 
-/** The drawing in words. */
+/** Returns the text alternative for the drawing. */
 function describe(
   bars: readonly { readonly caller: string; readonly words: string }[],
   joins: readonly { readonly from: number; readonly to: number; readonly words: string }[],

@@ -1,16 +1,16 @@
 import { arrow, BAR_HEIGHT, pathOf, pointsOf, WORDS_GAP, type Arrow } from "./witness-arrow.ts";
 
 /**
- * Layout of a witness: a lane for each caller, a bar for each operation, and arrows between them. Time is warped so that
- * short operations stay readable; their order is kept.
+ * Layout of a witness: one lane per caller, one bar per operation, and arrows between them. The time axis is nonlinear
+ * so that short operations stay readable, but it preserves order.
  */
 
 export interface WitnessBar {
-  /** The caller; its bars share a lane. */
+  /** Bars with the same caller share a lane. */
   readonly caller: string;
   readonly words: string;
   readonly fromUs: number;
-  /** Infinity when it is unknown. */
+  /** Infinity if the end is unknown. */
   readonly endUs: number;
 }
 
@@ -18,9 +18,12 @@ export interface WitnessJoin {
   readonly from: number;
   readonly to: number;
   readonly words: string;
-  /** From the end of one to the beginning of the other by the clock: drawn as a bracket below the lanes. */
+  /**
+   * Whether this is a real-time edge from the end of one operation to the start of another, drawn as a bracket below
+   * the lanes.
+   */
   readonly isBracket: boolean;
-  /** Its words are left out where they have no room. */
+  /** Whether to omit the label if it does not fit. */
   readonly isOptional?: boolean;
 }
 
@@ -28,17 +31,17 @@ export interface PlacedBar {
   readonly x: number;
   readonly width: number;
   readonly y: number;
-  /** Its words begin here, and end there. */
+  /** Start and end x coordinates of the label. */
   readonly wordsX: number;
   readonly wordsEnd: number;
 }
 
 export interface PlacedJoin {
   readonly path: string;
-  /** The height at which a bracket joins its bars. */
+  /** Path of the vertical lines that connect a bracket to its bars. */
   readonly hangers?: string;
   readonly words: string;
-  /** The middle of its words, and their base line. */
+  /** Center and baseline of the label. */
   readonly wordsX: number;
   readonly wordsY: number;
 }
@@ -57,7 +60,7 @@ export interface WitnessMeasures {
   readonly widthOf: (words: string) => number;
 }
 
-/** Distance of known ends from the right edge, which stands for unknown ends. */
+/** Gap between the last known end and the right edge, which represents unknown ends. */
 const OPEN_END = 18;
 
 export function layoutWitness(
@@ -90,7 +93,7 @@ export function layoutWitness(
   const brackets = joins.filter(({ isBracket }) => isBracket);
   const room = { ...measures, left };
   const placedArrows = placeArrows(arrows, placed, room);
-  // Below the last lane there may be words of its arrows.
+  // Arrow labels may extend below the last lane.
   const arrowsEnd = Math.max(lanesEnd, ...placedArrows.map(({ wordsY }) => wordsY + textSize / 2));
   return {
     height: arrowsEnd + brackets.length * textSize * 2.6 + textSize,
@@ -106,7 +109,10 @@ export function layoutWitness(
   };
 }
 
-/** Each stretch between two moments has a share that grows slowly with its length. */
+/**
+ * Returns a time scale in which each gap between timestamps has a width proportional to the square root of its
+ * duration, within bounds.
+ */
 function warpedTime(bars: readonly WitnessBar[], left: number, width: number): (us: number) => number {
   const moments = bars.flatMap(({ fromUs, endUs }) => [fromUs, endUs]).filter(Number.isFinite);
   const sorted = Array.from(new Set(moments)).sort((a, b) => a - b);
@@ -128,7 +134,7 @@ function wordsXOf(bar: WitnessBar, x: (us: number) => number, { width, widthOf }
   return Math.max(0, Math.min(x(bar.fromUs), width - widthOf(bar.words)));
 }
 
-/** A caller's bars share a row as long as their words have room. */
+/** Assigns bars to rows. A caller's bars share a row unless their labels overlap. */
 function rowsOf(
   bars: readonly WitnessBar[],
   callers: readonly string[],
@@ -169,7 +175,7 @@ function placeBracket(join: WitnessJoin, bars: readonly PlacedBar[], y: number, 
   };
 }
 
-/** Curves from bar to bar, their words where no other words are, and no curve if that can be. */
+/** Lays out arrows between bars. Labels avoid other labels and, if possible, the arrows. */
 export function placeArrows(
   joins: readonly WitnessJoin[],
   bars: readonly PlacedBar[],
@@ -192,12 +198,12 @@ function boxOfWords({ wordsX, wordsEnd, y }: PlacedBar): Box {
   return { left: wordsX, right: wordsEnd, base: y - BAR_HEIGHT / 2 - WORDS_GAP };
 }
 
-/** Labels keep clear of arrow heads. */
+/** Returns the box around an arrowhead, which labels must avoid. */
 function boxOfHead({ curve: [, , , , , , x, y] }: Arrow): Box {
   return { left: x - 6, right: x + 3, base: y + 8 };
 }
 
-/** The extent of a text on its base line. */
+/** Horizontal extent and baseline of a label. */
 interface Box {
   readonly left: number;
   readonly right: number;
@@ -209,13 +215,16 @@ interface Taken {
   readonly curves: readonly (readonly [x: number, y: number])[];
 }
 
-/** To both sides, the nearest first, px. */
+/** Horizontal offsets to try, in pixels, alternating sides and nearest first. */
 const STEPS: readonly number[] = Array.from(
   { length: 40 },
   (_, index) => (index % 2 === 0 ? 8 : -8) * (1 + (index >> 1)),
 );
 
-/** The first free position, or the nearest one beside them; the first one when none is free. */
+/**
+ * Positions a label at the first free candidate, or at the nearest free offset from one. Falls back to the first
+ * candidate.
+ */
 function placeWords(
   words: string,
   at: Arrow["at"],

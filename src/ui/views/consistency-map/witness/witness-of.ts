@@ -7,23 +7,23 @@ import type { RunData } from "../../../run/data/run-data.ts";
 import { relationWords } from "../relation-words.ts";
 import type { WitnessBar, WitnessJoin } from "./witness-layout.ts";
 
-/** A witness as the page knows its operations. */
+/** A witness resolved to the operations of the current run. */
 export interface PageWitness {
   readonly operations: readonly Operation[];
   readonly relations: LevelWitness["relations"];
   readonly pattern?: string;
-  /** The operation whose answer cannot be explained; undefined when none was answered. */
+  /** Operation with the anomalous result. Undefined if no operation succeeded. */
   readonly culprit: Operation | undefined;
   readonly keys: number;
 }
 
-/** The checker's witness in the run on the page. */
+/** Resolves a checker's witness to the operations of a run. */
 export function pageWitness(witness: LevelWitness, data: RunData): PageWitness {
   const operations = witness.operations.flatMap(
     ({ invokeEntry }) => data.operations.ofEntry(invokeEntry) ?? [],
   );
   const { pattern } = witness;
-  // Of an operation that the page does not know nothing can be drawn.
+  // Relations refer to operations by index, so drop them if any operation is missing.
   const relations = operations.length === witness.operations.length ? witness.relations : [];
   return {
     operations,
@@ -34,7 +34,7 @@ export function pageWitness(witness: LevelWitness, data: RunData): PageWitness {
   };
 }
 
-/** The operation that most others must precede; in a cycle, the one answered last. */
+/** Returns the successful operation with the most predecessors. Ties, as in a cycle, go to the last one to complete. */
 function culpritOf(
   operations: readonly Operation[],
   relations: LevelWitness["relations"],
@@ -58,17 +58,17 @@ function keyOfStep(step: unknown): string {
   return Array.isArray(step) ? String(step[1]) : "";
 }
 
-/** The operations as a history that `lightcone check` reads. */
+/** Serializes the witness as a JSON Lines history for `lightcone check`. */
 export function witnessLines({ operations }: PageWitness, data: RunData): string {
   const entries = operations.flatMap(({ invokeEntry, completeEntry }) => [invokeEntry, completeEntry]);
   const inOrder = entries.filter((entry) => entry >= 0).sort((a, b) => a - b);
   return writeJsonLines(inOrder.flatMap((entry) => data.history[entry] ?? []));
 }
 
-/** Most bars in a drawing. */
+/** Maximum number of bars in a drawing. */
 const MOST_BARS = 10;
 
-/** The operations to draw: all, or those that relations join, and the last. */
+/** Returns the last `MOST_BARS` operations and the relations between them. */
 export function drawnPart({ operations, relations }: PageWitness): {
   readonly shown: readonly Operation[];
   readonly joins: readonly WitnessJoin[];
@@ -93,7 +93,10 @@ interface Related {
   readonly kind: string;
 }
 
-/** Of all operations that ended before another began, the last one implies the rest. */
+/**
+ * Keeps, for each operation, only the real-time edge from the predecessor that completed last, which implies the
+ * others.
+ */
 function mostTelling(relations: readonly Related[], operations: readonly Operation[]): readonly Related[] {
   return relations.filter(
     ({ from, to, kind }) =>

@@ -12,7 +12,7 @@ import { leaveMapFor } from "../open-map.ts";
 import { WitnessDrawing } from "./witness-drawing.tsx";
 import { witnessLines, type PageWitness } from "./witness-of.ts";
 
-/** The smallest witness, its explanation, and links to its moment and its history file. */
+/** Shows the minimal witness and its explanation, with buttons to view it in the run and copy it as a history. */
 export function WitnessSection({
   witness,
   why,
@@ -50,14 +50,14 @@ export function WitnessSection({
   );
 }
 
-/** All of the witness, and some of what is before and after it. */
+/** Returns a time window that covers the witness with a margin on each side. */
 function aroundOf(operations: readonly Operation[], culprit: Operation): { fromUs: number; toUs: number } {
   const firstUs = Math.min(...operations.map(({ invokeUs }) => invokeUs));
   const marginUs = Math.max(5_000, (culprit.completeUs - firstUs) * 0.15);
   return { fromUs: firstUs - marginUs, toUs: culprit.completeUs + marginUs };
 }
 
-/** To the moment at which the last answer came: its operations are marked there. */
+/** Navigates to the completion of the anomalous operation and highlights the witness. */
 function show({ operations }: PageWitness, culprit: Operation): void {
   leaveMapFor(() => {
     showWitness(operations.map(({ index }) => index));

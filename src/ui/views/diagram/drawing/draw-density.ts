@@ -6,23 +6,23 @@ import { drawRuns, stepOf } from "../runs.ts";
 import { columnUs, countInWindow, seenX, type Scene } from "../scene.ts";
 import { timeColumns, type TimeColumns } from "../time-columns.ts";
 
-/** Up to this many records in the window are drawn one by one; from twice as many on they are only counted. */
+/** Up to this many visible records are drawn individually. At twice as many, only their density is drawn. */
 const EXACT = 800;
-/** Rare families are drawn over common ones. */
+/** Drawing order. Rare families are drawn over common ones. */
 const FAMILIES: readonly Family[] = ["append", "other", "client", "vote", "timer"];
-/** Steps of strength: neighbours of one step are one rectangle. */
+/** Number of intensity levels. Adjacent columns with the same level are drawn as one rectangle. */
 const STEPS = 8;
-/** Messages a pixel at which a flow has its full strength. */
+/** Messages per pixel at which a flow reaches full intensity. */
 const FULL = 256;
 
-/** Share of counts against lines in the drawing, 0 … 1: they cross-fade while the reader zooms. */
+/** Returns the opacity of the density view, in [0, 1]. It cross-fades with the individual lines as the user zooms. */
 export function densityShare(scene: Scene): number {
   return Math.min(1, Math.max(0, (countInWindow(scene) - EXACT) / EXACT));
 }
 
 /**
- * Far out: what flows between the lanes as shades, as if every message were a thin upright line; how much happens
- * on a lane as a skyline over it; what is lost as crosses. All are counts of what was played, none is an estimate.
+ * Draws the zoomed-out view: traffic between lanes as shading, activity on each lane as a histogram, and dropped
+ * messages as crosses. All are exact counts of played events.
  */
 export function drawDensity(scene: Scene): void {
   const share = densityShare(scene);
@@ -39,18 +39,18 @@ export function drawDensity(scene: Scene): void {
   scene.context.globalAlpha = 1;
 }
 
-/** Pixels of the columns' edges: whole ones, so that neighbours neither overlap nor part. */
+/** Returns the x coordinates of the column edges, rounded so that adjacent columns have no gaps or overlaps. */
 export function edgesOf(scene: Scene, { edgesUs }: TimeColumns): Float64Array {
   const limit = Math.ceil(seenX(scene));
   return edgesUs.map((us) => Math.min(limit, Math.max(scene.plot.left, Math.round(scene.x(us)))));
 }
 
-/** Width of a column as drawn, not rounded: counts become rates by it. */
+/** Returns the unrounded column width in pixels, used to convert counts to densities. */
 export function widthPxOf({ x }: Scene, { widthUs }: TimeColumns): number {
   return x(widthUs) - x(0);
 }
 
-/** One drawing's counts and where they go. */
+/** Counts and column geometry for one render. */
 interface Columns {
   readonly density: Density;
   readonly edges: Float64Array;
@@ -70,7 +70,7 @@ function drawFlows(scene: Scene, { density, edges, widthPx, share }: Columns, fa
   ] as const) {
     for (let gap = 0; gap + 1 < lanes.length; gap++) {
       const [top, bottom] = [lanes[gap]!.y, lanes[gap + 1]!.y];
-      // One message in ten pixels is visible, and hundreds in one still differ.
+      // Scaled so that one message per ten pixels is visible and hundreds per pixel are still distinguishable.
       const lookOf = (column: number): number =>
         stepOf((counts[gap * count + column]! / widthPx) * 4, FULL * 4, STEPS);
       drawRuns(edges, lookOf, (x, width, step) => {
@@ -81,7 +81,7 @@ function drawFlows(scene: Scene, { density, edges, widthPx, share }: Columns, fa
   }
 }
 
-/** Patterns are mostly holes: they may be stronger. */
+/** Returns a flow's opacity. Patterned fills are mostly transparent, so they get a higher one. */
 function weightOf(family: Family, step: number): number {
   const isSolid = family === "append" || family === "other";
   return (isSolid ? 0.04 : 0.25) + (isSolid ? 0.34 : 0.5) * (step / STEPS);

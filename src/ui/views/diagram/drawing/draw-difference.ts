@@ -1,12 +1,12 @@
 import { seenX, type Scene } from "../scene.ts";
 
-/** The two lines of the mark lie so far under a lane, and apart, px. */
+/** Offset of the double line below a lane, and the gap between its two lines, in pixels. */
 const UNDER = 7;
 const APART = 3;
 
 /**
- * Beside another run: a line where the two part, and under every lane a double line from its first event on that the
- * other run does not have. Nothing of what was not played yet.
+ * Marks differences from the compared run: a vertical line where the runs diverge, and a double line below each lane
+ * from its first differing event. Only the played part is marked.
  */
 export function drawDifference(scene: Scene): void {
   const { context, palette, plot, difference } = scene;

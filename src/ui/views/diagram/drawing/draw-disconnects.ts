@@ -3,8 +3,8 @@ import { densityShare } from "./draw-density.ts";
 import type { Scene } from "../scene.ts";
 
 /**
- * Ends of connections: a bar across the lane of the node that hears of it, with a dotted line from the node that told it.
- * Where a node finds out by itself, by a refusal or by silence, the bar stands alone.
+ * Draws disconnects as a bar across the lane of the notified node, with a dotted line from the peer that closed the
+ * connection. There is no line if the node detected it locally, through a refused connection or a timeout.
  */
 export function drawDisconnects(scene: Scene): void {
   const strength = 1 - densityShare(scene);

@@ -3,16 +3,17 @@ import { wallHeights } from "../lanes.ts";
 import { seenX, type Scene } from "../scene.ts";
 
 const WALL = 10;
-/** More faults than this would be a fence of lines: then each has a mark at the upper edge. */
+/** With more faults than this, each gets a tick at the top edge instead of a full-height line. */
 const MOST_LINES = 16;
 
-/** Faults that the lane itself shows: its node is down or paused. */
+/** Faults that the lane's own style already shows. */
 const STOPS: readonly string[] = ["crash", "pause"];
 const BAND = 4;
 
 /**
- * Partitions are walls between lanes; what slows, loses or cuts is a band over the lanes of the nodes it names,
- * or along the upper edge when it names none; and every fault is a dashed line where it begins.
+ * Draws faults. Partitions are walls between lanes. Other lasting faults, such as delays, packet loss and link cuts,
+ * are bands over the affected lanes, or along the top edge if they name no node. A dashed line marks the start of every
+ * fault.
  */
 export function drawFaults(scene: Scene): void {
   const spans = visibleFaults(scene);
@@ -28,7 +29,7 @@ export function drawFaults(scene: Scene): void {
   }
 }
 
-/** Faults that were played and touch the window. Instant ones only where they are. */
+/** Returns the played faults that overlap the visible window. */
 export function visibleFaults(scene: Scene): FaultSpan[] {
   return scene.data.faults.spans.filter(
     (span) =>

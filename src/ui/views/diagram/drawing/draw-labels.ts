@@ -7,7 +7,7 @@ import type { Lane } from "../lanes.ts";
 import { lettersIn } from "../name-room.ts";
 import { font, momentAtEnd, type Scene } from "../scene.ts";
 
-/** Names of lanes at their left end, what each is at their right end, and the axis of time. */
+/** Draws the time axis and its grid lines. */
 export function drawAxis(scene: Scene): void {
   const { context, palette, plot, x } = scene;
   context.font = font(scene);
@@ -29,7 +29,7 @@ export function drawAxis(scene: Scene): void {
   }
 }
 
-/** As many ticks as their words have room for; never between two microseconds. */
+/** Returns as many ticks as their labels allow, on whole microseconds only. */
 function ticksOf({ context, x, plot, isPhone }: Scene): { ticks: number[]; digits: number } {
   for (let wanted = isPhone ? 4 : 6; ; wanted--) {
     const ticks = x.ticks(wanted).filter((tick) => tick >= 0 && Number.isInteger(tick));
@@ -44,13 +44,16 @@ function ticksOf({ context, x, plot, isPhone }: Scene): { ticks: number[]; digit
   }
 }
 
-/** Seconds; single microseconds in two groups: `2.173 004`. */
+/** Formats a time in seconds, grouping any digits beyond milliseconds: `2.173 004`. */
 function axisText(us: number, digits: number): string {
   const text = secondsText(us, digits);
   return digits <= 3 ? text : `${text.slice(0, 3 - digits)}\u2009${text.slice(3 - digits)}`;
 }
 
-/** Names with as much room as they need; where lanes are closer, those that tell most come first. */
+/**
+ * Draws each lane's name on the left and its state on the right. If labels would overlap, the most relevant lanes take
+ * priority.
+ */
 export function drawLaneNames(scene: Scene): void {
   const { context, palette, textSize } = scene;
   const taken: number[] = [];
@@ -77,14 +80,17 @@ export function drawLaneNames(scene: Scene): void {
   }
 }
 
-/** The lanes that may have a name: the selected one, leaders and what is not up, then the others from top to bottom. */
+/**
+ * Returns the lanes eligible for a label. The selected node, leaders, candidates and stopped nodes come first, then the
+ * rest from top to bottom.
+ */
 function byInterest(
   { lanes, data, plot, textSize }: Scene,
   event: number,
   selectedNode: number,
 ): readonly Lane[] {
   const usual = Math.max(0, ...lanes.map(({ height }) => height));
-  // Lanes that the reader made thin have none.
+  // Lanes that the user has collapsed get no label.
   const named = lanes.filter(
     ({ y, height }) => height >= Math.min(textSize * 0.8, usual / 2) && y >= plot.top && y <= plot.bottom,
   );
@@ -97,7 +103,7 @@ function byInterest(
   return [...named.filter(tells), ...named.filter((lane) => !tells(lane))];
 }
 
-/** Each group's name at the first of its lanes; the nodes' own names stand in a column beside it. */
+/** Draws each group's name at its first lane. Node names go in a column next to it. */
 function drawGroupNames(scene: Scene, letters: number): void {
   const { context, palette, lanes, plot, textSize } = scene;
   let lastY = -Infinity;
@@ -115,7 +121,7 @@ function drawGroupNames(scene: Scene, letters: number): void {
   }
 }
 
-/** Over the plot: the playhead, the selection, and the faults as far as there is room, in this order. */
+/** Draws labels above the plot as space allows. The playhead takes priority, then the selection, then faults. */
 export function drawMoments(scene: Scene): void {
   const { palette, plot, data } = scene;
   const taken: [number, number][] = [];
@@ -146,7 +152,7 @@ export function drawMoments(scene: Scene): void {
   }
 }
 
-/** Over the words at the lanes' ends: of when they tell, where that is not the playhead. */
+/** Draws the time that the state labels on the right refer to, if it is not the playhead's time. */
 function drawEndTime(scene: Scene, taken: [number, number][]): void {
   const { context, palette, plot } = scene;
   const { atUs, isNow } = momentAtEnd(scene);
@@ -181,7 +187,7 @@ function putLabel(
   context.fillText(text, left, plot.top - 7);
 }
 
-/** Space right of the plot, in sizes of its text. */
+/** Space to the right of the plot, in ems. */
 const ROOM_FOR_ROLE = 9.4;
 const ROOM_ON_PHONE = 5.8;
 
@@ -192,7 +198,7 @@ function roleWords(scene: Scene, node: number, event: number): [string, string, 
   const room = (scene.isPhone ? ROOM_ON_PHONE : ROOM_FOR_ROLE) * scene.textSize;
   const short = phaseText(phase, true);
   const words = scene.isPhone ? [short] : [phaseText(phase), short];
-  // A longer word than usual is left to the stage: the role alone, at last.
+  // If no form fits, show only the role. The topology view has the full text.
   const text =
     words.find((word) => scene.context.measureText(word).width <= room) ??
     (phase.status === "up" ? phase.role : short);

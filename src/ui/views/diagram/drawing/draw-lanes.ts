@@ -5,7 +5,10 @@ import type { Lane } from "../lanes.ts";
 import { coneParts, phasesInSight } from "../phases-in-sight.ts";
 import { seenX, type Scene } from "../scene.ts";
 
-/** Lanes by role: thick for leaders, hatched for candidates, a thin line for the others, hatched when down. */
+/**
+ * Draws lanes by role: thick for leaders, hatched for candidates, and thin for others. Stopped nodes are hatched in the
+ * fault color.
+ */
 export function drawLanes(scene: Scene): void {
   const { context, palette, plot } = scene;
   context.lineWidth = 1;

@@ -1,11 +1,14 @@
 import type { Density } from "../density.ts";
 import type { Scene } from "../scene.ts";
 
-/** Distance before its lane at which a lost message ends, px. */
+/** Distance from the destination lane at which a dropped message ends, in pixels. */
 const BEFORE = 6;
 const CROSS = 2.5;
 
-/** Lost messages far out: a cross where one column has some, ticks side by side, as long as they are many, where neighbours have. */
+/**
+ * Draws dropped messages in the zoomed-out view. An isolated column gets a cross. Adjacent columns get ticks whose
+ * length grows with the count.
+ */
 export function drawLosses(scene: Scene, density: Density, edges: Float64Array, share: number): void {
   const { context, palette, lanes } = scene;
   context.globalAlpha = share;

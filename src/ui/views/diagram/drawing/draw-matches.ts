@@ -2,7 +2,7 @@ import type { Scene } from "../scene.ts";
 
 const HEIGHT = 5;
 
-/** Marks at the lower edge where something is that the reader looks for: one a pixel at most. */
+/** Marks search matches along the bottom edge, at most one per pixel. */
 export function drawMatches(scene: Scene): void {
   if (scene.search === undefined) return;
   const { context, palette, plot, data, search, seenEvent } = scene;

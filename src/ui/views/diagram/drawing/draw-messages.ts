@@ -7,13 +7,19 @@ import { wallHeights } from "../lanes.ts";
 import type { Scene } from "../scene.ts";
 import { seenX } from "../scene.ts";
 
-/** Messages in flight at the window's right edge: of more than these, those sent last are drawn. */
+/**
+ * Maximum number of messages drawn that are still in flight at the window's right edge. The most recently sent take
+ * priority.
+ */
 const MOST_BEYOND = 400;
 
-/** Flights that are drawn at once: paths that reach far are slow to fill, and each look has its own state to set. */
+/**
+ * Messages drawn per batch. Paths that cover a large area are slow to fill, but each batch must set the canvas state
+ * for each style.
+ */
 const PORTION = 128;
 
-/** Lines of one look, drawn with one stroke. */
+/** Paths with the same style, drawn with one stroke. */
 interface Batch {
   readonly lines: Path2D;
   readonly filled: Path2D;
@@ -21,7 +27,9 @@ interface Batch {
   readonly crosses: Path2D;
 }
 
-/** Every message that touches the window, from its sending to its arrival, its death, or the edge of what was played. */
+/**
+ * Draws each message that overlaps the window, from its send to its delivery, its drop, or the end of the played range.
+ */
 export function drawMessages(scene: Scene): void {
   const strength = 1 - densityShare(scene);
   if (strength === 0) return;
@@ -40,12 +48,15 @@ export function drawMessages(scene: Scene): void {
   }
 }
 
-/** Messages sent inside the window whose flight ends to the right of it, or after what was played. */
+/** Returns the messages still in flight at the window's right edge or at the end of the played range. */
 function flightsBeyond(scene: Scene, last: number): Flight[] {
   return [...flightsAt(scene.data, last, MOST_BEYOND).newest];
 }
 
-/** `drawn`: places of lines that are there. Another one on the same pixels would cost its time and not be seen. */
+/**
+ * Adds a message to its batch. `drawn` tracks the lines added so far, so that duplicates on the same pixels are
+ * skipped.
+ */
 function addFlight(scene: Scene, batches: Map<string, Batch>, flight: Flight, drawn: Set<string>): void {
   const from = scene.laneOf[flight.from];
   const to = scene.laneOf[flight.to];
@@ -85,12 +96,12 @@ function addFlight(scene: Scene, batches: Map<string, Batch>, flight: Flight, dr
     );
 }
 
-/** All dashes repeat after so many px. */
+/** Common period of all dash patterns, in pixels. */
 const DASHES = 20;
 
 /**
- * The beginning of a line that is drawn: a message may have been sent long before the window, and thousands of dashes out of sight take
- * seconds. A whole number of dashes is left out, so that the others stay where they are.
+ * Clips the start of a line near the left edge. A message may have been sent long before the window, and drawing
+ * thousands of offscreen dashes takes seconds. Skips whole dash periods so that the visible dashes do not shift.
  */
 export function startInSight(left: number, from: Point, to: Point): Point {
   if (from.x >= left || to.x <= from.x) return from;
@@ -105,7 +116,10 @@ interface Point {
   readonly y: number;
 }
 
-/** End of a dropped message's line: before the partition's wall, or near the lane it never reached. */
+/**
+ * Returns the end of a message's line. A dropped message ends at the partition wall or just short of its destination
+ * lane.
+ */
 function endOf(scene: Scene, flight: Flight, y0: number, y1: number): { x: number; y: number } {
   const x0 = scene.x(flight.sentUs);
   const x1 = scene.x(flight.endUs);
@@ -135,7 +149,7 @@ interface Wall {
 
 const walls = new WeakMap<Scene, readonly Wall[]>();
 
-/** The walls that a message of the window may meet; found once a drawing. */
+/** Returns the partition walls that a visible message may hit. Cached per render. */
 function wallsOf(scene: Scene): readonly Wall[] {
   let known = walls.get(scene);
   if (known === undefined) {
@@ -197,7 +211,7 @@ function addCross(path: Path2D, x: number, y: number): void {
   path.lineTo(x - 3, y + 3);
 }
 
-/** The point of a flight at the horizontal place `x`. */
+/** Returns the point on a message's line at the given `x`. */
 function clip(x0: number, y0: number, x1: number, y1: number, x: number): { x: number; y: number } {
   const share = x1 === x0 ? 1 : Math.max(0, (x - x0) / (x1 - x0));
   return { x: x0 + (x1 - x0) * share, y: y0 + (y1 - y0) * share };

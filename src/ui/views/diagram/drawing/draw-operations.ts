@@ -10,14 +10,14 @@ import type { Lane } from "../lanes.ts";
 import { font, seenX, type Scene } from "../scene.ts";
 
 const HEIGHT = 9;
-/** So far around a bar is the ring of a witness. */
+/** Padding between a witness operation's bar and its outline, in pixels. */
 const RING = 3;
-/** More operations than this on a lane are counted by columns of time. */
+/** With more visible operations than this, a lane shows counts per time column. */
 const MOST_OPERATIONS = 160;
-/** A client may have several operations in flight: this many are checked behind one that ended too early. */
+/** Number of operations to scan past one that ends before the window, since a client may have several in flight. */
 const LOOK_BACK = 32;
 
-/** Clients' operations as bars: solid for ok, hollow for fail, dashed for unknown. */
+/** Draws client operations as bars: solid for ok, hollow for fail, dashed for unknown. */
 export function drawOperations(scene: Scene): void {
   for (const lane of scene.lanes) {
     if (!lane.isClient) continue;
@@ -31,7 +31,10 @@ export function drawOperations(scene: Scene): void {
   }
 }
 
-/** Index of the first operation that reaches the window; looked for no further than there is something to draw. */
+/**
+ * Returns the index of the first operation that overlaps the window. Stops early once there are too many to draw
+ * individually.
+ */
 function firstInSight(scene: Scene, list: readonly Operation[], end: number): number {
   let first = end;
   for (let index = end - 1; index >= 0 && first - index <= LOOK_BACK; index--) {
@@ -41,7 +44,7 @@ function firstInSight(scene: Scene, list: readonly Operation[], end: number): nu
   return first;
 }
 
-/** The bar's ends within the plot, px. */
+/** Returns the x coordinates of a bar's ends, clamped to the plot. */
 function endsOf(scene: Scene, operation: Operation): readonly [x0: number, x1: number] {
   const isOpen = outcomeAt(operation, scene.seenEvent) === "open";
   return [
@@ -61,7 +64,7 @@ function drawOperation(
   const seen = outcomeAt(operation, scene.seenEvent);
   const [x0, x1] = endsOf(scene, operation);
   if (x1 <= x0) return;
-  // Of many that a client waits for, the last one's bar lies over those that begin on the same pixel.
+  // Skip a bar that is covered by the next one, which happens when concurrent operations start on the same pixel.
   const [nextX0, nextX1] = isNextDrawn ? endsOf(scene, next!) : [Infinity, 0];
   const isCovered = nextX0 - x0 < 0.5 && nextX1 >= x1;
   const outcome = isCovered ? seen : drawBar(scene, operation, [x0, x1], lane.y);
@@ -70,7 +73,7 @@ function drawOperation(
   if (seen !== "open") scene.hits.push({ x: x1, y: lane.y, event: operation.completeEvent });
   const free = next === undefined ? plot.right : Math.min(plot.right, scene.x(next.invokeUs));
   const room = free - x0 - 8;
-  // Measuring is slow: where no word has room nothing is measured.
+  // Measuring text is slow, so skip it if no label can fit.
   if (scene.isPhone || room < scene.textSize * 3 || !hasRoomForWords(scene, lane)) return;
   context.font = font(scene);
   const text = operationText(operation, outcome);
@@ -82,8 +85,8 @@ function drawOperation(
 }
 
 /**
- * Up to the playhead a bar shows what is known there, right of it what was seen when that was played; answers with the
- * outcome that its words may tell.
+ * Draws an operation's bar. Left of the playhead it shows the outcome known at the playhead; right of it, the latest
+ * played outcome. Returns the outcome to use in the label.
  */
 function drawBar(
   scene: Scene,
@@ -104,7 +107,7 @@ function drawBar(
   return now;
 }
 
-/** Words stand between two lanes, or a lane and the edge: they must touch neither the other's bar nor what is outside. */
+/** Returns whether a label fits between a lane and the adjacent lane's bar or the edge of the plot. */
 function hasRoomForWords({ lanes, plot, textSize }: Scene, lane: Lane): boolean {
   const neighbour = lanes[lanes.indexOf(lane) + (lane.isUnder ? 1 : -1)];
   const edge = lane.isUnder ? plot.bottom : plot.top;
@@ -159,7 +162,7 @@ function strokeBar(scene: Scene, x0: number, x1: number, y: number, outcome: Out
   }
 }
 
-/** Around the bars of a witness: solid, as a violation is. */
+/** Outlines the bar of a witness operation with the solid line used for violations. */
 function ringBar({ context, palette }: Scene, x0: number, x1: number, y: number): void {
   context.strokeStyle = palette.fault;
   context.lineWidth = 2;

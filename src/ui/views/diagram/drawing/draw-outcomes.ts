@@ -5,16 +5,15 @@ import { columnUs, type Scene } from "../scene.ts";
 import { timeColumns } from "../time-columns.ts";
 
 const HEIGHT = 9;
-/** Operations a pixel at which a bar has its full strength. */
+/** Operations per pixel at which a bar reaches full intensity. */
 const FULL = 32;
 const STEPS = 5;
-/** More than the pixels of a bar. */
+/** Base for packing a bar's style into one number. Must exceed `HEIGHT`. */
 const RADIX = 16;
 
 /**
- * A client's operations where they are too many for a bar each: how many ended in each column is the strength of its
- * bar, and their kinds share its height: solid from below what succeeded, over it as hollow stretches what failed and
- * what nobody knows of.
+ * Draws a client's operations as stacked columns when there are too many for individual bars. Opacity shows the number
+ * of completions. The height is split by outcome, from bottom to top: ok, failed, unknown.
  */
 export function drawOutcomes(scene: Scene, lane: Lane): void {
   const outcomes = scene.data.operations.outcomesOf(lane.node);
@@ -35,11 +34,11 @@ export function drawOutcomes(scene: Scene, lane: Lane): void {
 const OUTCOMES = ["ok", "fail", "info"] as const;
 type Counts = [ok: number, fail: number, info: number];
 
-/** A bar's look in one number: its strength, and of its nine pixels those that failed and those unknown. */
+/** Packs a column's style into one number: its intensity, and the heights in pixels of its failed and unknown parts. */
 function lookOfCounts(ok: number, fail: number, info: number, widthPx: number): number {
   const all = ok + fail + info;
   if (all === 0) return 0;
-  // The rare are seen, be they ever so few.
+  // Give each nonzero part at least one pixel so that rare outcomes stay visible.
   const pixels = (part: number): number => (part === 0 ? 0 : Math.max(1, Math.round((part / all) * HEIGHT)));
   return (stepOf(all / widthPx, FULL, STEPS) * RADIX + Math.min(HEIGHT, pixels(fail))) * RADIX + pixels(info);
 }

@@ -3,13 +3,16 @@ import { coneParts, phasesInSight } from "../phases-in-sight.ts";
 import { font, seenX, type Scene } from "../scene.ts";
 
 const HEIGHT = 2;
-/** The roles are what is read first. */
+/** Reduced so that roles stay more prominent than terms. */
 const STRENGTH = 0.8;
-/** Lanes lower than this have no room for terms, and lower than the other none for figures, px. */
+/** Minimum lane heights, in pixels, for drawing term strips and term numbers. */
 const LOWEST = 14;
 const LOWEST_FIGURE = 30;
 
-/** The term of a node as a strip under its lane: a colour that comes again after five, a notch and the figure where one begins. */
+/**
+ * Draws a node's terms as a strip below its lane. Colors repeat every five terms, and a notch and number mark the start
+ * of each.
+ */
 export function drawTerms(scene: Scene, lane: Lane): void {
   if (lane.height < LOWEST) return;
   const { palette, plot } = scene;
@@ -41,7 +44,7 @@ function drawNotch({ context, palette }: Scene, x: number, top: number): void {
   context.fillRect(Math.round(x), top, 1, HEIGHT + 2);
 }
 
-/** Right end of the term's number, px; it is drawn only where its term lasts as long. */
+/** Draws a term's number if it fits within the term. Returns the x coordinate of its right end. */
 function drawFigure(scene: Scene, term: number, x0: number, x1: number, top: number): number {
   const { context, palette, textSize } = scene;
   context.font = font(scene);
@@ -54,7 +57,7 @@ function drawFigure(scene: Scene, term: number, x0: number, x1: number, top: num
   return x0 + width + 4;
 }
 
-/** The stretches of one term each. */
+/** Returns the visible intervals of a lane, one per term. */
 function termsInSight(scene: Scene, lane: Lane): { term: number; startUs: number; endUs: number }[] {
   const terms: { term: number; startUs: number; endUs: number }[] = [];
   for (const { phase, startUs, endUs } of phasesInSight(scene, lane.node)) {

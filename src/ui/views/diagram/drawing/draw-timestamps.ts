@@ -3,20 +3,20 @@ import { densityShare } from "./draw-density.ts";
 import type { Lane } from "../lanes.ts";
 import { font, type Scene } from "../scene.ts";
 
-/** Events that are looked at for a label. */
+/** With more visible events than this, only the selected event is labeled. */
 const MOST_EVENTS = 600;
-/** Space between two labels, px. */
+/** Gap between two labels, in pixels. */
 const GAP = 6;
-/** From an event to its label, px. */
+/** Offset from an event to its label, in pixels. */
 const ASIDE = 5;
-/** From the selected event to its label, px: it is ringed. */
+/** Offset from the selected event to its label, in pixels. Clears the selection ring. */
 const RING = 13;
-/** Time for vectors in one frame, ms: those that are missing come with the next. */
+/** Time budget per frame for computing vector timestamps. The rest are drawn in a later frame. */
 const BUDGET_MS = 6;
 
 /**
- * Logical times over the events, where the window shows few enough and a label does not touch the one before; that of
- * the selected event always.
+ * Labels events with their logical timestamps if few enough are visible, skipping labels that would overlap. Always
+ * labels the selected event. Returns false if the time budget ran out.
  */
 export function drawTimestamps(scene: Scene): boolean {
   if (scene.timestampOf === undefined) return true;
@@ -26,7 +26,7 @@ export function drawTimestamps(scene: Scene): boolean {
   return densityShare(scene) > 0 || drawOthers(scene, selected);
 }
 
-/** Place of the selected event's label. */
+/** Extent of the selected event's label. */
 interface Taken {
   readonly node: number;
   readonly from: number;
@@ -64,7 +64,7 @@ function drawOthers(scene: Scene, selected: Taken | undefined): boolean {
     if (performance.now() > endMs) return false;
     const text = scene.timestampOf?.(event) ?? "";
     const { width } = scene.context.measureText(text);
-    // The newest event is the one that the inspector tells of: at the right edge its label stands left of it.
+    // At the right edge, put the label on the left rather than omit it, since the inspector describes the newest event.
     const from = at + ASIDE + width <= plot.right ? at + ASIDE : at - ASIDE - width;
     const isTaken =
       selected?.node === lane.node && from < selected.to + GAP && from + width > selected.from - GAP;
@@ -75,7 +75,7 @@ function drawOthers(scene: Scene, selected: Taken | undefined): boolean {
   return true;
 }
 
-/** The lane on which an event has a label, if any. */
+/** Returns the lane on which an event is labeled, if any. */
 function laneOf(scene: Scene, event: number): Lane | undefined {
   const { columns } = scene.data;
   const lane = scene.laneOf[columns.node[event]!];
@@ -84,7 +84,7 @@ function laneOf(scene: Scene, event: number): Lane | undefined {
     : lane;
 }
 
-/** Figures are read one by one: no band and no line goes through them. */
+/** Draws a label on an opaque background so that no band or line obscures its digits. */
 function putLabel(
   { context, palette, textSize }: Scene,
   text: string,

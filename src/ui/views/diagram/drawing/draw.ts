@@ -11,14 +11,15 @@ import { drawTimestamps } from "./draw-timestamps.ts";
 import { font, type Scene } from "../scene.ts";
 
 /**
- * The whole diagram, back to front. Costs in proportion to the pixels, never to the run. False when there is more to
- * come that one frame had no time for: draw again.
+ * Draws the whole diagram, back to front. The cost depends on the number of pixels, not on the length of the run.
+ * Returns false if the frame ran out of time and the caller must draw again.
  *
- * A picture of it is made by calling this with another context. Of a canvas' context these are used: `clearRect`,
- * `fillRect`, `strokeRect`, `beginPath`, `moveTo`, `lineTo`, `rect`, `arc`, `closePath`, `stroke` and `fill` (both also
- * with a path), `clip`, `save`, `restore`, `fillText`, `measureText`, `setLineDash`, and the properties `fillStyle`,
- * `strokeStyle`, `lineWidth`, `globalAlpha`, `font` and `textAlign`. Paths are made by `scene.newPath`, a `Path2D` when it is left out,
- * and take `moveTo`, `lineTo`, `rect`, `arc`, `closePath`. Fills may be patterns: they come from the palette only.
+ * Image export calls this with its own context, so drawing code must use only this subset of the canvas API:
+ * - Methods: `clearRect`, `fillRect`, `strokeRect`, `beginPath`, `moveTo`, `lineTo`, `rect`, `arc`, `closePath`,
+ *   `stroke` and `fill` (both also with a path), `clip`, `save`, `restore`, `fillText`, `measureText`, `setLineDash`.
+ * - Properties: `fillStyle`, `strokeStyle`, `lineWidth`, `globalAlpha`, `font`, `textAlign`.
+ * - Paths, created by `scene.newPath` (default: `Path2D`): `moveTo`, `lineTo`, `rect`, `arc`, `closePath`.
+ * - Fill patterns from the palette only.
  */
 export function drawDiagram(scene: Scene, width: number, height: number): boolean {
   const { context, plot } = scene;
@@ -49,7 +50,7 @@ export function drawDiagram(scene: Scene, width: number, height: number): boolea
   return isFinished && scene.isUnfinished !== true;
 }
 
-/** Left of the names: which of the lanes are in sight. */
+/** Draws a scroll indicator to the left of the lane names. */
 function drawScrollBar({ context, palette, plot, outOfSight }: Scene): void {
   if (outOfSight === undefined) return;
   const room = plot.bottom - plot.top;
@@ -58,7 +59,7 @@ function drawScrollBar({ context, palette, plot, outOfSight }: Scene): void {
   context.fillRect(0, plot.top + outOfSight.above * share, 2, room * share);
 }
 
-/** Timers and disks have no line: the selected one still needs a place to be clicked at and ringed. */
+/** Registers hit targets for timer and disk events, which have no line but can be selected. */
 function drawTimerEvents(scene: Scene): void {
   if (densityShare(scene) === 1) return;
   const { columns } = scene.data;
@@ -84,7 +85,7 @@ function drawUnplayed(scene: Scene): void {
   drawNotPlayed(scene);
 }
 
-/** Labels the part that was not played. */
+/** Labels the part that has not been played. */
 function drawNotPlayed(scene: Scene): void {
   const { context, palette, plot } = scene;
   const x = Math.max(plot.left, scene.x(scene.seenUs)) + 12;

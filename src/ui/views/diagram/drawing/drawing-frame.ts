@@ -1,6 +1,6 @@
 /**
- * When a drawing is made: once for everything that changed since the last one. Playing changes the playhead in a frame
- * of the browser, and the words beside the drawing are of that frame: then it is drawn in this one, otherwise with the next.
+ * Coalesces redraws. A change made during an animation frame, as in playback, is drawn in that frame to stay in sync
+ * with the surrounding text. Other changes are drawn in the next frame.
  */
 export class DrawingFrame {
   readonly #paint: () => void;
@@ -23,7 +23,7 @@ export class DrawingFrame {
     if (this.#request === 0 && !this.#isDue) this.#request = requestAnimationFrame(() => this.draw());
   }
 
-  /** As soon as whoever changes something has changed all of it. */
+  /** Schedules a draw in a microtask, after the caller has finished its updates. */
   inThis(): void {
     if (this.#isDue) return;
     this.#isDue = true;

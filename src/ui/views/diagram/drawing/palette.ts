@@ -1,4 +1,4 @@
-/** The tokens that the canvas needs, read from the page: one place decides about colour. */
+/** Design tokens for the canvas, read from CSS so that colors are defined in one place. */
 export interface Palette {
   readonly paper: string;
   readonly ink: string;
@@ -17,12 +17,12 @@ export interface Palette {
   readonly invalid: string;
   readonly fault: string;
   readonly faultInk: string;
-  /** The other run of a comparison. */
+  /** Color of run B in a comparison. */
   readonly runB: string;
   readonly families: Readonly<Record<string, string>>;
-  /** Textures for many messages side by side: solid, hatched or dotted. */
+  /** Fills for dense message flows: solid, hatched or dotted. */
   readonly flows: Readonly<Record<string, CanvasPattern | string>>;
-  /** By term, again from the first after the last. */
+  /** Colors by term, repeated cyclically. */
   readonly terms: readonly string[];
   readonly sans: string;
   readonly line: number;
@@ -34,13 +34,13 @@ export interface Palette {
 
 let known: { readonly key: string; readonly palette: Palette } | undefined;
 
-/** Makes what is filled with more than a colour: lines `pitch` px apart, or a grid of dots. */
+/** Factory for pattern fills: lines or dots spaced `pitch` pixels apart. */
 export interface Patterns {
   hatch(color: string, pitch: number, width: number): CanvasPattern | string;
   dots(color: string, pitch: number): CanvasPattern | string;
 }
 
-/** The palette of the theme in force. `key` names the theme: the tokens are read once for each. */
+/** Returns the palette of the current theme. Reads the tokens again only when the theme `key` changes. */
 export function paletteFor(context: CanvasRenderingContext2D, key: string): Palette {
   if (known?.key !== key) known = { key, palette: readPalette(canvasPatterns(context)) };
   return known.palette;
@@ -97,7 +97,7 @@ export function readPalette(patterns: Patterns): Palette {
   };
 }
 
-/** A grid of dots. */
+/** Creates a dot grid pattern. */
 function dots(context: CanvasRenderingContext2D, color: string, pitch: number): CanvasPattern | string {
   const tile = document.createElement("canvas");
   tile.width = tile.height = pitch;
@@ -109,7 +109,7 @@ function dots(context: CanvasRenderingContext2D, color: string, pitch: number): 
   return context.createPattern(tile, "repeat") ?? color;
 }
 
-/** Diagonal lines, `pitch` apart. */
+/** Creates a pattern of diagonal lines, `pitch` pixels apart. */
 function hatch(
   context: CanvasRenderingContext2D,
   color: string,

@@ -8,23 +8,26 @@ import { useIsHidden } from "../../../run/state/view-store.ts";
 import { listChoices } from "./parameter-choices.ts";
 import { sliderOf, type ParameterSlider } from "./parameter-scale.ts";
 
-/** One adjustable value: a parameter of the scenario, or a setting of its document. */
+/** An adjustable value: a declared parameter or any other scenario setting. */
 export interface Setting {
   readonly label: string;
-  /** A parameter's name or a document path. */
+  /** Parameter name or path within the scenario. */
   readonly path: string;
   readonly value: string;
-  /** As the document was opened. */
+  /** The value when the scenario was opened. */
   readonly opened: string;
   readonly range?: readonly [low: string, high: string];
   readonly choices?: readonly string[];
-  /** Its description in the format's reference. */
+  /** Description from the schema. */
   readonly says?: string;
-  /** An example value, for a setting that has none yet. */
+  /** Example value, shown while the setting is unset. */
   readonly example?: string;
 }
 
-/** Shows the value while it is dragged and applies it on release; the run is computed again to the same time. */
+/**
+ * Edits a setting. A slider previews the value while dragged and applies it on release, which reruns the simulation to
+ * the same time.
+ */
 export function ParameterField({ setting }: { readonly setting: Setting }): ReactNode {
   const { label, path, value, opened } = setting;
   const [errors, setErrors] = useState<readonly InputError[]>([]);
@@ -78,7 +81,7 @@ interface ControlProps {
   readonly commit: (next: string) => void;
 }
 
-/** Few and short choices become radio buttons. */
+/** Choices are shown as radio buttons if they fit within these limits on count and total length. */
 const MOST_RADIOS = 3;
 const MOST_LETTERS = 12;
 
@@ -165,7 +168,7 @@ function QuantityControl({ id, setting, disabled, commit }: ControlProps): React
   );
 }
 
-/** The text being typed. A new value of the run replaces it. */
+/** Holds the text being typed, and resets it when `value` changes. */
 function useTextOf(value: string): [string, (text: string) => void] {
   const [state, setState] = useState({ value, text: value });
   if (state.value !== value) setState({ value, text: value });
@@ -198,7 +201,7 @@ function Slider({ label, slider, text, disabled, onTurn, onLetGo }: SliderProps)
   );
 }
 
-/** The reason why a value was refused; the run stays as it is. */
+/** Explains why a value was rejected. The run is left unchanged. */
 function Refused({ id, error }: { readonly id: string; readonly error: InputError }): ReactNode {
   const { problem, nearest, accepted = [] } = error;
   return (

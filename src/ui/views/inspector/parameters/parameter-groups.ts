@@ -4,7 +4,7 @@ import { schemasAt, type JsonSchema } from "../../../../session/index.ts";
 import { quantity } from "./parameter-scale.ts";
 import type { Setting } from "./parameter-field.tsx";
 
-/** The settings of one part of a document that a form can show: one value each. */
+/** The scalar settings in one section of a scenario. */
 export interface SettingGroup {
   readonly title: string;
   readonly settings: readonly Setting[];
@@ -17,7 +17,7 @@ interface Part {
   readonly path: Path;
 }
 
-/** The most systems, and the most client groups, that the form shows. Each has about 20 fields. */
+/** Maximum number of systems, and of client groups, in the form. Each has about 20 fields. */
 const MAX_GROUPS = 24;
 
 /** Returns the number of systems and client groups that the form omits. */
@@ -26,7 +26,7 @@ export function countOmittedGroups(data: unknown): number {
   return omitted("services") + omitted("clients");
 }
 
-/** The sections of the form, in this order: of each system and each group of clients where a document names several. */
+/** Returns the form's sections in display order. Each named system and client group gets its own. */
 function partsOf(data: unknown): readonly Part[] {
   const keysOf = (path: Path): string[] => Object.keys(valueAt(data, path) ?? {}).slice(0, MAX_GROUPS);
   const systems = keysOf(["services"]).flatMap((name): Part[] => [
@@ -46,12 +46,15 @@ function partsOf(data: unknown): readonly Part[] {
   ];
 }
 
-/** Keys that change the meaning of others; they are edited in the text. */
+/** Keys that change the meaning of other keys. They can only be edited in the scenario text. */
 const LEFT_OUT = new Set(["program", "kind", "calls", "consumer"]);
 
 /**
- * The form over a document, derived from the format: what it is now (`data`), what it was as opened, without the paths
- * that parameters of the scenario show already. A part that the document does not have stays away.
+ * Builds the settings form from the schema. Sections that do not apply to the scenario are omitted.
+ *
+ * @param data - The current scenario.
+ * @param opened - The scenario as it was opened.
+ * @param shown - Paths to skip, such as those already shown as parameters.
  */
 export function settingGroups(
   root: JsonSchema,
@@ -111,7 +114,10 @@ function choicesOf(
   return /\bthe replica\b/.test(description) ? replicasOf(data, path).map(({ name }) => name) : undefined;
 }
 
-/** Two decades around what a quantity is now; counts from their least, shares from none to all. */
+/**
+ * Returns a slider range. A quantity spans three orders of magnitude around its current value, a count starts at its
+ * minimum, and a probability starts at 0.
+ */
 function rangeOf(schema: JsonSchema, value: string): readonly [string, string] | undefined {
   const { title = "", type } = schema;
   if (title === "a probability") return ["0", Number(value) > 0.5 ? "1" : "0.5"];

@@ -1,6 +1,6 @@
 import type { ParamInfo } from "../../../../session/index.ts";
 
-/** A slider over the texts of a parameter: `0` … `0.3`, or `10ms` … `200ms` in the unit of its bounds. */
+/** Maps slider steps to and from parameter text, such as `0` to `0.3` or `10ms` to `200ms`. */
 export interface ParameterSlider {
   readonly steps: number;
   toStep(text: string): number;
@@ -8,7 +8,7 @@ export interface ParameterSlider {
 }
 
 const STEPS = 100;
-/** From this ratio of its bounds on, equal steps of a slider are equal ratios. */
+/** A slider is logarithmic if the ratio of its bounds exceeds this value. */
 const LOGARITHMIC_FROM = 100;
 const QUANTITY = /^\s*([+-]?\d*\.?\d+)\s*([a-zµ%/]*)\s*$/i;
 const US: Readonly<Record<string, number>> = {
@@ -26,7 +26,7 @@ interface Quantity {
   readonly isTime: boolean;
 }
 
-/** Undefined where the bounds are not two quantities of one kind. */
+/** Returns a slider for a range, or undefined unless the bounds are ascending quantities of the same kind. */
 export function sliderOf({ range }: Pick<ParamInfo, "range">): ParameterSlider | undefined {
   const low = quantity(range?.[0]);
   const high = quantity(range?.[1]);
@@ -50,7 +50,7 @@ function linear(low: Quantity, high: Quantity): ParameterSlider {
   };
 }
 
-/** Two significant digits, in the unit that suits the size. */
+/** Returns a logarithmic slider whose values have two significant digits and a unit that suits their magnitude. */
 function logarithmic(low: Quantity, high: Quantity): ParameterSlider {
   const decades = Math.log10(high.value / low.value);
   const steps = Math.round(STEPS * Math.max(1, decades / 2));
@@ -73,7 +73,10 @@ function clamp(step: number, steps: number): number {
   return Math.min(steps, Math.max(0, Math.round(step)));
 }
 
-/** Whole bounds that leave room for a number in between: counts. Between 0 and 1 there are shares. */
+/**
+ * Returns whether the bounds describe a count: unitless integers at least 2 apart. The range 0 to 1 describes a
+ * fraction.
+ */
 function isWhole(low: Quantity, high: Quantity): boolean {
   return (
     high.unit === "" &&
@@ -89,13 +92,17 @@ function quantityText(value: number, { isTime, unit }: Quantity): string {
   return `${Number((value / US[best]!).toPrecision(6))}${best}`;
 }
 
-/** 1, 2 or 5 of a decade, so that values stay round; never more than `wanted`, so that the end can be reached. */
+/**
+ * Rounds a step down to 1, 2, or 5 times a power of ten. This keeps values round and the end of the range reachable.
+ */
 function roundStep(wanted: number): number {
   const decade = 10 ** Math.floor(Math.log10(wanted));
   return [5, 2, 1].map((factor) => factor * decade).find((step) => step <= wanted * 1.0001) ?? decade;
 }
 
-/** A number and its unit; undefined for anything else. Times are in µs. */
+/**
+ * Parses a number with an optional unit, converting durations to microseconds. Returns undefined for any other text.
+ */
 export function quantity(text: string | undefined): Quantity | undefined {
   const match = QUANTITY.exec(text ?? "");
   if (match === null) return undefined;

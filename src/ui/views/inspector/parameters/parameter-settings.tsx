@@ -8,7 +8,7 @@ import { baselineOf } from "../baseline.ts";
 import { ParameterField } from "./parameter-field.tsx";
 import { countOmittedGroups, settingGroups } from "./parameter-groups.ts";
 
-/** A form over the document, made from the format. */
+/** Form for editing the scenario, generated from the schema. */
 export function ParameterSettings(): ReactNode {
   const root = useFormat();
   const text = useRun((state) => state.info?.text ?? "");
@@ -18,7 +18,7 @@ export function ParameterSettings(): ReactNode {
   );
   const isSealed = useIsSealed();
   useEffect(loadFormat, []);
-  // Parsing waits for the format: playback restarts a slow first render, which would then never commit.
+  // Defer parsing until the schema has loaded. Playback restarts a slow first render, which would then never commit.
   const data = useMemo(() => root && read(text), [root, text]);
   const groups = useMemo(
     () =>
@@ -54,7 +54,7 @@ export function ParameterSettings(): ReactNode {
   );
 }
 
-/** The run's text was read by the engine, so it can be read. */
+/** Parses the scenario text. The engine has already accepted it, so it is valid YAML. */
 function read(text: string): unknown {
   return parse(text, { logLevel: "silent", uniqueKeys: false, maxAliasCount: 1_000 }) as unknown;
 }

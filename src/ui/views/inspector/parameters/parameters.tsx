@@ -4,7 +4,7 @@ import { useRun } from "../../../run/state/run-store.ts";
 import { baselineOf } from "../baseline.ts";
 import { ParameterField } from "./parameter-field.tsx";
 
-/** The scenario's parameters, then all other settings of its document. */
+/** Shows the scenario's parameters, followed by its other settings. */
 export function Parameters(): ReactNode {
   const params = useRun((state) => state.info?.params);
   const opened = useRun(baselineOf)?.params;
@@ -34,7 +34,7 @@ export function Parameters(): ReactNode {
 
 const Settings = onDemand(async () => (await import("./parameter-settings.tsx")).ParameterSettings);
 
-/** The main settings of every document, also of one that names no parameters. */
+/** Collapsible form with the main settings. It is available even if the scenario declares no parameters. */
 function AllSettings({ isOpenAtFirst }: { readonly isOpenAtFirst: boolean }): ReactNode {
   const [isOpen, setOpen] = useState(isOpenAtFirst);
   return (

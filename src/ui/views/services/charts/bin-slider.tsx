@@ -11,17 +11,20 @@ interface Props {
   readonly label: string;
   readonly bins: TimeBins;
   readonly untilUs: number;
-  /** Bins that were played. */
+  /** Number of bins played so far. */
   readonly shown: number;
-  /** What a bin holds, for whoever cannot see it. */
+  /** Describes a bin for screen readers. */
   readonly words: (bin: number, isPointed: boolean) => string;
-  /** Besides going to the bin. `height`: 0 at the foot of the plot, 1 at its top; undefined for the keyboard. */
+  /**
+   * Called after seeking to a bin. `height` ranges from 0 at the bottom of the plot to 1 at the top, and is undefined
+   * for keyboard input.
+   */
   readonly onChoose?: (bin: number, height?: number) => void;
-  /** Draws everything, given the bin that is pointed at or played. */
+  /** Renders the chart, given the bin under the cursor or at the playhead. */
   readonly children: (bin: number, room: PlotRoom, isPointed: boolean) => ReactNode;
 }
 
-/** A chart over the run's time: arrow keys or the pointer read it, Enter or a click goes to the moment. */
+/** Makes a time series chart interactive. The pointer or arrow keys inspect a bin, and a click or Enter seeks to it. */
 export function BinSlider({ label, bins, untilUs, shown, words, onChoose, children }: Props): ReactNode {
   const [pointed, setPointed] = useState({ bin: -1, height: 0 });
   const nowBin = usePlayhead((state) => binOf(bins, state.timeUs - 1));
@@ -41,7 +44,7 @@ export function BinSlider({ label, bins, untilUs, shown, words, onChoose, childr
   };
   const at = secondsText(Math.min(untilUs, (bin + 1) * bins.widthUs), 1);
   return (
-    // No input could show curves; arrow keys move along them.
+    // A native input cannot display curves. Arrow keys move along them.
     <div
       className="load-plot"
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
@@ -67,7 +70,9 @@ export function BinSlider({ label, bins, untilUs, shown, words, onChoose, childr
   );
 }
 
-/** The time up to which bins are whole, and the number of those that were played: whoever asks is drawn anew with each of them. */
+/**
+ * Returns the time up to which bins are complete, and the number of bins played. The caller rerenders once per new bin.
+ */
 export function useKnownBins(
   load: RunLoad,
   { widthUs, count }: TimeBins,

@@ -2,7 +2,7 @@ import { formatMean } from "../../../shared/format/time.ts";
 import { hitRatio, percentText, readsOf, type CacheLoad } from "../data/cache-load.ts";
 import { levelRow, type LoadRow, type Peaks } from "./load-rows.ts";
 
-/** The rows of a cache's chart. */
+/** Returns the chart rows for a cache. */
 export function cacheRowsOf(all: readonly CacheLoad[], peaks: Peaks): readonly LoadRow[] {
   const reads = all.map(readsOf);
   const ratio = all.map(hitRatio);

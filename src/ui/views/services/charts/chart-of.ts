@@ -13,15 +13,18 @@ import { streamRowsOf } from "./stream-rows.ts";
 
 export type RowValues = ReadonlyMap<string, ReturnType<LoadRow["says"]>>;
 
-/** What a system did over the run's time, bin by bin. It grows with the run, and each bin is counted once. */
+/** A system's binned time series. It is built incrementally as the run progresses, and each bin is computed once. */
 export interface Chart {
   readonly bins: TimeBins;
-  /** Bins that are counted. */
+  /** Number of bins computed so far. */
   readonly length: number;
-  /** Counts the bins that are over by `computedUs`. */
+  /** Computes the bins that end at or before `computedUs`. */
   extend(computedUs: number): void;
   rows(): readonly LoadRow[];
-  /** The values of each row at a sample, by row id. Rates and peaks cover `MEAN_US`, as rates do everywhere else on the screen. The levels of a stale sample are unknown. */
+  /**
+   * Returns each row's values at a sample, by row ID. Rates and peaks cover `MEAN_US`, like rates elsewhere in the UI.
+   * Gauges are unknown if the sample is stale.
+   */
   valuesAt(row: number, isStale?: boolean): RowValues;
 }
 
@@ -77,7 +80,7 @@ function binned<T>(
       }
     },
     rows: () => rowsOf(all, { byBin: peaks, isReplicated }),
-    // Which rows exist depends on the whole run, so the sample is appended to it.
+    // The set of rows depends on the whole run, so append the sample to the existing bins.
     valuesAt: (row, isStale = false) => {
       const rows = rowsOf([...all, at(row, MEAN_US)], {
         byBin: [...peaks, peaksAt(row, MEAN_US)],

@@ -17,7 +17,7 @@ interface Props {
   readonly group: CallGroup;
 }
 
-/** How long the clients of a service waited for their answers, all of them at once. A click selects one that came then. */
+/** Shows the latency distribution of a service's clients over time. Clicking a cell selects an operation from it. */
 export function LatencyChart({ load, group: { name: service } }: Props): ReactNode {
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const { grid, clients } = useMemo(() => {
@@ -62,7 +62,7 @@ export function LatencyChart({ load, group: { name: service } }: Props): ReactNo
   );
 }
 
-/** The first operation of some clients that ended in a span of time and is wanted. */
+/** Selects the first matching operation of the given clients that completed within the time range. */
 function selectOne(
   clients: readonly number[],
   fromUs: number,

@@ -3,21 +3,24 @@ import { BIN_US } from "../data/latencies.ts";
 import { binSpan, type LoadBins } from "../data/load-bins.ts";
 import type { RunLoad } from "../data/run-load.ts";
 
-/** Rows of equal ratios: each is longer by a factor of 10^(1/5) = 1.58. */
+/** Number of logarithmic latency buckets per decade. Each is 10^(1/5) = 1.58 times as wide as the previous one. */
 const ROWS_A_DECADE = 5;
 
-/** The row of a time, µs. */
+/** Returns the row for a latency in microseconds. */
 export const rowOf = (us: number): number => Math.floor(Math.log10(Math.max(1, us)) * ROWS_A_DECADE + 1e-9);
 
-/** The shortest time of a row, µs. */
+/** Returns a row's lower bound, in microseconds. */
 export const leastOf = (row: number): number => 10 ** (row / ROWS_A_DECADE);
 
-/** Answers that clients got, by when they came and how long they took. It grows with the run, and each bin is counted once. */
+/**
+ * A histogram of client responses by completion time and latency. It is built incrementally, and each bin is computed
+ * once.
+ */
 export class LatencyGrid {
   readonly bins: LoadBins;
-  /** By bin and row. */
+  /** Response counts by time bin and latency row. */
   readonly answers: ReadonlyMap<number, number>[] = [];
-  /** Operations that ended without an answer. */
+  /** Number of failed operations in each bin. */
   readonly failed: number[] = [];
   readonly #load: RunLoad;
   readonly #clients: readonly CallGroup[];
@@ -28,7 +31,7 @@ export class LatencyGrid {
     this.bins = bins;
   }
 
-  /** Counts the bins that are over by `computedUs`. */
+  /** Computes the bins that end at or before `computedUs`. */
   extend(computedUs: number): void {
     while (this.answers.length < this.bins.count) {
       const [fromUs, toUs] = binSpan(this.bins, this.answers.length);
@@ -46,7 +49,7 @@ export class LatencyGrid {
     }
   }
 
-  /** The lowest and the highest row that has answers in the first `shown` bins. */
+  /** Returns the lowest and highest nonempty rows in the first `shown` bins. */
   span(shown: number): readonly [number, number] {
     let [low, high] = [Infinity, -Infinity];
     for (const rows of this.answers.slice(0, shown))
@@ -55,9 +58,9 @@ export class LatencyGrid {
   }
 }
 
-/** The rows of a drawing from its foot: the answers, a gap of half a row, and those without an answer. */
+/** Returns the plot height in rows. From the bottom: the latency rows, a half-row gap, and a row for failures. */
 export const heightInRows = (low: number, high: number): number => high - low + 2.5;
 
-/** The row at a height from 0 at the foot to 1 at the top; above `high` stand those without an answer. */
+/** Returns the row at a height between 0 (bottom) and 1 (top). A result above `high` means the failure row. */
 export const rowAt = (height: number, low: number, high: number): number =>
   low + Math.floor(height * heightInRows(low, high));

@@ -5,16 +5,16 @@ import type { PlotRoom, Scale } from "./plot-frame.tsx";
 
 interface Props extends PlotRoom {
   readonly grid: LatencyGrid;
-  /** Bins that were played. */
+  /** Number of bins played so far. */
   readonly shown: number;
-  /** Times of the moment that is read, in words. */
+  /** Formatted latency statistics for the current bin. */
   readonly says: readonly string[];
 }
 
-/** From so many answers in a cell on it has the next colour. */
+/** Minimum count for each color of the heat map. */
 const STEPS = [1, 3, 10, 30, 100, 300];
 
-/** A heat map of latencies: time to the right, longer answers above, a colour for how many there are. */
+/** Draws a latency heat map, with time on the x-axis, latency on the y-axis, and counts as color. */
 export function LatencyPlot({ grid, shown, says, ...room }: Props): ReactNode {
   const { x, top, right, textSize: size, isPhone } = room;
   const [low, high] = grid.span(shown);
@@ -77,7 +77,7 @@ interface CellsProps {
   readonly yOf: (row: number) => number;
 }
 
-/** One path for each colour: thousands of cells are six elements. */
+/** Draws one path per color, so thousands of cells need only six elements. */
 const Cells = memo(
   function Cells({ grid, shown, x, top, height, yOf }: CellsProps): ReactNode {
     const paths = STEPS.map(() => "");
@@ -92,7 +92,7 @@ const Cells = memo(
       add(bin, top, grid.failed[bin]!);
       for (const [row, count] of grid.answers[bin]!) add(bin, yOf(row), count);
     }
-    // Colours have no other identity than their place.
+    // A color is identified by its index.
     // oxlint-disable-next-line react/no-array-index-key
     return paths.map((path, step) => <path key={step} className={`heat-${step}`} d={path} />);
   },

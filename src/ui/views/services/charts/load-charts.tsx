@@ -12,7 +12,7 @@ import { useLoad } from "../data/use-load.ts";
 import "../services.css";
 import "./load-charts.css";
 
-/** What a system was asked and did over the run's time, one row under the other on one axis. */
+/** Shows a system's load and performance over time as stacked charts with a shared time axis. */
 export function LoadCharts({ onMore }: { readonly onMore: () => void }): ReactNode {
   const now = useLoad();
   const chosen = useSelection(({ selection }) =>
@@ -27,7 +27,7 @@ export function LoadCharts({ onMore }: { readonly onMore: () => void }): ReactNo
   if (now === undefined) return null;
   const services = now.load.groups.filter(isMeasured);
   const service = services.find(({ name }) => name === chosen) ?? services[0]!;
-  // A run that only counts has no single answers.
+  // A metrics-only run does not record individual responses.
   const hasClients =
     !isCounted &&
     now.load.groups.some(({ kind, calls }) => kind === "clients" && calls.includes(service.name));
@@ -93,7 +93,7 @@ function Rows({ load, group }: RowsProps): ReactNode {
   const known = useKnownBins(load, bins, untilUs);
   chart.extend(known.computedUs);
   const shown = Math.min(known.seen, chart.length);
-  // The chart grows in place.
+  // The chart is mutated in place, and `shown` signals the change.
   // oxlint-disable-next-line react/exhaustive-deps
   const rows = useMemo(() => chart.rows(), [chart, shown]);
   const { row = -1, timeUs = 0 } = useLoad() ?? {};

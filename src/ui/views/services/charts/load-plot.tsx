@@ -9,9 +9,9 @@ import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 interface Props extends PlotRoom {
   readonly rows: readonly LoadRow[];
   readonly bins: TimeBins;
-  /** Bins that were played. */
+  /** Number of bins played so far. */
   readonly shown: number;
-  /** The values next to the rows: those at the playhead, or of the bin under the pointer. */
+  /** Values shown next to the rows, taken at the playhead or from the bin under the pointer. */
   readonly values: RowValues;
 }
 
@@ -19,7 +19,7 @@ interface Props extends PlotRoom {
 const ROW_HEIGHT_EM = 2.8;
 const MIN_TEXT_SIZE = 12;
 
-/** Rows of charts under each other, with the values of one moment at their end. */
+/** Draws stacked chart rows, each with its current value on the right. */
 export function LoadPlot({
   rows,
   bins,
@@ -123,7 +123,7 @@ const Curves = memo(
     a.x.range().join() === b.x.range().join(),
 );
 
-/** Before the first value where there is room, and over it where there is none. */
+/** Draws each series label to the left of its first value if it fits, and otherwise above it. */
 function Labels({ row, bins, shown, x, base, height }: CurvesProps): ReactNode {
   const y = scaleLinear([0, topOf(row, shown)], [base, base - height]);
   const [from = 0] = x.range();
@@ -149,7 +149,10 @@ function Labels({ row, bins, shown, x, base, height }: CurvesProps): ReactNode {
 
 const AREAS: readonly Shape["look"][] = ["flow", "again", "good", "burn"];
 
-/** Areas and outlines have steps, as what is counted; lines go through the middles of bins, and break where there is nothing. */
+/**
+ * Returns the SVG path for a series. Areas and outlines are stepped because they show per-bin counts. Lines connect bin
+ * centers and break at missing values.
+ */
 function pathOf(
   { look, values, from }: Shape,
   { widthUs }: TimeBins,

@@ -6,42 +6,45 @@ import type { ServicePoint } from "../data/service-point.ts";
 
 type Values = readonly (number | undefined)[];
 
-/** One shape in a row of the charts. `area`: from the axis up; `over`: on top of the area `of`. */
+/** One series in a chart row. */
 export interface Shape {
   readonly look: "flow" | "again" | "good" | "burn" | "outline" | "line" | "dashed" | "unheard" | "limit";
   readonly values: Values;
-  /** An area stands on these values; on the axis without them. */
+  /** Baseline of a stacked area. Default: the axis. */
   readonly from?: Values;
-  /** Stands at its beginning. */
+  /** Label drawn at the start of the series. */
   readonly label?: string;
 }
 
-/** One quantity over time. */
+/** A chart row that shows one quantity over time. */
 export interface LoadRow {
   readonly id: string;
   readonly title: string;
   readonly detail: string;
   readonly shapes: readonly Shape[];
-  /** Where the scale ends; with the largest value unless given. */
+  /** Upper bound of the scale. Default: the largest value. */
   readonly top?: number;
-  /** Whether the value misleads without the words after it, so that a narrow screen shows them instead of the title. */
+  /**
+   * Whether the value is misleading without its qualifier. If so, narrow screens show the qualifier instead of the
+   * title.
+   */
   readonly isQualified?: boolean;
-  /** Whether the strong words describe the instant of a sample, unlike a rate. */
+  /** Whether the primary value is a gauge reading rather than a rate. */
   readonly isLevel?: boolean;
-  /** Its value at a bin in words: the strong ones, and more. */
+  /** Formats the value at a bin as primary and secondary text. */
   readonly says: (bin: number) => readonly [strong: string, more: string];
 }
 
-/** The highest value of each level in each bin, at any one replica. */
+/** The maximum of each gauge in each bin, at any single replica. */
 export interface Peaks {
   readonly byBin: readonly Readonly<Record<ChartedLevel, number>>[];
   readonly isReplicated: boolean;
 }
 
 /**
- * Returns a row that draws the peak of a level in each bin, so that a burst between two samples is visible.
+ * Returns a row that draws a gauge's peak in each bin, so that a burst between two samples is visible.
  *
- * @param current - The level of the whole system at the end of each bin.
+ * @param current - The gauge's value for the whole system at the end of each bin.
  */
 export function levelRow(
   title: string,
@@ -66,7 +69,10 @@ export function levelRow(
   };
 }
 
-/** The rows of charts that a service has something for. A run that only counts has no single answers: of their times there is a mean. */
+/**
+ * Returns the chart rows that apply to a service. A metrics-only run has no individual latencies, so it shows their
+ * mean.
+ */
 export function loadRowsOf(
   points: readonly ServicePoint[],
   peaks: Peaks,
@@ -172,7 +178,7 @@ export function loadRowsOf(
   ];
 }
 
-/** Burn rates are drawn on a logarithmic scale from 0.1 to 1,000: a rate of 1, which is allowed, is one decade up. */
+/** Burn rates use a logarithmic scale from 0.1 to 1,000. The allowed rate of 1 is one decade above the axis. */
 const DECADES = 4;
 const ALLOWED = 1;
 
@@ -185,7 +191,7 @@ function burnText(rate: number | undefined): string {
   return `${rate < 10 ? Number(rate.toFixed(1)) : countText(rate)}×`;
 }
 
-/** From 0 up to the largest value that is shown. */
+/** Returns the upper bound of a row's scale: its fixed `top`, or else the largest value shown. */
 export function topOf({ shapes, top: given }: LoadRow, shown: number): number {
   if (given !== undefined) return given;
   let top = 0;

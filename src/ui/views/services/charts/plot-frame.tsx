@@ -13,12 +13,12 @@ import { useTheme } from "../../../shared/theme/theme-store.ts";
 
 export type Scale = ReturnType<typeof scaleLinear<number, number>>;
 
-/** Where a chart can draw. */
+/** The area available to a chart. */
 export interface PlotRoom {
   readonly x: Scale;
   readonly top: number;
   readonly bottom: number;
-  /** Its words stand right of here. */
+  /** Right edge of the plot. Value labels go to the right of it. */
   readonly right: number;
   readonly textSize: number;
   readonly isPhone: boolean;
@@ -27,16 +27,16 @@ export interface PlotRoom {
 interface Props {
   readonly bins: TimeBins;
   readonly untilUs: number;
-  /** Bins that were played. */
+  /** Number of bins played so far. */
   readonly shown: number;
-  /** The bin that the pointer or the keyboard is at; −1: none. */
+  /** The bin under the pointer or keyboard cursor, or -1 if none. */
   readonly pointed: number;
-  /** Also given the height in the plot: 0 at its foot, 1 at its top. */
+  /** Called when the pointer moves. `height` ranges from 0 at the bottom of the plot to 1 at the top. */
   readonly onPoint: (bin: number, height: number) => void;
   readonly children: (room: PlotRoom) => ReactNode;
 }
 
-/** The run's time as an axis, with the faults across whatever is drawn over it, the playhead, and room for words at both ends. */
+/** Draws the frame shared by all charts: the time axis, fault bands, the playhead, and margins for labels. */
 export function PlotFrame({ bins, untilUs, shown, pointed, onPoint, children }: Props): ReactNode {
   const svg = useRef<SVGSVGElement>(null);
   const { width, height } = useSize(svg);
@@ -53,7 +53,7 @@ export function PlotFrame({ bins, untilUs, shown, pointed, onPoint, children }: 
     onPoint(Math.min(binOf(bins, x.invert(event.clientX - box.left)), shown - 1), up);
   };
   return (
-    // The slider around it has the words, and is given the pointer's bin.
+    // The enclosing slider provides the accessible text and receives the bin under the pointer.
     <svg
       ref={svg}
       aria-hidden="true"
@@ -98,7 +98,7 @@ function Times({ x, top, bottom, textSize }: FrameProps): ReactNode {
   ));
 }
 
-/** Faults that have begun: across all rows, and in words above them. */
+/** Draws each fault that has started as a labeled band across all rows. */
 function Faults({ x, top, bottom, textSize }: FrameProps): ReactNode {
   const data = useRun((state) => state.data);
   useRun((state) => state.version);
@@ -135,7 +135,7 @@ interface FaultMark {
   readonly x1: number;
 }
 
-/** The middles of the marks' words; undefined where those before leave no room. */
+/** Returns the center of each label, or undefined for a label that would overlap an earlier one. */
 function placeLabels(
   marks: readonly FaultMark[],
   right: number,
@@ -151,7 +151,7 @@ function placeLabels(
   });
 }
 
-/** The playhead moves without drawing the curves anew. */
+/** Draws the playhead, updating the DOM directly to avoid rerendering the curves. */
 function Head({ x, top, bottom, textSize }: FrameProps): ReactNode {
   const head = useRef<SVGGElement>(null);
   const [from = 0, to = 0] = x.range();

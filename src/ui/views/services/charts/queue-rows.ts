@@ -2,7 +2,7 @@ import { countText, formatMean } from "../../../shared/format/time.ts";
 import { levelRow, type LoadRow, type Peaks } from "./load-rows.ts";
 import { fullAt, type QueueLoad } from "../data/queue-load.ts";
 
-/** The rows of a queue's chart. */
+/** Returns the chart rows for a queue. */
 export function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly LoadRow[] {
   const valuesOf = (what: (now: QueueLoad) => number): readonly number[] => all.map(what);
   const arrived = valuesOf((now) => now.arrived);
@@ -31,7 +31,7 @@ export function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly L
       shapes: [...length.shapes, { look: "limit", values: bound, label: "room" }],
       says(bin) {
         const [current, peak] = length.says(bin);
-        // The longer label of a replica's peak fills the line.
+        // The per-replica peak label is longer and leaves no space for the in-flight count.
         return [current, peaks.isReplicated ? peak : `${peak}, ${countText(all[bin]?.out ?? 0)} out`];
       },
     },

@@ -1,4 +1,4 @@
-/** The next of 1, 1.5, 2, 3, 5, 7 and their tenfolds: between two of them the scale stays. */
+/** Rounds up to 1, 1.5, 2, 3, 5, or 7 times a power of ten, so that the scale changes infrequently. */
 export function scaleTop(peak: number): number {
   const least = Math.max(10, peak);
   const decade = 10 ** Math.floor(Math.log10(least));

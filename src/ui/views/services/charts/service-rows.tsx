@@ -4,10 +4,10 @@ import type { ServiceLoad } from "../data/run-load.ts";
 import type { Box } from "../graph/graph-layout.ts";
 import type { LoadNow } from "../data/use-load.ts";
 
-/** More replicas share a row each, and more slots a cell. */
+/** Beyond these limits, replicas are merged into rows and slots into cells. */
 const MOST_ROWS = 6;
 const MOST_CELLS = 16;
-/** The queue's part of the width. */
+/** Fraction of the width used for the queue. */
 export const QUEUE = 0.42;
 
 interface RowsProps extends LoadNow {
@@ -16,7 +16,12 @@ interface RowsProps extends LoadNow {
   readonly now: ServiceLoad;
 }
 
-/** A row for each replica: those who wait in a bar as long as its room, and a cell for each slot. Those that get no requests have a small cross, and those that are down a cross over the whole row. A row whose sample is stale is an empty frame. */
+/**
+ * Draws one row per replica, with a bar for its queue relative to capacity and a cell for each slot.
+ *
+ * A replica that receives no traffic has a small cross, and one that is down is crossed out entirely. A row with a
+ * stale sample is an empty frame.
+ */
 export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): ReactNode {
   const waiting = merged(load.levels("queued", group.nodes, row));
   const busy = merged(load.levels("active", group.nodes, row));
@@ -28,7 +33,7 @@ export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): 
   const inner = box.x1 - box.x0;
   const queueX = box.x0;
   const slotsX = queueX + inner * QUEUE + 8;
-  // Without a bound the bar is as long as the longest queue so far.
+  // For an unbounded queue, scale the bar to the longest queue so far.
   const bound = now.room > 0 ? now.room - now.slots : Math.max(now.slots, load.mostWaiting(group.name, row));
   const each = Math.max(1, bound / waiting.length);
   const queueWidth = inner * QUEUE;
@@ -39,7 +44,7 @@ export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): 
         const thick = Math.max(2, Math.min(14, height - 1.5));
         const filled = Math.min(1, count / each) * queueWidth;
         return (
-          // Rows have no other identity than their place.
+          // A row is identified by its index.
           // oxlint-disable-next-line react/no-array-index-key
           <g key={index} transform={`translate(0 ${y + (height - thick) / 2})`}>
             {isEach && running[index] === 1 && load.isOut(group.nodes[index]!, row) && (
@@ -115,7 +120,7 @@ function Cells({ x, width, height, busy, slots }: CellsProps): ReactNode {
   );
 }
 
-/** At most so many rows: the values of neighbours are added up. */
+/** Sums adjacent values so that at most `MOST_ROWS` remain. */
 export function merged(values: readonly number[]): readonly number[] {
   const each = Math.ceil(values.length / MOST_ROWS);
   const rows: number[] = [];

@@ -2,7 +2,7 @@ import { formatMean } from "../../../shared/format/time.ts";
 import { levelRow, type LoadRow, type Peaks } from "./load-rows.ts";
 import type { StreamLoad } from "../data/stream-load.ts";
 
-/** The rows of a stream's chart. */
+/** Returns the chart rows for a stream. */
 export function streamRowsOf(all: readonly StreamLoad[], peaks: Peaks): readonly LoadRow[] {
   const valuesOf = (what: keyof StreamLoad): readonly number[] => all.map((now) => now[what]);
   const text = (what: keyof StreamLoad, bin: number): string => formatMean(all[bin]?.[what] ?? 0);

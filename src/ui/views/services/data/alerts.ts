@@ -10,14 +10,14 @@ import type { RecordedEntry } from "../../../run/data/progress.ts";
 import type { Samples } from "../../../run/data/samples.ts";
 import type { GroupSeries } from "./group-series.ts";
 
-/** `alert: 14.4× over 1 h` */
+/** Formats an alert, such as `alert: 14.4× over 1 h`. */
 export function alertText({ alert }: Firing): string {
   return `alert: ${alert.burnRate}× over ${alert.name.replace(/\D/, " $&")}`;
 }
 
-/** The alerts on the error budget of each client group, as the samples come in. */
+/** Evaluates each client group's error budget burn rate alerts as samples arrive. */
 export class Alerts {
-  /** In order of time. An alert is on while it is on for any group. */
+  /** Firings in chronological order. An alert is active while it is active for any group. */
   firings: readonly Firing[] = [];
   readonly #groups: readonly {
     series: GroupSeries;
@@ -44,7 +44,7 @@ export class Alerts {
     });
   }
 
-  /** To be called when the clients' series have the samples. */
+  /** Processes new samples. The clients' series must already include them. */
   extend({ length, timesUs }: Samples, history: readonly RecordedEntry[]): void {
     for (; this.#rows < length; this.#rows++) {
       const timeUs = timesUs[this.#rows]!;

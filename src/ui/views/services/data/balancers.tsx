@@ -13,9 +13,11 @@ interface Props {
   readonly textSize: number;
 }
 
-/** Where along the way of requests a balancer stands: right of the words for what is new, left of those for what arrives. */
+/**
+ * Position of the load balancer as a fraction of the request path, between the labels for new and arriving requests.
+ */
 const ALONG = 0.52;
-/** In letters: a way that is shorter has no room for the name. */
+/** Minimum path length, in characters, at which the name is shown. */
 const LEAST_WAY = 52;
 
 /** Returns the position of the load balancer between clients and the system that they call. */
@@ -23,7 +25,7 @@ export function balancerX({ x0, x1 }: Box): number {
   return x0 + (x1 - x0) * ALONG;
 }
 
-/** Balancers as bars across the flows that they spread. */
+/** Draws load balancers as bars across the flows that they distribute. */
 export function Balancers({ load, row, places, textSize }: Props): ReactNode {
   const named = new Map(load.groups.map((group) => [group.name, group]));
   const drawn = new Set<string>();
@@ -54,7 +56,7 @@ interface BarProps {
   readonly group: CallGroup;
   readonly load: RunLoad;
   readonly row: number;
-  /** Nodes behind it. */
+  /** Number of backend nodes. */
   readonly servers: number;
   readonly x: number;
   readonly y0: number;

@@ -2,25 +2,25 @@ import { percentile } from "../../../../base/index.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { MEAN_US, type RunLoad } from "./run-load.ts";
 
-/** The service that is full first when more is asked of a system. */
+/** The service that saturates first as the load on a system grows. */
 export interface Limit {
   readonly service: string;
-  /** Requests to the system that is asked, a second. */
+  /** Request rate to the system at which the service saturates. */
   readonly perSecond: number;
 }
 
-/** Time between two estimates, µs. */
+/** Interval between estimates. */
 const EACH_US = 1_000_000;
 
-/** A system that completes less than this fraction of its requests does not pass its load on. */
+/** A system that completes less than this fraction of its requests is not propagating its full load downstream. */
 const KEEPS_UP = 0.9;
 
 /**
- * The limit of a system and of all that it calls, in the configuration at a row. What a service can do counts in requests
- * to the system: one that is called for every tenth of them can do ten times as many.
+ * Estimates the maximum throughput of a system and its dependencies, in the configuration at a sample row. Capacity is
+ * expressed in requests to the system, so a service called by one request in ten supports ten times its own capacity.
  *
- * @returns Undefined if a service on the way has no estimate, if load comes from more than one source, or if something other than
- * slots may be the bottleneck.
+ * @returns Undefined if a dependency has no estimate, if load comes from more than one source, or if the bottleneck may
+ *   be something other than concurrency slots.
  */
 export function limitOf(load: RunLoad, system: string, row: number): Limit | undefined {
   const reached = calledBy(load, system);
@@ -42,23 +42,25 @@ export function limitOf(load: RunLoad, system: string, row: number): Limit | und
     const estimates = measured
       .map((one) => (capacity ?? one.capacity) / one.callsPerRequest)
       .sort((a, b) => a - b);
-    // Few requests make a wrong estimate, which the median ignores.
+    // Windows with few requests give noisy estimates, so take the median.
     limits.push({ service, perSecond: percentile(estimates, 0.5) });
   }
   return limits.toSorted((a, b) => a.perSecond - b.perSecond)[0];
 }
 
-/** Whether the limit of a system applies at a row. It does not while a service on the way is unevenly loaded. */
+/**
+ * Returns whether a system's limit applies at a row. It does not while the system or a dependency is unevenly loaded.
+ */
 export function limitApplies(load: RunLoad, system: string, row: number): boolean {
   return !calledBy(load, system).some(
     ({ name, kind }) => kind === "service" && load.isUnevenlyLoaded(name, row),
   );
 }
 
-/** The samples up to a row from which a mean is taken. */
+/** An averaging window that ends at a sample row. */
 type Window = readonly [row: number, meanUs: number];
 
-/** Returns the windows of the run that have the same configuration as a row. None reaches back across the start or end of a fault. */
+/** Returns the windows that have the same configuration as a row. No window spans the start or end of a fault. */
 function windowsLike(load: RunLoad, row: number): Window[] {
   const configuration = load.configurationAt(row);
   const windows: Window[] = [];
@@ -78,8 +80,10 @@ interface Measurement {
 }
 
 /**
- * Measures a service in each window. Retries inflate the number of calls per request, so samples with them
- * are used only if there are no others. An `upstream` system that queues or rejects requests deflates it, so those samples are not used.
+ * Measures a service's capacity and calls per request in each window.
+ *
+ * Retries inflate calls per request, so windows with retries are used only as a fallback. An `upstream` system that
+ * queues or rejects requests deflates the ratio, so those windows are skipped.
  */
 function measurements(
   load: RunLoad,
@@ -94,7 +98,7 @@ function measurements(
     const [offered, asked] = [rate(service, "offered"), rate(system, "offered")];
     const capacity = load.slotCapacity(service, row, meanUs);
     if (capacity === undefined || offered === 0 || asked === 0) continue;
-    // A cache passes on all that it needs to.
+    // Only services can hold back load. A cache forwards every request that it needs to.
     const isHeldBack = upstream.some(
       ({ name, kind }) => kind === "service" && rate(name, "served") < KEEPS_UP * rate(name, "offered"),
     );
@@ -107,10 +111,10 @@ function measurements(
   return calm.length > 0 ? calm : all;
 }
 
-/** A system and those that it calls, directly or through others. */
+/** Returns a system and its transitive dependencies. */
 function calledBy(load: RunLoad, system: string): readonly CallGroup[] {
   const found = new Set([system]);
-  // A set that grows is walked to its new end.
+  // Set iteration also visits the elements added along the way.
   for (const name of found) load.group(name)?.calls.forEach((to) => found.add(to));
   return load.groups.filter(({ name }) => found.has(name));
 }

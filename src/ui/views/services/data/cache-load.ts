@@ -4,17 +4,17 @@ import type { Wordings } from "../graph/packed-words.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { MEAN_US, type RunLoad, type SampledFact } from "./run-load.ts";
 
-/** What a cache did at a moment: a second, as the mean of the last seconds, and how full it was. */
+/** A cache's load at one sample. Rates are per second, averaged over the last few seconds. */
 export interface CacheLoad {
   readonly hits: number;
   readonly misses: number;
-  /** Reads answered with a value whose time was over. */
+  /** Reads served from an expired entry. */
   readonly stale: number;
   readonly writes: number;
   readonly evicted: number;
   readonly entries: number;
   readonly room: number;
-  /** Writes that were answered and that the store does not have yet. */
+  /** Acknowledged writes that have not yet reached the store. */
   readonly unwritten: number;
 }
 
@@ -35,7 +35,7 @@ export function cacheLoad(load: RunLoad, { name }: CallGroup, row: number, meanU
 
 export const readsOf = ({ hits, misses, stale }: CacheLoad): number => hits + misses + stale;
 
-/** The share of reads that were answered from memory, stale ones included; undefined while there are none. */
+/** Returns the fraction of reads served from the cache, including stale hits, or undefined if there were no reads. */
 export function hitRatio(now: CacheLoad): number | undefined {
   const reads = readsOf(now);
   return reads > 0 ? (now.hits + now.stale) / reads : undefined;
@@ -63,7 +63,7 @@ export function cacheWords(now: CacheLoad): readonly Wordings[] {
 }
 
 export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
-  // A cache that is down has no room.
+  // A cache that is down reports zero capacity.
   const entries = now.room > 0 ? `${countText(now.entries)} of ${countText(now.room)}` : "–";
   const rate = (value: number): string => `${formatMean(value)}/s`;
   return [

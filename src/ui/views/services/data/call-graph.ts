@@ -1,22 +1,25 @@
 import { addToGroup } from "../../../../base/index.ts";
 import type { RunInfo } from "../../../../session/index.ts";
 
-/** A system or a group of clients in the graph of calls. */
+/** A system or client group in the call graph. */
 export interface CallGroup {
   readonly name: string;
-  /** `service`, `cache`, `queue`, `stream`: its nodes tell how much they do. `balancer`: stands between others. `store`: any other system. */
+  /**
+   * Services, caches, queues, and streams report load metrics. A `balancer` sits between other groups. A `store` is any
+   * other system.
+   */
   readonly kind: "clients" | "service" | "cache" | "queue" | "stream" | "load-balancer" | "store";
-  /** Ids, ascending. */
+  /** Node IDs in ascending order. */
   readonly nodes: readonly number[];
-  /** Names of the systems that it calls, in the document's order: those behind a balancer, not the balancer. */
+  /** Names of the systems that it calls, in scenario order. A load balancer is replaced by its backend. */
   readonly calls: readonly string[];
-  /** The balancers through which it calls, by the name of the system behind. */
+  /** The load balancers that it calls through, keyed by backend name. */
   readonly through: ReadonlyMap<string, string>;
-  /** Calls on the longest way to it from a caller whom nobody calls: 0 for clients. */
+  /** Length of the longest call path from a root of the graph. Clients are at layer 0. */
   readonly layer: number;
 }
 
-/** All groups of a run, in the document's order: clients last, as its nodes are. */
+/** Returns all groups of a run in scenario order. As in the node list, clients come last. */
 export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallGroup[] {
   const members = new Map<string, number[]>();
   for (const [id, node] of nodes.entries()) {
@@ -33,7 +36,7 @@ export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallG
     return OWN_KINDS.find((own) => own === program) ?? (measured.has(id) ? "service" : "store");
   };
   const names = Array.from(members.keys());
-  // A run of one system has no names to call: its clients call it.
+  // A single-system run declares no calls, so add an edge from its clients.
   const edges =
     calls.length > 0
       ? calls
@@ -63,20 +66,20 @@ export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallG
 }
 
 const CLIENTS = "clients";
-/** Programs that are drawn in their own way. */
+/** Programs that have a dedicated visualization. */
 const OWN_KINDS = ["load-balancer", "cache", "queue", "stream"] as const;
 
-/** Its nodes tell how much they do: it has charts, and a story. */
+/** Returns whether a group reports load metrics, and so has charts and a narrative. */
 export function isMeasured({ kind }: CallGroup): boolean {
   return kind !== "clients" && kind !== "load-balancer" && kind !== "store";
 }
 
-/** The most groups that the stage draws or a list names. */
+/** Maximum number of groups in the topology view or in a list. */
 export const MAX_SHOWN_GROUPS = 60;
 
 /**
- * Returns at most `MAX_SHOWN_GROUPS` groups, in their original order. The selected group and the systems that it calls come first.
- * Systems then take at least half of the places, and their clients take the rest.
+ * Returns at most `MAX_SHOWN_GROUPS` groups, in their original order. The selected group and the systems that it calls
+ * have priority. Systems then fill at least half of the limit, and their clients fill the rest.
  */
 export function abridgeGroups(groups: readonly CallGroup[], selected: string): readonly CallGroup[] {
   if (groups.length <= MAX_SHOWN_GROUPS) return groups;
@@ -97,7 +100,7 @@ export function abridgeGroups(groups: readonly CallGroup[], selected: string): r
 
 type Edge = RunInfo["calls"][number];
 
-/** A balancer calls one system. */
+/** Resolves an edge through load balancers to the backend. Each load balancer has exactly one backend system. */
 function behindBalancers(
   { from, to }: Edge,
   edges: readonly Edge[],
@@ -108,7 +111,7 @@ function behindBalancers(
   return { by: to, ...behindBalancers({ from, to: next.to }, edges, isBalancer) };
 }
 
-/** Longest ways. Systems that call each other in a ring end where the ring would begin again. */
+/** Returns the longest-path depth of each name. Depth is capped below the number of names so that cycles terminate. */
 export function layersOf(names: readonly string[], edges: readonly Edge[]): ReadonlyMap<string, number> {
   const layers = new Map(names.map((name) => [name, 0]));
   for (let round = 1, hasChanged = true; hasChanged && round < names.length; round++) {

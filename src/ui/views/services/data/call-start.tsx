@@ -6,7 +6,7 @@ interface Props {
   readonly y: number;
 }
 
-/** Leads from what is drawn in a card to where the lines of its calls begin. */
+/** Connects a card's contents to the start of its outgoing call lines. */
 export function CallStart({ x0, x1, y }: Props): ReactNode {
   return x1 > x0 && <path className="call-line" d={`M${x0 + 3} ${y}H${x1 + 3}`} />;
 }

@@ -17,7 +17,10 @@ export class GroupSeries {
     this.#columns = columns;
   }
 
-  /** A level at a row; how far a total had come by then. 0 before the first row; undefined where nothing of that name is measured. */
+  /**
+   * Returns a gauge's value or a counter's cumulative total at a row. Returns 0 for a row out of range, and undefined
+   * for an unknown measure.
+   */
   at(name: string, row: number): number | undefined {
     const columns = this.#columns.get(name);
     if (columns === undefined) return undefined;
@@ -33,7 +36,7 @@ export class GroupSeries {
     return sums[row] ?? 0;
   }
 
-  /** Growth of a total after one row and up to another. */
+  /** Returns a counter's increase over the rows in (from, to]. */
   between(name: string, from: number, to: number): number {
     return (this.at(name, to) ?? 0) - (this.at(name, from) ?? 0);
   }

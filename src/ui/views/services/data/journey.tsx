@@ -10,7 +10,7 @@ interface Props {
   readonly operation: Operation;
 }
 
-/** Where an update went behind the system that its client called, and what else was asked for its key. */
+/** Shows how an update propagated beyond the system that the client called, and the other requests for its key. */
 export function Journey({ operation }: Props): ReactNode {
   const [isOpen, setOpen] = useState(false);
   return (
@@ -24,7 +24,10 @@ export function Journey({ operation }: Props): ReactNode {
   );
 }
 
-/** A queue may have it for long, and consumers may get it more than once: each delivery is a line. */
+/**
+ * Lists an update's downstream hops. A queue may hold it for a long time and deliver it more than once, so each
+ * delivery gets a line.
+ */
 function Update({ operation }: Props): ReactNode {
   const of = useMemo((): FollowOf => {
     const { key, index: operationId, invokeEvent: event } = operation;
@@ -33,7 +36,7 @@ function Update({ operation }: Props): ReactNode {
   const nodes = useRun((state) => state.info?.nodes);
   const seenUs = usePlayhead((state) => state.seenUs);
   const all = useFollowed(of)?.hops.filter(({ sentUs }) => sentUs <= seenUs) ?? [];
-  // The client's own requests are its attempts.
+  // Skip the client's own requests, which are shown as attempts.
   const hops = all.filter(({ from }) => from !== operation.node);
   const isKept = all.some(({ to }) => KEEPING.includes(nodes?.[to]?.program ?? ""));
   if (hops.length === 0 && !isKept) return null;
@@ -52,10 +55,10 @@ function Update({ operation }: Props): ReactNode {
   );
 }
 
-/** Programs that answer before they send an update on. */
+/** Programs that respond before they forward an update. */
 const KEEPING: readonly string[] = ["queue", "stream"];
 
-/** The newest come first. */
+/** Lists the requests for the operation's key, newest first. */
 function Key({ operation }: Props): ReactNode {
   const { key, completeEvent: event } = operation;
   const of = useMemo((): FollowOf => ({ key: operation.key, event }), [operation, event]);

@@ -2,7 +2,7 @@ import { addToGroup, toPercent } from "../../../../base/index.ts";
 import { isSuccess } from "../../../../metrics/index.ts";
 import type { RecordedEntry } from "../../../run/data/progress.ts";
 
-/** Width of a bin, µs: that of the engine's samples. */
+/** Bin width, equal to the engine's sampling interval. */
 export const BIN_US = 100_000;
 
 /** Formats the fraction of completed requests that a percentile covers. It is rounded down, so 100% means all of them. */
@@ -10,7 +10,7 @@ export function formatCovered(fraction: number): string {
   return `${toPercent(fraction, 0, Math.floor)}% of completed`;
 }
 
-/** Times to an answer of a group of clients, by the bin in which the answer came. */
+/** Latencies of a client group's successful requests, binned by completion time. */
 export class Latencies {
   readonly #tookUs = new Map<number, number[]>();
   /** The start of each unfinished update, by id. Its reads and compare-and-sets are one request, as in the metrics. */
@@ -29,7 +29,7 @@ export class Latencies {
       addToGroup(this.#tookUs, Math.floor(completeUs / BIN_US), completeUs - startUs);
   }
 
-  /** Those that arrived in the bins `from ≤ bin < to`, µs, unsorted. */
+  /** Returns the unsorted latencies in bins [from, to), in microseconds. */
   between(from: number, to: number): readonly number[] {
     const all: number[] = [];
     for (let bin = from; bin < to; bin++) for (const us of this.#tookUs.get(bin) ?? []) all.push(us);

@@ -2,7 +2,7 @@ import { timeBins, type TimeBins } from "../../charts/time-bins.ts";
 import { BIN_US } from "./latencies.ts";
 
 export interface LoadBins extends TimeBins {
-  /** The end of the last bin, which may be shorter than the others, µs. */
+  /** End of the last bin, which may be shorter than the others. */
   readonly endUs: number;
 }
 
@@ -13,7 +13,7 @@ export function loadBins(untilUs: number): LoadBins {
   return { widthUs, count: Math.ceil(endUs / widthUs), endUs };
 }
 
-/** Returns the start and end of a bin, µs. */
+/** Returns the start and end of a bin, in microseconds. */
 export function binSpan({ widthUs, endUs }: LoadBins, bin: number): readonly [fromUs: number, toUs: number] {
   return [bin * widthUs, Math.min(endUs, (bin + 1) * widthUs)];
 }

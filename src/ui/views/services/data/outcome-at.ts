@@ -1,7 +1,10 @@
 import { formatRecovery } from "../../../../metrics/index.ts";
 import type { Judgement } from "../../../../session/index.ts";
 
-/** A negative or inconclusive verdict appears this long after the fault, or at the end of the run if that is earlier, µs. */
+/**
+ * Delay after the fault ends before a negative or inconclusive verdict appears. It appears at the end of the run if
+ * that is earlier.
+ */
 const REVEAL_DELAY_US = 5_000_000;
 
 /** Returns the recovery verdict once the playhead has reached the time at which it becomes visible. */

@@ -4,7 +4,9 @@ import { useRun } from "../../../run/state/run-store.ts";
 import { StaleNote } from "../../common/stale-frame.tsx";
 import type { CallGroup } from "./call-graph.ts";
 
-/** A stream's partitions by group of consumers: the offset from which each would go on, the end, and who reads it. */
+/**
+ * Shows a stream's partitions for each consumer group: the assigned consumer, committed offset, end offset, and lag.
+ */
 export function Partitions({ group: { nodes } }: { readonly group: CallGroup }): ReactNode {
   const partitions = useRun((state) => state.frame?.nodes[nodes[0]!]?.partitions) ?? [];
   const readers = partitions[0]?.readers ?? [];
@@ -22,7 +24,7 @@ export function Partitions({ group: { nodes } }: { readonly group: CallGroup }):
         {partitions.slice(0, MOST_PARTITIONS).map(({ end, readers: all }, partition) => {
           const { consumer, committed, done } = all[place]!;
           return (
-            // Partitions have no other name than their number.
+            // A partition is identified by its index.
             // oxlint-disable-next-line react/no-array-index-key
             <tr key={partition}>
               <th scope="row">
@@ -48,5 +50,5 @@ export function Partitions({ group: { nodes } }: { readonly group: CallGroup }):
   );
 }
 
-/** More are too many to tell apart. */
+/** Limit that keeps the table readable. */
 const MOST_PARTITIONS = 16;

@@ -2,7 +2,7 @@ import { countLeading, isLeadingRole } from "../../../../base/index.ts";
 import type { NodePhase } from "../../../run/data/node-history.ts";
 import type { RunData } from "../../../run/data/run-data.ts";
 
-/** A node's phase at a time, whatever happened at it included; undefined before the first. */
+/** Returns a node's phase at a time, including changes at exactly that time, or undefined before its first phase. */
 export function phaseAt({ nodes }: RunData, node: number, timeUs: number): NodePhase | undefined {
   const phases = nodes.phases(node);
   return phases[countLeading(phases.length, (index) => phases[index]!.timeUs <= timeUs) - 1];
@@ -11,13 +11,13 @@ export function phaseAt({ nodes }: RunData, node: number, timeUs: number): NodeP
 export const leads = (phase: NodePhase | undefined): boolean =>
   phase !== undefined && phase.status === "up" && isLeadingRole(phase.role);
 
-/** What a system without numbers of its own does at a time. */
+/** The state at a given time of a system that reports no load metrics. */
 interface SystemState {
   readonly phases: readonly (NodePhase | undefined)[];
-  /** The node that leads. */
+  /** ID of the leader, if any. */
   readonly leader: number | undefined;
   readonly down: number;
-  /** Empty where there is nothing to tell. */
+  /** Status text, or an empty string if there is nothing to report. */
   readonly says: string;
 }
 

@@ -5,27 +5,27 @@ import type { CallGroup } from "./call-graph.ts";
 import { MEAN_US, type RunLoad, type SampledFact } from "./run-load.ts";
 import { scaleTop } from "../charts/scale-top.ts";
 
-/** What a queue did at a moment: a second, as the mean of the last seconds, and what was in it. */
+/** A queue's load at one sample. Rates are per second, averaged over the last few seconds. */
 export interface QueueLoad {
   readonly arrived: number;
   readonly acknowledged: number;
   readonly redelivered: number;
-  /** For want of room, or because they were too old. */
+  /** Rates of messages rejected or dropped because the queue was full or they expired. */
   readonly refused: number;
   readonly dropped: number;
   readonly waiting: number;
-  /** Messages in the hands of consumers. */
+  /** Messages in flight at consumers. */
   readonly out: number;
-  /** Senders that wait for room. */
+  /** Producers blocked on a full queue. */
   readonly blocked: number;
   readonly dead: number;
-  /** Messages lost so far, in a crash or by a consumer that acknowledged them before it failed. */
+  /** Messages lost so far, in a crash or because a consumer acknowledged them and then failed. */
   readonly lost: number;
-  /** The age of the oldest waiting message, µs. */
+  /** Age of the oldest queued message. */
   readonly ageUs: number;
-  /** Messages that may wait; 0 where there is no bound. */
+  /** Maximum queue length, or 0 if unbounded. */
   readonly room: number;
-  /** The same for the largest replica. */
+  /** Maximum queue length of the largest replica. */
   readonly replicaRoom: number;
 }
 
@@ -54,10 +54,13 @@ export function queueLoad(
   };
 }
 
-/** A room that is so many times the longest queue tells nothing of it. */
+/** A capacity at least this many times the longest queue is too large to be a useful scale. */
 const FAR = 100;
 
-/** The number of messages that fills the drawing: the room, or what is a little more than the longest queue so far. */
+/**
+ * Returns the queue length at full scale: the capacity if it is a useful scale, or else the longest queue so far,
+ * rounded up.
+ */
 export function fullAt(
   { room }: Pick<QueueLoad, "room">,
   longest: number,

@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { percentText, readsOf, type CacheLoad } from "./cache-load.ts";
 import { PartsBar } from "../parts-bar.tsx";
 
-/** Where a cache's answers come from. */
+/** Breaks down a cache's reads into hits, stale hits, and misses. */
 export function ReadShares({ now }: { readonly now: CacheLoad }): ReactNode {
   const reads = readsOf(now);
   const parts = [

@@ -13,69 +13,74 @@ import { GroupSeries } from "./group-series.ts";
 import { Latencies } from "./latencies.ts";
 import { phaseAt } from "./phase-at.ts";
 
-/** Rates are means over the samples of so much time, µs. */
+/** Window over which rates are averaged. */
 export const MEAN_US = 3_000_000;
 
-/** Shown in place of the counts of a stale sample (see `RunLoad.isStale`), longest wording first. */
+/** Text shown instead of a stale sample's counts (see `RunLoad.isStale`), longest variant first. */
 export const NO_COUNTS = ["no current counts", "no counts"] as const;
 
-/** The relative difference between the two sides of Little's law up to which a service counts as steady. */
+/** Maximum relative difference between the two sides of Little's law for a service to count as steady. */
 const MAX_LITTLE_ERROR = 0.05;
 
-/** Completions per busy slot that a capacity estimate needs. Partly completed requests then shift it by at most a tenth. */
+/**
+ * Completions per busy slot required for a capacity estimate. Partially completed requests then bias it by at most 10%.
+ */
 const MIN_COMPLETIONS_PER_SLOT = 10;
-/** The measures that count what has used a slot, and so accounts for "time in slots". */
+/** Counters of the work that has occupied a slot and therefore contributes to "time in slots". */
 const COMPLETIONS = ["served", "failed", "checked"];
 
-/** Samples near a row that must agree with the capacity estimate of their period, within three standard errors. */
+/** Number of samples near a row that must agree with their period's capacity estimate, within three standard errors. */
 const COMPARED_SAMPLES = 30;
 
-/** Utilization from which a capacity estimate is a measured throughput rather than an extrapolation. */
+/** Utilization at or above which a capacity estimate is a measured throughput rather than an extrapolation. */
 const SATURATED = 0.9;
 
 /** A replica whose demand exceeds the mean by up to this fraction still counts as evenly loaded. */
 const MAX_IMBALANCE = 0.1;
 
-/** The levels whose peaks the session tracks. */
+/** Gauges whose peaks the session tracks. */
 export type ChartedLevel = "queued" | "consumer-lag" | "age" | "entries";
 
-/** What a service did at a moment: a second, as the mean of the last seconds, and how full it was. */
+/** A service's load at one sample. Rates are per second, averaged over the last few seconds. */
 export interface ServiceLoad {
-  /** Requests sent to it, also while it is paused, down or unreachable. */
+  /** Requests sent to the service, including while it is paused, down, or unreachable. */
   readonly offered: number;
   /** The retries among `offered`. */
   readonly repeated: number;
-  /** For want of room, over a limit, or so that others wait less. */
+  /** Requests rejected by a full queue, a rate limit, or load shedding. */
   readonly refused: number;
   /** The part of `refused` that found the queue full. */
   readonly overflowed: number;
   readonly expired: number;
   readonly failed: number;
   readonly served: number;
-  /** Attempts of its own calls, including retries. */
+  /** Outgoing call attempts, including retries. */
   readonly sent: number;
-  /** Requests that wait for a slot, for the CPU or for a pause to end. */
+  /** Requests waiting for a slot, for the CPU, or for a pause to end. */
   readonly waiting: number;
   readonly busy: number;
   readonly slots: number;
-  /** Requests that may be inside; 0 where there is no bound. */
+  /** Maximum number of requests in the system, or 0 if unbounded. */
   readonly room: number;
-  /** Requests inside, the mean of the last seconds. */
+  /** Mean number of requests in the system over the window. */
   readonly inside: number;
-  /** Mean time inside of the requests that left in the last seconds, µs; undefined if none left. */
+  /** Mean time in the system of the requests that left during the window, or undefined if none left. */
   readonly staysUs: number | undefined;
   /** Whether Little's law relates `inside` to `staysUs`. It does not while a backlog grows or drains. */
   readonly isSteady: boolean;
-  /** Requests per second that its running replicas can complete at the current speed; undefined if none runs, they are unevenly loaded, or the run does not tell. */
+  /**
+   * Requests per second that the running replicas can complete at their current speed. Undefined if none is running,
+   * they are unevenly loaded, or there is too little data.
+   */
   readonly capacity: number | undefined;
 }
 
 export interface SampledFact extends Fact {
-  /** It describes the instant of the sample, unlike a rate or a total. */
+  /** Whether this is a gauge reading rather than a rate or a total. */
   readonly isLevel?: boolean;
 }
 
-/** What clients asked for and got, a second. */
+/** A client group's request and response rates, per second. */
 export interface ClientLoad {
   readonly begun: number;
   readonly ok: number;
@@ -84,17 +89,17 @@ export interface ClientLoad {
   readonly late: number;
   /** The part of `sent` that is not a first attempt: retries, hedged requests and followed redirects. */
   readonly repeated: number;
-  /** Attempts that left the clients. Those that a circuit breaker or a limit rejected are not included. */
+  /** Attempts that left the clients, excluding those rejected by a circuit breaker or a client-side limit. */
   readonly sent: number;
-  /** Attempts of the requests that completed. */
+  /** Attempts made by the requests that completed. */
   readonly completedAttempts: number;
-  /** Operations that they are to begin in a second; 0 for those that wait for their answers first. */
+  /** Target arrival rate in operations per second, or 0 for closed-loop clients. */
   readonly load: number;
 }
 
 /**
- * The load of a run's systems at any moment, from the engine's samples: the cost of a question does not depend on the number of
- * requests.
+ * Computes the load on a run's systems at any time from the engine's samples. Query cost is independent of the number
+ * of requests.
  */
 export class RunLoad {
   readonly groups: readonly CallGroup[];
@@ -105,13 +110,13 @@ export class RunLoad {
   readonly #groupsByName = new Map<string, CallGroup>();
   readonly #callers = new Map<string, CallGroup[]>();
   readonly #series = new Map<string, GroupSeries>();
-  /** The column of the samples, by measure and node. */
+  /** Sample column index, by measure and node. */
   readonly #columns = new Map<string, Map<number, number>>();
   readonly #latencies = new Map<string, Latencies>();
   readonly #latenciesByNode = new Map<number, Latencies>();
-  /** By service, queue or stream and row, the most that waited up to then. */
+  /** Running maximum of the queue length at each row, for each service, queue, and stream. */
   readonly #longest = new Map<string, number[]>();
-  /** The most requests a second that were sent to or from one group, as far as the run is computed. */
+  /** Highest request rate to or from any group in the run so far, per second. */
   peak = 0;
   readonly #mostLoad = new Map<string, number>();
   #rows = 0;
@@ -156,7 +161,7 @@ export class RunLoad {
     );
   }
 
-  /** Takes in what the run has more. */
+  /** Processes the data added to the run since the last call. */
   extend(): void {
     const { samples, history, faults } = this.#data;
     if (samples === undefined) return;
@@ -169,7 +174,7 @@ export class RunLoad {
     for (; this.#rows < samples.length; this.#rows++) this.#addRow(this.#rows);
   }
 
-  /** The last sample at or before a moment; −1 before the first. */
+  /** Returns the row of the last sample at or before a time, or -1 if there is none. */
   rowAt(timeUs: number): number {
     const { length, timesUs } = this.#data.samples ?? NO_SAMPLES;
     return countLeading(length, (row) => timesUs[row]! <= timeUs) - 1;
@@ -179,12 +184,15 @@ export class RunLoad {
     return row < 0 ? 0 : (this.#data.samples?.timesUs[row] ?? 0);
   }
 
-  /** The time of the last sample, µs. */
+  /** The time of the last sample. */
   get sampledUs(): number {
     return this.timeAt((this.#data.samples?.length ?? 0) - 1);
   }
 
-  /** The time span of the means at a row, µs. It exceeds `MEAN_US` late in a long run, where samples are further apart. */
+  /**
+   * Returns the length of the averaging window at a row. It exceeds `MEAN_US` late in a long run, where samples are
+   * further apart.
+   */
   windowUs(row: number): number {
     return Math.max(MEAN_US, this.timeAt(row) - this.timeAt(this.rowAt(this.timeAt(row) - MEAN_US)));
   }
@@ -193,7 +201,7 @@ export class RunLoad {
     return this.#groupsByName.get(name);
   }
 
-  /** The groups that call a system, directly or through a load balancer. */
+  /** Returns the groups that call a system, directly or through a load balancer. */
   callersOf(system: string): readonly CallGroup[] {
     return this.#callers.get(system) ?? [];
   }
@@ -202,7 +210,10 @@ export class RunLoad {
     return nodes.some((node) => this.#info.nodes[node]!.hasOtherBottleneck);
   }
 
-  /** The number of servers that a load balancer sends requests to. If its replicas disagree, it is the highest. */
+  /**
+   * Returns the number of servers that a load balancer sends requests to. If its replicas disagree, returns the
+   * maximum.
+   */
   serversInUse(balancer: string, row: number): number {
     const { nodes } = this.group(balancer)!;
     return Math.max(0, ...this.levels("healthy", nodes, Math.max(0, row)));
@@ -216,7 +227,10 @@ export class RunLoad {
     return this.#latencies.get(group)!;
   }
 
-  /** Returns a latency quantile over the successful requests of all `clients` that completed in the bins `from ≤ bin < to`, µs. */
+  /**
+   * Returns a latency quantile, in microseconds, over the successful requests of `clients` that completed in bins
+   * [from, to).
+   */
   latencyQuantile(
     clients: readonly CallGroup[],
     fraction: number,
@@ -230,23 +244,29 @@ export class RunLoad {
     );
   }
 
-  /** Returns the objective of a client group. */
+  /** Returns the strictest SLO in a client group. */
   objectiveOf({ nodes }: CallGroup): number {
     return strictestObjective(nodes.map((node) => this.#info.nodes[node]!.slo));
   }
 
-  /** Whether all clients of a group have a timeout. Without one, a response of any age counts, so it is not "in time". */
+  /**
+   * Returns whether all clients in a group have a timeout. Without one, any response counts, so the label "in time"
+   * does not apply.
+   */
   hasTimeout({ nodes }: CallGroup): boolean {
     return nodes.every((node) => this.#info.nodes[node]!.hasNoTimeout !== true);
   }
 
-  /** A total's growth a second over the last seconds before a row; undefined where it is not measured. */
+  /** Returns a counter's per-second rate over the `meanUs` ending at a row, or undefined if it is not measured. */
   rate(group: string, measure: string, row: number, meanUs = MEAN_US): number | undefined {
     const series = this.#series.get(group);
     return series?.at(measure, row) === undefined ? undefined : this.#ratesAt(row, meanUs)(series, measure);
   }
 
-  /** Returns a function for the rates of any group over the `meanUs` that end at a row. A total that is not measured has the rate 0. */
+  /**
+   * Returns a function that computes any group's rates over the `meanUs` ending at a row. An unmeasured counter has
+   * rate 0.
+   */
   #ratesAt(row: number, meanUs = MEAN_US): (series: GroupSeries | undefined, measure: string) => number {
     const from = this.rowAt(this.timeAt(row) - meanUs);
     const spanUs = this.timeAt(row) - this.timeAt(from);
@@ -254,7 +274,10 @@ export class RunLoad {
       spanUs <= 0 ? 0 : ((series?.between(measure, from, row) ?? 0) * 1e6) / spanUs;
   }
 
-  /** Returns the operations per second that all callers of a system begin. The last result is cached, because each caller asks for it. */
+  /**
+   * Returns the operations started per second by all callers of a system. The last result is cached because it is
+   * queried once per caller.
+   */
   begunByCallers(system: string, row: number): number {
     if (this.#begun?.system !== system || this.#begun.row !== row) {
       const rate = this.#ratesAt(row);
@@ -266,7 +289,7 @@ export class RunLoad {
 
   service(group: string, row: number, meanUs = MEAN_US): ServiceLoad {
     const rate = (measure: string): number => this.rate(group, measure, row, meanUs) ?? 0;
-    // Before the first sample there is a size already.
+    // Sizes apply before the first sample too, so they are read from row 0 or later.
     const level = (measure: string, at = row): number => this.#series.get(group)?.at(measure, at) ?? 0;
     const [served, failed, slots] = [rate("served"), rate("failed"), level("slots", Math.max(0, row))];
     const expired = rate("expired");
@@ -294,7 +317,7 @@ export class RunLoad {
     };
   }
 
-  /** Like `ServiceLoad.capacity`, but assuming that the systems that it calls keep their current latency at any load. */
+  /** Like `ServiceLoad.capacity`, but assumes that downstream latency does not change with load. */
   slotCapacity(group: string, row: number, meanUs: number): number | undefined {
     return this.#capacity(group, row, meanUs, true);
   }
@@ -319,7 +342,7 @@ export class RunLoad {
     };
   }
 
-  /** The mean of a level over the last seconds before a row. */
+  /** Returns the mean of a gauge over the `MEAN_US` ending at a row. */
   meanOf(group: string, measure: string, row: number): number {
     const from = Math.max(0, this.rowAt(this.timeAt(row) - MEAN_US) + 1);
     let total = 0;
@@ -327,7 +350,7 @@ export class RunLoad {
     return row < from ? 0 : total / (row - from + 1);
   }
 
-  /** Returns the highest value of a level at any one node in the `spanUs` that end at a row, including between samples. */
+  /** Returns a gauge's maximum at any single node over the `spanUs` ending at a row, including between samples. */
   peakOf(measure: ChartedLevel, nodes: readonly number[], row: number, spanUs: number): number {
     // A tracked interval excludes the events at its end, which the sample includes.
     let peak = Math.max(0, ...this.levels(measure, nodes, row));
@@ -336,17 +359,17 @@ export class RunLoad {
     return peak;
   }
 
-  /** The longest queue up to a row. */
+  /** Returns the maximum queue length up to a row. */
   mostWaiting(group: string, row: number): number {
     return this.#longest.get(group)?.[row] ?? 0;
   }
 
-  /** The most requests a second that clients were to begin, as far as the run is computed. */
+  /** Returns a client group's highest target arrival rate in the run so far, per second. */
   mostLoad(group: string): number {
     return this.#mostLoad.get(group) ?? 0;
   }
 
-  /** The nodes' own level of a measure at a row, in the order of `nodes`. */
+  /** Returns each node's value of a measure at a row, in the order of `nodes`. */
   levels(measure: string, nodes: readonly number[], row: number): readonly number[] {
     const { values } = this.#data.samples ?? NO_SAMPLES;
     const columns = this.#columns.get(measure);
@@ -356,12 +379,12 @@ export class RunLoad {
     });
   }
 
-  /** Whether a node is up, paused or down at a time. */
+  /** Returns whether a node is up, paused, or down at a time. */
   statusOf(node: number, timeUs: number): NodeStatus {
     return phaseAt(this.#data, node, timeUs)?.status ?? "up";
   }
 
-  /** Returns the time of the last sample, or change of a node's status or role, at or before `timeUs`. */
+  /** Returns the time of the latest sample, status change, or role change at or before `timeUs`. */
   lastChangeUs(timeUs: number): number {
     return this.#info.nodes.reduce(
       (lastUs, _, node) => Math.max(lastUs, phaseAt(this.#data, node, timeUs)?.timeUs ?? 0),
@@ -369,14 +392,20 @@ export class RunLoad {
     );
   }
 
-  /** Whether the last sample found one of `nodes` in another status than it has at `timeUs`, so that its levels no longer apply. */
+  /**
+   * Returns whether any of `nodes` has a different status at `timeUs` than at the last sample, which invalidates that
+   * sample's gauges.
+   */
   isStale(nodes: readonly number[], timeUs: number): boolean {
     // Times before the first sample use the sizes of the first sample.
     const sampleUs = this.timeAt(Math.max(0, this.rowAt(timeUs)));
     return nodes.some((node) => this.statusOf(node, sampleUs) !== this.statusOf(node, timeUs));
   }
 
-  /** Describes the nodes that do not run at a time: `down` if all are, otherwise counts such as `1 of 3 paused`. */
+  /**
+   * Describes the nodes that are not running at a time: `down` if all are down, and otherwise counts such as
+   * `1 of 3 paused`.
+   */
   describeStopped(nodes: readonly number[], timeUs: number): string[] {
     return ["down", "paused"].flatMap((status) => {
       const count = nodes.filter((node) => this.statusOf(node, timeUs) === status).length;
@@ -384,14 +413,15 @@ export class RunLoad {
     });
   }
 
-  /** Whether a balancer gives a node no requests at a row. */
+  /** Returns whether a load balancer has taken a node out of rotation at a row. */
   isOut(node: number, row: number): boolean {
     return this.#data.takenOut.isOut(this.#info.nodes[node]!.name, this.timeAt(row));
   }
 
   /**
-   * Whether a replica of a service gets more work per slot than the others, in the last seconds before a row or over the period
-   * between the faults around it. Unless the split adapts, that replica saturates before the service reaches its total capacity.
+   * Returns whether one replica gets more work per slot than the others, either just before a row or over the enclosing
+   * period between faults. Unless the split adapts, that replica saturates before the service reaches its total
+   * capacity.
    */
   isUnevenlyLoaded(group: string, row: number): boolean {
     const { nodes } = this.group(group)!;
@@ -409,7 +439,7 @@ export class RunLoad {
     );
   }
 
-  /** Returns the period around a time in which no fault starts or ends, µs. */
+  /** Returns the period around a time in which no fault starts or ends. */
   periodAt(timeUs: number): readonly [fromUs: number, toUs: number] {
     let [fromUs, toUs] = [0, Infinity];
     for (const { startUs, endUs = Infinity } of this.#data.faults.spans)
@@ -432,7 +462,7 @@ export class RunLoad {
     return `${faults.map(({ id }) => id).join()} ${slots.join()}`;
   }
 
-  /** The growth of each node's own total between two rows. */
+  /** Returns the increase in each node's counter between two rows. */
   #growth(measure: string, nodes: readonly number[], from: number, to: number): number[] {
     const before = this.levels(measure, nodes, from);
     return this.levels(measure, nodes, to).map((value, index) => value - before[index]!);
@@ -454,10 +484,14 @@ export class RunLoad {
   }
 
   /**
-   * Estimates capacity from completions per unit of slot time. Requests in progress at the edges of the window distort that ratio,
-   * so the window doubles until they are negligible. The estimate is discarded if the last `meanUs` contradict it.
-   * Replicas that are paused now are left out, and so is the time that the others spent paused.
-   * A service with a bottleneck other than its slots has an estimate only while they are saturated, as has any service unless `extrapolates`.
+   * Estimates capacity from completions per unit of slot time.
+   *
+   * Requests in progress at the edges of the window distort that ratio, so the window doubles until they are
+   * negligible. The estimate is discarded if the last `meanUs` contradict it. Currently paused replicas are excluded,
+   * as is the time that the others spent paused.
+   *
+   * If `extrapolates` is false or the service has another bottleneck, there is an estimate only while the slots are
+   * saturated.
    */
   #capacity(group: string, row: number, meanUs: number, extrapolates: boolean): number | undefined {
     if (!this.#series.has(group)) return undefined;
@@ -500,11 +534,11 @@ export class RunLoad {
   }
 
   /**
-   * Returns the capacity of a service over the period between the faults around a row. It has far less sampling error than the last
-   * seconds alone.
+   * Returns a service's capacity over the period between faults that contains a row. This has far less sampling error
+   * than a short window.
    *
-   * @returns Undefined if the service's speed depends on its load, the period has too few completions, or the samples near the row differ
-   * from it, as with another mix of requests.
+   * @returns Undefined if the service's speed depends on its load, the period has too few completions, or the samples
+   *   near the row disagree with it, as when the request mix changes.
    */
   periodCapacity(group: string, row: number): number | undefined {
     const { nodes } = this.group(group)!;
@@ -541,8 +575,8 @@ export class RunLoad {
   }
 
   /**
-   * Returns the time between two rows for which requests held slots of paused nodes, µs. For a pause that contains no sample, the
-   * number of busy slots comes from the sample before it.
+   * Returns the slot time that requests held on paused nodes between two rows. If a pause contains no sample, the
+   * number of busy slots comes from the preceding sample.
    */
   #pausedSlotUs(nodes: readonly number[], from: number, to: number): number {
     const [fromUs, toUs] = [this.timeAt(from), this.timeAt(to)];
@@ -590,7 +624,7 @@ const NO_SAMPLES = new Samples();
 
 const loads = new WeakMap<RunData, RunLoad>();
 
-/** The load of a run, up to date with what is known of it. It lives as long as the run's data. */
+/** Returns the up-to-date `RunLoad` of a run. It is cached for the lifetime of `data`. */
 export function loadOf(info: RunInfo, data: RunData): RunLoad {
   let load = loads.get(data);
   if (load === undefined) loads.set(data, (load = new RunLoad(info, data)));

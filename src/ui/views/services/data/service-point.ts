@@ -2,34 +2,39 @@ import type { CallGroup } from "./call-graph.ts";
 import { BIN_US } from "./latencies.ts";
 import type { RunLoad } from "./run-load.ts";
 
-/** The numbers of one service and its clients over one time span. Rates are per second. */
+/** Metrics of a service and its clients over one time span. Rates are per second. */
 export interface ServicePoint {
   readonly asked: number;
   readonly again: number;
-  /** What its slots can do; undefined where nothing was done. */
+  /** Estimated capacity, or undefined if there is no estimate. */
   readonly capacity: number | undefined;
   readonly done: number;
-  /** Of these, the ones that a client still waited for; undefined if other systems call it too. */
+  /**
+   * Goodput: the part of `done` that a client was still waiting for. Undefined if other systems also call the service.
+   */
   readonly inTime: number | undefined;
   readonly waiting: number;
   readonly p50: number | undefined;
   readonly p99: number | undefined;
-  /** The fraction of the completed requests that the percentiles cover: the successful ones. */
+  /** Fraction of completed requests that succeeded. The percentiles cover only those. */
   readonly coverage: number | undefined;
-  /** Mean time in the service of the requests that left it, where it completed requests but no client latency is known. */
+  /**
+   * Mean time in the service of the requests that left it. Set only if requests completed but no client latency is
+   * known.
+   */
   readonly stays: number | undefined;
-  /** Mean attempts of the requests that completed, so it never exceeds the policy's limit. */
+  /** Mean number of attempts per completed request. It never exceeds the policy's limit. */
   readonly attempts: number | undefined;
-  /** How many times faster than allowed the clients' error budget was used; undefined where nothing ended. */
+  /** The clients' error budget burn rate, or undefined if no request completed. */
   readonly burn: number | undefined;
 }
 
-/** Returns the client groups that call a service; none if only other services do. */
+/** Returns the client groups that call a service. The list is empty if only other services call it. */
 export function clientsOf(load: RunLoad, service: string): readonly CallGroup[] {
   return load.callersOf(service).filter(({ kind }) => kind === "clients");
 }
 
-/** Returns the numbers of a service over the `meanUs` that end at a sample row. */
+/** Returns a service's metrics over the `meanUs` ending at a sample row. */
 export function servicePoint(load: RunLoad, service: string, row: number, meanUs: number): ServicePoint {
   const groups = clientsOf(load, service);
   const now = load.service(service, row, meanUs);

@@ -4,18 +4,18 @@ import type { CallGroup } from "./call-graph.ts";
 import type { Wordings } from "../graph/packed-words.ts";
 import { MEAN_US, type RunLoad, type SampledFact } from "./run-load.ts";
 
-/** What a stream did at a moment: a second, as the mean of the last seconds, and how far its slowest group was behind. */
+/** A stream's load and consumer lag at one sample. Rates are per second, averaged over the last few seconds. */
 export interface StreamLoad {
   readonly arrived: number;
   readonly processed: number;
   readonly redelivered: number;
-  /** Messages that the groups have given up so far. */
+  /** Messages that consumer groups have abandoned so far. */
   readonly lost: number;
-  /** Messages that the group furthest behind has not processed. */
+  /** Messages not yet processed by the slowest consumer group. */
   readonly lag: number;
-  /** Age of the oldest of them, µs. */
+  /** Age of the oldest unprocessed message. */
   readonly ageUs: number;
-  /** Times so far that consumers came or went. */
+  /** Number of rebalances so far, caused by consumers joining or leaving. */
   readonly rebalances: number;
 }
 

@@ -1,7 +1,7 @@
 import type { CallGroup } from "./call-graph.ts";
 import type { RunLoad } from "./run-load.ts";
 
-/** One part of the time that a request takes. */
+/** One component of a request's latency. */
 export interface TimeShare {
   readonly name: string;
   readonly us: number;
@@ -11,8 +11,8 @@ export interface TimeShare {
 export const PARTS = ["queue", "pool-wait", "service", "store", "network", "backoff", "retry"];
 
 /**
- * Where the time to an answer goes, the mean of the last seconds: parts that add up to the whole. Of clients, or of those that call a
- * service; nothing while nobody is answered.
+ * Breaks down recent mean latency into additive components, for a client group or the clients of a service. The result
+ * is empty if no request succeeded.
  */
 export function answerShares(load: RunLoad, group: CallGroup, row: number): readonly TimeShare[] {
   const clients = load.groups.filter(
@@ -25,8 +25,10 @@ export function answerShares(load: RunLoad, group: CallGroup, row: number): read
 }
 
 /**
- * Where the time inside a service goes, whether anybody still waits for it or not. By Little's law each part is the number of requests in
- * it over the number that leave in a second, so that there are none while a service fills up or runs empty.
+ * Breaks down the mean time in a service, including for requests that their clients have abandoned.
+ *
+ * By Little's law, each component is its mean number of requests divided by the departure rate. The result is therefore
+ * empty while a backlog grows or drains.
  */
 export function insideShares(load: RunLoad, { name, calls }: CallGroup, row: number): readonly TimeShare[] {
   const { staysUs, isSteady, inside } = load.service(name, row);
@@ -35,10 +37,10 @@ export function insideShares(load: RunLoad, { name, calls }: CallGroup, row: num
   const slotRate =
     (load.rate(name, "time in slots", row) ?? 0) - (load.rate(name, "time in checks", row) ?? 0);
   const slotUs = (slotRate / 1e6) * each;
-  // Slot time is exact, but queue lengths are sampled. They only divide the remaining time.
+  // Slot time is exact, but queue lengths are sampled, so they are used only to split the remaining time.
   const restUs = staysUs - slotUs;
   const [sampled, waiting] = [load.meanOf(name, "in flight", row), load.meanOf(name, "queue-length", row)];
-  // Samples that miss the exact mean, as with a periodic workload, cannot divide it.
+  // The samples cannot split it if they miss the exact mean, as can happen with a periodic workload.
   const isUnknown = calls.length > 0 && Math.max(sampled / inside, inside / sampled) > MAX_SAMPLING_FACTOR;
   const hasFreeCalls =
     !isUnknown && calls.length > 0 && sampled > waiting + load.meanOf(name, "active", row) + 1e-9;
@@ -50,7 +52,7 @@ export function insideShares(load: RunLoad, { name, calls }: CallGroup, row: num
   ].filter(({ us }) => us > LEAST * staysUs);
 }
 
-/** A fraction below this is treated as zero, because means of samples are not exact. */
+/** Components below this fraction are treated as zero, because sample means are inexact. */
 const LEAST = 0.02;
-/** Samples represent a level if their mean is within this factor of the exact one. */
+/** Samples are representative of a gauge if their mean is within this factor of the exact mean. */
 const MAX_SAMPLING_FACTOR = 1.5;

@@ -5,13 +5,16 @@ import { loadOf, type RunLoad } from "./run-load.ts";
 
 export interface LoadNow {
   readonly load: RunLoad;
-  /** The last sample at the playhead. */
+  /** Row of the last sample at or before the playhead. */
   readonly row: number;
-  /** A time at which all nodes have the status that they have at the playhead, µs. It changes only with a sample, status or role. */
+  /**
+   * A time at which all nodes have the same status as at the playhead. It changes only on a new sample, status, or
+   * role.
+   */
   readonly timeUs: number;
 }
 
-/** The load of this side's run at the playhead; undefined where nothing is open. */
+/** Returns the load of this side's run at the playhead, or undefined if no run is open. */
 export function useLoad(): LoadNow | undefined {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
@@ -19,7 +22,7 @@ export function useLoad(): LoadNow | undefined {
   const load = info === undefined || data === undefined ? undefined : loadOf(info, data);
   const changedUs = (): number => load?.lastChangeUs(playhead.getState().timeUs) ?? 0;
   usePlayhead(changedUs);
-  // The run may come to the playhead, too.
+  // Also update when the simulation catches up with the playhead.
   useRun(changedUs);
   // Capacity estimates also use the samples after the playhead.
   useRun((state) => state.done);

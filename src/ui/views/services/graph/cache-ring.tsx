@@ -3,15 +3,15 @@ import { CallStart } from "../data/call-start.tsx";
 import type { Box } from "./graph-layout.ts";
 
 interface Props {
-  /** Undefined while there are no reads. */
+  /** Hit ratio, or undefined if there are no reads. */
   readonly ratio: number | undefined;
   readonly box: Box;
 }
 
-/** Px. */
+/** In pixels. */
 const LARGEST = 16;
 
-/** A ring that is as full as the share of reads that are answered from memory; the way on is for the others. */
+/** Draws the hit ratio as a partially filled ring. The outgoing line represents misses. */
 export function CacheRing({ ratio = 0, box: { x0, x1, y0, y1 } }: Props): ReactNode {
   const thick = Math.min(6, (y1 - y0) / 4);
   const radius = Math.min(LARGEST, (y1 - y0) / 2) - thick / 2;

@@ -10,7 +10,7 @@ interface Props extends LoadNow {
   readonly places: CardPlaces;
 }
 
-/** A graph of several services: a card for each group, and a line for each call. */
+/** Draws a multi-service call graph, with a card per group and a line per call edge. */
 export function CallCards({ load, row, timeUs, places: { cards, lines, textSize } }: Props): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
@@ -31,7 +31,7 @@ export function CallCards({ load, row, timeUs, places: { cards, lines, textSize 
   );
 }
 
-/** Nothing comes back from whom a service or a queue calls. */
+/** Returns whether a service or queue is stalled, completing no downstream calls. */
 function getsNothing(load: RunLoad, name: string, row: number): boolean {
   const group = load.group(name);
   if (group?.kind === "queue") {
@@ -43,7 +43,7 @@ function getsNothing(load: RunLoad, name: string, row: number): boolean {
   return served + failed === 0;
 }
 
-/** Px. */
+/** Arrowhead size, in pixels. */
 const TIP = 6;
 
 function Line({

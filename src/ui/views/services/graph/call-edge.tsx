@@ -4,11 +4,11 @@ import type { Box } from "./graph-layout.ts";
 interface Props {
   readonly from: Box;
   readonly to: Box;
-  /** Px; 0 while nothing is sent. */
+  /** Line width in pixels, or 0 if there is no traffic. */
   readonly width: number;
 }
 
-/** Requests of one system to another: as wide as their rate, a row of dots while none is sent. */
+/** Draws the requests from one system to another. The width is proportional to the rate, and an idle edge is dotted. */
 export function CallEdge({ from, to, width }: Props): ReactNode {
   const tip = width > 0 ? Math.min(10, Math.max(4, width / 2)) : 0;
   const half = Math.max(3, width / 2);

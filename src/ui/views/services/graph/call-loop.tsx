@@ -13,10 +13,10 @@ interface Props extends LoadNow, CallRoom {
   readonly places: LoopPlaces;
 }
 
-/** Clients and the one system that they call, as flows that are as wide as their rates. */
+/** Draws a client group and the system that it calls, with flow widths proportional to their rates. */
 export function CallLoop({ load, row, timeUs, places, width, height, textSize }: Props): ReactNode {
   const { loop, systems, listed } = places;
-  // The scale changes in steps: a wider flow is a higher rate, not another scale.
+  // The scale changes in coarse steps, so a wider flow normally means a higher rate.
   const scale = places.band / scaleTop(load.peak);
   const target = systems.get(loop.target)!;
   const { sent } = load.service(loop.target, row);

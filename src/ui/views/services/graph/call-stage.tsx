@@ -15,7 +15,7 @@ import { placeLoop } from "./graph-layout.ts";
 import { systemWords } from "../system-words.ts";
 import { useLoad, type LoadNow } from "../data/use-load.ts";
 
-/** Systems and clients of a run with services, and what flows between them: means of the last seconds. */
+/** Topology view for a run with services. Shows systems, clients, and the recent mean rates between them. */
 export function CallStage(): ReactNode {
   const now = useLoad();
   return now === undefined ? null : <CallDrawing {...now} />;
@@ -29,7 +29,7 @@ function CallDrawing({ load, row, timeUs }: LoadNow): ReactNode {
   const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
   const groups = useMemo(() => abridgeGroups(load.groups, selected), [load, selected]);
   const isAbridged = groups.length < load.groups.length;
-  // Words above say over which time rates are means.
+  // Leave space for the caption that states the averaging window.
   const above = isPhone && !isAbridged ? 0 : textSize * 1.5;
   const places = useMemo(
     () => placeLoop(load.groups, { width, height, textSize }),
@@ -43,7 +43,7 @@ function CallDrawing({ load, row, timeUs }: LoadNow): ReactNode {
     [places, groups, width, height, above, textSize],
   );
   return (
-    // Labels of the marks say the same; the drawing has a summary for whoever cannot see it.
+    // The label summarizes the drawing for screen readers.
     <svg
       ref={svg}
       className="stage-drawing call-drawing"
@@ -74,7 +74,7 @@ function CallDrawing({ load, row, timeUs }: LoadNow): ReactNode {
   );
 }
 
-/** Labels the counts with their sample's time when playback is stopped elsewhere: the inspector's counts are exact. */
+/** Shows the sample time when playback is paused between samples, because the inspector's exact counts may differ. */
 function SampleTime({ sampleUs, dx }: { readonly sampleUs: number; readonly dx: number }): ReactNode {
   const differs = usePlayhead(({ isPlaying, timeUs }) => !isPlaying && Math.round(timeUs) !== sampleUs);
   return differs ? (

@@ -2,12 +2,12 @@ import { addToGroup } from "../../../../base/index.ts";
 import { layersOf, type CallGroup } from "../data/call-graph.ts";
 import type { Box, CallRoom } from "./graph-layout.ts";
 
-/** The place of a group in a graph of many: its name, a bar, and lines of words. */
+/** Layout of one group in the call graph: a name, a bar, and lines of text. */
 export interface Card {
   readonly group: CallGroup;
   readonly box: Box;
   readonly bar: Box;
-  /** Lines of words that have room below the bar. */
+  /** Number of text lines that fit below the bar. */
   readonly lines: number;
 }
 
@@ -16,7 +16,7 @@ interface Point {
   readonly y: number;
 }
 
-/** The way of calls from one card to another: it passes between the cards. */
+/** The route of a call edge, which passes between the cards. */
 export interface CallLine {
   readonly from: string;
   readonly to: string;
@@ -26,11 +26,11 @@ export interface CallLine {
 export interface CardPlaces {
   readonly cards: readonly Card[];
   readonly lines: readonly CallLine[];
-  /** Smaller than the room's where there are many. */
+  /** Font size. It may be reduced to fit many cards. */
   readonly textSize: number;
 }
 
-/** In heights of the text. */
+/** These dimensions are multiples of the font size. */
 export const LINE = 1.3;
 const LEAST_WIDTH = 6.2;
 const MOST_WIDTH = 17;
@@ -38,7 +38,7 @@ const LEAST_HEIGHT = 4.1;
 const MOST_HEIGHT = 8;
 const MOST_BAR = 3;
 const APART = 2;
-/** For lines that pass under a band of cards. */
+/** Space for edges routed under a band of cards. */
 const CHANNEL = 0.8;
 /** The number of parallel lanes for edges, and the spacing between them. */
 const LANES = 3;
@@ -47,7 +47,7 @@ const LANE = 0.17;
 const SIZES = [1, 0.9, 0.8, 0.7];
 const MOST_BANDS = 6;
 
-/** Callers stand left of whom they call. What is too wide for one band goes on in the next. */
+/** Lays out cards with callers to the left of their callees, wrapping into further bands if needed. */
 export function placeCards(groups: readonly CallGroup[], room: CallRoom): CardPlaces {
   const edges = edgesOf(groups);
   const layerOf = layersOf(
@@ -66,7 +66,7 @@ interface Edge {
   readonly to: string;
 }
 
-/** Balancers stand between others here. */
+/** Returns the call edges, with load balancers as intermediate nodes. */
 function edgesOf(groups: readonly CallGroup[]): readonly Edge[] {
   const edges = new Map<string, Edge>();
   for (const { name, calls, through } of groups) {
@@ -85,12 +85,12 @@ function edgesOf(groups: readonly CallGroup[]): readonly Edge[] {
 interface Grid {
   readonly columns: readonly (readonly CallGroup[])[];
   readonly bands: number;
-  /** Columns in a band. */
+  /** Number of columns per band. */
   readonly across: number;
   readonly textSize: number;
 }
 
-/** The largest text, and then the fewest bands, with which all cards have room. */
+/** Returns the grid that fits all cards, preferring the largest text and then the fewest bands. */
 function gridOf(layers: readonly (readonly CallGroup[])[], { width, height, textSize }: CallRoom): Grid {
   let grid: Grid | undefined;
   for (const size of SIZES.map((part) => part * textSize)) {
@@ -108,7 +108,7 @@ function gridOf(layers: readonly (readonly CallGroup[])[], { width, height, text
 
 const sideOf = (width: number): number => (width < 440 ? 8 : 24);
 
-/** Parts of about the same length. */
+/** Splits a layer into chunks of roughly equal length. */
 function chunksOf(layer: readonly CallGroup[], most: number): CallGroup[][] {
   const each = Math.ceil(layer.length / Math.ceil(layer.length / most));
   return Array.from({ length: Math.ceil(layer.length / each) }, (_, index) =>
@@ -119,7 +119,7 @@ function chunksOf(layer: readonly CallGroup[], most: number): CallGroup[][] {
 function cardsOf({ columns, bands, across, textSize: size }: Grid, { width, height }: CallRoom): Card[] {
   const side = sideOf(width);
   const apart = APART * size;
-  // Lines that begin a band need room left of it.
+  // Edges that wrap to the start of a band need space on its left.
   const left = side + (bands > 1 ? apart : 0);
   const pitch = (width - side - left + apart) / across;
   const band = height / bands;
@@ -172,7 +172,7 @@ function linesOf(
   });
 }
 
-/** By the system that is called, −1 to 1. Lines run into one only where all their callers call the same. */
+/** Assigns each callee a lane from -1 to 1. Callees with the same set of callers share a lane, so their edges merge. */
 function lanesOf(edges: readonly Edge[]): ReadonlyMap<string, number> {
   const callers = new Map<string, string[]>();
   for (const { from, to } of edges) addToGroup(callers, to, from);

@@ -6,12 +6,12 @@ import type { Box } from "./graph-layout.ts";
 
 interface Props {
   readonly flows: Exchange;
-  /** The most requests a second at one service: the bars' scale. */
+  /** Highest request rate at any service, which sets the scale. */
   readonly peak: number;
   readonly box: Box;
 }
 
-/** What clients ask, new and again, and below it what they get in time: the longer, the more a second. */
+/** Draws bars for the clients' new requests and retries, with goodput below. Length is proportional to rate. */
 export function ClientBars({ flows, peak, box: { x0, x1, y0, y1 } }: Props): ReactNode {
   const { first, again, inTime } = flows;
   const scale = (x1 - x0) / scaleTop(peak);

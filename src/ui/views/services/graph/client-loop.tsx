@@ -10,14 +10,17 @@ import type { Box, LoopPlace } from "./graph-layout.ts";
 interface Props {
   readonly place: LoopPlace;
   readonly target: Box;
-  /** Requests a second. */
+  /** Request rates, per second. */
   readonly flows: Exchange;
-  /** Width of one request a second, px. */
+  /** Flow width in pixels per request per second. */
   readonly scale: number;
   readonly textSize: number;
 }
 
-/** What clients ask of a system and get from it. The texture says who still waits; the width is the rate. */
+/**
+ * Draws the request and response flows between clients and a system. Width shows the rate, and texture shows whether a
+ * client is still waiting.
+ */
 export function ClientLoop({ place, target, flows, scale, textSize }: Props): ReactNode {
   const widths = widthsOf(flows, scale, balancerX(place.box));
   const paths = loopPaths(place.box, widths, target.x1, target.y1 + 4);
@@ -31,7 +34,7 @@ export function ClientLoop({ place, target, flows, scale, textSize }: Props): Re
         <Solid flow={paths.again[1]} look="flow again" />
         <Hollow flow={paths.late} look="late" />
         <Solid flow={paths.inTime} look="flow good" />
-        {/* A narrow one is its crosses alone. */}
+        {/* A narrow flow is drawn as crosses only. */}
         {paths.refused.width >= NARROW && <Hollow flow={paths.refused} look="" />}
         {paths.errors.width >= NARROW && <Hollow flow={paths.errors} look="" />}
         <path className="crosses" d={paths.crosses.map(({ x, y }) => cross(x, y)).join("")} />
@@ -42,10 +45,10 @@ export function ClientLoop({ place, target, flows, scale, textSize }: Props): Re
   );
 }
 
-/** Px. */
+/** In pixels. */
 const NARROW = 8;
 
-/** A flow that is there can be seen, however thin. */
+/** Converts rates to widths, with a minimum that keeps any nonzero flow visible. */
 function widthsOf(flows: Exchange, scale: number, x: number): LoopWidths {
   const { forwarded } = flows;
   const width = (rate: number): number => (rate < 1e-9 ? 0 : Math.max(1.5, rate * scale));
@@ -69,7 +72,7 @@ function Solid({ flow, look }: { readonly flow: Flow; readonly look: string }): 
   return flow.width > 0 && <path className={look} d={flow.path} strokeWidth={flow.width} />;
 }
 
-/** Two edges with nothing between: nobody gains by it. */
+/** Draws a flow as an outline, which represents wasted traffic. */
 function Hollow({ flow, look }: { readonly flow: Flow; readonly look: string }): ReactNode {
   if (flow.width === 0) return null;
   return (
@@ -135,7 +138,7 @@ function Words({ place: { box }, target, flows, paths, textSize: size }: WordsPr
   );
 }
 
-/** Letters of a name that fit in the middle under its square. */
+/** Maximum length of a name that is centered under its square. */
 const CENTRED_LETTERS = 12;
 
 function Clients({ place, flows, paths, textSize: size }: Omit<WordsProps, "target">): ReactNode {
@@ -146,7 +149,7 @@ function Clients({ place, flows, paths, textSize: size }: Omit<WordsProps, "targ
   const isRoomy = paths.inside.y1 - paths.inside.y0 > side + size * 2;
   const top = y - side / 2 - (isRoomy ? size * 0.6 : 0);
   const left = x - side / 2;
-  // A long name begins under its square's edge: there is more room to the right.
+  // Left-align a long name with its square, because there is more space on the right.
   const isLong = name.length > CENTRED_LETTERS;
   const letters = Math.max(CENTRED_LETTERS, (paths.inside.x1 - left) / (size * LETTER));
   const { again } = roundAttempts(flows);

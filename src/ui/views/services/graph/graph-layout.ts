@@ -7,22 +7,22 @@ export interface Box {
   readonly y1: number;
 }
 
-/** The place of a group of clients, with the ways to and from the system that it calls. */
+/** Layout of a client group and its flows to and from the system that it calls. */
 export interface LoopPlace {
   readonly clients: CallGroup;
   readonly target: string;
-  /** From the left edge to the system's gate, and between the words above and below. */
+  /** Extends from the left edge to the system's gate, between the upper and lower labels. */
   readonly box: Box;
 }
 
-/** Places of clients at the left, the system that they call, and the one behind it. */
+/** Layout of the clients on the left, the system that they call, and its backing store. */
 export interface LoopPlaces {
   readonly loop: LoopPlace;
-  /** By name. Of a store: around its ring. */
+  /** Bounding boxes by system name. A store's box encloses its ring. */
   readonly systems: ReadonlyMap<string, Box>;
-  /** A system that has no room of its own: a line of words names it. */
+  /** A system that does not fit in the drawing and is shown as a line of text instead. */
   readonly listed: CallGroup | undefined;
-  /** Width of the widest flow, px. */
+  /** Width of the widest flow, in pixels. */
   readonly band: number;
 }
 
@@ -32,14 +32,17 @@ export interface CallRoom {
   readonly textSize: number;
 }
 
-/** In heights of the text: a loop with its words, and a store with those below its ring. */
+/** Space for a loop and its labels, and for a store and the labels below its ring, as multiples of the font size. */
 const LEAST_LOOP = 17;
 const STORE = 6.6;
 const STORE_WORDS = 5.2;
 const APART = 2.4;
 const SIDE = 24;
 
-/** Places the same groups in the same way, whatever flows between them. Undefined for any other graph than clients, a system and a store. */
+/**
+ * Lays out one client group, one system, and an optional store. The layout does not depend on traffic. Returns
+ * undefined for any other topology.
+ */
 export function placeLoop(groups: readonly CallGroup[], room: CallRoom): LoopPlaces | undefined {
   const chain = chainOf(groups);
   if (chain === undefined) return undefined;
@@ -80,7 +83,7 @@ function chainOf(groups: readonly CallGroup[]): Chain | undefined {
   return isChain ? { clients, target, store } : undefined;
 }
 
-/** Opposite of who calls it, as far as the words below have room. */
+/** Aligns the store vertically with its caller, as far as the labels below it allow. */
 function storeBox({ y0, y1 }: Box, { height, textSize }: CallRoom, x1: number): Box {
   const free = height - STORE_WORDS * textSize;
   const half = Math.max(textSize, Math.min(textSize * 2.5, height * 0.28, free / 2 - textSize * 0.6));

@@ -23,7 +23,7 @@ interface Props extends LoadNow {
   readonly textSize: number;
 }
 
-/** A group among many: its name, what it holds as a bar, and as many words as have room. */
+/** Draws one group in the call graph: its name, a bar for its load, and as many labels as fit. */
 export function GroupCard({ card, textSize: size, ...now }: Props): ReactNode {
   const { group, box, bar, lines } = card;
   const letters = Math.floor((box.x1 - box.x0) / (size * LETTER));
@@ -63,7 +63,7 @@ export function GroupCard({ card, textSize: size, ...now }: Props): ReactNode {
 
 interface Content {
   readonly drawing: ReactNode;
-  /** What matters most comes first. */
+  /** Labels in order of importance. */
   readonly words: readonly Wordings[];
 }
 
@@ -118,7 +118,7 @@ function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Conte
   };
 }
 
-/** The nodes behind a balancer. */
+/** Returns the nodes behind a load balancer. */
 function serversOf(groups: readonly CallGroup[], balancer: string): readonly number[] {
   const behind = new Set(
     groups.flatMap(({ through }) => Array.from(through).flatMap(([to, by]) => (by === balancer ? [to] : []))),

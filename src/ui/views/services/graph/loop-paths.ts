@@ -1,19 +1,19 @@
 import type { Box } from "./graph-layout.ts";
 
-/** Widths of the flows between clients and the system that they call, px. */
+/** Widths of the flows between clients and the system that they call, in pixels. */
 export interface LoopWidths {
-  /** Asked for the first time, and again. */
+  /** New requests and retries. */
   readonly first: number;
   readonly again: number;
   /** First attempts that leave the clients. */
   readonly sent: number;
-  /** What a load balancer at `x` sends on. */
+  /** Traffic forwarded by a load balancer at `x`. */
   readonly forwarded: { readonly x: number; readonly first: number; readonly again: number } | undefined;
   readonly refused: number;
-  /** Answers that nobody waits for, and those that came in time. */
+  /** Late and timely responses. */
   readonly late: number;
   readonly inTime: number;
-  /** Operations that end without an answer. */
+  /** Operations that end without a successful response. */
   readonly errors: number;
 }
 
@@ -28,33 +28,35 @@ interface Point {
 }
 
 export interface LoopPaths {
-  /** One flow for each section: up to the clients, from them, and from a load balancer. */
+  /** One flow per section: into the clients, out of the clients, and out of the load balancer. */
   readonly first: readonly [Flow, Flow, Flow];
   readonly again: readonly [Flow, Flow];
   readonly refused: Flow;
   readonly late: Flow;
   readonly inTime: Flow;
   readonly errors: Flow;
-  /** Along the refused flow, and along the errors: where a cross stands. */
+  /** Positions of the crosses along the rejection and error flows. */
   readonly crosses: readonly Point[];
-  /** The clients, where flows come back and leave anew. */
+  /** Position of the clients, where responses arrive and retries leave. */
   readonly clients: Point;
-  /** The free room inside of the loop, right of the clients. */
+  /** Free space inside the loop, to the right of the clients. */
   readonly inside: Box;
-  /** Right of where refused requests turn back. */
+  /** A point just right of where rejected requests turn back. */
   readonly turnsAt: Point;
-  /** The way down from the system's end, its left edge. */
+  /** A point on the left edge of the response flow as it descends from the system. */
   readonly fallsAt: Point;
 }
 
-/** Radius of the corner where answers turn to the clients, px. */
+/** Radius of the corner where responses turn toward the clients, in pixels. */
 const CORNER = 20;
 const CROSSES_APART = 13;
 
 /**
- * The ways of requests and answers. What is asked enters above from the left; what finds no room turns back at the gate; answers leave
- * the system at its far end `exitX`, from `exitY` down, and come back below. Where they meet the clients, some leave, and some
- * go round to be asked again.
+ * Computes the SVG paths of the request and response flows.
+ *
+ * Requests enter at the top left, and rejected ones turn back at the gate. Responses leave the system's far end at
+ * `exitX`, descend from `exitY`, and return along the bottom. At the clients, some exit and others loop around as
+ * retries.
  */
 export function loopPaths(
   { x0, y0, x1, y1 }: Box,
@@ -64,7 +66,7 @@ export function loopPaths(
 ): LoopPaths {
   const { again, sent, forwarded, refused, late, inTime, errors } = widths;
   const first = Math.max(widths.first, sent);
-  // Below, from the outside to the inside.
+  // Bottom flows, from outermost to innermost.
   const inTimeY = y1 - inTime / 2;
   const lateY = y1 - inTime - late / 2;
   const refusedY = y1 - inTime - late - refused / 2;
@@ -88,7 +90,7 @@ export function loopPaths(
 
   const inTimeX = exitX - inTime / 2;
   const lateX = exitX - inTime - late / 2;
-  // Round one corner, the one outside of the other.
+  // The flows turn the corner on concentric arcs.
   const fall = (y: number, x: number): string => {
     const radius = CORNER + x - lateX;
     return `M${x} ${exitY}V${y - radius}A${radius} ${radius} 0 0 1 ${x - radius} ${y}`;
@@ -126,7 +128,7 @@ export function loopPaths(
   };
 }
 
-/** Round the half circle that begins at a point, and then back along the line to `toX`. */
+/** Returns crosses along the semicircle that starts at a point, and then along the line back to `toX`. */
 function crossesOn({ x, y }: Point, radius: number, toX: number): Point[] {
   const round = Math.PI * radius;
   const crosses: Point[] = [];

@@ -6,14 +6,14 @@ import type { Box } from "./graph-layout.ts";
 interface Props {
   readonly marks: readonly string[];
   readonly box: Box;
-  /** They call others. */
+  /** Whether the nodes call another system. */
   readonly isCalling?: boolean;
 }
 
-/** Px. */
+/** In pixels. */
 const LARGEST = 6;
 
-/** The nodes of a system in a row: `leader` is filled, `out` is crossed out. */
+/** Draws a system's nodes in a row. A `leader` is filled, and an `out` node is crossed out. */
 export function NodeRow({ marks, box: { x0, x1, y0, y1 }, isCalling = false }: Props): ReactNode {
   const pitch = Math.min(LARGEST * 3, (x1 - x0) / marks.length);
   const radius = Math.min(LARGEST, pitch * 0.4, (y1 - y0) / 2);
@@ -22,7 +22,7 @@ export function NodeRow({ marks, box: { x0, x1, y0, y1 }, isCalling = false }: P
     <>
       {isCalling && <CallStart x0={x0 + marks.length * pitch} x1={x1} y={middle} />}
       {marks.map((mark, index) => (
-        // Nodes keep their places.
+        // Node order is stable.
         // oxlint-disable-next-line react/no-array-index-key
         <g key={index} transform={`translate(${x0 + radius + 1 + index * pitch} ${middle})`}>
           <circle className={`store-node ${mark === "out" ? "down" : ""}`} r={radius} />

@@ -1,14 +1,17 @@
-/** The same in fewer and fewer letters. */
+/** Variants of a label, from longest to shortest. */
 export type Wordings = readonly string[];
 
-/** Each in its longest wording, for whoever cannot see them. */
+/** Joins the longest variant of each label, for screen readers. */
 export function spoken(all: readonly Wordings[]): string {
   return all.flatMap(([longest]) => longest ?? []).join(", ");
 }
 
 const BETWEEN = 2;
 
-/** Puts the first words that have room into lines of so many letters, each in its longest wording that fits. */
+/**
+ * Packs labels, in order, into a limited number of fixed-width lines. Uses the longest variant that fits the line
+ * width, and skips labels that do not fit.
+ */
 export function packedWords(all: readonly Wordings[], letters: number, most: number): readonly string[][] {
   const lines: { readonly words: string[]; left: number }[] = [];
   for (const wordings of all) {

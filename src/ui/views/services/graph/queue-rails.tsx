@@ -2,19 +2,22 @@ import type { ReactNode } from "react";
 import type { Box } from "./graph-layout.ts";
 
 interface Props {
-  /** Messages that wait in each lane: a queue has one, a stream one for each partition. */
+  /** Backlog of each lane. A queue has one lane, and a stream has one per partition. */
   readonly lanes: readonly number[];
-  /** So many fill a lane. */
+  /** Number of messages that fills a lane. */
   readonly full: number;
-  /** There is no room for more than that. */
+  /** Whether `full` is the queue's capacity. */
   readonly isBound: boolean;
   readonly box: Box;
 }
 
-/** Px. */
+/** In pixels. */
 const THICKEST = 18;
 
-/** Messages that wait, as bars between rails whose right end leads to the consumers. Rails end where there is no room for more. */
+/**
+ * Draws queued messages as bars between rails, with consumers to the right. A bounded queue's rails are closed on the
+ * left.
+ */
 export function QueueRails({ lanes, full, isBound, box: { x0, x1, y0, y1 } }: Props): ReactNode {
   const pitch = Math.min(THICKEST, (y1 - y0) / lanes.length);
   const top = (y0 + y1 - pitch * lanes.length) / 2;

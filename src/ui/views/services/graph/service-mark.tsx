@@ -13,12 +13,12 @@ import type { LoadNow } from "../data/use-load.ts";
 interface Props extends LoadNow {
   readonly group: CallGroup;
   readonly box: Box;
-  /** Width of one request a second, px. */
+  /** Flow width in pixels per request per second. */
   readonly scale: number;
   readonly textSize: number;
 }
 
-/** A service: its gate, those who wait in a bar as long as its room, and a cell for each slot; a row for each replica. */
+/** Draws a service: its gate, and one row per replica with a queue bar and a cell for each slot. */
 export function ServiceMark({ group, load, row, timeUs, box, scale, textSize: size }: Props): ReactNode {
   const now = load.service(group.name, row);
   const { waiting, busy, slots } = now;
@@ -78,7 +78,10 @@ export function ServiceMark({ group, load, row, timeUs, box, scale, textSize: si
   );
 }
 
-/** Its opening is as wide as what the service can do, on the scale of the flows: what does not fit turns back. It is fully open for a working service of unknown capacity. */
+/**
+ * Draws a gate whose opening is the service's capacity on the scale of the flows, so excess traffic visibly turns back.
+ * It is fully open for a working service of unknown capacity.
+ */
 function Gate({ box: { x0, y0, y1 }, opening }: { readonly box: Box; readonly opening: number }): ReactNode {
   const to = Math.min(y1 + 4, Math.max(y0 + 4, y0 + opening));
   return (

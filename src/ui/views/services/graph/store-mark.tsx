@@ -14,14 +14,14 @@ interface Props {
   readonly group: CallGroup;
   readonly box: Box;
   readonly textSize: number;
-  /** In a line with others: the words stand beside the ring. */
+  /** Whether to draw inline, with the labels next to the ring. */
   readonly isInLine: boolean;
 }
 
-/** More nodes than this are a plain ring with their number. */
+/** Larger clusters are drawn as a plain circle. */
 const MOST_NODES = 9;
 
-/** A system without numbers of its own as one thing: its nodes in a ring, the leader filled, those that are down crossed out. */
+/** Draws a system without load metrics as a ring of nodes. The leader is filled, and down nodes are crossed out. */
 export function StoreMark({ group, box, textSize: size, isInLine }: Props): ReactNode {
   const data = useRun((state) => state.data);
   const nodes = useRun((state) => state.info?.nodes);
@@ -108,7 +108,7 @@ function Ring({ phases, x, y, radius, mark }: RingProps): ReactNode {
         const phase = phases[index];
         const isDown = phase?.status === "down";
         return (
-          // Nodes keep their places.
+          // Node order is stable.
           // oxlint-disable-next-line react/no-array-index-key
           <g key={index} transform={`translate(${point.x} ${point.y})`}>
             <circle className={`store-node ${isDown ? "down" : ""}`} r={mark} />

@@ -18,7 +18,7 @@ interface Props {
   readonly box: Box;
 }
 
-/** A cache, a queue or a stream at a row. */
+/** Draws a cache, queue, or stream at a sample row. */
 export function SystemDrawing({ load, group, row, box }: Props): ReactNode {
   if (group.kind === "cache") return <CacheRing ratio={hitRatio(cacheLoad(load, group, row))} box={box} />;
   if (group.kind === "stream") return <Lanes {...{ load, group, row, box }} />;
@@ -26,7 +26,7 @@ export function SystemDrawing({ load, group, row, box }: Props): ReactNode {
   return <QueueRails lanes={[now.waiting]} {...fullAt(now, load.mostWaiting(group.name, row))} box={box} />;
 }
 
-/** A lane for each partition: what the group of consumers that is furthest behind has still to do there. */
+/** Draws one lane per partition, showing the lag of its slowest consumer group. */
 function Lanes({ load, group: { name, nodes }, row, box }: Props): ReactNode {
   const partitions = useRun((state) => state.frame?.nodes[nodes[0]!]?.partitions) ?? NONE;
   const staleNote = useStaleNote("The lanes");

@@ -7,11 +7,11 @@ import { useStageEdit, type Share } from "./edit-store.ts";
 import { namedBy } from "../named-by.ts";
 
 /**
- * Edits of the cluster on the stage: each changes the document's text, which runs if nothing is wrong with it. A node that
- * something names (a fault, a claim) stays; what names it is said.
+ * Cluster edits made in the topology view. Each changes the scenario text, which reruns if it is still valid. A node
+ * that is referenced, such as by a fault or a claim, cannot be removed, and the error lists the references.
  */
 
-/** To the named system, where the run has several. */
+/** Adds a node. `system` selects the system if the run has several. */
 export const addOne = (system?: string): Promise<void> =>
   change(
     (text, file) => addNode(text, file, system),

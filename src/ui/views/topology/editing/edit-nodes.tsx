@@ -12,7 +12,9 @@ interface Props {
   readonly selected: number;
 }
 
-/** While the cluster is edited: every mark can be dragged, moved by arrow keys, and taken away. */
+/**
+ * Overlays handles for cluster editing. Nodes can be dragged or moved with the arrow keys, and replicas can be deleted.
+ */
 export function EditNodes({ names, layout, input, selected }: Props): ReactNode {
   const { replicas, clients, width, height } = input;
   return (
@@ -44,12 +46,12 @@ interface HandleProps {
   readonly input: StageInput;
 }
 
-/** Pixels that one press of an arrow key moves, and with Shift. */
+/** Pixels moved per arrow key press, without and with Shift. */
 const STEP = 8;
 const LARGE_STEP = 40;
-/** A press that moves less than this was a click. */
+/** Maximum pointer movement that still counts as a click, in pixels. */
 const LEAST_DRAG = 3;
-/** Keys that follow each other faster are one move, ms. */
+/** Key presses within this interval are committed as one move. */
 const SETTLE_MS = 500;
 
 const DIRECTIONS: Readonly<Record<string, readonly [number, number]>> = {
@@ -99,7 +101,7 @@ function Handle({ node, name, isReplica, isSelected, point, layout, input }: Han
   return (
     <g
       className="edit-handle"
-      // An SVG group cannot be a button element; role and keys make it one.
+      // An SVG group cannot be a button element, so it gets the role and key handling instead.
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="button"
       tabIndex={0}
@@ -117,7 +119,7 @@ function Handle({ node, name, isReplica, isSelected, point, layout, input }: Han
   );
 }
 
-/** Writes a moved node's place into the document. */
+/** Writes a moved node's position to the scenario. */
 function settle(name: string): void {
   const { moved } = useStageEdit.getState();
   if (moved?.name === name) void placeOne(name, moved.at);

@@ -9,7 +9,7 @@ import {
   type StageLayout,
 } from "../layout/stage-layout.ts";
 
-/** Places that somebody chose, between the document's shares and the stage's pixels. Pure geometry. */
+/** Custom node positions, stored in the scenario as fractions of the view's size. */
 
 type Positions = RunInfo["positions"];
 
@@ -20,12 +20,12 @@ interface Room {
   readonly height: number;
 }
 
-/** Between a mark and the stage's edge, px. */
+/** Gap between a node and the edge of the view, in pixels. */
 const CLEARANCE = 10;
 
 /**
- * The layout with every node where the document wants it. While a partition parts the cluster its groups stand apart, and
- * the places wait until it is lifted.
+ * Applies the scenario's custom node positions to a layout. They are ignored while a partition splits the cluster into
+ * sides.
  */
 export function withPositions(
   layout: StageLayout,
@@ -44,7 +44,7 @@ export function withPositions(
   return { ...layout, points, labelSides };
 }
 
-/** The share that a point of the stage is, for a node: the inverse of where {@link withPositions} puts it. */
+/** Converts a point to a node's relative position. This is the inverse of {@link withPositions}. */
 export function shareOf(point: Point, node: number, layout: StageLayout, input: StageInput): Share {
   const { x0, y0, width, height } = roomOf(node, layout, input);
   return [within((point.x - x0) / width), within((point.y - y0) / height)];
@@ -56,7 +56,7 @@ function toPoint([x, y]: Share, { x0, y0, width, height }: Room): Point {
   return { x: x0 + x * width, y: y0 + y * height };
 }
 
-/** The area for the middle of a node. */
+/** Returns the area in which a node's center may lie. */
 function roomOf(node: number, layout: StageLayout, { width, height, clients }: StageInput): Room {
   const inset = (clients.includes(node) ? layout.clientSide / 2 : layout.radius) + CLEARANCE;
   return {
@@ -69,7 +69,10 @@ function roomOf(node: number, layout: StageLayout, { width, height, clients }: S
 
 const SIDES: readonly LabelSide[] = ["left", "right", "above", "below"];
 
-/** The side on which a label covers no node and stays on the stage; among such sides the one away from the other nodes. */
+/**
+ * Chooses a label side that covers no node and stays within the view, preferring the side that faces away from the
+ * other nodes.
+ */
 function sideOf(node: number, points: readonly Point[], input: StageInput, layout: StageLayout): LabelSide {
   const point = points[node]!;
   const others = input.replicas.filter((other) => other !== node).map((other) => points[other]!);
@@ -96,7 +99,7 @@ function sideOf(node: number, points: readonly Point[], input: StageInput, layou
   return SIDES.reduce((best, side) => (cost(side) < cost(best) ? side : best));
 }
 
-/** More than any stage is wide. */
+/** Overlap penalty, larger than any distance within the view. */
 const FAR = 100_000;
 
 interface Box {
@@ -124,7 +127,10 @@ function isCovered({ x, y }: Point, radius: number, { x0, x1, y0, y1 }: Box): bo
   return x + radius > x0 && x - radius < x1 && y + radius > y0 && y - radius < y1;
 }
 
-/** Distance of a side from the middle of the other nodes; links leave on the other side. Labels are wider than high. */
+/**
+ * Scores how far a side faces away from the centroid of the other nodes, and thus from the links. Left and right weigh
+ * more because labels are wider than they are tall.
+ */
 function awayness(side: LabelSide, away: Point): number {
   if (side === "left" || side === "right") return (side === "left" ? -1 : 1) * away.x * 1.5;
   return (side === "above" ? -1 : 1) * away.y;

@@ -1,17 +1,17 @@
 import { create } from "zustand";
 import { useRun } from "../../../run/state/run-store.ts";
 
-/** A place on the stage: shares of its width and height, from the upper left. */
+/** A position in the topology view, as fractions of its width and height from the top left. */
 export type Share = readonly [x: number, y: number];
 
 interface StageEdit {
-  /** The cluster itself is edited: marks are moved instead of broken. */
+  /** Whether the cluster is being edited. If so, interacting with a node moves it instead of injecting faults. */
   readonly isEditing: boolean;
-  /** The node that is being moved and where it is now, until the run's document says so itself. */
+  /** The node being moved and its pending position, until the scenario reflects it. */
   readonly moved: { readonly name: string; readonly at: Share } | undefined;
-  /** Why the last edit did not happen. */
+  /** Why the last edit was rejected. */
   readonly refused: string;
-  /** The lines of the document that stand in its way. */
+  /** The scenario lines that caused the rejection. */
   readonly refusedLines: readonly string[];
 }
 
@@ -36,7 +36,7 @@ export function moveTo(name: string, at: Share): void {
   dismissRefusal();
 }
 
-// Another document is looked at first.
+// Leave edit mode when another scenario is opened.
 useRun.subscribe(({ info }, before) => {
   if (info?.file !== before.info?.file) setEditing(false);
 });

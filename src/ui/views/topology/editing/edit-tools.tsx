@@ -7,7 +7,7 @@ import { select, useSelection } from "../../../run/state/selection-store.ts";
 import { addOne, placeAll, removeOne } from "./edit-cluster.ts";
 import { dismissRefusal, setEditing, useStageEdit } from "./edit-store.ts";
 
-/** Tools to edit the cluster, besides moving nodes. They replace the fault tools meanwhile. */
+/** Toolbar for adding and removing nodes. It replaces the fault tools in edit mode. */
 export function EditTools(): ReactNode {
   const info = useRun((state) => state.info);
   const selected = useSelection(({ selection }) => (selection.kind === "node" ? selection.node : -1));
@@ -16,7 +16,7 @@ export function EditTools(): ReactNode {
   const { nodes, positions } = info;
   const isGrouped = groupsOf(nodes).length > 0;
   const node = nodes[selected];
-  // A selected client stands for the system that it calls.
+  // Selecting a client targets the system that it calls.
   const system = isGrouped ? (node?.calls ?? node?.group) : undefined;
   const replicas = nodes.filter(
     ({ kind, group }) => kind === "replica" && (system === undefined || group === system),
@@ -58,7 +58,7 @@ export function EditTools(): ReactNode {
   );
 }
 
-/** Why nothing was changed: one sentence, the lines behind it; Esc lets it go. */
+/** Explains a rejected edit and shows the offending lines. Escape dismisses it. */
 function Refusal({ words }: { readonly words: string }): ReactNode {
   const lines = useStageEdit((state) => state.refusedLines);
   useEffect(() => {

@@ -1,18 +1,18 @@
 import { evenAngles } from "./ring.ts";
 import type { Column, Point } from "./stage-layout.ts";
 
-/** Samples of an ellipse: enough for small rings, of which many are tried. */
+/** Number of ellipse samples. It is low because the rings are small and many candidates are tried. */
 const FEW_SAMPLES = 120;
-/** Width of a ring without labels, in heights. */
+/** Maximum width-to-height ratio of an unlabeled ring. */
 const WIDEST = 2.4;
-/** Free at each side of a column, px. */
+/** Margin on each side of a column, in pixels. */
 const ASIDE = 6;
 
-/** Nodes equally far apart, on the largest ring that a column of this height has room for; two beside each other. */
+/** Spaces nodes evenly on the largest ring that fits a column. Two nodes are placed side by side. */
 export function evenRing({ nodes, x0, x1 }: Column, height: number, radius: number): Point[] {
   const center = { x: (x0 + x1) / 2, y: height / 2 };
   const most = (x1 - x0) / 2 - radius;
-  // A narrow column gives up what it leaves free at its sides before its nodes touch.
+  // In a narrow column, shrink the margins before letting nodes touch.
   const rx = Math.max(0, most - ASIDE, Math.min(most - 1, radius + 1));
   if (nodes.length === 1) return [center];
   if (nodes.length === 2) {

@@ -9,8 +9,8 @@ import { beside, isCrowded, stacked, type Placement, type Room } from "./place-r
 import type { LabelSide, Point, StageLayout } from "./stage-layout.ts";
 
 /**
- * Places of the nodes of several systems: each in a ring or a row of its own, with its clients beside it, in rows and
- * columns that leave the marks as large as they can be. Pure geometry.
+ * Input for laying out several systems. Each system is a ring or row with its clients next to it, in a grid chosen to
+ * maximize node size.
  */
 
 export interface GroupInput extends Sides {
@@ -18,38 +18,38 @@ export interface GroupInput extends Sides {
   readonly width: number;
   readonly height: number;
   readonly isPhone: boolean;
-  /** Text size of the labels, px. */
+  /** Label font size, in pixels. */
   readonly textSize: number;
-  /** Letters of the longest name in a mark. */
+  /** Length of the longest name shown inside a node. */
   readonly nameLetters: number;
 }
 
 export interface GroupLayout extends StageLayout {
-  /** What stands together under one name. */
+  /** The sets of nodes that are drawn under one title. */
   readonly parts: readonly (GroupPart & { readonly width: number })[];
 }
 
-/** Height of a group's name, in sizes of its text. */
+/** Height of a group's title, as a multiple of the font size. */
 const TITLE = 1.6;
-/** Widths of a label, in sizes of its text: with long words, with short ones. */
+/** Widths of long and short labels, as multiples of the font size. */
 const LABELS = [7.8, 5];
-/** Smaller marks have no labels: there is no room for them. */
+/** Nodes with a smaller radius have no labels. */
 const LEAST_LABELLED = 16;
-/** A small system has room for its name, too: it counts as if it had so many nodes more. */
+/** Added to each system's node count when dividing the width, so that a small system still has space for its name. */
 const LEAST_WEIGHT = 6;
-/** Beside the outermost labels, px. */
+/** Margin next to the outermost labels, in pixels. */
 const ASIDE = 18;
-/** Below the lowest labels, px. */
+/** Margin below the lowest labels, in pixels. */
 const FOOT = 6;
-/** Smaller marks have no name in them. */
+/** Nodes with a smaller radius have no name inside. */
 const LEAST_NAMED = 8;
 const LEAST_RADIUS = 5;
 
 interface Look {
   readonly radius: number;
-  /** Most rows of systems. */
+  /** Maximum number of rows of systems. */
   readonly rows: number;
-  /** Sizes of text; 0 without labels. */
+  /** Label width as a multiple of the font size, or 0 for no labels. */
   readonly label: number;
 }
 
@@ -88,12 +88,12 @@ export function layoutGroups(input: GroupInput): GroupLayout {
   };
 }
 
-/** Size of a name of so many letters inside of a mark; undefined where it does not fit. */
+/** Returns the font size for a name inside a node, or undefined if it does not fit. */
 export function nameSizeOf(radius: number, letters: number): number | undefined {
   return radius < LEAST_NAMED ? undefined : nameSizeIn(radius * 1.75, letters, radius * 0.7);
 }
 
-/** With labels where they fit, and then with the largest marks. */
+/** Returns the best layout that fits, preferring labels and then larger nodes. */
 function largest(zones: readonly Zone[], input: GroupInput): Placed {
   const most = Math.round(input.isPhone ? 20 : input.textSize * 2);
   const looks = [
@@ -103,7 +103,7 @@ function largest(zones: readonly Zone[], input: GroupInput): Placed {
     ...looksDown(most, LEAST_RADIUS + 1, { label: 0, rows: Infinity }),
   ];
   for (const look of looks) {
-    // Labels have no room for names: those must fit into the marks.
+    // These labels have no space for names, so names must fit inside the nodes.
     if (look.label > 0 && nameSizeOf(look.radius, input.nameLetters) === undefined) continue;
     const placed = placeZones(zones, look, input, false);
     if (placed !== undefined) return placed;
@@ -131,7 +131,7 @@ function placeZones(
   const fit = zones.every((zone) => {
     const most = zone.cells.length;
     for (let rows = 1; rows <= Math.min(most, look.rows); rows++) {
-      // Too little room for all: the most even grid is the best.
+      // If nothing fits, force the grid that is closest to square.
       const found = placeRows(zone, rows, look, input, must && rows >= Math.sqrt(most));
       if (found === undefined) continue;
       found.forEach((cell) => add(cell, placed));
@@ -158,7 +158,7 @@ function add({ parts, points, labelSides }: PlacedCell, placed: Placed): void {
   for (const [node, side] of labelSides) placed.labelSides[node] = side;
 }
 
-/** The cells in so many rows of one height, each as wide as it is full. */
+/** Lays out cells in rows of equal height, with widths weighted by node count. */
 function placeRows(
   zone: Zone,
   rows: number,
@@ -200,7 +200,7 @@ interface Box {
   readonly x1: number;
   readonly y0: number;
   readonly height: number;
-  /** The clients stand on the right. */
+  /** Whether the clients are on the right. */
   readonly isRight: boolean;
 }
 

@@ -1,16 +1,16 @@
 import { ringOf } from "./ring.ts";
 import type { Column, LabelSide, Point } from "./stage-layout.ts";
 
-/** Nodes of one column in a ring, with their labels where no link leaves and none covers another. */
+/** Constraints for laying out one column's nodes in a ring, with labels clear of links and of each other. */
 
 export interface Room {
   readonly height: number;
   readonly radius: number;
   readonly textSize: number;
   readonly isPhone: boolean;
-  /** Space that the clients leave free beside the outermost columns. */
+  /** Free space between the clients and the outermost columns. */
   readonly slack: number;
-  /** Words and log strip above or below a mark. */
+  /** Height of the text and log strip above or below a node. */
   readonly labelHeight: number;
 }
 
@@ -24,7 +24,9 @@ interface Edges {
   readonly x1: number;
 }
 
-/** Labels at the sides of their nodes, where no link leaves; the ring may then use all of the height. */
+/**
+ * Lays out a ring with labels on the outer left and right, away from the links, so the ring can use the full height.
+ */
 export function beside(column: Column, edges: Edges, room: Room, labelWidth: number): Placement | undefined {
   if (room.isPhone) return undefined;
   const points = ringOf(column, room, labelWidth * 0.95, 12);
@@ -44,7 +46,7 @@ export function beside(column: Column, edges: Edges, room: Room, labelWidth: num
   return labelSides.length === sides.length ? { points, labelSides } : undefined;
 }
 
-/** Labels above the upper and below the lower nodes: the ring gives way to them. */
+/** Lays out a ring with labels above the upper nodes and below the lower ones. The ring shrinks to make space. */
 export function stacked(
   column: Column,
   edges: Edges,
@@ -67,7 +69,7 @@ export function stacked(
   return overlaps && !must ? undefined : { points, labelSides };
 }
 
-/** Distance that an outermost column moves outwards, so that its labels clear its wall. */
+/** Returns how far an outermost column must shift outward for its labels to clear the wall. */
 function awayFromWall(ring: readonly Point[], column: Column, edges: Edges, labelWidth: number): number {
   const hasLeft = edges.x0 > column.x0;
   const hasRight = edges.x1 < column.x1;
@@ -79,7 +81,7 @@ function awayFromWall(ring: readonly Point[], column: Column, edges: Edges, labe
     : -Math.min(most, Math.max(0, Math.max(...xs) + labelWidth / 2 - edges.x1));
 }
 
-/** True when two nodes touch. */
+/** Returns whether any two nodes touch. */
 export function isCrowded(points: readonly Point[], radius: number): boolean {
   return points.some((a, index) =>
     points.slice(index + 1).some((b) => Math.hypot(a.x - b.x, a.y - b.y) < radius * 2 + 4),

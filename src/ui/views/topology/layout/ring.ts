@@ -1,6 +1,6 @@
 import type { Column, Point } from "./stage-layout.ts";
 
-/** The nodes of a column on an ellipse that leaves `aside` free at its sides and `over` above and below. */
+/** Positions a column's nodes on an ellipse, with horizontal margin `aside` and vertical margin `over`. */
 export function ringOf(
   { nodes, x0, x1 }: Column,
   { height, radius }: { readonly height: number; readonly radius: number },
@@ -19,11 +19,11 @@ export function ringOf(
   });
 }
 
-/** From here on a ring takes all of the width, and its nodes stand equally far apart along it. */
+/** Above this many nodes, a ring uses the full width and spaces its nodes by equal arc length. */
 const CROWD = 12;
 const SAMPLES = 720;
 
-/** Angles, from the top clockwise, that cut the ellipse into arcs of one length. */
+/** Returns the angles, clockwise from the top, that divide an ellipse into arcs of equal length. */
 export function evenAngles(count: number, rx: number, ry: number, samples = SAMPLES): number[] {
   const ways = [0];
   for (let step = 1; step <= samples; step++) {
@@ -38,7 +38,10 @@ export function evenAngles(count: number, rx: number, ry: number, samples = SAMP
   });
 }
 
-/** A good third of the way from one node of a crowd to the next, since its ring is flat and bends at the ends. */
+/**
+ * Returns the maximum node radius for a large cluster. It is only about a third of the node spacing because the flat
+ * ellipse curves sharply at its ends.
+ */
 export function crowdRadius({ nodes, x0, x1 }: Column, height: number): number {
   if (nodes.length <= CROWD) return Infinity;
   const rx = (x1 - x0) / 2;

@@ -3,7 +3,7 @@ import { nameSizeIn } from "./name-size.ts";
 import { beside, stacked, type Placement, type Room } from "./place-ring.ts";
 import { crowdRadius } from "./ring.ts";
 
-/** Places of nodes, labels and walls on the stage, from its size and the sides of a partition. Pure geometry. */
+/** A position in the topology view, in pixels. */
 
 export interface Point {
   readonly x: number;
@@ -12,7 +12,7 @@ export interface Point {
 
 export type LabelSide = "left" | "right" | "above" | "below";
 
-/** A partition's wall: a vertical band between two sides, from the top down to where a bridge leaves it open. */
+/** A vertical band between two sides of a partition. It extends down from the top and stops above any bridge nodes. */
 export interface Wall {
   readonly x: number;
   readonly halfWidth: number;
@@ -26,54 +26,54 @@ export interface Column {
 }
 
 export interface StageLayout {
-  /** By node id. */
+  /** Positions by node ID. */
   readonly points: readonly Point[];
   readonly radius: number;
-  /** On which side of a node its label stands, by node id: where no link leaves it. */
+  /** Label side by node ID, chosen to avoid the node's links. */
   readonly labelSides: readonly LabelSide[];
   readonly walls: readonly Wall[];
-  /** The sides, from the left. */
+  /** The partition sides, from left to right. */
   readonly columns: readonly Column[];
-  /** Lines of words that fit under the drawing: none unless it is partitioned. */
+  /** Number of caption lines below the drawing. It is 0 unless there is a partition. */
   readonly footLines: number;
-  /** Room for words and log strips; `isShort` when only for few words. */
+  /** Whether labels and log strips fit. `isShort` is set if only short labels do. */
   readonly hasLabels: boolean;
   readonly isShort: boolean;
-  /** Text size of names inside of the replicas' marks; undefined when they stand in the labels. */
+  /** Font size of names inside replica nodes, or undefined if names are shown in the labels. */
   readonly nameSize: number | undefined;
-  /** Letters of a name that a label has room for. */
+  /** Maximum name length in a label. */
   readonly labelLetters: number;
-  /** Side of a client's square. */
+  /** Side length of a client's square. */
   readonly clientSide: number;
 }
 
 export interface StageInput {
   readonly replicas: readonly number[];
   readonly clients: readonly number[];
-  /** Replicas that can still reach each other; one side when nothing parts them. */
+  /** Sets of replicas that can reach each other. Without a partition, there is one set. */
   readonly sides: readonly (readonly number[])[];
-  /** Replicas that reach more than one side: under the end of the wall. */
+  /** Replicas that can reach more than one side. They are drawn below the wall. */
   readonly bridges: readonly number[];
-  /** Clients that a partition put on the first side, or on another; the rest stand where there is room. */
+  /** Clients that a partition put on the first side or on another side. The rest alternate between left and right. */
   readonly clientsOf: { readonly first: ReadonlySet<number>; readonly others: ReadonlySet<number> };
   readonly width: number;
   readonly height: number;
   readonly isPhone: boolean;
-  /** Text size of the labels, px: everything scales with it. */
+  /** Label font size, in pixels. The whole layout scales with it. */
   readonly textSize: number;
-  /** Letters of the longest name of a replica. */
+  /** Length of the longest replica name. */
   readonly nameLetters: number;
 }
 
-/** Height of a line of words under a partitioned drawing, in sizes of its text. */
+/** Height of a caption line below a partitioned drawing, as a multiple of the font size. */
 export const FOOT_LINE = 1.35;
-/** Widths of a label, in sizes of its text: with long words, with short ones, and with names that are tried one by one. */
+/** Label widths as multiples of the font size: long, short, and the candidates to try for labels that include names. */
 const LONG_LABEL = 7.8;
 const SHORT_LABEL = 5;
 const NAME_WIDTHS = [12, 11, 10, 9, LONG_LABEL, 6.5];
-/** A name's line in a label. */
+/** Height of the name line in a label, as a multiple of the font size. */
 export const NAME_LINE = 1.25;
-/** Width of a side's words in one line, in sizes of their text; with the names of bridges. */
+/** Width of a side's one-line caption as a multiple of the font size, without and with bridge names. */
 const FOOT_WIDTH = 13;
 const FOOT_WIDTH_NAMED = 18;
 
@@ -123,7 +123,7 @@ function footLinesOf(
   return narrowest < textSize * (bridge === undefined ? FOOT_WIDTH : FOOT_WIDTH_NAMED) ? 2 : 1;
 }
 
-/** All columns with labels of this width; undefined when they do not fit, unless they must. */
+/** Lays out all columns with the given label width. Returns undefined if they do not fit, unless `must` is set. */
 function placeColumns(
   columns: readonly Column[],
   bridge: Column | undefined,
@@ -155,12 +155,12 @@ function put({ nodes }: Column, found: Placement, placement: Placement): void {
   });
 }
 
-/** More bridges than these make a ring of their own. */
+/** More bridge nodes than this form their own ring. */
 const MOST_IN_ROW = 3;
-/** The wall's share of the height above a ring of bridges. */
+/** Fraction of the height that the wall occupies above a ring of bridge nodes. */
 const OVER_RING = 0.3;
 
-/** Bridges stand low, where the wall has ended: a few in a row, with their labels below. */
+/** Lays out bridge nodes below the wall: in a row with labels underneath, or in a ring if there are many. */
 function underWall(column: Column, room: Room, labelWidth: number, must: boolean): Placement | undefined {
   const { height, radius, labelHeight } = room;
   const { nodes, x0, x1 } = column;
@@ -179,7 +179,7 @@ function underWall(column: Column, room: Room, labelWidth: number, must: boolean
   };
 }
 
-/** Columns as wide as their sides are large, and one for the bridges in the middle of them. */
+/** Returns a column per side, with widths weighted by node count, and a middle column for any bridge nodes. */
 function columnsOf(
   sides: readonly (readonly number[])[],
   bridges: readonly number[],
@@ -210,7 +210,7 @@ function nodeRadius(columns: readonly Column[], height: number, most: number): n
   );
 }
 
-/** Clients left and right of the ring: on their side of a partition, otherwise in turn. */
+/** Splits clients into left and right columns by partition side, alternating those that have no side. */
 function clientColumnsOf({ clients, clientsOf }: StageInput): readonly (readonly number[])[] {
   const isLeft = (client: number, index: number): boolean =>
     clientsOf.first.has(client) || (!clientsOf.others.has(client) && index % 2 === 0);
@@ -229,13 +229,13 @@ function placeClients(
     column.forEach((client, index) => {
       const x = right === 1 ? width - inset : inset;
       const share = height / column.length;
-      // A little above the middle of its share where words stand under it.
+      // Shift the square slightly above the center of its row to leave space for its label.
       points[client] = { x, y: share * (index + 0.5) - Math.min(14, Math.max(0, (share - side) / 2)) };
     });
   });
 }
 
-/** In the middle of what is between two sides. */
+/** Returns a wall midway between each pair of adjacent columns. */
 function wallsBetween(columns: readonly Column[], isPhone: boolean, y1: number): Wall[] {
   return columns.slice(1).map(({ x0 }, index) => ({
     x: (columns[index]!.x1 + x0) / 2,
